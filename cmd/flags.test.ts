@@ -28,7 +28,7 @@ describe.each(processes)('%s', (name, rows, accepted) => {
     ];
     expect(judge(`--${warned?.[0] ?? ''}=x`)).toEqual([`--${warned?.[0] ?? ''} is ignored: ${warned?.[3] ?? ''}`]);
     expect(() => judge(`--${refused?.[0] ?? ''}=x`)).toThrow(
-      `--${refused?.[0] ?? ''}=x is refused: ${refused?.[3] ?? ''}`,
+      `--${refused?.[0] ?? ''}=x is not supported: ${refused?.[3] ?? ''}`,
     );
   });
   test('accepts or rejects every flag of upstream explicitly', () => {

@@ -44,8 +44,8 @@ describe('flags', () => {
       '--max-wals is ignored: the log is kept as far as the oldest snapshot needs it',
       '--experimental-enable-lease-checkpoint is ignored: leases longer than five minutes are always checkpointed',
     ]);
-    expect(() => configOf(['--auto-tls'])).toThrow('--auto-tls=true is refused: give --cert-file and --key-file');
-    expect(() => configOf(['--enable-v2'])).toThrow('--enable-v2=true is refused: there is no v2 store');
+    expect(() => configOf(['--auto-tls'])).toThrow('--auto-tls=true is not supported: give --cert-file and --key-file');
+    expect(() => configOf(['--enable-v2'])).toThrow('--enable-v2=true is not supported: there is no v2 store');
   });
   test.each([
     [[], { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 }],

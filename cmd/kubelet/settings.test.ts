@@ -12,5 +12,5 @@ test('a flag for yes or no may stand without a value, also before another one', 
   expect([source['rotateCertificates'], failSwapOn]).toEqual([true, true]);
   expect(source['authentication']).toMatchObject({ anonymous: { enabled: false } });
   expect(read().failSwapOn).toBe(false);
-  expect(() => read('--fail-swap-on=maybe')).toThrow('--fail-swap-on: "maybe" is neither true nor false');
+  expect(() => read('--fail-swap-on=maybe')).toThrow('--fail-swap-on: "maybe" must be true or false');
 });

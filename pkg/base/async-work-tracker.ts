@@ -3,9 +3,7 @@ import { workListener, type WorkRecord } from './work-listener.ts';
 
 const storage = new AsyncLocalStorage<WorkRecord>();
 
-/**
- * From now on the steps of this process have the revisions that they wrote. Costs nothing until a page follows them.
- */
+/** Enables tracking of the revisions that each traced step writes. This has no cost until a dashboard connects. */
 export function enableWorkTracking(): void {
   workListener.follower = {
     run: (done, work) => storage.run(done, work),

@@ -35,14 +35,14 @@ export class Backoff {
   }
 }
 
-/** Where much starts at once, a fast machine's answers take this long too. */
+/** Normal response time. Even a fast host takes this long when many processes start at once. */
 const usualMs = 1500;
 const usualRestMs = 500;
 
 /**
- * How long a loop rests after a question that took `tookMs`: four times as long, at most half a second, and up to five
- * seconds once an answer takes longer than usual. Where a process and those that it waits for share a slow machine, the
- * questions would otherwise take the time of the answer.
+ * Returns the delay before the next poll, given that the last one took `tookMs`: four times as long, capped at 500 ms,
+ * or at 5 s once responses are slower than normal. On a slow host, frequent polling would take CPU time from the
+ * process that is being waited for.
  */
 export function pollDelayMs(tookMs: number): number {
   const late = 4 * Math.max(0, tookMs - usualMs);

@@ -32,7 +32,7 @@ describe('clock', () => {
     expect(fired).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  test('a jump fires what is due once, in order, without what an earlier timer cancels', () => {
+  test('a jump fires each due timer once, in order, and skips cancelled timers', () => {
     const clock = new VirtualClock(5);
     const fired: string[] = [];
     const timers = ['b', 'c', 'd'].map((name) => clock.after(20, () => fired.push(name)));
@@ -71,7 +71,7 @@ describe('clock', () => {
     expect(fired).toEqual([1]);
   });
 
-  test('a response that arrived while the process got no processor time is not overdue', async () => {
+  test('a response that arrived while the process was starved of CPU does not time out', async () => {
     const echo = spawn('cat');
     const ended = once(echo, 'close');
     echo.stdin.write('ready?');
@@ -110,7 +110,7 @@ describe('signals', () => {
 });
 
 describe('channel', () => {
-  test('refuses items when full, and delivers the queued ones after close', async () => {
+  test('rejects items when full, and delivers the queued ones after close', async () => {
     const channel = new Channel<number>(2);
     expect([channel.push(1), channel.push(2), channel.push(3)]).toEqual([true, true, false]);
     channel.close();
@@ -172,7 +172,7 @@ describe('options', () => {
 
   test('a bad value names the flag', () => {
     expect(() => parse('--wait=soon').durationMs('wait')).toThrow(OptionError);
-    expect(() => parse('-v', 'x').int('v')).toThrow('--v: "x" is not a whole number');
+    expect(() => parse('-v', 'x').int('v')).toThrow('--v: "x" is not an integer');
   });
 });
 

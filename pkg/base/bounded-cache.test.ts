@@ -1,6 +1,6 @@
 import { BoundedCache } from './bounded-cache.ts';
 
-test('a full cache drops what was used least recently', () => {
+test('a full cache evicts the least recently used entry', () => {
   const cache = new BoundedCache<number, string>(4);
   for (const key of [1, 2, 3]) cache.set(key, `value ${key}`);
   expect(cache.get(1)).toBe('value 1');
@@ -9,7 +9,7 @@ test('a full cache drops what was used least recently', () => {
   expect(cache.size).toBe(4);
 });
 
-test('a cache is also full at its limit of bytes, and does not take an entry that would fill much of it', () => {
+test('a cache enforces its byte limit and skips oversized entries', () => {
   const cache = new BoundedCache<string, number>(1000, 800);
   for (let i = 0; i < 20; i++) cache.set(String(i).padEnd(40), i, 60);
   cache.set('a'.repeat(101), 0);

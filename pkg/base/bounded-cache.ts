@@ -1,14 +1,14 @@
 import { copyString } from './copy-string.ts';
 
-/** The default limit of the text of all keys of one cache. */
+/** The default limit on the total size of the keys in one cache. */
 export const cacheBytesMax = 2 * 1024 * 1024;
 /** An entry larger than this share of the limit is not cached: it would evict many others. */
 const entryShareMax = 1 / 8;
 
 /**
  * A least-recently-used cache of at most `max` entries and `bytesMax` bytes. The size of an entry is the length of its
- * key, plus what `set` is told about its value. Up to half of either limit nothing will be dropped soon, and a lookup
- * saves the work of keeping the entries in order.
+ * key plus the value size passed to `set`. Below half of both limits no eviction is near, so lookups skip the recency
+ * update.
  */
 export class BoundedCache<K, V> {
   readonly #max: number;

@@ -1,11 +1,11 @@
-/** Compares keys as unsigned bytes: -1, 0 or 1. JavaScript's string comparison has another order. */
+/** Compares keys as unsigned bytes and returns -1, 0 or 1. JavaScript string comparison orders differently. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): -1 | 0 | 1 {
   return Buffer.compare(a, b);
 }
 
 /**
- * Compares texts by their UTF-8 bytes, which is the order of code points: negative, 0 or positive. JavaScript's `<`
- * compares UTF-16 units and differs for code points above U+FFFF.
+ * Compares strings by their UTF-8 bytes, which is code point order. JavaScript's `<` compares UTF-16 code units and
+ * differs for code points above U+FFFF.
  */
 export function compareUtf8(left: string, right: string): number {
   if (left === right) return 0;
@@ -23,8 +23,8 @@ export function compareUtf8(left: string, right: string): number {
 }
 
 /**
- * Texts in the order of their UTF-8 bytes; sorts in place. UTF-16 has another order only where surrogates meet the code
- * points above them.
+ * Sorts strings in place by their UTF-8 bytes. UTF-16 order differs only between surrogates and the code points above
+ * them.
  */
 export function byteOrdered(texts: string[]): string[] {
   if (texts.length < 2) return texts;

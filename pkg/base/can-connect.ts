@@ -1,6 +1,6 @@
 import { connect, type NetConnectOpts } from 'node:net';
 
-/** Whether a connection can be made there now. With a `timeout`, silence means no. */
+/** Reports whether the address accepts connections. If `timeout` is set and expires, returns false. */
 export function canConnect(place: NetConnectOpts): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(place);

@@ -8,14 +8,14 @@ import { assert } from './assert.ts';
 export class Channel<T> implements AsyncIterable<T> {
   readonly #capacity: number;
   #items: T[] = [];
-  /** What the consumer is taking, and how many of these it has. */
+  /** The batch that the consumer is reading, and its position in the batch. */
   #batch: readonly T[] = [];
   #taken = 0;
   #closed = false;
   #error: Error | undefined;
   #wake: (() => void) | undefined;
   readonly #schedule: (wake: () => void) => void;
-  /** `schedule` calls the function that wakes a waiting consumer for new items; at once unless said. */
+  /** `schedule` decides when a waiting consumer is woken for new items. The default is immediately. */
   constructor(capacity: number, schedule: (wake: () => void) => void = (wake) => wake()) {
     assert(capacity > 0, 'a channel needs a positive capacity');
     this.#capacity = capacity;
@@ -41,7 +41,7 @@ export class Channel<T> implements AsyncIterable<T> {
   get length(): number {
     return this.#items.length;
   }
-  /** Not a generator: that would cost each item of each consumer two more promises. */
+  /** Not a generator, which would allocate two more promises per item. */
   [Symbol.asyncIterator](): AsyncIterator<T, undefined> {
     return {
       next: () => this.#next(),

@@ -4,16 +4,15 @@ export interface Timer {
 }
 
 /**
- * The only source of time: a constructor argument of everything that waits or records a time, so that tests and the
- * simulator can replace it. `nowMs` is wall time in milliseconds since the epoch and may jump; `monotonicMs` never goes
- * back.
+ * The only source of time. It is injected into everything that waits or records a time, so that tests and the simulator
+ * can replace it. `nowMs` is wall time in milliseconds since the epoch and may jump; `monotonicMs` never decreases.
  */
 export interface Clock {
   nowMs(): number;
   monotonicMs(): number;
   /** Runs `callback` once after `delayMs` (0 or more, any size). */
   after(delayMs: number, callback: () => void): Timer;
-  /** The same time with timers that may be late, or a little early, so that several fire at once: see `relaxed`. */
+  /** A variant of this clock whose timers are coalesced, and may fire late or slightly early. See `relaxed`. */
   readonly relaxed?: Clock;
 }
 
@@ -48,9 +47,9 @@ export class SystemClock implements Clock {
 const socketPollMs = 1;
 
 /**
- * Runs `callback` when no response has arrived for `delayMs`, after reading what has arrived by then. A process that
- * got no processor time finds its timers due before it has polled its sockets, and would declare a peer dead whose
- * response is already in the socket's buffer.
+ * Runs `callback` after `delayMs`, but only once pending socket data has been read. A process that was starved of CPU
+ * runs its timers before it polls its sockets, and would otherwise time out on a peer whose response has already
+ * arrived.
  */
 export function afterIoTimeout(clock: Clock, delayMs: number, callback: () => void): Timer {
   let timer = clock.after(delayMs, () => {
@@ -72,7 +71,7 @@ interface Pending {
 export class VirtualClock implements Clock {
   #nowMs: number;
   #order = 0;
-  /** In the order in which they fire. */
+  /** Sorted by firing order. */
   readonly #pending: Pending[] = [];
   constructor(startMs = 0) {
     this.#nowMs = startMs;
@@ -88,7 +87,10 @@ export class VirtualClock implements Clock {
     this.#pending.splice(this.#placeOf(entry), 0, entry);
     return { cancel: () => void this.#take(entry) };
   }
-  /** Where an entry is, or belongs: each request sets and cancels timers, among hundreds that wait. */
+  /**
+   * Finds the position of an entry by binary search, because each request sets and cancels timers among hundreds of
+   * pending ones.
+   */
   #placeOf({ atMs, order }: Pending): number {
     let [low, high] = [0, this.#pending.length];
     while (low < high) {
@@ -99,7 +101,7 @@ export class VirtualClock implements Clock {
     }
     return low;
   }
-  /** False when it has fired, or was cancelled. */
+  /** Returns false if the timer has already fired or was cancelled. */
   #take(entry: Pending): boolean {
     const place = this.#placeOf(entry);
     if (this.#pending[place] !== entry) return false;
@@ -117,8 +119,7 @@ export class VirtualClock implements Clock {
     this.#nowMs = targetMs;
   }
   /**
-   * Moves time forward in one step, as a suspended machine finds it when it wakes: what falls due on the way fires once,
-   * late.
+   * Moves time forward in one step, as when a host resumes from suspend. Each timer that becomes due fires once, late.
    */
   jump(deltaMs: number): void {
     this.#nowMs += deltaMs;
@@ -126,8 +127,8 @@ export class VirtualClock implements Clock {
     for (const entry of due) if (this.#take(entry)) entry.callback();
   }
   /**
-   * Advances, and waits for `settle` before each timer: for code that awaits between timers. By default promises settle,
-   * but not files.
+   * Advances the clock and waits for `settle` before each timer, for code that awaits between timers. The default waits
+   * for promises, but not for file I/O.
    */
   async advanceAsync(deltaMs: number, settle: () => Promise<void> = settlePromises): Promise<void> {
     const targetMs = this.#nowMs + deltaMs;
@@ -142,7 +143,7 @@ export class VirtualClock implements Clock {
   get pendingTimers(): number {
     return this.#pending.length;
   }
-  /** When the first timer is due. */
+  /** The due time of the earliest timer. */
   get nextDueMs(): number | undefined {
     return this.#pending[0]?.atMs;
   }

@@ -1,7 +1,7 @@
 import { VirtualClock } from './clock.ts';
 import { CoalescingClock } from './coalescing-clock.ts';
 
-test('what is due in the same five seconds runs together, and what repeats keeps its period', () => {
+test('timers due in the same five seconds fire together, and periodic timers keep their period', () => {
   const clock = new VirtualClock(1300);
   const beats = new CoalescingClock(clock);
   const ran: string[] = [];
@@ -22,7 +22,7 @@ test('what is due in the same five seconds runs together, and what repeats keeps
   expect(ran).toEqual(['short 4300', 'a 15000', 'b 15040', 'a 25000', 'a 35000']);
 });
 
-test('a timer that was cancelled keeps nothing waiting', () => {
+test('a cancelled timer leaves nothing pending', () => {
   const clock = new VirtualClock();
   const beats = new CoalescingClock(clock);
   const timer = beats.after(20_000, () => undefined);

@@ -1,7 +1,7 @@
 import { SystemClock, type Clock, type Timer } from './clock.ts';
 
 const beatMs = 5_000;
-/** Work that repeats after some beats is not put off by a whole one because it took some time. */
+/** A timer may fire up to this much early, so that a slow callback does not skip a whole tick. */
 const earlyMaxMs = 1_000;
 
 interface Beat {
@@ -10,12 +10,12 @@ interface Beat {
 }
 
 /**
- * Timers that fire together, every five seconds of the process: each of them would wake an idle process once more.
+ * Coalesces timers onto a five-second tick, so that an idle process wakes up less often.
  *
- *   after 10 s, asked at 1.3 s, 2.9 s and 4.0 s   all fire at 15 s
- *   after 10 s, asked at 15.1 s                   fires at 25 s
+ *   after 10 s, set at 1.3 s, 2.9 s and 4.0 s   all fire at 15 s
+ *   after 10 s, set at 15.1 s                   fires at 25 s
  *
- * A delay of less than five seconds is kept as it is.
+ * Delays of less than five seconds are not coalesced.
  */
 export class CoalescingClock implements Clock {
   readonly #clock: Clock;
@@ -33,7 +33,7 @@ export class CoalescingClock implements Clock {
     if (delayMs < beatMs || delayMs === Infinity) return this.#clock.after(delayMs, callback);
     const number = Math.ceil((this.monotonicMs() + delayMs - earlyMaxMs) / beatMs);
     const { callbacks, timer } = this.#beats.get(number) ?? this.#add(number);
-    // The same function may wait twice.
+    // Wrap the callback, because the same function may be scheduled twice.
     const run = (): void => callback();
     callbacks.add(run);
     return {
@@ -62,8 +62,8 @@ export class CoalescingClock implements Clock {
 let beats: CoalescingClock | undefined;
 
 /**
- * Returns the clock for periodic work that need not be punctual. Each timer of its own wakes an idle process once more,
- * which costs more than most such work.
+ * Returns a coalescing clock for periodic work that need not be punctual. Waking an idle process for a separate timer
+ * costs more than most such work.
  */
 export function relaxed(clock: Clock): Clock {
   if (clock.relaxed !== undefined) return clock.relaxed;

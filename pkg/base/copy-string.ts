@@ -2,8 +2,8 @@
 const sharedLengthMin = 13;
 
 /**
- * Returns a copy of the text, cut to `lengthMax`. Use it for client input that is kept: a slice of a string keeps the
- * whole string in memory, such as the header or the body that it was taken from.
+ * Returns a copy of the string, truncated to `lengthMax`. Use it before retaining client input: a slice keeps its whole
+ * parent string in memory, such as a header or request body.
  */
 export function copyString(text: string, lengthMax = Infinity): string {
   const kept = text.length > lengthMax ? `${text.slice(0, lengthMax)}...` : text;

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { createLogger } from './create-logger.ts';
 
-test('a field never repeats a key of the line', () => {
+test('a field never duplicates a reserved key', () => {
   const lines: string[] = [];
   const write = jest.spyOn(fs, 'writeSync').mockImplementation((_fd, text) => (lines.push(text), text.length));
   const { isTTY } = process.stderr;

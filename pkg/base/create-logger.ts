@@ -3,7 +3,7 @@ import type { Logger } from './log.ts';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
 
-/** The keys of every line. A field of the same name would repeat the key, and parsers keep only the second. */
+/** Keys that every line has. A field with the same name would duplicate the key, and parsers keep only the last one. */
 const ownKeys = ['name', 'level', 'time', 'msg'];
 
 function withoutOwnKeys(fields: Record<string, unknown>): Record<string, unknown> {

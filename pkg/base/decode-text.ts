@@ -30,6 +30,6 @@ export function decodeText(bytes: Uint8Array): string {
     if (encoding === 'utf-32le' || encoding === 'utf-32be') return decodeUtf32(bytes, encoding === 'utf-32le');
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw new Error('the file is not UTF-8 text; save it with the encoding UTF-8', { cause });
+    throw new Error('the file is not valid UTF-8; save it with UTF-8 encoding', { cause });
   }
 }

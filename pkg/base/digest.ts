@@ -1,8 +1,8 @@
 import { createHmac, hash, timingSafeEqual } from 'node:crypto';
 
 /**
- * All digests of programs' own data. Browsers have no synchronous ones: a bundle for them replaces this file. Keys and
- * certificates need more of `node:crypto`, and import it themselves.
+ * Hash functions for general data. Browsers have no synchronous equivalents, so the browser bundle replaces this file.
+ * Code for keys and certificates imports `node:crypto` directly.
  */
 export function sha256(content: string | Uint8Array): Buffer {
   return hash('sha256', content, 'buffer');
@@ -17,7 +17,7 @@ export function hmacSha256(key: string | Uint8Array, content: string | Uint8Arra
   return createHmac('sha256', key).update(content).digest();
 }
 
-/** Takes the same time wherever two buffers of one length differ. */
+/** Compares two buffers of equal length in constant time. */
 export function sameBytes(one: Uint8Array, other: Uint8Array): boolean {
   return timingSafeEqual(one, other);
 }

@@ -32,12 +32,12 @@ test.each([
   ['9223372036854775808ns', 'invalid duration'],
   ['300000000h', 'invalid duration'],
   [`${'9'.repeat(10_000)}ns`, 'invalid duration'],
-])('"%.20s" is refused: %s', (text, kind) => {
+])('"%.20s" is rejected: %s', (text, kind) => {
   expect(readDuration(text)).toMatchObject({ kind });
   expect(() => parseDurationMs(text)).toThrow(OptionError);
 });
 
-test('milliseconds keep what is below one', () => {
+test('milliseconds keep their fraction', () => {
   expect(parseDurationMs('1.1s')).toBe(1100);
   expect(parseDurationMs('-1us')).toBe(-0.001);
 });

@@ -1,6 +1,6 @@
 import { OptionError } from './option-error.ts';
 
-/** Why a text is no duration, by Go's distinctions. */
+/** The reason that a string is not a duration, with the same cases as Go. */
 export type DurationSyntaxError =
   | { readonly kind: 'invalid duration' | 'missing unit in duration' }
   | { readonly kind: 'unknown unit'; readonly unit: string };
@@ -18,14 +18,14 @@ const units: ReadonlyMap<string, bigint> = new Map([
   ['m', 60n * second],
   ['h', 3600n * second],
 ]);
-/** The longest one, some 292 years; one nanosecond more is possible before now. */
+/** The longest duration, about 292 years. A negative duration can be one nanosecond longer. */
 const nanosMax = 2n ** 63n - 1n;
-/** Digits behind the point that count: further ones are below the precision of a float. */
+/** Significant digits after the decimal point. Further digits are below float precision. */
 const fractionDigitsMax = 18;
 
 /**
- * Reads `1h30m`, `-1.5s`, `250ms` or `0` as Go's time.ParseDuration does, to nanoseconds. Fractions are multiplied as
- * floats there, and so here.
+ * Parses `1h30m`, `-1.5s`, `250ms` or `0` into nanoseconds, like Go's time.ParseDuration. As in Go, fractions are
+ * multiplied as floats.
  */
 export function readDuration(text: string): bigint | DurationSyntaxError {
   const isNegative = text.startsWith('-');
@@ -37,7 +37,7 @@ export function readDuration(text: string): bigint | DurationSyntaxError {
   while (part.lastIndex < body.length) {
     const [, whole = '', fraction = '', unit = ''] = part.exec(body) ?? [];
     if (whole === '' && fraction === '') return invalid;
-    // Zeros in front do not count; more digits than these are too many in any unit.
+    // Ignore leading zeros. More than 19 digits overflow in any unit.
     if (whole.replace(/^0+/, '').length > 19) return invalid;
     if (unit === '') return { kind: 'missing unit in duration' };
     const nanos = units.get(unit);
@@ -50,13 +50,13 @@ export function readDuration(text: string): bigint | DurationSyntaxError {
   return total > nanosMax ? invalid : total;
 }
 
-/** The same in milliseconds; undefined for a text that is none. */
+/** Parses a Go duration into milliseconds. Returns undefined if it is invalid. */
 export function durationMs(text: string): number | undefined {
   const nanos = readDuration(text);
   return typeof nanos === 'bigint' ? Number(nanos) / 1e6 : undefined;
 }
 
-/** The same. Throws OptionError. */
+/** Parses a Go duration into milliseconds. Throws OptionError if it is invalid. */
 export function parseDurationMs(text: string): number {
   const ms = durationMs(text);
   if (ms === undefined) throw new OptionError(`invalid duration "${text}"`);

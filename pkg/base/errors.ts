@@ -5,10 +5,7 @@ export function errorMessage(thrown: unknown): string {
   return `${thrown.message}${cause}`;
 }
 
-/**
- * Returns the error of a YAML parser without the lines that it quotes. For files with credentials or keys, which must not
- * get into logs.
- */
+/** Strips the source excerpt from a YAML parser error, so that credentials and keys do not end up in logs. */
 export function withoutSourceExcerpt(thrown: unknown): Error {
   return new Error(errorMessage(thrown).split('\n', 1)[0]?.replace(/:$/, ''));
 }

@@ -2,7 +2,7 @@ import { type IntervalHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { Counter, reading, type Instrument } from './instruments.ts';
 
 const resolutionMs = 10;
-/** Longer than between two scrapes. */
+/** Longer than a typical scrape interval. */
 const unreadMsMax = 300_000;
 
 const rows: readonly (readonly [name: string, help: string, nanoseconds: (delays: IntervalHistogram) => number])[] = [
@@ -21,8 +21,8 @@ const rows: readonly (readonly [name: string, help: string, nanoseconds: (delays
 ];
 
 /**
- * The gauges nodejs_eventloop_lag_*_seconds. The delays are recorded from the first scrape on, and as long as others
- * follow: it wakes the process a hundred times a second, which is a hundredth of a core, in twenty processes.
+ * The nodejs_eventloop_lag_*_seconds gauges. Sampling starts with the first scrape and stops when scrapes stop, because
+ * it wakes the process 100 times a second and costs about 1% of a core per process.
  */
 export function eventLoopLag(): readonly Instrument[] {
   const delays = monitorEventLoopDelay({ resolution: resolutionMs });
@@ -31,9 +31,9 @@ export function eventLoopLag(): readonly Instrument[] {
     gauge: new Counter(`nodejs_eventloop_lag_${name}_seconds`, help, [], 'gauge'),
     nanoseconds,
   }));
-  // The first instrument of a scrape sets those after it.
+  // Collecting this gauge also updates the ones that follow it.
   const lag = reading('gauge', 'nodejs_eventloop_lag_seconds', 'Lag of event loop in seconds.', async () => {
-    // Without records, the smallest of them is 9 * 10^18.
+    // Without samples, the histogram reports a minimum of 9 * 10^18.
     for (const { gauge, nanoseconds } of gauges) gauge.set([], delays.count === 0 ? 0 : nanoseconds(delays) / 1e9);
     delays.reset();
     delays.enable();

@@ -45,7 +45,7 @@ function start([executable = '', ...args]: readonly string[], signal?: AbortSign
   return { stdin: child.stdin, stdout: child.stdout, ended, kill };
 }
 
-/** Yields the output of a command such as a decompressor, and throws at its end if the command has failed. */
+/** Yields the output of a command such as a decompressor, then throws if the command failed. */
 export async function* outputOf(command: readonly string[], input?: Readable): AsyncGenerator<Buffer> {
   const child = start(command);
   let unread: Error | undefined;
@@ -64,7 +64,7 @@ export async function* outputOf(command: readonly string[], input?: Readable): A
 }
 
 export interface ExtractOptions extends TarRules {
-  /** Turns tar's command line into the one to run, for example in a user namespace. */
+  /** Wraps the tar command line, for example to run it in a user namespace. */
   readonly wrap?: (command: readonly string[]) => readonly string[];
   readonly signal?: AbortSignal;
 }
@@ -90,7 +90,7 @@ export async function extractTar(
       rejection = { error };
     }
   }
-  // The pipe breaks when tar gives up, and tar says why.
+  // The pipe breaks when tar exits early. Prefer tar's own error message.
   const broken = await pipeline(checked(), tar.stdin).then(
     () => undefined,
     (error: Error) => error,

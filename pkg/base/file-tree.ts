@@ -3,9 +3,9 @@ import { type FileHandle, lstat, open, opendir, rmdir, unlink } from 'node:fs/pr
 import { errorCode, isNotFound } from './errors.ts';
 
 /**
- * Walks, measures and removes what containers wrote. Node's own recursive functions cannot: they decode names as UTF-8
- * and build paths, which end at PATH_MAX. Here names are bytes, every call is relative to an open directory, and symbolic
- * links are never followed, even if a container swaps one in during the walk.
+ * Walks, measures and removes files that containers wrote. Node's recursive functions are not suitable: they decode
+ * names as UTF-8 and build paths, which are limited to PATH_MAX. Here names are bytes, every call is relative to an
+ * open directory, and symbolic links are never followed, even if a container swaps one in during the walk.
  */
 export interface TreeEntry {
   readonly stats: Stats;
@@ -22,9 +22,9 @@ export interface TreeVisitor {
   readonly leave?: (entry: TreeEntry) => Promise<void>;
 }
 
-/** Without /proc there are no containers either: plain paths are enough for tests. */
+/** Containers run only on Linux. Elsewhere, plain paths are enough for tests. */
 const hasProc = process.platform === 'linux';
-/** Open directories of one walk. Those further up are closed, and opened again through `..`. */
+/** The maximum number of open directories in one walk. Higher levels are closed and later reopened through `..`. */
 const openLevelsMax = 32;
 const batchSize = 64;
 const slash = Buffer.from('/');
@@ -42,7 +42,7 @@ export function addressIn(directory: FileHandle, name: string | Buffer): Buffer 
 
 interface Level {
   readonly parent: Level | undefined;
-  /** The whole path for the root. */
+  /** For the root, this is the full path. */
   readonly name: Buffer;
   readonly stats: Stats;
   handle: FileHandle | undefined;
@@ -91,7 +91,7 @@ export async function walkTree(root: string | Buffer, visitor: TreeVisitor): Pro
       await visitor.leave?.(entryOf(level.parent, level.name, level.stats));
     }
   } catch (error) {
-    // The address means nothing to a reader.
+    // Replace the /proc path in the message with the real path.
     if (error instanceof Object && 'message' in error)
       error.message = String(error.message).replace(/\/proc\/self\/fd\/\d+/g, () => `${root.toString()}/...`);
     throw error;
@@ -161,7 +161,7 @@ export async function removeTree(root: string | Buffer): Promise<void> {
   });
 }
 
-/** Hard-linked files that one measurement remembers. Further ones count once for each name. */
+/** The maximum number of hard-linked files to track. Beyond it, a file is counted once per name. */
 const linkedFilesMax = 500_000;
 
 /** Returns the disk usage of a tree, like `du -x`: hard links count once, and other file systems not at all. */

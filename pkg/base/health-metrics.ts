@@ -1,7 +1,7 @@
 import { Counter } from './instruments.ts';
 import { Registry } from './registry.ts';
 
-/** The results of health checks, as the page /metrics/slis of every program has them. */
+/** Health check metrics, served at /metrics/slis by every component. */
 export class HealthMetrics {
   readonly #last = new Counter(
     'kubernetes_healthcheck',
@@ -11,13 +11,13 @@ export class HealthMetrics {
   );
   readonly #made = new Counter('kubernetes_healthchecks_total', 'Health checks by result.', ['type', 'name', 'status']);
 
-  /** `type` is the page that ran the check: healthz, livez or readyz. */
+  /** `type` is the endpoint that ran the check: healthz, livez or readyz. */
   record(type: string, name: string, succeeded: boolean): void {
     this.#last.set([type, name], succeeded ? 1 : 0);
     this.#made.add([type, name, succeeded ? 'success' : 'error']);
   }
 
-  /** The text of the page. */
+  /** Returns the metrics in Prometheus text format. */
   page(): Promise<string> {
     const registry = new Registry();
     registry.register(this.#last, this.#made);

@@ -3,7 +3,7 @@ import { HealthServer } from './health-server.ts';
 import { freePort } from './testing/free-ports.ts';
 import { Registry } from './registry.ts';
 
-test('a page is served only under the path that was allowed', async () => {
+test('an endpoint is served only under the path that was authorized', async () => {
   const [stop, port, seen] = [new AbortController(), await freePort(), [] as (string | undefined)[]];
   const server = new HealthServer({
     address: '127.0.0.1',

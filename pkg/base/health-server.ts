@@ -14,15 +14,15 @@ import type { Registry } from './registry.ts';
 import { aborted } from './signals.ts';
 
 /**
- * How long a server keeps a connection without requests. Its clients come back, as metrics-server does every 15 seconds,
- * and a TLS handshake costs both ends more than what they ask. Node's 5 seconds are shorter than any such pause.
+ * How long a server keeps an idle connection open. Clients such as metrics-server return every 15 seconds, which
+ * exceeds Node's default of 5 seconds, and a TLS handshake costs more than the request.
  */
 export const idleConnectionMs = 120_000;
 
 /** Returns undefined when healthy, otherwise the reason of the failure. */
 export type HealthCheck = () => string | undefined | Promise<string | undefined>;
 
-/** The answer to a request that is not allowed. */
+/** The response to a denied request. */
 export interface RequestDenial {
   readonly status: number;
   readonly contentType: string;
@@ -34,18 +34,15 @@ export interface HealthServerOptions {
   /** 0 chooses a free port. */
   readonly port: number;
   readonly tls?: { readonly cert: string; readonly key: string };
-  /**
-   * Decides about each request, whatever its page. Clients are asked for a certificate then. Absent: everybody may read
-   * all pages.
-   */
+  /** Authorizes every request. If set, the server requests client certificates. If unset, all endpoints are public. */
   readonly admission?: (request: IncomingMessage) => Promise<RequestDenial | undefined>;
   readonly checks: Readonly<Record<string, HealthCheck>>;
-  /** What the health pages answer in place of the checks. */
+  /** Overrides the checks with a custom health response. */
   readonly report?: (page: string) => { readonly isHealthy: boolean; readonly body: object };
   readonly registry?: Registry;
-  /** What several ports of a program count together. */
+  /** Metrics shared by several ports of one component. */
   readonly counts?: HealthMetrics;
-  /** Further pages, by the rest of their path: /metrics/NAME. */
+  /** Additional registries, served at /metrics/NAME. */
   readonly moreMetrics?: Readonly<Record<string, Registry>>;
   /** Serves other paths; returns false for a path that it does not know. */
   readonly extra?: (request: IncomingMessage, response: ServerResponse) => boolean;
@@ -91,7 +88,7 @@ export class HealthServer implements Runnable {
     }
     const url = new URL(request.url ?? '/', 'http://localhost');
     const [, page = '', check] = url.pathname.split('/');
-    // URL resolves /openapi/../metrics, which has been allowed as a path below /openapi.
+    // URL would resolve /openapi/../metrics to /metrics, although it was authorized as a path under /openapi.
     if (url.pathname !== request.url?.split('?', 1)[0]) notFound(response);
     else if (page === 'metrics' && this.#options.registry !== undefined) {
       const text = await this.#metrics(check, this.#options.registry);
@@ -104,7 +101,7 @@ export class HealthServer implements Runnable {
       await this.#serveHealth(page, check, url.searchParams.has('verbose'), response);
     } else if (this.#options.extra?.(request, response) !== true) notFound(response);
   }
-  /** Returns the text of a page of metrics: /metrics, /metrics/slis, or one of `moreMetrics`. */
+  /** Renders /metrics, /metrics/slis or one of `moreMetrics`. */
   #metrics(page = '', registry: Registry): Promise<string> | undefined {
     if (page === '') return registry.metrics();
     return page === 'slis' ? this.#counts.page() : this.#options.moreMetrics?.[page]?.metrics();

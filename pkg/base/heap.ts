@@ -29,8 +29,8 @@ export function collectAfterStart(delayMs: number, collect = collectGarbage, isI
 /** How often idleness is checked. */
 const checkIntervalMs = 5000;
 /**
- * Growth since the last collection that justifies another one. A collection also discards V8's optimised code for
- * objects of which none is alive at that moment, and the next thousands of requests take half as long again.
+ * The heap growth that justifies another collection. A collection also discards V8's optimized code for object shapes
+ * with no live instance, which slows the next few thousand requests by about 50%.
  */
 const growthMin = 32 * 1024 * 1024;
 

@@ -1,15 +1,16 @@
 import type { Clock } from './clock.ts';
 
-/** A wall clock that differs by more has been set anew. */
+/** A larger difference means that the wall clock was adjusted. */
 const jumpMs = 2;
 
 /**
- * Wall time with microseconds, from the whole milliseconds of one clock and the fractions of the other. Their
- * difference is largest right after a millisecond has begun, and that is the true one.
+ * Wall time with microsecond resolution, combining the milliseconds of the wall clock with the fractions of the
+ * monotonic clock. The true offset between them is the largest one observed, which occurs right after a millisecond
+ * starts.
  */
 export class HighResolutionTime {
   readonly #clock: Clock;
-  /** Wall time less monotonic time; -Infinity before the first reading. */
+  /** Wall time minus monotonic time, or -Infinity before the first reading. */
   #offsetMs = -Infinity;
   constructor(clock: Clock) {
     this.#clock = clock;

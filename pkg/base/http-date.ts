@@ -1,15 +1,13 @@
 import { SystemClock } from './clock.ts';
 
-/**
- * The header has this machine's time, also where the objects follow a VirtualClock: clients compare it with their own.
- */
+/** The Date header uses real time even under a VirtualClock, because clients compare it with their own clock. */
 const clock = new SystemClock();
 let second = 0;
 let text = '';
 
 /**
- * Returns the present second for the header `date` of a response. Node adds that header itself otherwise, and keeps its
- * text with a timer, which wakes an idle server once more.
+ * Returns the current time for the Date header. If Node adds the header itself, it caches the value with a timer that
+ * wakes an idle server.
  */
 export function httpDate(): string {
   const now = Math.floor(clock.nowMs() / 1000);
@@ -20,7 +18,7 @@ export function httpDate(): string {
   return text;
 }
 
-/** Returns a later moment, for the header `expires`. */
+/** Returns a future time, for the Expires header. */
 export function httpDateAfter(ms: number): string {
   return new Date(clock.nowMs() + ms).toUTCString();
 }

@@ -2,7 +2,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
 
-/** Far beyond what the system's buffers take from a sender. */
+/** Much larger than the kernel's socket buffers. */
 const long = Buffer.alloc(32 * 1024 * 1024, 'x');
 
 interface Rig {
@@ -13,7 +13,7 @@ interface Rig {
   readonly stop: () => Promise<void>;
 }
 
-/** Makes a request whose client does not read; resolves when the server has answered it with `answer`. */
+/** Sends a request without reading the response. Resolves when the handler has run. */
 function requested(reply: (response: ServerResponse) => void, request: string): Promise<Rig> {
   return new Promise((resolve) => {
     const server = createServer({ ...httpLimits });
@@ -50,16 +50,16 @@ it.each<[string, boolean, (response: ServerResponse) => void, string]>([
     'POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n',
   ],
   ['a handler that is still at work', false, () => undefined, get],
-])('when nothing moves for a minute: %s', async (_, ends, reply, request) => {
+])('after a minute without progress: %s', async (_, ends, reply, request) => {
   const { socket, stop } = await requested(reply, request);
-  // What Node reports of a socket that has been quiet for `server.timeout`.
+  // Node emits this for a socket that has been idle for `server.timeout`.
   expect(socket.timeout).toBe(60_000);
   socket.emit('timeout');
   expect(socket.destroyed).toBe(ends);
   await stop();
 });
 
-it('leaves upgraded connections alone, however quiet they are', async () => {
+it('keeps idle upgraded connections open', async () => {
   const server = createServer({ ...httpLimits });
   endStalledClients(server);
   const upgraded = new Promise<Socket>((resolve) => {
@@ -80,7 +80,7 @@ it('leaves upgraded connections alone, however quiet they are', async () => {
   });
 });
 
-it('gives a long answer whole, and no faster than its client takes it', async () => {
+it('sends a large response in full and respects backpressure', async () => {
   const { client, socket, response, stop } = await requested((each) => endInChunks(each, long), get);
   expect(response.writableEnded).toBe(false);
   expect(socket.writableLength).toBeLessThan(256 * 1024);

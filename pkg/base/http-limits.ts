@@ -1,12 +1,12 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** How long a client may take nothing of an answer that is complete, or send nothing of a request's body. */
+/** How long a client may stall while reading a complete response or sending a request body. */
 const stalledMs = 60_000;
 
 /**
- * What a client may cost one of Node's HTTP servers while it sends nothing. The figures are those of upstream's API
- * server; Node looks for unfinished headers every 30 s. `keepAlive` is TCP's.
+ * Timeouts for idle clients, with the values of the upstream API server. Node checks for incomplete headers every 30 s.
+ * `keepAlive` is TCP keep-alive.
  */
 export const httpLimits = {
   handshakeTimeout: 32_000,
@@ -16,32 +16,33 @@ export const httpLimits = {
   keepAliveInitialDelay: 180_000,
 } as const;
 
-/** Responses whose whole body is given, although not all of it is written. */
+/** Responses whose body is fully known but not yet fully written. */
 const complete = new WeakSet<ServerResponse>();
 
 /**
- * Ends connections whose client has stalled for a minute. A response that is not complete is not touched: its handler may
- * still be at work, and a watch may have no changes to send.
+ * Closes connections whose client has stalled for a minute. Incomplete responses are left alone: the handler may still
+ * be running, or a watch may have no events to send.
  */
 export function endStalledClients(server: Server): void {
   server.timeout = stalledMs;
   server.on('request', (_request: IncomingMessage, response: ServerResponse) => {
-    // Node ends by itself what has no listener: connections that are between requests.
+    // Node closes connections without a timeout listener, which are those between requests.
     response.on('timeout', onTimeout);
   });
 }
 function onTimeout(this: ServerResponse, socket: Socket): void {
-  // A response that has begun before its request is complete is a conversation, which may pause: a watch of etcd's gateway.
+  // A response that starts before the request ends is a bidirectional stream, such as an etcd gateway watch, and may be
+  // idle.
   const waitsForBody = !this.req.complete && !this.headersSent;
   if (this.writableEnded || complete.has(this) || waitsForBody) socket.destroy();
 }
 
-/** What is written at once of a long body. */
+/** The chunk size for large bodies. */
 const pieceBytes = 64 * 1024;
 
 /**
- * Ends a response with `body`, piece by piece. Node does not see whether a client takes anything of one long piece: a
- * slow client would look like one that has stalled.
+ * Writes `body` in chunks and ends the response. Node cannot see progress within one large write, so a slow client
+ * would appear stalled.
  */
 export function endInChunks(response: ServerResponse, body: Buffer): void {
   complete.add(response);

@@ -3,8 +3,8 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 let context: SecureContext | undefined;
 
 /**
- * Options of an HTTPS request to a server of this machine whose certificate does not matter, such as that of a health
- * check. The TLS settings are made once: for each request they are a third of its cost.
+ * Returns HTTPS options that skip certificate verification, for local requests such as health checks. The secure
+ * context is cached, because creating one accounts for a third of the cost of a request.
  */
 export function insecureTlsOptions(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
   context ??= createSecureContext();

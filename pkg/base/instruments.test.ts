@@ -2,7 +2,7 @@ import { Counter, exponentialBounds, Histogram } from './instruments.ts';
 import { createRegistry } from './metrics.ts';
 import { VirtualClock } from './clock.ts';
 
-test('instruments appear in the text format, with buckets that add up', async () => {
+test('metrics are rendered in text format with cumulative buckets', async () => {
   const calls = new Counter('calls_total', 'Calls.', ['code', 'verb']);
   const times = new Histogram('call_seconds', 'Time of a call.', ['verb'], [0.1, 1]);
   calls.add(['200', 'GET']);
@@ -26,7 +26,7 @@ test('instruments appear in the text format, with buckets that add up', async ()
     expect(text.split('\n')).toContain(line);
 });
 
-test('work is timed whatever becomes of it', async () => {
+test('work is timed whether it succeeds or fails', async () => {
   const clock = new VirtualClock(0);
   const times = new Histogram('work_seconds', 'Time of work.', ['succeeded'], exponentialBounds(1, 10, 2));
   const label = (succeeded: boolean): readonly string[] => [String(succeeded)];

@@ -2,8 +2,8 @@ import type { Clock } from './clock.ts';
 import { copyString } from './copy-string.ts';
 
 /**
- * What a process counts and times for its /metrics, which a `Registry` prints. Names and labels are upstream's, because
- * dashboards and alerts ask for them.
+ * A Prometheus metric, rendered by a `Registry`. Names and labels match upstream, because dashboards and alerts depend
+ * on them.
  */
 export interface Instrument {
   readonly name: string;
@@ -21,7 +21,7 @@ export interface InstrumentRow {
 
 export type Reading = Omit<InstrumentRow, 'suffix'>;
 
-/** An instrument that is read when it is shown. A number stands for the one series without labels. */
+/** Creates a metric that is computed at scrape time. A plain number is a single series without labels. */
 export function reading(
   type: 'counter' | 'gauge',
   name: string,
@@ -40,7 +40,7 @@ export function reading(
   };
 }
 
-/** Returns how often each word is there. */
+/** Counts the occurrences of each value. */
 export function tally(words: readonly string[], labels: (word: string) => Reading['labels']): readonly Reading[] {
   const counts = new Map<string, number>();
   for (const word of words) counts.set(word, (counts.get(word) ?? 0) + 1);
@@ -49,22 +49,22 @@ export function tally(words: readonly string[], labels: (word: string) => Readin
 
 const all: Instrument[] = [];
 
-/** Shows an instrument on the /metrics of whatever process loads its module. */
+/** Adds a metric to /metrics in every process that loads its module. */
 export function published<T extends Instrument>(instrument: T): T {
   all.push(instrument);
   return instrument;
 }
 
-/** Every published instrument of the modules that this process has loaded. */
+/** Returns the published metrics of all loaded modules. */
 export function instruments(): readonly Instrument[] {
   return all;
 }
 
-/** Series of one instrument beyond this share one series, whose labels are all `other`. */
+/** The maximum number of series per metric. Further series are merged into one whose labels are all `other`. */
 export const seriesMax = 10_000;
 const labelLengthMax = 512;
 
-/** Values by the values of their labels. */
+/** Series, keyed by label values. */
 class Cells<T> {
   readonly #names: readonly string[];
   readonly #make: () => T;
@@ -72,7 +72,7 @@ class Cells<T> {
   constructor(names: readonly string[], make: () => T) {
     this.#names = names;
     this.#make = make;
-    // The one series without labels is shown from the start, so that its first increase is one.
+    // Export a metric without labels from the start, so that its first increment is visible.
     if (names.length === 0) this.of([]);
   }
 
@@ -98,7 +98,7 @@ class Cells<T> {
   }
 }
 
-/** One series of a Count. Kept by the caller, it counts without looking the labels up. */
+/** One series of a Counter. Callers can keep it to avoid the label lookup. */
 export interface CounterSeries {
   value: number;
 }
@@ -122,11 +122,11 @@ export class Counter implements Instrument {
   set(labels: readonly string[], value: number): void {
     this.#cells.of(labels).value = value;
   }
-  /** The series of these labels, which is shown from now on. */
+  /** Returns the series for these labels, creating it if needed. */
   cell(labels: readonly string[] = []): CounterSeries {
     return this.#cells.of(labels);
   }
-  /** Forgets all series. */
+  /** Removes all series. */
   clear(): void {
     this.#cells.clear();
   }
@@ -135,7 +135,7 @@ export class Counter implements Instrument {
   }
 }
 
-/** Upstream's usual bounds of a request, in seconds. */
+/** The default upstream buckets for request durations, in seconds. */
 const requestSeconds = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10] as const;
 
 /** `count` bounds, each `factor` times the one before. */
@@ -143,11 +143,11 @@ export function exponentialBounds(start: number, factor: number, count: number):
   return Array.from({ length: count }, (_, index) => Number((start * factor ** index).toPrecision(12)));
 }
 
-/** One series of a Histogram. Kept by the caller, it observes without looking the labels up. */
+/** One series of a Histogram. Callers can keep it to avoid the label lookup. */
 export class HistogramSeries {
-  /** The last one is infinite. */
+  /** The last bound is infinite. */
   readonly #bounds: readonly number[];
-  /** The observations of each bucket, without those of the buckets below. */
+  /** Observations per bucket, not cumulative. */
   readonly counts: number[];
   sum = 0;
   constructor(bounds: readonly number[]) {
@@ -184,12 +184,12 @@ export class Histogram implements Instrument {
   observe(value: number, labels: readonly string[] = []): void {
     this.#cells.of(labels).observe(value);
   }
-  /** The series of these labels, which is shown from now on. */
+  /** Returns the series for these labels, creating it if needed. */
   cell(labels: readonly string[] = []): HistogramSeries {
     return this.#cells.of(labels);
   }
 
-  /** Times the work, whatever becomes of it. `labels` is called with whether it succeeded. */
+  /** Times `work`, whether it succeeds or fails. `labels` receives the outcome. */
   async time<T>(
     clock: Pick<Clock, 'monotonicMs'>,
     labels: (succeeded: boolean) => readonly string[],
@@ -222,7 +222,7 @@ export class Histogram implements Instrument {
   }
 }
 
-/** How long it is until a moment, in seconds; nothing is shown before that moment is known. */
+/** A gauge of the seconds until a deadline. It has no series until the deadline is set. */
 export class TimeLeft implements Instrument {
   readonly name: string;
   readonly help: string;

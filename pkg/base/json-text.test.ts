@@ -10,7 +10,7 @@ describe('jsonText', () => {
     );
   });
 
-  test('keeps whole numbers that a double cannot hold', () => {
+  test('preserves integers that a double cannot hold', () => {
     expect(
       jsonText({ a: 9223372036854775807n, b: [-9223372036854775808n, 1e21, 1e-7], c: undefined, d: [undefined] }),
     ).toBe('{"a":9223372036854775807,"b":[-9223372036854775808,1e+21,1e-7],"d":[null]}');
@@ -51,7 +51,7 @@ describe('keepText', () => {
     );
   });
 
-  test('does not change how others see the value', () => {
+  test('does not affect other uses of the value', () => {
     expect(value).toEqual({ b: 1, 9: 'A', 10: '<' });
     expect(JSON.stringify({ ...value })).toBe('{"9":"A","10":"<","b":1}');
     expect(JSON.stringify(value)).toBe('{"9":"A","10":"<","b":1}');

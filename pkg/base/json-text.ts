@@ -89,7 +89,7 @@ export function keepText<T extends object>(value: T, text: string): T {
   const usual = jsonText(value);
   if (text === usual) return value;
   keptTexts.set(value, text);
-  // JSON.stringify calls toJSON where there is one; by this, jsonText sees that a value has a kept text.
+  // JSON.stringify calls toJSON, which is how jsonText detects a value with preserved text.
   if (markupSafe(withoutWhitespace(text)) !== usual && !Object.hasOwn(value, 'toJSON'))
     Object.defineProperty(value, 'toJSON', noteKeptText);
   return value;

@@ -1,7 +1,7 @@
 import { keyPairErrors } from './key-pair.ts';
 import { createCa } from '../pki/certificates.ts';
 
-test('a certificate and its key', async () => {
+test('validates a certificate against its key', async () => {
   const day = 86_400_000;
   const [own, other] = [await createCa('a', 0, day), await createCa('b', 0, day)];
   const block = (type: string): string => `-----BEGIN ${type}-----\nAA==\n-----END ${type}-----\n`;

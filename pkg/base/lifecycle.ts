@@ -1,6 +1,6 @@
 import { linkSignal } from './signals.ts';
 
-/** A part of a process. `run` resolves only when everything that it started has stopped. */
+/** A long-running service. `run` resolves only when everything that it started has stopped. */
 export interface Runnable {
   readonly name: string;
   run(signal: AbortSignal): Promise<void>;

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
 
-/** Runs two programs in a process of their own; the first does `work` and ends, the second runs until it is stopped. */
+/** Runs two components in one child process. The first does `work` and exits; the second runs until it is stopped. */
 function runBoth(work: string): { readonly status: number | null; readonly stdout: string } {
   const directory = mkdtempSync(path.join(tmpdir(), 'main-'));
   const outfile = path.join(directory, 'both.cjs');
@@ -34,6 +34,6 @@ void runMain(silentLogger, async (signal) => {
 test.each([
   ['ends', '', 0],
   ['fails', 'throw new Error("x");', 1],
-])('when one program of a process %s, the others are stopped before the process exits', (_, work, status) => {
+])('when one component of a process %s, the others are stopped before the process exits', (_, work, status) => {
   expect(runBoth(work)).toMatchObject({ status, stdout: 'stopped in order' });
 });

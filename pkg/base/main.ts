@@ -6,13 +6,13 @@ import { OptionError } from './option-error.ts';
 /** Long enough for a whole cluster to start. */
 const startupCollectionMs = 25_000;
 
-/** The programs of this process that run. Most processes have one. */
+/** The components running in this process. Most processes have one. */
 const running = new Set<AbortController>();
 
 /**
- * Runs a program until SIGTERM or SIGINT and exits: with 0 after a graceful shutdown, 1 after a failure, 2 for bad
- * flags (an OptionError, printed on one line). A second signal exits at once with 130. Of several programs in one
- * process the first one that ends stops the others, and the last one exits.
+ * Runs a component until SIGTERM or SIGINT, then exits with 0 after a graceful shutdown, 1 after a failure, or 2 for
+ * invalid flags (an OptionError, printed on one line). A second signal exits immediately with 130. If a process hosts
+ * several components, the first to end stops the others, and the last one exits the process.
  */
 export async function runMain(logger: Logger, main: (signal: AbortSignal) => Promise<void>): Promise<void> {
   const controller = new AbortController();
@@ -52,6 +52,6 @@ export async function runMain(logger: Logger, main: (signal: AbortSignal) => Pro
     }
   }
   running.delete(controller);
-  for (const other of running) other.abort(new Error('another program of this process has ended'));
+  for (const other of running) other.abort(new Error('another component in this process has exited'));
   if (running.size === 0) process.exit();
 }

@@ -7,7 +7,7 @@ const lags = async (register: ReturnType<typeof createRegistry>): Promise<readon
     Number(value),
   );
 
-test('delays of the event loop are recorded between two scrapes', async () => {
+test('event loop lag is recorded between two scrapes', async () => {
   const register = createRegistry();
   const first = await lags(register);
   expect(first).toHaveLength(8);

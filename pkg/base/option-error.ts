@@ -1,4 +1,4 @@
-/** What a user wrote, as a flag or in a file, is not valid. Programs print the message on one line and exit with 2. */
+/** A flag or configuration file is invalid. Commands print the message on one line and exit with code 2. */
 export class OptionError extends Error {
   readonly code = 'BAD_OPTION';
 }

@@ -4,11 +4,11 @@ import { OptionError } from './option-error.ts';
 
 export { OptionError };
 
-/** One row of a process's option table. Flag names are upstream's; `prose` is ours and feeds --help. */
+/** One flag in a command's option table. Names match upstream. The description is shown by --help. */
 export interface OptionRow {
   readonly name: string;
   readonly type: 'string' | 'int' | 'float' | 'bool' | 'duration' | 'list' | 'map';
-  /** As typed on a command line. Without it, the option has no value unless it is given. */
+  /** The default value, as typed on a command line. Without it, the option is unset by default. */
   readonly default?: string;
   readonly prose: string;
   readonly short?: string;
@@ -16,7 +16,7 @@ export interface OptionRow {
   readonly ignored?: boolean;
   /** The heading in --help. */
   readonly group?: string;
-  /** Left out of --help: only programs of ours give it. */
+  /** Hidden from --help, for internal use. */
   readonly hidden?: boolean;
 }
 
@@ -35,7 +35,7 @@ export class Options {
     this.args = args;
   }
   #text(name: string): string | undefined {
-    if (!this.#rows.has(name)) throw new Error(`no option --${name} in the table`);
+    if (!this.#rows.has(name)) throw new Error(`option --${name} is not defined`);
     const value = this.#values.get(name);
     return typeof value === 'string' ? value : value?.join(',');
   }
@@ -56,7 +56,7 @@ export class Options {
   }
   int(name: string): number {
     const text = this.string(name);
-    if (!/^-?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not a whole number`);
+    if (!/^-?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not an integer`);
     return Number(text);
   }
   float(name: string): number {
@@ -66,14 +66,14 @@ export class Options {
   }
   bool(name: string): boolean {
     const text = this.#text(name) ?? 'false';
-    if (text !== 'true' && text !== 'false') throw new OptionError(`--${name}: "${text}" is neither true nor false`);
+    if (text !== 'true' && text !== 'false') throw new OptionError(`--${name}: "${text}" must be true or false`);
     return text === 'true';
   }
   durationMs(name: string): number {
     try {
       return parseDurationMs(this.string(name));
     } catch (cause) {
-      throw new OptionError(`--${name}: "${this.string(name)}" is not a duration such as 30s`, { cause });
+      throw new OptionError(`--${name}: "${this.string(name)}" is not a valid duration (for example, 30s)`, { cause });
     }
   }
   list(name: string): readonly string[] {
@@ -95,7 +95,7 @@ export class Options {
     return new Map(
       this.list(name).map((pair) => {
         const at = pair.indexOf('=');
-        if (at < 0) throw new OptionError(`--${name}: "${pair}" is not key=value`);
+        if (at < 0) throw new OptionError(`--${name}: "${pair}" must have the form key=value`);
         return [pair.slice(0, at), pair.slice(at + 1)];
       }),
     );
@@ -117,7 +117,7 @@ export interface CommandOptions {
 export function parseOptions(table: CommandOptions, argv: readonly string[]): Options {
   const command = new Command(table.name)
     .description(table.prose)
-    .version(table.version, '--version', 'print the version and exit')
+    .version(table.version, '--version', 'Print the version and exit.')
     .allowExcessArguments(true)
     .exitOverride((err) => {
       process.exit(err.exitCode === 0 ? 0 : 2);
@@ -142,7 +142,7 @@ function attributeName(name: string): string {
 function commanderOption(row: OptionRow): Option {
   const short = row.short === undefined ? '' : `-${row.short}, `;
   const fallback = row.default === undefined || row.default === '' ? '' : ` (default ${row.default})`;
-  const note = row.ignored ? ' Accepted for compatibility; changes nothing.' : '';
+  const note = row.ignored ? ' Accepted for compatibility; has no effect.' : '';
   const option = new Option(`${short}--${row.name} <${row.type}>`, `${row.prose}${note}${fallback}`);
   option.attributeName = () => attributeName(row.name);
   // --no-trunc is a flag by that name, not the opposite of --trunc.

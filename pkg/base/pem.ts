@@ -5,7 +5,7 @@ export function pemBlocks(text: string): readonly string[] {
   return text.match(/-----BEGIN [^-]+-----[\s\S]+?-----END [^-]+-----/g) ?? [];
 }
 
-/** Reads PEM that is the same as last time once: control planes of one process share their keys and certificates. */
+/** Caches the last parse result. Control planes in one process share their keys and certificates. */
 export function memoizeLast<Parsed>(read: (text: string) => Parsed): (text: string) => Parsed {
   let last: { readonly text: string; readonly parsed: Parsed } | undefined;
   return (text) => {

@@ -5,25 +5,25 @@ import { PersistentShell } from './persistent-shell.ts';
 
 const shell = new PersistentShell();
 
-test('a program gets its input, and its output, errors and exit code come back apart', async () => {
+test('passes stdin to a command and returns stdout, stderr and the exit code separately', async () => {
   const script = 'cat; echo "$0" >&2; exit 3';
   expect(await shell.run('sh', ['-c', script, "it's"], 'line\n$HOME')).toEqual({
     code: 3,
     stdout: 'line\n$HOME',
     stderr: "it's\n",
   });
-  // The same files serve the next one, which has no input.
+  // The next command reuses the same files and has no input.
   expect(await shell.run('sh', ['-c', script, ''])).toEqual({ code: 3, stdout: '', stderr: '\n' });
   expect(await shell.run('no-such-program', [])).toMatchObject({ code: 127, stdout: '' });
 });
 
-test('long outputs of programs that run at the same time do not mix', async () => {
+test('large outputs of concurrent commands are not interleaved', async () => {
   const long = (letter: string): string => letter.repeat(200_000);
   const results = await Promise.all(['a', 'b', 'c'].map((letter) => shell.run('cat', [], long(letter))));
   expect(results.map(({ stdout }) => stdout)).toEqual(['a', 'b', 'c'].map(long));
 });
 
-test('a program is the one on the PATH, although the shell has one of that name', async () => {
+test('runs the executable on PATH rather than a shell builtin of the same name', async () => {
   const [directory, before] = [mkdtempSync(path.join(tmpdir(), 'programs-')), process.env['PATH']];
   writeFileSync(path.join(directory, 'true'), '#!/bin/sh\necho "the program $1"\n', { mode: 0o755 });
   process.env['PATH'] = `${directory}:${before ?? ''}`;

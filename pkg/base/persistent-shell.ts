@@ -6,7 +6,7 @@ import path from 'node:path';
 import type { Writable } from 'node:stream';
 
 export interface ShellResult {
-  /** 127 when there is no such program. */
+  /** 127 if the command is not found. */
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
@@ -20,25 +20,25 @@ interface Pending {
 
 interface Shell {
   readonly stdin: Writable;
-  /** Its answers: this process lives on as long as one is awaited. */
+  /** The shell's result pipe. It keeps this process alive while a command is pending. */
   readonly answers: Pick<Socket, 'ref' | 'unref'>;
   readonly pending: Map<number, Pending>;
 }
 
-/** Longer files are emptied at once, and not only when the next program uses them. */
+/** Larger output files are truncated immediately instead of on their next use. */
 const keptChars = 64 * 1024;
 
-/** A word as a POSIX shell reads it back, whatever is in it. */
+/** Quotes a string as a single POSIX shell argument. */
 export function shellQuote(word: string): string {
   return `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /**
- * Runs short programs through one shell that stays: it is small, so that starting a process from it costs a tenth of
- * starting one from here, which would stop the event loop for milliseconds each time. Programs run in parallel. The
- * shell is started when first needed and ends with this process.
+ * Runs short commands through one long-lived shell. Forking the small shell costs a tenth as much as forking this
+ * process, which would block the event loop for milliseconds. Commands run concurrently. The shell starts on first use
+ * and exits with this process.
  *
- *   to the shell:    ('ip' 'route' < /dev/null > FOLDER/7.out 2> FOLDER/7.err; printf '7 %d\0' $?) &
+ *   to the shell:    ('ip' 'route' < /dev/null > DIR/7.out 2> DIR/7.err; printf '7 %d\0' $?) &
  *   from the shell:  7 0 NUL
  */
 export class PersistentShell {
@@ -48,7 +48,7 @@ export class PersistentShell {
   readonly #paths = new Map<string, string>();
   #slots = 0;
 
-  /** Rejects only when the shell itself ends. */
+  /** Rejects only if the shell itself exits. */
   run(command: string, args: readonly string[], input = ''): Promise<ShellResult> {
     const directory = (this.#directory ??= privateDirectory());
     const slot = this.#free.pop() ?? this.#slots++;
@@ -59,14 +59,14 @@ export class PersistentShell {
       this.#shell ??= this.#start(directory);
       this.#shell.pending.set(slot, { input, resolve, reject });
       this.#shell.answers.ref();
-      // "jobs" collects the processes that have ended since.
+      // "jobs" reaps the processes that have exited.
       this.#shell.stdin.write(
         `jobs > /dev/null; (${[this.#placeOf(command), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
       );
     });
   }
 
-  /** A shell has programs of its own. In Debian's busybox that is another `ip`, too; a path leads to no such program. */
+  /** Resolves the command to a path to bypass shell builtins. Debian's BusyBox shell has its own `ip`, for example. */
   #placeOf(command: string): string {
     const known = this.#paths.get(command);
     if (known !== undefined || command.includes('/')) return known ?? command;
@@ -90,13 +90,13 @@ export class PersistentShell {
     });
     child.once('error', leave).once('exit', leave);
     child.stdin.on('error', leave);
-    // Its commands outlive a shell that was killed, and still answer: this comes after the last one.
+    // Commands outlive a killed shell and still report results. 'close' is emitted after the last one.
     child.once('close', () => {
-      for (const { reject } of shell.pending.values()) reject(new Error('the shell ended before it ran the command'));
+      for (const { reject } of shell.pending.values()) reject(new Error('the shell exited before running the command'));
     });
     child.unref();
     (child.stdin as Socket).unref();
-    // It ends after this process, however that does.
+    // The shell outlives this process, so it cleans up even after a crash.
     child.stdin.write(`trap 'rm -rf ${directory}' EXIT\n`);
     return shell;
   }
@@ -126,8 +126,8 @@ function isExecutable(file: string): boolean {
 }
 
 /**
- * In /run if possible, which is in memory and ends with the machine or container: one whose power goes leaves nothing.
- * Only root can write there, and not in every container.
+ * Prefers /run, which is in memory and so leaves nothing behind after a power loss. It is writable only by root, and
+ * not in every container.
  */
 function privateDirectory(): string {
   try {

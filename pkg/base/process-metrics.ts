@@ -11,8 +11,8 @@ const gcKinds = new Map([
 ]);
 
 /**
- * What this process uses of its machine and of Node. The names with process_ are those of all Prometheus clients, the
- * others are prom-client's, for which there are dashboards.
+ * Process and Node.js runtime metrics. The process_ names are standard across Prometheus clients. The others match
+ * prom-client, so existing dashboards work.
  */
 export function processMetrics(): readonly Instrument[] {
   return [...cpuAndStart(), ...memoryAndFiles(), ...activity(), ...heap(), version(), garbageCollection()];
@@ -39,7 +39,7 @@ function cpuAndStart(): readonly Instrument[] {
   ];
 }
 
-/** Other systems than Linux show only the memory. */
+/** On systems other than Linux, only memory is reported. */
 function memoryAndFiles(): readonly Instrument[] {
   const resident = (value: () => number): Instrument =>
     reading('gauge', 'process_resident_memory_bytes', 'Resident memory size in bytes.', value);
@@ -52,14 +52,14 @@ function memoryAndFiles(): readonly Instrument[] {
     reading('gauge', 'process_virtual_memory_bytes', 'Virtual memory size in bytes.', () => kibibytes('VmSize')),
     reading('gauge', 'process_heap_bytes', 'Process heap size in bytes.', () => kibibytes('VmData')),
     reading('gauge', 'process_open_fds', 'Number of open file descriptors.', () => {
-      // One of them reads the folder.
+      // Exclude the descriptor that is used to read the directory.
       return readdirSync('/proc/self/fd').length - 1;
     }),
     reading('gauge', 'process_max_fds', 'Maximum number of open file descriptors.', () => filesMax),
   ];
 }
 
-/** Node's own lists of what it waits for. The last two have no public name. */
+/** Node's lists of active resources, handles and requests. The last two have no public API. */
 function activity(): readonly Instrument[] {
   const node = process as unknown as {
     readonly _getActiveHandles: () => readonly object[];

@@ -1,22 +1,22 @@
 /**
- * The gRPC method by which our members of the store report their state. Upstream's members do not have it. Both
+ * The gRPC method through which Coxswain's etcd members report their Raft state. Upstream etcd does not have it. Both
  * messages are JSON.
  */
 export const raftStatePath = '/coxswain.Raft/State';
 
-/** One slot of a member's log. Empty ones begin a term; the contents of others are left out. */
+/** Summary of one Raft log entry, without its contents. An empty entry starts a term. */
 export type RaftEntrySummary = readonly [index: number, term: number, bytes: number];
 
-/** What only a member itself knows. Ids are hexadecimal, as etcdctl shows them; '' is none. */
+/** The Raft state of one member. IDs are hexadecimal, as in etcdctl, and '' means none. */
 export interface RaftState {
   readonly role: 'follower' | 'preCandidate' | 'candidate' | 'leader';
   readonly vote: string;
   readonly lastIndex: number;
-  /** The end of the log, in order. */
+  /** The last entries of the log, in order. */
   readonly entries: readonly RaftEntrySummary[];
 }
 
-/** What every etcd reports, upstream's too. */
+/** The status that any etcd reports, including upstream. */
 export interface MemberStatus {
   readonly version: string;
   readonly leader: string;
@@ -29,15 +29,15 @@ export interface StoreMember {
   readonly id: string;
   readonly name: string;
   readonly isLearner: boolean;
-  /** Absent while it does not answer. */
+  /** Absent while the member is unreachable. */
   readonly status?: MemberStatus;
-  /** Absent also where the member is another etcd. */
+  /** Also absent if the member runs upstream etcd. */
   readonly raft?: RaftState;
 }
 
-/** The members of the store behind an API server, at one moment: what `/debug/raft` answers. */
+/** The response of `/debug/raft`: a snapshot of the etcd members behind an API server. */
 export interface EtcdClusterStatus {
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly at: number;
   readonly members: readonly StoreMember[];
 }

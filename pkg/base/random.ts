@@ -1,4 +1,4 @@
-/** The only source of randomness: a constructor argument, so that tests and the simulator can replace it. */
+/** The only source of randomness. It is injected so that tests and the simulator can replace it. */
 export interface Random {
   /** Uniform in [0, 1). */
   next(): number;

@@ -1,21 +1,21 @@
 import type { Instrument, InstrumentRow } from './instruments.ts';
 
-/** The instruments of one page of metrics. It prints them in Prometheus' text format, version 0.0.4. */
+/** A set of metrics, rendered in the Prometheus text format, version 0.0.4. */
 export class Registry {
   readonly contentType = 'text/plain; version=0.0.4; charset=utf-8';
   readonly #instruments = new Map<string, Instrument>();
 
-  /** Throws for another instrument with the same name: no scraper reads a page with both. */
+  /** Throws on a duplicate metric name, which scrapers would reject. */
   register(...instruments: readonly Instrument[]): void {
     for (const instrument of instruments) {
       const { name } = instrument;
       if ((this.#instruments.get(name) ?? instrument) !== instrument)
-        throw new Error(`there is a metric ${name} already`);
+        throw new Error(`metric ${name} is already registered`);
       this.#instruments.set(name, instrument);
     }
   }
 
-  /** All are read at the same time, in the order of their registration. */
+  /** Collects all metrics concurrently and renders them in registration order. */
   async metrics(): Promise<string> {
     const texts = await Promise.all([...this.#instruments.values()].map(textOf));
     return `${texts.join('\n\n')}\n`;

@@ -5,7 +5,7 @@ import { threadId } from 'node:worker_threads';
 import { errorCode } from './errors.ts';
 
 export interface ReplaceOptions {
-  /** The exact mode of the new file, whatever the umask. Without it: 0666 less the umask. */
+  /** The exact mode of the new file, regardless of the umask. Defaults to 0666 with the umask applied. */
   readonly mode?: number;
 }
 
@@ -64,7 +64,7 @@ export async function replaceFile(
   await syncDirectory(path.dirname(file));
 }
 
-/** `replaceFile` for code that cannot wait. It blocks the event loop until the disk has the file. */
+/** Synchronous `replaceFile`. It blocks the event loop until the file is on disk. */
 export function replaceFileSync(file: string, content: string | Uint8Array, { mode }: ReplaceOptions = {}): void {
   const temporary = temporaryName(file);
   rmSync(temporary, { force: true });

@@ -1,4 +1,4 @@
-/** The most recent items that fit a limit of items and a limit of bytes. Adding one takes constant time. */
+/** A ring buffer bounded by item count and by bytes. Adding an item takes constant time. */
 export class Ring<T> {
   readonly #items: (T | undefined)[] = [];
   readonly #bytes: number[] = [];
@@ -12,7 +12,7 @@ export class Ring<T> {
     this.#bytesMax = bytesMax;
   }
 
-  /** An item that exceeds the limit of bytes by itself is dropped. */
+  /** Drops an item that exceeds the byte limit on its own. */
   push(item: T, bytes = 0): void {
     if (bytes > this.#bytesMax) return;
     while (this.#count === this.#size || this.#total + bytes > this.#bytesMax) {
@@ -27,7 +27,7 @@ export class Ring<T> {
     this.#total += bytes;
   }
 
-  /** The oldest first. */
+  /** Returns the items, oldest first. */
   items(): readonly T[] {
     return Array.from({ length: this.#count }, (_, i) => this.#items[(this.#oldest + i) % this.#size] as T);
   }

@@ -49,11 +49,11 @@ test.each([
     "x509: cannot validate certificate for 127.0.0.1 because it doesn't contain any IP SANs",
   ],
   ['10.0.0.1', { ipAddresses: ['127.0.0.1'] }, 'x509: certificate is valid for 127.0.0.1, not 10.0.0.1'],
-])('%s by a certificate for %j: %s', async (host, names, expected) => {
+])('verifying %s against a certificate for %j: %s', async (host, names, expected) => {
   expect(await fault(host, names)).toBe(expected);
 });
 
-test('an authority that another one has signed can be trusted by itself', async () => {
+test('an intermediate CA can be trusted without its root', async () => {
   const middle = await createCertificate(await ca, {
     commonName: 'department',
     usages: ['server auth'],

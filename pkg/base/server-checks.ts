@@ -2,12 +2,12 @@ import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { ConnectionOptions, PeerCertificate } from 'node:tls';
 
-/** A certificate may be for `*.example.com`, with the star as the whole first part of the name. */
+/** A wildcard must be the whole first label, as in `*.example.com`. */
 const nameRules = { subject: 'never', partialWildcards: false } as const;
 
 /**
- * Checks whether a certificate is for the host, as Go does: only alternative names count, never the Common Name. Returns
- * an error with Go's message.
+ * Verifies the host name as Go does: only subject alternative names count, never the Common Name. Returns an error with
+ * Go's message.
  */
 export function checkServerName(host: string, { raw }: Pick<PeerCertificate, 'raw'>): Error | undefined {
   const certificate = new X509Certificate(raw);
@@ -28,8 +28,8 @@ export function checkServerName(host: string, { raw }: Pick<PeerCertificate, 'ra
 }
 
 /**
- * For every TLS client: verifies servers as Kubernetes' programs do. Node accepts a Common Name, and refuses an
- * authority that another one has signed unless that one is trusted, too; Go trusts each certificate of the bundle.
+ * TLS client options that verify servers as Kubernetes components do. By default, Node accepts a Common Name and
+ * rejects an intermediate CA unless its root is also trusted. Go trusts every certificate in the bundle.
  */
 export const serverChecks: Readonly<Pick<ConnectionOptions, 'checkServerIdentity'>> & {
   readonly allowPartialTrustChain: true;

@@ -1,7 +1,7 @@
 import { Cancellation } from './signals.ts';
 
-describe('a cancellation', () => {
-  test('reaches the parts that asked before it, and those that ask later', () => {
+describe('Cancellation', () => {
+  test('aborts signals obtained before and after it is cancelled', () => {
     const cancellation = new Cancellation();
     const reason = new Error('the client has gone');
     const early = cancellation.signal;

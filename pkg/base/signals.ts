@@ -33,14 +33,10 @@ export function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
-/**
- * An AbortController whose signal is made when it is asked for. Most requests end before any part of them needs to know
- * when they are cancelled.
- */
+/** An AbortController that creates its signal lazily. Most requests finish without ever using the signal. */
 export class Cancellation {
-  /** Made when somebody asks for the signal, since most are never used. */
   #controller: AbortController | undefined;
-  /** Undefined: not aborted. */
+  /** Undefined until aborted. */
   #reason: Error | undefined;
   get aborted(): boolean {
     return this.#reason !== undefined;
@@ -48,7 +44,7 @@ export class Cancellation {
   get signal(): AbortSignal {
     if (this.#controller === undefined) {
       this.#controller = new AbortController();
-      // Many parts of one request wait for this signal; that many listeners are not a leak.
+      // Many stages of one request listen to this signal, so many listeners are not a leak.
       setMaxListeners(0, this.#controller.signal);
       if (this.#reason !== undefined) this.#controller.abort(this.#reason);
     }

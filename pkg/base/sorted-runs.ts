@@ -1,18 +1,19 @@
 import { must } from './assert.ts';
 
-/** A longer run is divided, so that an insertion moves this many pointers at most, however many items there are. */
+/** Longer runs are split, which bounds the cost of an insertion regardless of the total size. */
 const runMax = 512;
 
 /**
- * Items in the order of their keys, in sorted runs that follow each other:
+ * A sorted collection, stored as consecutive sorted runs:
  *
- *   [ [a, b, c] [d, f] [k, m, z] ]   insert e: binary search for the run [d, f], then within it; a long run is divided
+ *   [ [a, b, c] [d, f] [k, m, z] ]   insert e: binary search for the run [d, f], then within it; split a long run
  *
- * An insertion and a removal cost two binary searches, a range its length. 100k items are about 400 runs.
+ * Insertion and removal take two binary searches. A range takes time linear in its length. 100k items make about 400
+ * runs.
  */
 export class SortedRuns<T> {
   readonly #order: (item: T, key: string) => number;
-  /** None is empty. */
+  /** No run is empty. */
   #runs: T[][] = [];
   /** `order` compares an item with a key, as for `sort`. */
   constructor(order: (item: T, key: string) => number) {
@@ -26,12 +27,12 @@ export class SortedRuns<T> {
   forEachIn(run: number, visit: (item: T) => void): void {
     this.#runs[run]?.forEach(visit);
   }
-  /** Replaces all items by these, which are in order. */
+  /** Replaces the contents with items that are already sorted. */
   load(sorted: readonly T[]): void {
     this.#runs = [];
     for (let at = 0; at < sorted.length; at += runMax / 2) this.#runs.push(sorted.slice(at, at + runMax / 2));
   }
-  /** Inserts an item whose key is not there yet. */
+  /** Inserts an item. Its key must not be present. */
   insert(item: T, key: string): void {
     const at = this.#runOf(key);
     const run = this.#runs[at];
@@ -42,7 +43,7 @@ export class SortedRuns<T> {
     run.splice(this.#lowerBound(run, key), 0, item);
     if (run.length > runMax) this.#runs.splice(at + 1, 0, run.splice(run.length >> 1));
   }
-  /** Removes the item of a key that is there. */
+  /** Removes the item with this key, which must be present. */
   remove(key: string): void {
     const at = this.#runOf(key);
     const run = must(this.#runs[at], 'the run of a known key');
@@ -50,8 +51,8 @@ export class SortedRuns<T> {
     if (run.length === 0) this.#runs.splice(at, 1);
   }
   /**
-   * Yields the items from the key `first` on and before `end`, or all that follow. They must not change during the
-   * iteration.
+   * Yields the items with keys in [first, end), or from `first` onward if `end` is undefined. The collection must not
+   * change during iteration.
    */
   *between(first: string, end: string | undefined): Generator<T, void, undefined> {
     for (let at = this.#runOf(first); at < this.#runs.length; at++) {
@@ -63,7 +64,7 @@ export class SortedRuns<T> {
       }
     }
   }
-  /** Returns the same items as an array, without a look at each. */
+  /** Like `between`, but copies whole runs into an array. */
   slice(first: string, end: string | undefined): T[] {
     const last = end === undefined ? this.#runs.length - 1 : this.#runOf(end);
     return this.#runs

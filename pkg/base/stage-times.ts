@@ -1,7 +1,7 @@
 import type { Clock } from './clock.ts';
 import type { Step } from './step.ts';
 
-/** The parts of one piece of work as they end, one after another. Exists only while a page follows the cluster. */
+/** Records the durations of consecutive stages of one operation. Used only while a dashboard is connected. */
 export class StageTimes {
   readonly parts: NonNullable<Step['parts']>[number][] = [];
   readonly startMs: number;
@@ -16,7 +16,7 @@ export class StageTimes {
     return this.#lastMs - this.startMs;
   }
 
-  /** What has been done since the last mark was `name`. */
+  /** Ends the current stage and records it as `name`. */
   mark(name: string, says?: string): void {
     const nowMs = this.#clock.monotonicMs();
     this.parts.push({ name, tookMs: nowMs - this.#lastMs, ...(says !== undefined && { says }) });

@@ -13,7 +13,6 @@ class Notes implements StepRecorder {
     this.steps.push(step);
   }
   onWanted(): void {
-    // Nothing is known before.
   }
 }
 
@@ -21,7 +20,7 @@ beforeAll(enableWorkTracking);
 
 const about = (name: string) => ({ process: 'p', source: 's', name });
 
-test('works that run at once are noted with their own writes and calls', async () => {
+test('concurrent operations are traced with their own writes and calls', async () => {
   const notes = new Notes();
   const clock = new VirtualClock();
   const work = (name: string, revision: number): Promise<void> =>
@@ -43,7 +42,7 @@ test('works that run at once are noted with their own writes and calls', async (
   ]);
 });
 
-test('while nobody looks no step is described, and soon nothing listens', async () => {
+test('without a subscriber, no step is described and the listeners are removed', async () => {
   const notes = new Notes();
   const clock = new VirtualClock();
   await traceWork(
@@ -63,7 +62,7 @@ test('while nobody looks no step is described, and soon nothing listens', async 
   expect(workListener).toMatchObject({ answered: undefined, called: undefined });
 });
 
-test('fine time has the fractions of one clock and follows jumps of the other', () => {
+test('high-resolution time uses monotonic fractions and follows wall clock jumps', () => {
   let [wall, monotonic] = [1000, 0.25];
   const time = new HighResolutionTime({
     nowMs: () => wall,
@@ -79,7 +78,7 @@ test('fine time has the fractions of one clock and follows jumps of the other', 
   expect(time.nowMs()).toBe(500);
 });
 
-test('a ring keeps the last items, the oldest first', () => {
+test('a ring keeps the most recent items, oldest first', () => {
   const ring = new Ring<number>(3);
   for (const item of [1, 2]) ring.push(item);
   expect(ring.items()).toEqual([1, 2]);

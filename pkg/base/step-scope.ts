@@ -5,14 +5,14 @@ import { workListener, type WorkRecord } from './work-listener.ts';
 
 const times = new WeakMap<Clock, HighResolutionTime>();
 
-/** Milliseconds since 1970 with a fraction, as steps have them. */
+/** Returns the timestamp for a step: fractional milliseconds since the Unix epoch. */
 export function stepTimeMs(clock: Clock): number {
   let time = times.get(clock);
   if (time === undefined) times.set(clock, (time = new HighResolutionTime(clock)));
   return time.nowMs();
 }
 
-/** 0 for an answer that is no object, such as a Status. */
+/** Returns 0 for a response that is not an object, such as a Status. */
 function revisionOf(response: unknown): number {
   const object = response as { readonly metadata?: { readonly resourceVersion?: string } } | undefined;
   return Number(object?.metadata?.resourceVersion ?? 0);
@@ -26,9 +26,7 @@ function listen(): void {
   workListener.called = (name, tookMs) => void workListener.follower?.current()?.parts.push({ name, tookMs });
 }
 
-/**
- * To be called when no page follows any more: to follow work across its promises costs every promise of the process.
- */
+/** Call this when the last dashboard disconnects. Async context tracking slows down every promise in the process. */
 export function stopTracing(): void {
   workListener.answered = undefined;
   workListener.called = undefined;
@@ -36,8 +34,8 @@ export function stopTracing(): void {
 }
 
 /**
- * Does some work. While a page follows the cluster, it is noted as a step with its time, what it wrote and what it
- * called; `describe` says the rest behind the work, and undefined if it was not worth a step.
+ * Runs `work`. While a dashboard is connected, records it as a step with its duration, writes and calls. `describe` is
+ * called afterwards to supply the remaining fields, and returns undefined to skip the step.
  */
 export async function traceWork<T>(
   notes: StepRecorder | undefined,

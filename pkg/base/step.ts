@@ -1,43 +1,45 @@
-/** Why the scheduler chose a node for a pod, or none: all refusals of each node, and the scores of those that were left. */
+/**
+ * Why the scheduler chose a node for a pod, or none: the filter failures of each node and the scores of feasible nodes.
+ */
 export interface SchedulingOutcome {
   readonly message: string;
-  /** By node, then by plugin: its reasons. */
+  /** Filter failure reasons, by node and then by plugin. */
   readonly refusals: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
-  /** By node, then by plugin: its points with their weight. */
+  /** Weighted scores, by node and then by plugin. */
   readonly scores: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 
-/** A part of what one process did, measured. It never has the contents of an object. */
+/** A timed operation of one component, like a trace span. It never contains object contents. */
 export interface Step {
-  /** Milliseconds since 1970, with a fraction. */
+  /** Fractional milliseconds since the Unix epoch. */
   readonly at: number;
   readonly tookMs: number;
   /** `kube-apiserver`, `kube-scheduler`, `kubelet worker-1`. */
   readonly process: string;
-  /** Where the source is: `pkg/scheduler/cycle.ts#schedulePod`. */
+  /** The source location, such as `pkg/scheduler/cycle.ts#scheduleOne`. */
   readonly source: string;
-  /** OpenTelemetry's name of the span, where upstream traces the same. */
+  /** The OpenTelemetry span name, if upstream traces the same operation. */
   readonly name: string;
-  /** The object that it was about: `pods/default/web-x`, as the page names objects. */
+  /** The affected object as a dashboard key, such as `pods/default/web-x`. */
   readonly object?: string;
-  /** Of a request: the revision that it wrote. */
+  /** For a request: the revision that it wrote. */
   readonly revision?: number;
-  /** Of other work: the revisions of all its writes, as the API server answered them. */
+  /** For other operations: the revisions of all writes, as returned by the API server. */
   readonly wrote?: readonly number[];
   /** The revision of the change that caused it. */
   readonly heard?: number;
   readonly auditId?: string;
-  /** Of a request: who sent it. */
+  /** For a request: the user who sent it. */
   readonly user?: string;
   readonly verdict?: SchedulingOutcome;
-  /** Parts of it, in order: a request's authentication, admission, storage. */
+  /** The stages in order, such as authentication, admission and storage for a request. */
   readonly parts?: readonly { readonly name: string; readonly tookMs: number; readonly says?: string }[];
 }
 
-/** Who made one write of the store, and when. It never has the contents of the object. */
+/** Who made a write to storage, and when. It never contains object contents. */
 export interface WriteRecord {
   readonly revision: number;
-  /** Milliseconds since 1970, with a fraction. */
+  /** Fractional milliseconds since the Unix epoch. */
   readonly at: number;
   readonly user: string;
   /** `kubectl`, `kube-scheduler`: the first word of User-Agent. */
@@ -47,11 +49,15 @@ export interface WriteRecord {
   readonly object: string;
 }
 
-/** Where a process notes its steps. While no page follows the cluster, reading `wanted` is all that a step may cost. */
+/**
+ * Records the steps of a component. While no dashboard is connected, a step must cost no more than reading `wanted`.
+ */
 export interface StepRecorder {
   readonly wanted: boolean;
   note(step: Step): void;
-  /** Calls `tell` whenever a page begins to follow, until the signal aborts: for what is known already. */
+  /**
+   * Calls the listener whenever a dashboard connects, until the signal aborts, so that existing state can be replayed.
+   */
   onWanted(notify: () => void, signal: AbortSignal): void;
 }
 

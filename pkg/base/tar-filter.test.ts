@@ -39,22 +39,22 @@ test('passes files, links and sparse files, and its output passes unchanged', as
 });
 
 test.each<[string, readonly Buffer[], string]>([
-  ['an absolute path', [entry('/etc/x')], 'leaves the target'],
-  ['a path with ..', [entry('a/../../x')], 'leaves the target'],
-  ['a hard link that leads out', [link('h', '../x', '1')], 'leaves the target'],
-  ['a sparse name that leads out', [entry('x', '0', { 'GNU.sparse.name': '../x' })], 'leaves the target'],
-  ['a file behind a link', [link('l', 'a'), entry('./l//x')], 'behind a symbolic link'],
-  ['a directory in the place of a link', [link('l', '/etc'), entry('l/', '5')], 'behind a symbolic link'],
-  ['a hard link to a file behind a link', [link('l', '/etc'), link('h', 'l/x', '1')], 'behind a symbolic link'],
-  ['a file behind a hard link to a link', [link('l', '/etc'), link('h', 'l', '1'), entry('h/x')], 'behind a symbolic'],
-  ['a link where the rules forbid one', [link('plain', '/etc')], 'is a link or a device'],
-  ['a FIFO where the rules forbid one', [entry('plain', '6')], 'is a link or a device'],
+  ['an absolute path', [entry('/etc/x')], 'escapes the target'],
+  ['a path with ..', [entry('a/../../x')], 'escapes the target'],
+  ['a hard link that leads out', [link('h', '../x', '1')], 'escapes the target'],
+  ['a sparse name that leads out', [entry('x', '0', { 'GNU.sparse.name': '../x' })], 'escapes the target'],
+  ['a file behind a link', [link('l', 'a'), entry('./l//x')], 'under a symbolic link'],
+  ['a directory in the place of a link', [link('l', '/etc'), entry('l/', '5')], 'under a symbolic link'],
+  ['a hard link to a file behind a link', [link('l', '/etc'), link('h', 'l/x', '1')], 'under a symbolic link'],
+  ['a file behind a hard link to a link', [link('l', '/etc'), link('h', 'l', '1'), entry('h/x')], 'under a symbolic'],
+  ['a link where the rules forbid one', [link('plain', '/etc')], 'is a link or device'],
+  ['a FIFO where the rules forbid one', [entry('plain', '6')], 'is a link or device'],
   ['a directory with data', [entry('d', '5', {}, 'x')], 'is invalid'],
   ['a negative size', [entry('x', '0', { size: '-512' })], 'is invalid'],
   ['a sparse map that is larger than its entry', [sparse('1\n0\n5000\n', 'ab')], 'sparse file "s" is invalid'],
   ['more data than allowed', [entry('x', '0', { size: String(2 ** 40) })], 'unpacks to more than 1 MiB'],
   ['a header of 1 GiB', [tarHeader({ name: 'x', type: 'x', size: 2 ** 30 })], 'oversized header'],
-  ['a truncated file', [tarHeader({ name: 'x', type: '0', size: 5000 })], 'its end is missing'],
+  ['a truncated file', [tarHeader({ name: 'x', type: '0', size: 5000 })], 'it is truncated'],
 ])('rejects %s', async (_, entries, message) => {
   await expect(filter(entries, { bytesMax: 2 ** 20, mustBePlain: (path) => path === 'plain' })).rejects.toThrow(
     message,
@@ -65,7 +65,7 @@ test('a damaged archive passes or gives a TarError', async () => {
   const random = new SeededRandom(1);
   for (let round = 0; round < 300; round++) {
     const bytes = Buffer.concat(valid);
-    // The beginning of each block is where the text is.
+    // The header fields are at the start of each block.
     bytes[512 * Math.floor((random.next() * bytes.length) / 512) + Math.floor(random.next() * 40)] =
       random.next() * 128;
     await filter([bytes]).catch((error: unknown) => expect(error).toBeInstanceOf(TarError));

@@ -12,9 +12,9 @@ import {
 export interface TarRules {
   /** Leading path components to drop. */
   readonly stripComponents?: number;
-  /** The most that all entries may take: their stored data, and one block each. */
+  /** The limit on the total size of all entries: their stored data plus one block each. */
   readonly bytesMax?: number;
-  /** Whether only a file or a directory may have this path, which is relative and normalized. */
+  /** Whether this relative, normalized path must be a regular file or a directory. */
   readonly mustBePlain?: (path: string) => boolean;
 }
 
@@ -22,7 +22,7 @@ export interface TarRules {
 export const shortcutPrefix = '.coxswain-shortcut-';
 
 const headerBytesMax = 2 ** 20;
-/** For the paths of all symbolic links, which are remembered. */
+/** The memory limit for the tracked paths of symbolic links. */
 const linkBytesMax = 256 * 2 ** 20;
 /** Leaves room for a last component below PATH_MAX. */
 const shortBytesMax = 3500;
@@ -44,7 +44,7 @@ class Input {
     for (let wanted = bytes; wanted > 0; ) {
       if (this.#left.length === 0) {
         const next = await this.#chunks.next();
-        if (next.done === true) throw new TarError('its end is missing');
+        if (next.done === true) throw new TarError('it is truncated');
         this.#left = next.value;
       }
       const part = this.#left.subarray(0, wanted);
@@ -67,7 +67,7 @@ class Input {
       if (next.done === true) return;
       bytes += next.value.length;
     }
-    throw new TarError('it has data after its end');
+    throw new TarError('it has trailing data');
   }
 }
 
@@ -105,8 +105,8 @@ async function readEntry(input: Input): Promise<Entry | undefined> {
 }
 
 /**
- * Copies the data of a sparse file. tar reads as much as the map at its start says, whatever the header says, and would
- * then take data for headers that were never checked.
+ * Copies the data of a sparse file. tar trusts the sparse map over the header size, so a mismatch would make it parse
+ * unchecked data as headers.
  */
 async function* sparseData(input: Input, { name, size, records }: Entry): AsyncGenerator<Buffer> {
   const invalid = new TarError(`its sparse file ${shown(name)} is invalid`);
@@ -157,7 +157,7 @@ class Links {
       const next = index === parts.length - 1 ? 'link' : known instanceof Map ? known : (new Map() as LinkTree);
       this.#bytes += known === undefined ? part.length + 256 : 0;
       if (this.#bytes > linkBytesMax) throw new TarError('it has too many symbolic links');
-      // A copy: a slice would keep the whole header alive.
+      // Copy the string, because a slice would retain the whole header.
       tree.set(Buffer.from(part, 'latin1').toString('latin1'), next);
       if (next !== 'link') tree = next;
     }
@@ -198,7 +198,7 @@ const isWhiteout = ({ type, block }: Entry): boolean =>
 function componentsOf(name: string, strip: number): readonly string[] {
   const parts = name.split('/').filter((part) => part !== '' && part !== '.');
   if (name.startsWith('/') || parts.includes('..') || parts[strip]?.startsWith(shortcutPrefix) === true)
-    throw new TarError(`its path ${shown(name)} leaves the target directory`);
+    throw new TarError(`its path ${shown(name)} escapes the target directory`);
   return parts.slice(strip);
 }
 
@@ -220,11 +220,11 @@ export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules 
     const target = type === '1' ? componentsOf(entry.linkName, stripComponents) : [];
     const targetDepth = links.depthIn(target);
     if (links.depthIn(parts) > 0 || (targetDepth > 0 && targetDepth < target.length))
-      throw new TarError(`its entry ${shown(name)} lies behind a symbolic link`);
+      throw new TarError(`its entry ${shown(name)} is under a symbolic link`);
     const isPlain = type === '0' || type === '5' || isWhiteout(entry);
     if (parts.length === 0 || (!isPlain && mustBePlain?.(parts.join('/')) === true))
-      throw new TarError(`its entry ${shown(name)} is a link or a device, where only a file or directory may be`);
-    // A hard link to a symbolic link is one too.
+      throw new TarError(`its entry ${shown(name)} is a link or device, but must be a file or directory`);
+    // A hard link to a symbolic link is also a symbolic link.
     if (type === '2' || targetDepth > 0) links.add(parts);
     const isSparse = [...entry.records.keys()].some((key) => key.startsWith('GNU.sparse.'));
     const records = [...entry.records].filter(([key]) => passedRecords.test(key));

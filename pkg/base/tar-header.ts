@@ -1,7 +1,7 @@
 /** The header blocks of tar archives. Text is Latin-1, so that one character is one byte. */
 export const tarBlockBytes = 512;
 
-/** The archive is damaged, or has something that must not be extracted. */
+/** The archive is corrupt or contains an unsafe entry. */
 export class TarError extends Error {
   override readonly name = 'TarError';
 }
@@ -21,7 +21,7 @@ export interface TarHeader {
 const textAt = (block: Buffer, start: number, end: number): string =>
   block.toString('latin1', start, end).split('\0', 1)[0] ?? '';
 
-/** Octal digits, or, for 8 GiB and more, a set first bit and the number itself. NaN for anything else. */
+/** Parses octal digits or, for 8 GiB and more, base-256 with the high bit set. Returns NaN for anything else. */
 function numberAt(block: Buffer, start: number, end: number): number {
   if (block[start] === 0x80) return Number(BigInt(`0x${block.toString('hex', start + 1, end)}`));
   const digits = textAt(block, start, end).trim();
@@ -40,7 +40,7 @@ export function parseTarHeader(block: Buffer): TarHeader {
   const size = numberAt(block, 124, 136);
   if (!isTarHeader(block) || numberAt(block, 148, 156) !== checksumOf(block) || !Number.isSafeInteger(size))
     throw new TarError('it has an invalid tar header');
-  // GNU's format uses the bytes of the prefix for other things.
+  // The GNU format uses the prefix field for other purposes.
   const prefix = block[262] === 0 ? textAt(block, 345, 500) : '';
   const type = textAt(block, 156, 157);
   return {
@@ -51,7 +51,10 @@ export function parseTarHeader(block: Buffer): TarHeader {
   };
 }
 
-/** Returns a header. Mode, owner, time and device numbers come from `original`; without it the entry is root's alone. */
+/**
+ * Builds a header. Mode, owner, time and device numbers come from `original`. Without it, only root can access the
+ * entry.
+ */
 export function tarHeader({ name, type, size }: Omit<TarHeader, 'linkName'>, original?: Buffer): Buffer {
   if (name.length > 100) throw new TarError(`the name "${name}" is too long for a tar header`);
   const block = Buffer.alloc(tarBlockBytes);

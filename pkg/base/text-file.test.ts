@@ -11,6 +11,6 @@ test.each([
   expect(decodeText(bytes)).toBe(text);
 });
 
-test('refuses a code page instead of guessing', () => {
-  expect(() => decodeText(Buffer.from(text, 'latin1'))).toThrow('save it with the encoding UTF-8');
+test('rejects a legacy code page instead of guessing', () => {
+  expect(() => decodeText(Buffer.from(text, 'latin1'))).toThrow('save it with UTF-8 encoding');
 });

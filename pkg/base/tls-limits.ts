@@ -45,12 +45,12 @@ export function tlsLimits(minVersion: string | undefined, cipherSuites: readonly
   const version = minVersion === undefined ? undefined : versions[minVersion];
   if (minVersion !== undefined && version === undefined)
     throw new Error(
-      `--tls-min-version: unknown tls version ${JSON.stringify(minVersion)}; known are ${Object.keys(versions).join(', ')}`,
+      `--tls-min-version: unknown tls version ${JSON.stringify(minVersion)}; valid values: ${Object.keys(versions).join(', ')}`,
     );
   const unknownSuite = cipherSuites.find((name) => suites[name] === undefined);
   if (unknownSuite !== undefined)
     throw new Error(
-      `--tls-cipher-suites: cipher suite ${unknownSuite} is not supported or doesn't exist; known are ${Object.keys(suites).join(', ')}`,
+      `--tls-cipher-suites: cipher suite ${unknownSuite} is not supported or doesn't exist; valid values: ${Object.keys(suites).join(', ')}`,
     );
   return {
     ...(version === undefined ? {} : { minVersion: version }),

@@ -2,8 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { TransientMap } from './transient-map.ts';
 
-describe('BriefMap', () => {
-  test('keeps the order of insertion, and what is left after many entries have passed', () => {
+describe('TransientMap', () => {
+  test('preserves insertion order and live entries after heavy churn', () => {
     const map = new TransientMap<number, string>();
     for (let i = 0; i < 1000; i++) {
       map.set(i, `value ${i}`);
@@ -20,7 +20,7 @@ describe('BriefMap', () => {
     expect(map.values().at(-1)).toBe('value 900');
   });
 
-  test('deleted entries are garbage of the young generation, however old the map is', () => {
+  test('deleted entries are collected in the young generation, regardless of the age of the map', () => {
     setFlagsFromString('--expose-gc');
     const collect = runInNewContext('gc') as (options?: { readonly type: 'minor' }) => void;
     setFlagsFromString('--no-expose-gc');

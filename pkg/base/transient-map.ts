@@ -1,4 +1,4 @@
-/** The least number of insertions between two renewals. */
+/** The minimum number of insertions before the underlying Map is replaced. */
 const renewAfterMin = 32;
 
 interface Entry<V> {
@@ -6,14 +6,14 @@ interface Entry<V> {
 }
 
 /**
- * A map for entries that are deleted soon, such as pending requests. With a plain Map they outlive their deletion:
+ * A map for short-lived entries, such as pending requests. In a plain Map, such entries stay in memory after deletion:
  *
- *   table (in the old generation) -> next table -> next table -> the present one
+ *   table (in the old generation) -> next table -> next table -> current table
  *
- * V8 replaces the table of a Map when it is full of deleted entries, and the replaced one keeps its entries and a
- * reference to its successor. Once one of them has reached the old generation, all entries after it survive until the
- * next full collection, and every collection of the young generation has to copy them. A new Map has no such reference;
- * what was in the old one at that moment lets go of its value when it is deleted.
+ * V8 replaces the table of a Map when it is full of deleted entries, and the old table keeps its entries and a
+ * reference to its successor. Once a table is promoted to the old generation, all later entries survive until the next
+ * full collection, and every young-generation collection has to copy them. Replacing the Map breaks this chain. Entries
+ * that were carried over release their value when they are deleted.
  */
 export class TransientMap<K, V> {
   #map = new Map<K, Entry<V>>();
@@ -40,11 +40,11 @@ export class TransientMap<K, V> {
     entry.value = undefined;
     return this.#map.delete(key);
   }
-  /** Returns the entries of this moment, in the order of insertion. */
+  /** Returns a snapshot of the entries, in insertion order. */
   entries(): [K, V][] {
     return [...this.#map].map(([key, { value }]) => [key, value as V]);
   }
-  /** Returns the values of this moment, in the order of insertion. */
+  /** Returns a snapshot of the values, in insertion order. */
   values(): V[] {
     return [...this.#map.values()].map(({ value }) => value as V);
   }

@@ -12,7 +12,7 @@ test.each([
   expect(wideVarint(value).toString('hex')).toBe(hex);
 });
 
-test('a number of 64 bits is read back', () => {
+test('a 64-bit number round-trips', () => {
   fc.assert(
     fc.property(int64, (value) => {
       const bytes = wideVarint(value);
@@ -22,7 +22,7 @@ test('a number of 64 bits is read back', () => {
   );
 });
 
-test('a number below 2^49 is written as a wide one is, and read back', () => {
+test('a number below 2^49 has the same encoding as a bigint, and round-trips', () => {
   fc.assert(
     fc.property(fc.maxSafeNat(), (large) => {
       const value = large % 2 ** 49;

@@ -4,7 +4,7 @@ import { connect, type AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { acceptWebSocket } from './web-socket.ts';
 
-test('the connection ends behind the last message, without waiting for the client to close', async () => {
+test('closes the connection after the last message, without waiting for the client', async () => {
   const server = createServer();
   server.on('upgrade', (request, socket: Duplex, head) => {
     void acceptWebSocket(request, socket, head, '').then((client) => {
@@ -19,7 +19,7 @@ test('the connection ends behind the last message, without waiting for the clien
   );
   const chunks: Buffer[] = [];
   socket.on('data', (chunk) => chunks.push(chunk));
-  // A deadline, since the library would end the connection after half a minute.
+  // Use a deadline, because the library would close the connection after 30 seconds anyway.
   await once(socket, 'end', { signal: AbortSignal.timeout(15_000) });
   const text = Buffer.concat(chunks).toString('latin1');
   expect(text.slice(text.indexOf('\r\n\r\n') + 4)).toBe('\x81\x04last\x88\x02\x03\xe8');

@@ -17,10 +17,9 @@ export function isWebSocket(request: IncomingMessage): boolean {
 }
 
 /**
- * Answers the handshake with the protocol ('' for none). The socket is paused, so that no message is lost before the
- * caller has added its listeners; resume it then. Throws for a malformed handshake, after responding with 400.
- * Closing it ends the connection behind the last message, as upstream's server does: Python's client reads some of what it
- * has received only when more arrives.
+ * Completes the handshake with `protocol` ('' for none). The socket is returned paused, so resume it after adding
+ * listeners. Responds with 400 and throws on a malformed handshake. As upstream does, closing the socket closes the
+ * connection right after the last message: the Python client leaves data unread until more arrives.
  */
 export async function acceptWebSocket(
   request: IncomingMessage,

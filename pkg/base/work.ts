@@ -1,17 +1,17 @@
 /**
- * Limits synchronous work by counting steps. Code whose work a client can multiply calls `spend` before it does the
- * work; a server runs that code inside `withinWork`. A step is about a tenth of a microsecond. Steps, unlike time, give
- * the same answer on every machine, under load and under a virtual clock.
+ * Limits synchronous work by counting steps. Code whose cost depends on client input calls `spend` before doing the
+ * work, and a server runs that code inside `withinWork`. A step is about 0.1 microseconds. Unlike time, step counts are
+ * the same on every host, under load and under a virtual clock.
  */
 
-/** What one synchronous part of a request may spend. */
+/** The step budget for one synchronous part of a request. */
 export const sliceStepsMax = 1_500_000;
 
 export class WorkLimitError extends Error {
   override readonly name = 'WorkLimitError';
   readonly code = 'work';
   constructor() {
-    super('it takes too much work to process; send fewer or simpler items at once');
+    super('it is too expensive to process; send fewer or simpler items at once');
   }
 }
 

@@ -22,16 +22,16 @@ export interface WorkQueueOptions {
 
 const labels = ['name'];
 const bounds = exponentialBounds(1e-8, 10, 12);
-const adds = published(new Counter('workqueue_adds_total', 'Keys that were added to a queue.', labels));
-const depth = published(new Counter('workqueue_depth', 'Keys that wait in a queue.', labels, 'gauge'));
+const adds = published(new Counter('workqueue_adds_total', 'Total number of adds handled by the workqueue.', labels));
+const depth = published(new Counter('workqueue_depth', 'Current depth of the workqueue.', labels, 'gauge'));
 const retries = published(
-  new Counter('workqueue_retries_total', 'Keys that were added again after a failure.', labels),
+  new Counter('workqueue_retries_total', 'Total number of retries handled by the workqueue.', labels),
 );
 const waited = published(
-  new Histogram('workqueue_queue_duration_seconds', 'How long a key waits in a queue.', labels, bounds),
+  new Histogram('workqueue_queue_duration_seconds', 'Time in seconds that an item stays in the workqueue before it is processed.', labels, bounds),
 );
 const worked = published(
-  new Histogram('workqueue_work_duration_seconds', 'How long the work on a key takes.', labels, bounds),
+  new Histogram('workqueue_work_duration_seconds', 'Time in seconds that processing an item from the workqueue takes.', labels, bounds),
 );
 
 const defaultBackoff: BackoffOptions = { baseMs: 5, factor: 2, maxMs: 60_000, jitter: 0 };

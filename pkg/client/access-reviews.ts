@@ -16,7 +16,7 @@ export interface AccessDecision {
   readonly reason: string;
 }
 
-/** For how long an answer of the API server is used again. */
+/** How long review results are cached. */
 export interface ReviewLifetimes {
   readonly userMs: number;
   readonly allowedMs: number;
@@ -42,8 +42,8 @@ class TtlCache<T> {
 }
 
 /**
- * Lets the API server decide who sent a token and what a user may do, for servers of their own: the kubelet, and
- * other programs through the API server's room `delegated`. Rejects while the API server cannot be asked.
+ * Delegates authentication and authorization to the API server with TokenReviews and SubjectAccessReviews. Used by the
+ * kubelet, and by other components through `pkg/apiserver/delegated`. Rejects while the API server is unreachable.
  */
 export class AccessReviews {
   readonly #client: () => ApiClient | undefined;
@@ -88,7 +88,7 @@ export class AccessReviews {
     return this.#decide(user, { resourceAttributes });
   }
 
-  /** Decides about a page that is not a resource, such as /metrics. */
+  /** Authorizes a non-resource path, such as /metrics. */
   decidePath(user: RequestUser, path: string, verb: string): Promise<AccessDecision> {
     return this.#decide(user, { nonResourceAttributes: { path, verb } });
   }
@@ -115,7 +115,7 @@ export class AccessReviews {
 
   async #post(path: string, body: object): Promise<unknown> {
     const client = this.#client();
-    if (client === undefined) throw new Error('no API server to ask');
+    if (client === undefined) throw new Error('no API server is configured for access reviews');
     return client.raw('POST', path, body, { deadlineMs });
   }
 }

@@ -202,7 +202,7 @@ users: [{name: u, user: ${user}}]`;
     ['{exec: {command: x}}', 'exec credential plugins is not supported'],
     ['{username: a, password: b}', 'basic authentication is not supported'],
     ['{as: admin}', 'impersonation is not supported'],
-  ])('%s is refused by name', (user, message) => {
+  ])('%s is rejected by name', (user, message) => {
     expect(() => parseKubeconfig(text(user), { file: 'f' })).toThrow(message);
   });
 

@@ -29,7 +29,7 @@ const requests = published(
 const requestTimes = published(
   new Histogram(
     'rest_client_request_duration_seconds',
-    'Time until the API server begins to answer.',
+    'Time in seconds until the API server starts to respond.',
     ['verb', 'host'],
     [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60],
   ),
@@ -39,7 +39,7 @@ export interface ClientDependencies {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Absent: pages do not show the steps of this process. */
+  /** If unset, the dashboard does not show the steps of this component. */
   readonly steps?: StepRecorder;
 }
 
@@ -86,7 +86,7 @@ export interface PatchRequest {
   readonly force?: boolean | undefined;
 }
 
-/** Where bearer tokens come from. */
+/** A source of bearer tokens. */
 export interface TokenSource {
   /** Returns the current token, or undefined if there is none. */
   token(): string | undefined | Promise<string | undefined>;
@@ -145,7 +145,7 @@ export class ApiClient {
     return new ApiClient(this.config, this.#transport, token, { clock: this.#clock });
   }
 
-  /** A client for the same server and connections, which names another program as the author of its writes. */
+  /** Returns a client for the same server and connections with another User-Agent, and so another field manager. */
   named(userAgent: string): ApiClient {
     return new ApiClient({ ...this.config, userAgent }, this.#transport, this.#token, { clock: this.#clock });
   }
@@ -172,7 +172,7 @@ export class ApiClient {
       options,
     })) as { readonly metadata?: ListMeta; readonly items?: readonly T[] | null };
     const typeMeta = { apiVersion: apiVersionOf(resource), kind: resource.kind };
-    // The items of most lists have no type, and those with nothing but metadata have another one.
+    // Items of most lists have no apiVersion and kind, and metadata-only items have a different kind.
     const typed = (item: T): T => ('kind' in item ? { ...item, ...typeMeta } : { ...typeMeta, ...(item as T) });
     return {
       items: (reply.items ?? []).map(typed),
@@ -292,7 +292,7 @@ export class ApiClient {
     const link = linkSignal(signal);
     // The headers of a watch arrive immediately; only the body is long-lived.
     const timer = this.#clock.after(this.config.requestDeadlineMs ?? defaultDeadlineMs, () =>
-      link.abort(connectionError('the watch was not answered in time')),
+      link.abort(connectionError('timed out waiting for the watch to start')),
     );
     try {
       const response = await this.#send(
@@ -319,7 +319,7 @@ export class ApiClient {
     }
   }
 
-  /** The lines of an answer that goes on until the signal aborts or the server ends it. */
+  /** Streams the lines of a response until the signal aborts or the server ends it. */
   async *lines(path: string, { signal }: { readonly signal: AbortSignal }): AsyncGenerator<string> {
     const response = await this.#send({ method: 'GET', path }, signal);
     if (response.status !== 200) throw errorFromResponse(response.status, await readText(response), undefined);
@@ -331,7 +331,10 @@ export class ApiClient {
     }
   }
 
-  /** Any path; the parsed answer when it is JSON, else its text. Rejects with ClientError for anything but 2xx. */
+  /**
+   * Requests any path. Returns the parsed body if it is JSON, otherwise its text. Rejects with ClientError for any
+   * status other than 2xx.
+   */
   async raw<R = unknown>(
     method: string,
     path: string,
@@ -371,7 +374,7 @@ export class ApiClient {
     const link = linkSignal(call.options?.signal);
     const deadlineMs = call.options?.deadlineMs ?? this.config.requestDeadlineMs ?? defaultDeadlineMs;
     const timer = afterIoTimeout(this.#clock, deadlineMs, () =>
-      link.abort(connectionError(`${call.method} ${call.path}: no answer within ${deadlineMs} ms`)),
+      link.abort(connectionError(`${call.method} ${call.path}: no response within ${deadlineMs} ms`)),
     );
     try {
       const response = await this.#send(call, link.signal);
@@ -437,7 +440,7 @@ function writeQuery(options: RequestOptions | undefined): Query {
 
 function requireNamespace(resource: Resource, namespace: string | undefined): string | undefined {
   if (resource.namespaced && (namespace ?? '') === '')
-    throw new TypeError(`a namespace is needed to create one of ${resource.plural}`);
+    throw new TypeError(`a namespace is required to create ${resource.plural}`);
   return namespace;
 }
 

@@ -3,8 +3,8 @@ import { jsonText } from '../base/json-text.ts';
 import type { Status } from '../generated/types/meta-v1.ts';
 
 /**
- * By the reason of the Status, else by the HTTP status. `gone`: a resourceVersion or a continue token is too old: list
- * again. `invalid`: 400 or 422. `unavailable`: no answer, or one that may differ a moment later (502, 503, 504).
+ * Derived from the Status reason, or else from the HTTP status. `gone`: the resourceVersion or continue token is too
+ * old, so list again. `invalid`: 400 or 422. `unavailable`: no response, or a transient failure (502, 503, 504).
  */
 export type ClientErrorCode =
   | 'notFound'
@@ -77,7 +77,7 @@ export function errorFromResponse(status: number, body: string, retryAfter: stri
   const response = parseStatus(body);
   const reason = response?.reason ?? '';
   const seconds = retryAfter === undefined ? response?.details?.retryAfterSeconds : Number(retryAfter);
-  const message = response?.message ?? (body.trim().slice(0, 1000) || `the server answered ${status}`);
+  const message = response?.message ?? (body.trim().slice(0, 1000) || `the server responded with status ${status}`);
   return new ClientError(codeOfReason[reason] ?? codeOfStatus[status] ?? 'other', message, {
     status,
     reason,

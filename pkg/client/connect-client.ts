@@ -4,7 +4,7 @@ import { Http1Transport } from './http1-transport.ts';
 import { TlsTransport } from './http2-transport.ts';
 import type { ClientConfig } from './kubeconfig.ts';
 
-/** A client that reaches its server through sockets. Does not connect yet: the first request does. */
+/** Creates a network client. It connects on the first request. */
 export function connectClient(config: ClientConfig, deps: ClientDependencies): ApiClient {
   const credentials = new CredentialFiles(config, deps.clock);
   const server = new URL(config.server);

@@ -2,7 +2,7 @@ import { readFileSync, statSync } from 'node:fs';
 import type { Clock } from '../base/clock.ts';
 import type { ClientConfig, TextSource } from './kubeconfig.ts';
 
-/** PEM texts for one TLS connection. */
+/** PEM data for one TLS connection. */
 export interface TlsMaterial {
   readonly ca?: string;
   readonly cert?: string;

@@ -5,8 +5,8 @@ import type { ClientDependencies } from './api-client.ts';
 const queueMax = 1000;
 
 /**
- * Writes events in the background, in their order: `add` never waits and never fails. Undelivered events are lost when
- * the process ends. The recorders on top of it differ in the version of the API that they write.
+ * Writes events in the background, in order. `add` never blocks and never fails. Undelivered events are lost when the
+ * process exits. The recorders built on it differ in the API version that they write.
  */
 export class EventQueue {
   readonly #deps: Pick<ClientDependencies, 'clock' | 'random' | 'logger'>;
@@ -27,7 +27,7 @@ export class EventQueue {
     while (this.#writing !== undefined) await this.#writing;
   }
 
-  /** Returns a new name for an event about this object: the object's, and the time. */
+  /** Returns a unique event name, made of the object's name and the time. */
   nameFor(object: string): string {
     const { clock, random } = this.#deps;
     const stamp = BigInt(Math.floor(clock.nowMs())) * 1_000_000n + BigInt(Math.floor(random.next() * 1e6));
@@ -38,10 +38,10 @@ export class EventQueue {
     for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
       const { reason, write } = next;
       await write().catch((err: unknown) => {
-        this.#deps.logger.debug({ reason, cause: errorMessage(err) }, 'an event was not written');
+        this.#deps.logger.debug({ reason, cause: errorMessage(err) }, 'failed to write event');
       });
     }
-    // In the same step as the last look at the queue: the next event must not wait for the one after it.
+    // Reset this in the same tick as the last queue check. Otherwise an event added in between would not be written.
     this.#writing = undefined;
   }
 }

@@ -7,7 +7,7 @@ import { FakeApiServer } from './testing/fake-api-server.ts';
 import { MemoryTransport } from './testing/memory-transport.ts';
 import { settled } from './testing/virtual-time.ts';
 
-test('an event is written, however soon it follows the one before it', async () => {
+test('writes an event that immediately follows another', async () => {
   const deps = { clock: new VirtualClock(), random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
   const recorder = new EventRecorder(new MemoryTransport(server).client(deps), { component: 'tester' }, deps);

@@ -13,7 +13,7 @@ export interface EventText {
   readonly message: string;
   /** Kept for events.k8s.io readers; core/v1 clients do not show it. */
   readonly action?: string;
-  /** Details for programs; those of the first event are kept when it repeats. */
+  /** Machine-readable details. A repeated event keeps the annotations of the first one. */
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
@@ -28,7 +28,7 @@ const spamRefillMs = 300_000;
 /** Events whose count is remembered. The oldest are forgotten first and their count restarts. */
 const rememberedMax = 4096;
 const messageMax = 1024;
-/** From this many events that differ only in their message on, they are combined into one. */
+/** Events that differ only in their message are combined once there are this many. */
 const similarMax = 10;
 const similarWindowMs = 600_000;
 
@@ -72,7 +72,7 @@ export class EventRecorder {
 
   /** `regarding` is an object, or a reference to one (with a fieldPath, for a container). */
   record(regarding: ApiObject | ObjectReference, given: EventText): void {
-    // Messages are remembered, and some quote the output of a container.
+    // Messages are cached, and some include container output.
     const text =
       given.message.length > messageMax ? { ...given, message: copyString(given.message.slice(0, messageMax)) } : given;
     const reference = 'metadata' in regarding ? referenceTo(regarding) : regarding;

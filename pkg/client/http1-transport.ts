@@ -64,7 +64,7 @@ async function* readBody(response: IncomingMessage, signal: AbortSignal): AsyncG
     for await (const chunk of response) yield chunk as string;
   } catch (cause) {
     if (signal.aborted) throw signal.reason as Error;
-    throw connectionError('the connection was lost while reading the answer', cause);
+    throw connectionError('connection lost while reading the response', cause);
   } finally {
     if (!response.complete) response.destroy();
   }

@@ -6,7 +6,7 @@ import { requestBlock } from '../transport/http2/header-encoder.ts';
 import { connectionError } from './client-error.ts';
 import type { TransportRequest, TransportResponse } from './transport.ts';
 
-/** Text that its reader has not taken yet: beyond this the server has to wait. */
+/** The limit on unread response data, beyond which flow control pauses the server. */
 const unreadCharactersMax = 1024 * 1024;
 
 /** Thrown when the server provably did not process the request: it may be sent again on another connection. */
@@ -19,7 +19,7 @@ interface Settler<T> {
   readonly reject: (reason: unknown) => void;
 }
 
-/** One request and its answer on an HTTP/2 connection. */
+/** One request and its response on an HTTP/2 connection. */
 export class Http2Exchange extends ClientStream implements AsyncIterableIterator<string> {
   readonly #connection: ClientConnection;
   readonly #method: string;
@@ -27,13 +27,13 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
   readonly #isBinary: boolean;
   #respond: Settler<TransportResponse> | undefined;
   #reader: Settler<IteratorResult<string, undefined>> | undefined;
-  /** For a character whose bytes came apart. */
+  /** Handles characters that are split across frames. */
   #decoder: StringDecoder | undefined;
   #unread = '';
   #receivedBytes = 0;
-  /** Of the header Content-Length; undefined without one: any length is whole. */
+  /** The Content-Length, or undefined if the header is absent. */
   #announcedBytes: number | undefined;
-  /** The reason of an abort may be anything, also something that is no Error. */
+  /** An abort reason can be any value, not only an Error. */
   #end: 'whole' | { readonly reason: unknown } | undefined;
 
   constructor(connection: ClientConnection, authority: string, request: TransportRequest) {
@@ -49,7 +49,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
   }
 
   send(): Promise<TransportResponse> {
-    // An aborted signal calls no listener that is added now.
+    // A signal that is already aborted does not call new listeners.
     if (this.#signal.aborted) return Promise.reject(this.#signal.reason as Error);
     return new Promise((resolve, reject) => {
       this.#respond = { resolve, reject };
@@ -58,7 +58,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     });
   }
 
-  // --- for the connection
+  // Methods called by the connection.
 
   override get isFull(): boolean {
     return this.#unread.length > unreadCharactersMax;
@@ -68,7 +68,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
       fields.flatMap((each) => (each.name === name ? [each.value] : []));
     const header = (name: string): string | undefined => headers(name)[0];
     const status = Number(header(':status'));
-    // Interim answers come before the answer, and trailers after it.
+    // Skip informational responses and trailers.
     if (status < 200 || this.#respond === undefined) return;
     const length = header('content-length');
     if (length !== undefined && this.#method !== 'HEAD') this.#announcedBytes = Number(length);
@@ -86,17 +86,17 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     return this.#decoder === undefined ? bytes.toString('utf8') : this.#decoder.write(bytes);
   }
   takeEnd(): void {
-    if (this.#respond !== undefined) this.lose('the server ended the stream without an answer', true);
+    if (this.#respond !== undefined) this.lose('the server closed the stream without a response', true);
     else if ((this.#announcedBytes ?? this.#receivedBytes) === this.#receivedBytes) this.#finish('whole');
     else this.lose(`${this.#receivedBytes} of ${this.#announcedBytes} bytes came`, true);
   }
   lose(reason: string, sent: boolean): void {
-    const when = this.#respond === undefined ? ' while reading the answer' : '';
+    const when = this.#respond === undefined ? ' while reading the response' : '';
     const lost = `${this.#method}: the connection was lost${when}: ${reason}`;
     this.#finish({ reason: sent ? connectionError(lost) : new StreamRefused(reason) });
   }
 
-  // --- for the reader of the body
+  // Methods called by the reader of the body.
 
   [Symbol.asyncIterator](): this {
     return this;
@@ -135,7 +135,7 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
   }
   readonly #abort = (): void => {
     this.#unread = '';
-    // First, so that the caller gets this reason.
+    // Finish first, so that the caller receives this reason.
     this.#finish({ reason: this.#signal.reason });
     this.#connection.cancel(this);
   };

@@ -4,7 +4,7 @@ import { ClientConnection } from '../transport/http2/client-connection.ts';
 import { Http2Exchange, StreamRefused } from './http2-exchange.ts';
 import type { TransportRequest, TransportResponse } from './transport.ts';
 
-/** A connection that has brought nothing for this long is pinged. */
+/** A connection is pinged after this long without incoming data. */
 const silenceMs = 15_000;
 /** The time allowed for the reply to a ping. */
 const pingTimeoutMs = 10_000;
@@ -41,7 +41,7 @@ export class Http2Session {
     return this.#usable && this.#connection.hasRoom;
   }
 
-  /** The connection takes requests; the next one would wait for the end of another. */
+  /** The connection is usable, but has reached its limit of concurrent streams. */
   get isFull(): boolean {
     return this.#usable && !this.#connection.hasRoom;
   }
@@ -53,10 +53,10 @@ export class Http2Session {
 
   /** Closes the connection. Requests in flight fail as if the connection was lost. */
   destroy(): void {
-    this.#connection.destroy('the client has closed it');
+    this.#connection.destroy('closed by the client');
   }
 
-  /** Pings when nothing has arrived meanwhile; most processes call often enough to need no pings. */
+  /** Pings only if nothing has arrived in the meantime. Most components send requests often enough to need no pings. */
   #listen(): void {
     this.#bytesRead = this.#socket.bytesRead;
     this.#timer = this.#clock.after(silenceMs, () => {

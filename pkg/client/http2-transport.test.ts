@@ -80,14 +80,14 @@ async function http2Server(port = 0): Promise<Http2Rig> {
 
 async function close(rig: Http2Rig): Promise<void> {
   for (const session of rig.sessions) session.destroy();
-  // Node may leave the socket of a session open whose client has just gone.
+  // Node may leave a session's socket open after the client disconnects.
   for (const socket of rig.sockets) socket.destroy();
   await new Promise<void>((resolve) => {
     rig.server.close(() => resolve());
   });
 }
 
-test('a server that is slow to answer the handshake is waited for: it would have to begin again', async () => {
+test('waits for a slow TLS handshake instead of restarting it', async () => {
   const virtual = new VirtualClock();
   const rig = await http2Server();
   const held: Socket[] = [];
@@ -110,7 +110,7 @@ test('a server that is slow to answer the handshake is waited for: it would have
 const inlineCa = (): { kind: 'inline'; text: string } => ({ kind: 'inline', text: ca.certPem });
 
 describe('TLS transport', () => {
-  test('a finished answer needs no further frame', async () => {
+  test('a complete response needs no further frame', async () => {
     const rig = await http2Server();
     const received: number[] = [];
     const observer = new PerformanceObserver((entries) => {
@@ -131,7 +131,7 @@ describe('TLS transport', () => {
     expect(received[0]).toBeLessThan(65);
   });
 
-  test('several fields of one name stay apart', async () => {
+  test('repeated headers are kept separate', async () => {
     const rig = await http2Server();
     rig.server.removeAllListeners('stream');
     rig.server.on('stream', (stream) => {
@@ -148,7 +148,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('an answer arrives whole, whatever the server does with its frames', async () => {
+  test('reassembles a response regardless of how it is framed', async () => {
     const rig = await http2Server();
     const name = 'Zürich €'.repeat(30_000);
     const text = Buffer.from(JSON.stringify({ metadata: { name } }));
@@ -159,7 +159,7 @@ describe('TLS transport', () => {
       stream.additionalHeaders({ ':status': 103 });
       stream.respond({ ':status': 200, 'content-type': 'application/json' }, { waitForTrailers: true });
       stream.on('wantTrailers', () => stream.sendTrailers({ checksum: '1' }));
-      // Each piece ends within a character here and there.
+      // Some chunks end in the middle of a character.
       for (let at = 0; at < text.length; at += 9_999) stream.write(text.subarray(at, at + 9_999));
       stream.end();
     });
@@ -170,7 +170,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('an answer that is shorter than announced is an error', async () => {
+  test('a response shorter than its Content-Length is an error', async () => {
     const rig = await http2Server();
     rig.server.removeAllListeners('stream');
     rig.server.on('stream', (stream) => {
@@ -183,7 +183,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('a server waits for a reader that does not keep up, and goes on when it does', async () => {
+  test('applies backpressure for a slow reader and then resumes', async () => {
     const rig = await http2Server();
     const line = `{"type":"MODIFIED","object":{"metadata":{"name":"${'n'.repeat(10_000)}"}}}\n`;
     const lines = 3000;
@@ -224,7 +224,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('a request that the server has refused or not seen is sent again', async () => {
+  test('retries a request that the server refused or did not process', async () => {
     const rig = await http2Server();
     const [reply] = rig.server.listeners('stream') as ((...args: readonly unknown[]) => void)[];
     rig.server.removeAllListeners('stream');
@@ -259,7 +259,7 @@ describe('TLS transport', () => {
     await close(again);
   });
 
-  test('watches that begin together get a second connection when the first is full', async () => {
+  test('concurrent watches get a second connection when the first is full', async () => {
     const rig = await http2Server();
     rig.server.updateSettings({ maxConcurrentStreams: 100 });
     const started = new Set<string>();
@@ -296,7 +296,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('an unknown authority is rejected', async () => {
+  test('rejects a certificate from an unknown CA', async () => {
     const rig = await http2Server();
     const client = connectClient({ server: rig.url }, deps);
     await expect(client.list(nodes)).rejects.toMatchObject({ code: 'unavailable' });

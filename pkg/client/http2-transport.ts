@@ -12,7 +12,7 @@ import type { ClientConfig } from './kubeconfig.ts';
 import type { Transport, TransportRequest, TransportResponse } from './transport.ts';
 
 const connectTimeoutMs = 10_000;
-/** A server on a slow machine would do the work of an abandoned handshake all the same, and that of the next one too. */
+/** Generous, because abandoning a handshake only doubles the work for an overloaded server. */
 const handshakeTimeoutMs = 60_000;
 /** How often a refused stream is retried. */
 const refusalsMax = 3;
@@ -29,9 +29,9 @@ export class TlsTransport implements Transport {
   readonly #clock: Clock;
   #sessions: Http2Session[] = [];
   #opening: Promise<Http2Session | Http1Transport> | undefined;
-  /** For a server without HTTP/2; undefined while none was met. */
+  /** Set once the server turns out not to support HTTP/2. */
   #fallback: Http1Transport | undefined;
-  /** Of the credentials that the connections were opened with. Another one closes them. */
+  /** Identifies the credentials of the open connections. When it changes, they are closed. */
   #stamp: string | undefined;
   #closed = false;
   constructor(config: ClientConfig, credentials: CredentialFiles, clock: Clock) {
@@ -44,7 +44,7 @@ export class TlsTransport implements Transport {
   async send(request: TransportRequest): Promise<TransportResponse> {
     for (let rejections = 0; ; rejections++) {
       let carrier = await this.#carrier(request.signal);
-      // Others that waited for the same new connection may have filled it, with watches that never end.
+      // Other requests that waited for the same new connection may have filled it with long-lived watches.
       while (carrier instanceof Http2Session && carrier.isFull) carrier = await this.#carrier(request.signal);
       try {
         return await carrier.send(request);
@@ -114,8 +114,8 @@ export class TlsTransport implements Transport {
 }
 
 /**
- * Opens the plain connection first: TLS reads certificates and keys before it dials, which keeps a slow machine busy for
- * nothing while its API server is starting.
+ * Opens the TCP connection first. `tls.connect` parses certificates and keys before it dials, which wastes CPU while
+ * the API server is still starting.
  */
 function dial(server: URL, options: ConnectionOptions, clock: Clock): Promise<TLSSocket> {
   return new Promise((resolve, reject) => {
@@ -123,7 +123,7 @@ function dial(server: URL, options: ConnectionOptions, clock: Clock): Promise<TL
     const keepAlive = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 15_000 };
     const plain = connect({ host, port: Number(server.port || 443), ...keepAlive });
     const limit = (ms: number): Timer =>
-      clock.after(ms, () => plain.destroy(new Error(`no connection within ${ms / 1000} s`)));
+      clock.after(ms, () => plain.destroy(new Error(`connection timed out after ${ms / 1000} s`)));
     let timer = limit(connectTimeoutMs);
     const fail = (cause: Error): void => {
       timer.cancel();

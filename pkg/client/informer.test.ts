@@ -97,7 +97,7 @@ describe('informer', () => {
       rig.stop.abort(new Error('test over'));
       await running;
       expect(received).toEqual(['added a']);
-      expect(errors).toEqual(['a listener of this informer failed']);
+      expect(errors).toEqual(['informer event handler failed']);
     });
   });
 
@@ -117,7 +117,7 @@ describe('informer', () => {
       },
     } as unknown as ApiClient;
     const stop = new AbortController();
-    // As many as a scheduler has: it begins when the last of them has its list.
+    // As many informers as the scheduler has. It starts only when all of them have synced.
     const informers = Array.from({ length: 12 }, () => new Informer(pages, configMaps, {}, deps));
     const running = informers.map((informer) => informer.run(stop.signal));
     let synced = 0;

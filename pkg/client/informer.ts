@@ -127,7 +127,7 @@ export class Informer<T extends ApiObject> implements Runnable {
     await this.#reflector.run(signal);
   }
 
-  /** Listeners may start work at once: they are called when the whole list is there, not a part of it. */
+  /** Listeners may start work immediately, so they are called only after the whole list is stored. */
   #replace(objects: readonly T[]): void {
     const events: InformerEvent<T>[] = [];
     if (this.#objects.size > 0) {
@@ -177,7 +177,7 @@ export class Informer<T extends ApiObject> implements Runnable {
     } catch (err) {
       this.#logger.error(
         { resource: this.resource.plural, key: keyOf(event.object), event: event.kind, err },
-        'a listener of this informer failed',
+        'informer event handler failed',
       );
     }
   }
@@ -212,7 +212,7 @@ export class Informer<T extends ApiObject> implements Runnable {
   }
 }
 
-/** Keeps of the metadata only what identifies objects, and their labels. Annotations may be long. */
+/** Strips metadata down to identity and labels, because annotations can be large. */
 export function keepLabels<T extends ApiObject>(object: T): T {
   const { name, namespace, uid, resourceVersion, labels } = object.metadata;
   return { ...object, metadata: { name, namespace, uid, resourceVersion, labels } };

@@ -156,7 +156,7 @@ export function inClusterConfig(
   if (host === undefined || port === undefined || !existsSync(token)) {
     throw new KubeconfigError(
       'unreadable',
-      'not in a pod: KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT and a mounted service account token are needed',
+      'unable to load in-cluster configuration: KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT and a mounted service account token are required',
     );
   }
   const namespaceFile = path.join(directory, 'namespace');

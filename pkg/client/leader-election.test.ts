@@ -16,7 +16,7 @@ import { until } from './testing/until.ts';
 const clock = new SystemClock();
 const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
 const key = 'kube-system/test';
-/** A candidate with the default times of kube-scheduler and kube-controller-manager. */
+/** A candidate with the default timing of kube-scheduler and kube-controller-manager. */
 const byDefault = {
   identity: 'a',
   lease: { namespace: 'kube-system', name: 'test' },
@@ -112,7 +112,7 @@ test('a server that comes up after a minute has a leader within half a second', 
   await ended;
 });
 
-test('a leader renews three times in the duration of its Lease, and leaves time before others may take it', async () => {
+test('a leader renews three times per lease duration, and steps down before others may take over', async () => {
   const virtual = new VirtualClock();
   const updates: number[] = [];
   let isUp = true;
@@ -147,7 +147,7 @@ test('a leader renews three times in the duration of its Lease, and leaves time 
   expect(lostMs).toBe(22_000);
 });
 
-test('one leads; when it is told to stop it lets go and the other leads at once', async () => {
+test('a stopping leader releases the Lease, and another candidate takes over immediately', async () => {
   await withServer(async (server, candidate) => {
     const a = candidate('a');
     await until(clock, 'a leads', () => a.leading);
@@ -166,7 +166,7 @@ test('one leads; when it is told to stop it lets go and the other leads at once'
   });
 });
 
-test('a leader lets go also when a user has just changed the Lease, and keeps the change', async () => {
+test('a leader releases a Lease that a user has just changed, and preserves the change', async () => {
   await withServer(async (server, candidate) => {
     const leader = candidate('a', deps, 60_000);
     await until(clock, 'it leads', () => leader.leading);
@@ -180,7 +180,7 @@ test('a leader lets go also when a user has just changed the Lease, and keeps th
   });
 });
 
-test('a leader may be killed at any of its writes: another one follows when its Lease has ended, and not before', async () => {
+test('if a leader is killed at any write, another takes over only after the Lease expires', async () => {
   const leadsFrom: number[] = [];
   const candidate =
     (identity: string): Program =>
@@ -200,7 +200,7 @@ test('a leader may be killed at any of its writes: another one follows when its 
     leadsFrom.length = 0;
     await world.run({ ...run, program: candidate('b') }, new FaultyRun('no files'));
     const [leadsAtMs = 0] = leadsFrom;
-    // It measures from the moment when it first sees the Lease.
+    // The successor measures from when it first sees the Lease.
     expect(leadsAtMs - killedAtMs).toBeGreaterThanOrEqual(byDefault.leaseDurationMs);
     expect(leadsAtMs - killedAtMs).toBeLessThan(byDefault.leaseDurationMs + 2 * byDefault.retryPeriodMs);
     expect(world.server.get(leases, key)?.spec).toMatchObject({ holderIdentity: '', leaseTransitions: 1 });
@@ -218,7 +218,7 @@ test('a leader that cannot renew stops leading and rejects', async () => {
   });
 });
 
-/** Advances time like for a suspended process. */
+/** Advances time as if the process had been suspended. */
 class JumpingClock extends SystemClock {
   jumpedMs = 0;
   override monotonicMs(): number {

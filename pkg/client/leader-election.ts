@@ -17,7 +17,7 @@ export interface LeaderElectionOptions {
    * process was suspended does not count.
    */
   readonly renewDeadlineMs: number;
-  /** Between attempts to take the Lease, or to renew it after one that failed. */
+  /** The delay between attempts to acquire the Lease, and after a failed renewal. */
   readonly retryPeriodMs: number;
   /** Runs while this process leads; its signal aborts when leadership ends. */
   readonly onLeading: (signal: AbortSignal) => Promise<void>;
@@ -25,7 +25,7 @@ export interface LeaderElectionOptions {
   readonly onNewLeader?: (identity: string) => void;
 }
 
-/** Before the first answer there may be nobody who leads, and the server may be starting at this moment. */
+/** Retry quickly until the first response: the API server may still be starting, and there may be no leader yet. */
 const unseenRetryMs = 250;
 
 /** The longest time that a stop waits for each of the two requests that release the Lease. */
@@ -37,8 +37,8 @@ export class LeadershipLost extends Error {
 }
 
 /**
- * The last lease record a candidate saw, and when by its own monotonic clock (clocks of different machines are never
- * compared).
+ * The last lease record that a candidate saw, and when by its own monotonic clock. Clocks of different hosts are never
+ * compared.
  */
 interface Observation {
   readonly record: string;
@@ -114,13 +114,13 @@ class Candidate {
   readonly #options: LeaderElectionOptions;
   readonly #deps: ClientDependencies;
   /**
-   * Between two renewals. Upstream renews in every retry period, but a third of the default lease duration leaves time
-   * for four attempts, and each renewal is a write that all members of the store sync to disk.
+   * The renewal interval. Upstream renews every retry period, but each renewal is a write that every etcd member syncs
+   * to disk, and a third of the default lease duration still leaves time for four attempts.
    */
   readonly #renewMs: number;
-  /** The last record that was read or written; undefined before the first answer. */
+  /** The last record that was read or written, or undefined before the first response. */
   #seen: Observation | undefined;
-  /** The Lease as this process wrote it last; undefined: it must be read before the next write. */
+  /** The Lease as this process last wrote it. If undefined, it must be read before the next write. */
   #held: Lease | undefined;
   lost = false;
   constructor(options: LeaderElectionOptions, deps: ClientDependencies) {
@@ -172,7 +172,7 @@ class Candidate {
       if (!signal.aborted)
         this.#deps.logger.debug(
           { lease: key.name, cause: errorMessage(err) },
-          'the lease could not be taken or renewed',
+          'failed to acquire or renew lease',
         );
       return false;
     }
@@ -194,7 +194,7 @@ class Candidate {
    */
   async #renew(signal: AbortSignal): Promise<boolean> {
     const { renewDeadlineMs, retryPeriodMs } = this.#options;
-    // Gives up as long after the last renewal as upstream does, and so as long before others may take the Lease.
+    // Give up at the same time after the last renewal as upstream does, which keeps the same safety margin.
     const allowance = new Allowance(this.#deps.clock, renewDeadlineMs + retryPeriodMs - this.#renewMs);
     while (!signal.aborted && allowance.leftMs > 0) {
       if (await this.tryAcquire(signal, allowance)) return true;
@@ -210,14 +210,14 @@ class Candidate {
     const { client, lease: key, identity } = this.#options;
     this.#held = undefined;
     try {
-      // Read anew: a user may have changed its labels, and then the version that was written last is refused.
+      // Read it again: if a user has changed its labels, an update of the cached version would conflict.
       const lease = await client.get(leases, key, { deadlineMs: releaseMaxMs });
       if (lease.spec.holderIdentity !== identity) return;
       const now = microTime(this.#deps.clock.nowMs());
       const free = { holderIdentity: '', leaseDurationSeconds: 1, renewTime: now, acquireTime: now };
       await client.update(leases, { ...lease, spec: { ...lease.spec, ...free } }, { deadlineMs: releaseMaxMs });
     } catch (err) {
-      this.#deps.logger.debug({ cause: errorMessage(err) }, 'the lease was not released');
+      this.#deps.logger.debug({ cause: errorMessage(err) }, 'failed to release lease');
     }
   }
 

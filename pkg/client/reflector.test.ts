@@ -9,7 +9,7 @@ import { AbortListenerCounter } from './testing/abort-listener-counter.ts';
 import { MemoryTransport } from './testing/memory-transport.ts';
 import { advanceSeconds } from './testing/virtual-time.ts';
 
-// Virtual hours pass in a second, but that takes longer on a busy machine.
+// Hours of virtual time take about a second, or longer on a busy host.
 const minute = 60;
 
 /** An informer of ConfigMaps in virtual time, with its events and log entries. */
@@ -68,7 +68,7 @@ test('an hour: one list, few watches, every change reported once, even after a t
   expect(watches).toBeGreaterThanOrEqual(2);
   expect(watches).toBeLessThanOrEqual(3);
   expect(rig.heard).toEqual(names.map((name) => `added ${name}`));
-  expect(rig.errors).toEqual(names.map(() => 'a listener of this informer failed'));
+  expect(rig.errors).toEqual(names.map(() => 'informer event handler failed'));
 
   const late: string[] = [];
   rig.informer.onChange(({ object }) => {

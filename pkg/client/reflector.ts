@@ -9,7 +9,7 @@ import type { WatchEvent } from './watch-stream.ts';
 
 /** The target of a reflector. Methods are called one at a time, in the order of the server's history. */
 export interface Store<T extends ApiObject> {
-  /** Called for each object when it arrives: what it leaves out does not wait in memory for the rest of a long list. */
+  /** Called for each object as it arrives, so that dropped fields are not held in memory during a long list. */
   trim(object: T): T;
   /** Replaces the whole content of the store. */
   replace(objects: readonly T[]): void;
@@ -25,13 +25,15 @@ export interface ReflectorOptions {
 
 const pageSize = 500;
 /**
- * The server ends a watch after 20 to 40 minutes. A watch that is still open half a minute later is considered dead.
- * Upstream's clients use a quarter of that; the controllers of an idle cluster would then open one every two seconds.
+ * The server ends a watch after 20 to 40 minutes. A watch that is still open 30 seconds later is considered dead.
+ * client-go uses a quarter of that, at which the controllers of an idle cluster would open a watch every two seconds.
  */
 const watchSecondsMin = 1200;
 const watchGraceMs = 30_000;
 const backoffOptions = { baseMs: 100, factor: 2, maxMs: 5_000, jitter: 1 };
-/** Until the first list has come nothing works yet, and the server may be starting at this moment. */
+/**
+ * Retry faster before the first list: the component cannot work without it, and the API server may still be starting.
+ */
 const startingBackoffOptions = { ...backoffOptions, maxMs: 500 };
 /** After a watch that lasted this long, the failures before it no longer count. */
 const healthyWatchMs = 5_000;
@@ -129,7 +131,7 @@ export class Reflector<T extends ApiObject> {
     const timeoutSeconds = Math.floor(watchSecondsMin * (1 + this.#deps.random.next()));
     const link = linkSignal(signal);
     const dead: Timer = this.#deps.clock.after(timeoutSeconds * 1000 + watchGraceMs, () =>
-      link.abort(new ClientError('unavailable', 'the watch outlived its time', { status: 0, reason: '' })),
+      link.abort(new ClientError('unavailable', 'the watch exceeded its timeout', { status: 0, reason: '' })),
     );
     let seen = 0;
     try {
@@ -152,7 +154,7 @@ export class Reflector<T extends ApiObject> {
 
   #apply(event: WatchEvent<T>): void {
     const { resourceVersion } = event.object.metadata;
-    // Before the store: its listeners ask how far it is.
+    // Update this before the store, because its listeners read the version.
     if (resourceVersion !== undefined && resourceVersion !== '') this.#resourceVersion = resourceVersion;
     switch (event.type) {
       case 'ADDED':
@@ -175,7 +177,7 @@ export class Reflector<T extends ApiObject> {
     const fields = { resource: this.#resource.plural, failures, cause: errorMessage(err) };
     // Request errors are ClientErrors; anything else is a bug in the store or its listeners.
     if (!(err instanceof ClientError)) this.#deps.logger.error({ ...fields, err }, 'list or watch failed unexpectedly');
-    // Told less and less often: while an API server is down, each of these lines is the same.
+    // Log with decreasing frequency, because the message repeats while the API server is down.
     else if (failures < 8 || !Number.isInteger(Math.log2(failures)) || hasCode(err, 'gone'))
       this.#deps.logger.debug(fields, 'list or watch ended; retrying');
     else this.#deps.logger.warn(fields, 'list or watch keeps failing');

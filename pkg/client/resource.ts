@@ -46,9 +46,9 @@ export function collectionPath(resource: Resource, namespace?: string): string {
 }
 
 export function objectPath(resource: Resource, key: ObjectKey, subresource?: string): string {
-  if (key.name === '') throw new TypeError(`a name is needed to address one of ${resource.plural}`);
+  if (key.name === '') throw new TypeError(`a name is required for ${resource.plural}`);
   if (resource.namespaced && (key.namespace ?? '') === '')
-    throw new TypeError(`a namespace is needed to address one of ${resource.plural}`);
+    throw new TypeError(`a namespace is required for ${resource.plural}`);
   // Names come from references in objects that users write. Servers decode the path before they split it: `x%2Fproxy`
   // would send this client's credentials to the pod or Service x.
   const [fault] = checkPathSegment(key.name);

@@ -141,7 +141,7 @@ export const resourceClaimTemplates = row<ResourceClaimTemplate>(
 );
 export const resourceSlices = row<ResourceSlice>('resource.k8s.io', 'resourceslices', 'ResourceSlice', false);
 export const deviceClasses = row<DeviceClass>('resource.k8s.io', 'deviceclasses', 'DeviceClass', false);
-/** Served only by an API server with a flag for it. */
+/** Served only when the API server enables it with a flag. */
 export const deviceTaintRules: Resource<DeviceTaintRule> = {
   group: 'resource.k8s.io',
   version: 'v1beta2',

@@ -8,16 +8,16 @@ import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { ClientError } from './client-error.ts';
 
 const path = '/debug/steps';
-/** Steps wait so long for others, so that a burst is one request. */
+/** Steps are batched for this long, so that a burst takes one request. */
 const batchMs = 200;
-/** Steps that wait to be sent; the oldest are dropped beyond it. */
+/** The maximum number of unsent steps. The oldest are dropped first. */
 const waitingMax = 5000;
-/** After a lost connection; and where the server has no such path, as upstream's has not, or does not let this process. */
+/** Retry delays: after a lost connection, and when the endpoint is forbidden or missing (as in upstream Kubernetes). */
 const [retryMs, absentMs] = [5_000, 600_000];
 
 /**
- * Sends the API server what this process does, while a page follows the cluster. The server announces such pages on
- * one open answer, which is silent otherwise. To lose steps is harmless, so nothing ever waits for them.
+ * Sends this component's steps to the API server while a dashboard is connected. The server announces dashboards on one
+ * streaming response that is otherwise idle. Losing steps is harmless, so delivery never blocks anything.
  */
 export class StepSender implements StepRecorder {
   wanted = false;
@@ -31,7 +31,7 @@ export class StepSender implements StepRecorder {
     enableWorkTracking();
   }
 
-  /** The connection to the API server, which some processes have later than their other parts. */
+  /** Sets the API client, which some components create only after their other parts. */
   through(client: ApiClient): Runnable {
     this.#client = client;
     return { name: 'steps', run: (signal) => this.#listen(client, signal) };
@@ -59,7 +59,7 @@ export class StepSender implements StepRecorder {
           this.#want((JSON.parse(line) as { readonly wanted: boolean }).wanted);
       } catch (err) {
         if (err instanceof ClientError && (err.code === 'notFound' || err.code === 'forbidden')) pauseMs = absentMs;
-        this.#deps.logger.debug({ cause: errorMessage(err) }, 'nobody can look at the steps of this process');
+        this.#deps.logger.debug({ cause: errorMessage(err) }, 'step tracing is unavailable');
       }
       this.#want(false);
       await sleep(this.#deps.clock, pauseMs, { signal }).catch(() => undefined);
@@ -82,7 +82,7 @@ export class StepSender implements StepRecorder {
     this.#sending = false;
     if (steps.length === 0) return;
     await this.#client?.raw('POST', path, steps).catch((err: unknown) => {
-      this.#deps.logger.debug({ cause: errorMessage(err), steps: steps.length }, 'steps were not delivered');
+      this.#deps.logger.debug({ cause: errorMessage(err), steps: steps.length }, 'failed to send steps');
     });
   }
 }

@@ -4,7 +4,7 @@ export interface TransportRequest {
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body?: string | undefined;
-  /** Asks for the body as it is, and not as text: see `TransportResponse.isBinary`. */
+  /** Requests the raw body instead of decoded text. See `TransportResponse.isBinary`. */
   readonly binary?: true;
   /** Aborting it cancels the request, also while its response is being read. */
   readonly signal: AbortSignal;
@@ -12,16 +12,16 @@ export interface TransportRequest {
 
 export interface TransportResponse {
   readonly status: number;
-  /** The first of this name. */
+  /** Returns the first value of a header. */
   header(name: string): string | undefined;
-  /** All of this name, in order: a response may have several Warnings. */
+  /** Returns all values of a header, in order. A response may have several Warning headers. */
   headers(name: string): readonly string[];
   /**
    * The body as UTF-8 text in chunks. Rejects if the connection is lost before the end. Leaving the loop early cancels
    * the request.
    */
   readonly body: AsyncIterable<string>;
-  /** Each character of `body` stands for one byte, as the request asked. Some transports give text only. */
+  /** Each character of `body` represents one byte, as requested. Some transports support only text. */
   readonly isBinary?: true;
 }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { insertion, Iptables, IptablesError, type CommandRunner } from './iptables.ts';
 
-/** Returns a stand-in for the iptables programs with these results; other programs fail as missing. */
+/** Returns fake iptables commands with these results. Other commands fail as not found. */
 function programs(
   responses: Readonly<Record<string, { readonly code?: number; readonly stdout?: string; readonly stderr?: string }>>,
   calls: string[][] = [],
@@ -22,7 +22,7 @@ describe('Iptables', () => {
     expect(await Iptables.detect(programs({ 'iptables-legacy-save': {} }))).toBe('legacy');
   });
 
-  test('selects the backend that kube-proxy has used since the boot, or else that of the hint, however many rules the other one has', async () => {
+  test('prefers the backend with kube-proxy rules, then the one with the kubelet hint, regardless of rule counts', async () => {
     const rules = { stdout: '*filter\n-A INPUT -j DOCKER-USER\n-A FORWARD -j DOCKER-USER\nCOMMIT\n' };
     const hint = { stdout: '*mangle\n:KUBE-IPTABLES-HINT - [0:0]\nCOMMIT\n' };
     const services = { stdout: `${rules.stdout}*nat\n:KUBE-SERVICES - [0:0]\nCOMMIT\n` };
@@ -35,7 +35,7 @@ describe('Iptables', () => {
   });
 
   test('throws when neither backend is available', async () => {
-    await expect(Iptables.detect(programs({}))).rejects.toThrow('is the package iptables installed');
+    await expect(Iptables.detect(programs({}))).rejects.toThrow('iptables is installed');
   });
 
   test('the error of a rejected transaction contains the faulty line', async () => {
@@ -70,7 +70,7 @@ describe('Iptables', () => {
     expect(calls[0]).toContain('-C');
   });
 
-  test.each([3, 4, 137])('a rule that could not be looked for is not added: code %d', async (code) => {
+  test.each([3, 4, 137])('does not add a rule when the existence check fails: code %d', async (code) => {
     const calls: string[][] = [];
     const iptables = new Iptables(
       'nft',
@@ -81,7 +81,7 @@ describe('Iptables', () => {
     expect(calls).toHaveLength(1);
   });
 
-  test('one look finds the chains of nat, and the jumps that are missing', async () => {
+  test('one scan finds the nat chains and the missing jumps', async () => {
     const stdout = [
       ...['*filter', ':INPUT ACCEPT [0:0]', ':KUBE-FIREWALL - [0:0]'],
       ...['-A INPUT -m comment --comment "a firewall" -j KUBE-FIREWALL', 'COMMIT'],

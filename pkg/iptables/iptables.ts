@@ -2,8 +2,8 @@ import { PersistentShell, type ShellResult } from '../base/persistent-shell.ts';
 
 export type IptablesBackend = 'nft' | 'legacy';
 /**
- * Chains that decide about the backend, however many rules the other one has: those of kube-proxy, which stay where they
- * are until the machine boots, and the empty one by which a kubelet shows what its machine uses.
+ * Chains that determine the backend regardless of rule counts: kube-proxy's, which persist until reboot, and the
+ * kubelet's empty hint chain.
  */
 const marks = { 'KUBE-SERVICES': 2e9, 'KUBE-IPTABLES-HINT': 1e9 } as const;
 export type IptablesTable = 'nat' | 'filter' | 'mangle';
@@ -19,49 +19,49 @@ export class IptablesError extends Error {
   }
 }
 
-/** Runs one of the iptables programs. Tests replace it with recorded results. */
+/** Runs an iptables command. Tests replace it with recorded results. */
 export type CommandRunner = (command: string, args: readonly string[], input: string) => Promise<ShellResult>;
 
 const shell = new PersistentShell();
 
-/** The programs end with 1 if there is no such rule or chain, and with 2 if there is no chain to jump to. */
+/** iptables exits with 1 if the rule or chain does not exist, and with 2 if the jump target does not exist. */
 const notThere = 2;
 
 export const runSystemCommand: CommandRunner = async (command, args, input) => {
   const result = await shell.run(command, args, input);
   if (result.code === 127)
-    throw new IptablesError('missing-program', `cannot run ${command}; is the package iptables installed?`);
+    throw new IptablesError('missing-program', `cannot run ${command}; is iptables installed?`);
   return result;
 };
 
 export interface Jump {
   readonly table: IptablesTable;
   readonly from: string;
-  /** Its last word is the chain that it jumps to. */
+  /** The last argument is the target chain. */
   readonly rule: readonly string[];
 }
 
-/** The user-defined ones: only built-in chains have a policy. */
+/** Returns the user-defined chains. Only built-in chains have a policy. */
 const chainNames = (saved: readonly string[]): readonly string[] =>
   saved.filter((line) => line.startsWith(':') && line.includes(' - [')).map((line) => line.slice(1, line.indexOf(' ')));
 
-/** The line by which iptables-restore puts this jump before the other rules of its chain. */
+/** Returns the iptables-restore line that inserts this jump at the top of its chain. */
 export function insertion({ from, rule }: Jump): string {
   return `-I ${from} ${rule.map((word) => (word.includes(' ') ? `"${word}"` : word)).join(' ')}`;
 }
 
 /**
- * Decides what to look for in the kernel: everything the first time and after `again`, then one thing each time. Each
- * look starts a program, and other programs flush whole tables, usually all of them.
+ * Chooses which items to verify in the kernel: all of them initially and after `again`, then one per round. Each check
+ * starts a process, and other tools usually flush all tables at once, so one sample detects a flush.
  */
 export class Rounds<T> {
   readonly #all: readonly T[];
-  /** Undefined: look for all of them. */
+  /** If undefined, the next round checks everything. */
   #next: number | undefined;
   constructor(all: readonly T[]) {
     this.#all = all;
   }
-  /** Call when everything was found, or written. */
+  /** Call this when everything was found or written. */
   found(): void {
     this.#next = this.#next === undefined ? 0 : (this.#next + 1) % this.#all.length;
   }
@@ -78,7 +78,9 @@ export class Iptables {
   readonly backend: IptablesBackend | 'default';
   readonly #run: CommandRunner;
   readonly #command: string;
-  /** With `default`, the programs without a backend in their name: on a machine, but not in a container, they are right. */
+  /**
+   * `default` uses the commands without a backend in their name. They are correct on a host, but not in a container.
+   */
   constructor(
     backend: IptablesBackend | 'default',
     run: CommandRunner = runSystemCommand,
@@ -89,7 +91,7 @@ export class Iptables {
     this.#command = `${family === 'IPv4' ? 'iptables' : 'ip6tables'}${backend === 'default' ? '' : `-${backend}`}`;
   }
 
-  /** Returns whether the program is installed and the kernel supports its tables. */
+  /** Reports whether the command is installed and the kernel supports its tables. */
   async isUsable(): Promise<boolean> {
     const { code } = await this.#run(`${this.#command}-save`, ['-t', 'nat'], '').catch(() => ({ code: 1 }));
     return code === 0;
@@ -117,21 +119,21 @@ export class Iptables {
     if (nft < 0 && legacy < 0)
       throw new IptablesError(
         'missing-program',
-        'neither iptables-nft-save nor iptables-legacy-save can be run; is the package iptables installed, and is this root?',
+        'cannot run iptables-nft-save or iptables-legacy-save; check that iptables is installed and that this process runs as root',
       );
     return legacy > nft ? 'legacy' : 'nft';
   }
 
   /**
-   * Applies one transaction of iptables-restore --noflush, completely or not at all. Throws `restore-failed` with the
-   * program's error message.
+   * Applies one iptables-restore --noflush transaction atomically. Throws `restore-failed` with the command's error
+   * message.
    */
   async restore(input: string): Promise<void> {
     const { code, stderr } = await this.#run(`${this.#command}-restore`, ['-w', '5', '--noflush', '--counters'], input);
     if (code === 0) return;
     const line = /line:? (\d+)/.exec(stderr)?.[1];
     const at = line === undefined ? '' : ` at "${input.split('\n')[Number(line) - 1] ?? ''}"`;
-    throw new IptablesError('restore-failed', `iptables-restore refused the rules${at}: ${stderr.trim()}`);
+    throw new IptablesError('restore-failed', `iptables-restore rejected the rules${at}: ${stderr.trim()}`);
   }
 
   async #save(table?: IptablesTable): Promise<readonly string[]> {
@@ -155,7 +157,9 @@ export class Iptables {
     return this.#finds(['-w', '5', '-t', table, '-C', chain, ...rule]);
   }
 
-  /** Throws if the program could not look, as when others hold the lock: a rule that is there would be added again. */
+  /**
+   * Throws if the check itself fails, for example on lock contention, because an existing rule would be added again.
+   */
   async #finds(args: readonly string[]): Promise<boolean> {
     const { code, stderr } = await this.#run(this.#command, args, '');
     if (code > notThere) throw new IptablesError('command-failed', `iptables ${args.join(' ')}: ${stderr.trim()}`);
@@ -180,8 +184,8 @@ export class Iptables {
   }
 
   /**
-   * Returns the user-defined chains of the table nat, and which of these jumps are missing in the kernel, from one look
-   * at it: one program for each rule took a second of a starting cluster.
+   * Returns the user-defined chains of the nat table and the jumps that are missing, from a single scan. Running one
+   * command per rule added a second to cluster startup.
    */
   async survey(
     jumps: readonly Jump[],

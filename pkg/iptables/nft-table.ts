@@ -24,7 +24,7 @@ export interface NftCollection {
   readonly elements: ReadonlyMap<string, string> | undefined;
 }
 
-/** The content of a table that one program owns, by name. */
+/** The contents of a table that one component owns, by name. */
 export interface NftTable {
   readonly chains: ReadonlyMap<string, NftChain>;
   readonly collections: ReadonlyMap<string, NftCollection>;
@@ -109,13 +109,13 @@ export function tableChanges(where: string, applied: NftTable, wanted: NftTable)
   return lines.length === 0 ? '' : `${lines.join('\n')}\n`;
 }
 
-/** Applies the commands completely or not at all. Throws NftablesError with the program's first messages. */
+/** Applies the commands atomically. Throws NftablesError with the first lines of nft's error output. */
 export async function runNft(run: CommandRunner, commands: string): Promise<void> {
   const { code, stderr } = await run('nft', ['-f', '-'], commands);
   if (code !== 0) throw new NftablesError(`nft rejected the rules: ${stderr.trim().split('\n').slice(0, 3).join(' ')}`);
 }
 
-/** Commands that leave this table without content, whether it exists or not, for the same transaction. */
+/** Returns commands that empty this table within a transaction, whether or not it exists. */
 export function emptied(where: string): string {
   // Add the table first: deleting a missing table is an error, adding an existing one is not.
   return `add table ${where}\ndelete table ${where}\nadd table ${where}\n`;

@@ -12,7 +12,7 @@ import {
   type AlternativeNames,
 } from './syntax.ts';
 
-/** Names that an authority may certify, or must not. An address is followed by its mask. */
+/** Permitted or excluded names in a CA's name constraints. An IP address is followed by its mask. */
 export interface NameList {
   readonly dns: readonly string[];
   readonly emails: readonly string[];
@@ -20,29 +20,29 @@ export interface NameList {
   readonly ips: readonly Buffer[];
 }
 
-/** What chains are judged by and Node's X509Certificate does not have. */
+/** Certificate fields that chain validation needs and Node's X509Certificate does not expose. */
 export interface CertificateDetails {
-  /** Certificates of earlier versions have no extensions, and may be authorities without saying so. */
+  /** Certificates before version 3 have no extensions, and may be CAs without basic constraints. */
   readonly version: number;
   /** In DER: Go compares names byte for byte. */
   readonly issuer: Buffer;
   readonly subject: Buffer;
   readonly signatureAlgorithm: string;
   readonly isAuthority: boolean;
-  /** Its key usages, if it has any, include signing certificates. */
+  /** True if the key usage is absent or includes certificate signing. */
   readonly signsCertificates: boolean;
-  /** How many authorities may stand between this one and the last certificate; absent: any number. */
+  /** The maximum number of intermediate CAs below this one. Absent means unlimited. */
   readonly pathLength?: number;
-  /** Extended key usages; absent: every purpose. */
+  /** Extended key usages. Absent means any purpose. */
   readonly usages?: readonly string[];
   readonly permitted?: NameList;
   readonly excluded?: NameList;
   readonly names: AlternativeNames;
-  /** Critical extensions that mean nothing to the checks here. */
+  /** Critical extensions that this code does not handle. */
   readonly unknownCritical: readonly string[];
 }
 
-/** Policies and the like: Go reads them, so a critical one is no reason to refuse. */
+/** Extensions that Go parses, such as policies. They are not a reason for rejection, even when critical. */
 const knownExtensions: ReadonlySet<string> = new Set([
   ...Object.values(oids),
   ...['2.5.29.31', '2.5.29.32', '2.5.29.33', '2.5.29.36', '2.5.29.54', '1.3.6.1.5.5.7.1.1'],
@@ -79,7 +79,7 @@ export function certificateDetails(certificate: X509Certificate): CertificateDet
   };
 }
 
-/** The sixth bit of the list; a list without any bit counts as none. */
+/** Checks keyCertSign, the sixth bit. An empty bit string counts as absent. */
 function signsCertificates(usages: BaseBlock | undefined): boolean {
   const bytes = usages instanceof BitString ? usages.valueBlock.valueHexView : new Uint8Array();
   return bytes.every((byte) => byte === 0) || ((bytes[0] ?? 0) & 0x04) !== 0;
@@ -94,7 +94,7 @@ function unknownCritical(extension: BaseBlock): readonly string[] {
   const name = oidOf(oid);
   if (!(critical instanceof Asn1Boolean) || !critical.getValue()) return [];
   if (name !== oids.nameConstraints) return knownExtensions.has(name) ? [] : [name];
-  // Names of other kinds, such as those of a directory, are not checked; an authority that insists on them is refused.
+  // Other name types, such as directory names, are not checked. A CA that marks them as critical is rejected.
   const value = readExtension(new Constructed({ value: [extension] }), name);
   const bases = partsOfOptional(value).flatMap((trees) => partsOf(trees).map((tree) => partsOf(tree)[0]));
   return bases.every((base) => base !== undefined && [1, 2, 6, 7].some((tag) => isTagged(base, tag))) ? [] : [name];

@@ -33,10 +33,10 @@ export interface CertificateRequest extends CertificateIdentity {
 
 export type CertificateTerms = Pick<CertificateRequest, 'usages' | 'notBeforeMs' | 'notAfterMs'>;
 
-/** What keys of all kinds need for TLS. */
+/** The key usages that TLS needs, for any key type. */
 const tlsUsages: readonly KeyUsage[] = ['digital signature', 'key encipherment'];
 
-/** The fields that are bytes are in DER. */
+/** Byte fields are DER-encoded. */
 interface Content {
   readonly subject: Uint8Array;
   readonly issuer: Uint8Array;
@@ -48,17 +48,17 @@ interface Content {
 }
 
 interface Issuer {
-  /** As the authority wrote it, because verifiers compare bytes. */
+  /** Exactly as encoded in the CA certificate, because verifiers compare bytes. */
   readonly name: Uint8Array;
-  /** Of its key. */
+  /** The key identifier. */
   readonly id: Uint8Array;
   readonly key: KeyObject;
 }
 
-/** Authorities that were made here: to read one takes longer than to sign with it. */
+/** Caches CAs that were created here, because parsing one takes longer than signing with it. */
 const issuers = new WeakMap<KeyPair, Issuer>();
 
-/** A self-signed certificate authority. */
+/** Creates a self-signed CA. */
 export async function createCa(
   commonName: string,
   notBeforeMs: number,
@@ -80,7 +80,7 @@ export async function createCa(
   return ca;
 }
 
-/** Creates a key and a leaf certificate signed by `authority`. */
+/** Creates a key and a leaf certificate signed by `ca`. */
 export async function createCertificate(ca: KeyPair, request: CertificateRequest): Promise<KeyPair> {
   const { publicKey, privateKey } = await generateKeys(request.keyAlgorithm);
   const subject = writeSubject({ commonName: request.commonName, organizations: request.organizations ?? [] });

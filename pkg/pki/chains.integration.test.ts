@@ -13,7 +13,7 @@ afterAll(() => {
 const openssl = (...words: readonly string[]) =>
   execFileSync('openssl', words, { cwd: directory, stdio: ['ignore', 'pipe', 'ignore'] });
 
-/** Makes a certificate; without `issuer` it signs itself. */
+/** Creates a certificate, which is self-signed if `issuer` is absent. */
 function make(name: string, extensions: string, issuer?: string, digest = 'sha256'): X509Certificate {
   writeFileSync(path.join(directory, `${name}.ext`), `[all]\n${extensions.replaceAll('; ', '\n')}\n`);
   openssl('ecparam', '-name', 'prime256v1', '-genkey', '-noout', '-out', `${name}.key`);
@@ -27,7 +27,9 @@ function make(name: string, extensions: string, issuer?: string, digest = 'sha25
 const ca = 'basicConstraints=critical,CA:TRUE';
 const client = 'extendedKeyUsage=clientAuth';
 
-/** What root, middle (if there is one) and leaf contain, and whether Go's crypto/x509 accepts the leaf for a client. */
+/**
+ * The extensions of root, optional intermediate and leaf, and whether Go's crypto/x509 accepts the leaf for a client.
+ */
 const cases: Readonly<Record<string, readonly [root: string, middle: string | undefined, leaf: string, boolean]>> = {
   plain: [ca, undefined, client, true],
   'signs-nothing': [`${ca}; keyUsage=digitalSignature`, undefined, client, false],
@@ -113,13 +115,13 @@ test.each(Object.entries(cases))('%s', (name, [root, middle, leaf, accepted]) =>
   const authority = make(`${name}-root`, root);
   const issuer = middle === undefined ? undefined : make(`${name}-middle`, middle, `${name}-root`);
   const last = make(`${name}-leaf`, leaf, `${name}-${middle === undefined ? 'root' : 'middle'}`);
-  // As the certificate of a TLS connection has it.
+  // The same shape as the peer certificate of a TLS connection.
   const sent = Object.create(last, { issuerCertificate: { value: issuer } }) as X509Certificate;
   const chains = validChains(sent, [authority], { usage: '1.3.6.1.5.5.7.3.2', chainMax: 5 });
   expect(chains.length > 0).toBe(accepted);
 });
 
-test('an authority that was renewed under another key identifier is still the issuer', () => {
+test('a CA that was renewed with another key identifier is still the issuer', () => {
   make('renewed', `${ca}; subjectKeyIdentifier=0102030405060708`);
   const last = make('issued-before', `${client}; authorityKeyIdentifier=keyid`, 'renewed');
   writeFileSync(path.join(directory, 'renewed.ext'), `[all]\n${ca}\nsubjectKeyIdentifier=0807060504030201\n`);
@@ -130,7 +132,7 @@ test('an authority that was renewed under another key identifier is still the is
   expect(validChains(last, [authority], { usage: '1.3.6.1.5.5.7.3.2', chainMax: 5 })).toHaveLength(1);
 });
 
-test('a signature with SHA-1 does not count, unless it is that of the authority itself', () => {
+test('a SHA-1 signature is rejected, except on the trusted CA itself', () => {
   const authority = make('sha1-root', ca, undefined, 'sha1');
   const usage = { usage: '1.3.6.1.5.5.7.3.2', chainMax: 5 };
   expect(validChains(make('sha1-leaf', client, 'sha1-root', 'sha1'), [authority], usage)).toEqual([]);

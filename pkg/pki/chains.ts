@@ -2,7 +2,7 @@ import type { X509Certificate } from 'node:crypto';
 import { certificateDetails, type CertificateDetails } from './certificate-details.ts';
 import { nameConstraintViolation } from './name-constraints.ts';
 
-/** When all certificates of a chain are valid, both ends included. */
+/** The inclusive period in which all certificates of a chain are valid. */
 export interface ChainValidity {
   readonly fromMs: number;
   readonly toMs: number;
@@ -13,7 +13,7 @@ interface Link {
   readonly facts: CertificateDetails;
 }
 
-/** Go's limit for the search for chains. */
+/** Go's limit on signature checks while building chains. */
 const signatureChecksMax = 100;
 const rsaBitsMin = 1024;
 const anyUsage = '2.5.29.37.0';
@@ -27,10 +27,10 @@ const brokenSignatures: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Returns the chains from a certificate to one of `authorities` by the rules of Go's crypto/x509: signatures, authorities
- * and the length of their chain, extended key usages of every certificate, names that an authority may certify, critical
- * extensions. Dates are left to the caller, since they are all that changes. Issuers that the peer sent are found
- * through `issuerCertificate`; at most `chainMax` of them count.
+ * Returns the valid chains from a certificate to a trusted CA, by the rules of Go's crypto/x509: signatures, basic
+ * constraints, path length, extended key usages, name constraints and critical extensions. The caller checks dates,
+ * since only they change over time. Up to `chainMax` intermediates that the peer sent are found through
+ * `issuerCertificate`.
  */
 export function validChains(
   certificate: X509Certificate,
@@ -66,7 +66,7 @@ function extend(chain: readonly Link[], search: Search): readonly (readonly Link
   if (last === undefined) return [];
   const issuers = (candidates: readonly X509Certificate[]): readonly Link[] =>
     candidates
-      // Not checkIssued: a renewed authority can have another key identifier for the same key.
+      // Not checkIssued: a renewed CA can have another key identifier for the same key.
       .filter(
         (candidate) =>
           last.certificate.issuer === candidate.subject &&
@@ -90,7 +90,7 @@ function isSound(chain: readonly Link[], usage: string): boolean {
       !certificate.serialNumber.startsWith('-') &&
       (certificate.publicKey.asymmetricKeyDetails?.modulusLength ?? rsaBitsMin) >= rsaBitsMin &&
       (facts.usages?.some((own) => own === usage || own === anyUsage) ?? true) &&
-      // The signature of the last one counts for nothing: it is trusted by itself.
+      // The last certificate is a trust anchor, so its signature is irrelevant.
       (i === chain.length - 1 || !brokenSignatures.has(facts.signatureAlgorithm)) &&
       (i === 0 || (facts.signsCertificates && (facts.isAuthority || facts.version < 3))) &&
       (facts.pathLength === undefined || i - 1 <= facts.pathLength) &&

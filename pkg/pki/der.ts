@@ -1,6 +1,6 @@
 /**
- * Writes ASN.1 by its distinguished rules (X.690, 10), bytes for bytes: a certificate takes a tenth of the time that a tree of
- * objects takes, and tests make several before they begin.
+ * Encodes ASN.1 as DER (X.690, section 10) directly into bytes. This is ten times faster than building an object tree,
+ * and tests create several certificates at startup.
  */
 
 const tags = {
@@ -16,7 +16,7 @@ const tags = {
   generalizedTime: 0x18,
   sequence: 0x30,
   set: 0x31,
-  /** A number in place of a type; with the bit of lists, when the value is one. */
+  /** Context-specific tags: primitive, and constructed. */
   numbered: 0x80,
   numberedList: 0xa0,
 } as const;
@@ -32,22 +32,22 @@ function lengthBytes(length: number): readonly number[] {
 }
 
 export const sequence = (...parts: readonly Uint8Array[]): Buffer => value(tags.sequence, ...parts);
-/** Of one value: several would have to be sorted. */
+/** A SET of one value. Several values would have to be sorted. */
 export const setOf = (part: Uint8Array): Buffer => value(tags.set, part);
 export const octets = (bytes: Uint8Array): Buffer => value(tags.octets, bytes);
 export const bits = (bytes: Uint8Array, unused = 0): Buffer => value(tags.bits, Buffer.of(unused), bytes);
 export const yes = value(tags.boolean, Buffer.of(0xff));
 export const nothing = value(tags.nothing);
 
-/** Positive: the first bit of the bytes is 0, and no byte before the last is superfluous. */
+/** `bytes` must be positive (high bit clear) and minimally encoded. */
 export const integer = (bytes: Uint8Array): Buffer => value(tags.integer, bytes);
 
-/** A value of bytes, or a list, behind a number in place of its type. */
+/** A primitive or constructed value with a context-specific tag. */
 export const numbered = (number: number, bytes: Uint8Array): Buffer => value(tags.numbered | number, bytes);
 export const numberedList = (number: number, ...parts: readonly Uint8Array[]): Buffer =>
   value(tags.numberedList | number, ...parts);
 
-/** As PrintableString where it can be one. */
+/** Encodes as PrintableString if possible, otherwise as UTF8String. */
 export const text = (characters: string): Buffer =>
   value(/^[A-Za-z0-9 '()+,./:=?-]*$/.test(characters) ? tags.printable : tags.utf8, Buffer.from(characters));
 
@@ -59,7 +59,7 @@ export function time(ms: number): Buffer {
     : value(tags.generalizedTime, Buffer.from(digits));
 }
 
-/** `1.2.840.10045.4.3.2`: the first two numbers share a byte, the others have seven bits in each. */
+/** Encodes an OID such as `1.2.840.10045.4.3.2`. The first two arcs share a byte; the rest are base-128. */
 export function oid(dotted: string): Buffer {
   const [first = 0, second = 0, ...others] = dotted.split('.').map(Number);
   return value(tags.oid, Buffer.from([first * 40 + second, ...others].flatMap((number) => sevenBits(number))));

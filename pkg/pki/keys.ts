@@ -8,14 +8,14 @@ export interface KeyObjects {
   readonly privateKey: KeyObject;
 }
 
-/** How a certificate or a request is signed: the algorithm's object identifier, and the digest, if it has one. */
+/** The signature algorithm of a certificate or CSR: its OID, and its digest if it has one. */
 interface SignatureAlgorithm {
   readonly oid: string;
   readonly keyType: string;
   readonly digest: string | undefined;
 }
 
-/** Signatures over SHA-1 and older digests are refused, as Go does. */
+/** As in Go, signatures with SHA-1 and older digests are rejected. */
 const signatureAlgorithms: readonly SignatureAlgorithm[] = [
   { oid: '1.2.840.10045.4.3.2', keyType: 'ec', digest: 'sha256' },
   { oid: '1.2.840.10045.4.3.3', keyType: 'ec', digest: 'sha384' },
@@ -29,7 +29,7 @@ const digestOfCurve: Readonly<Record<string, string>> = { secp384r1: 'sha384', s
 
 export async function generateKeys(kind: KeyAlgorithm = 'ECDSA-P256'): Promise<KeyObjects> {
   if (kind.startsWith('RSA-')) return promisify(generateKeyPair)('rsa', { modulusLength: Number(kind.slice(4)) });
-  // Takes less time than the way to another thread and back.
+  // Synchronous generation is faster than a round trip to the thread pool.
   return generateKeyPairSync('ec', { namedCurve: kind === 'ECDSA-P384' ? 'P-384' : 'P-256' });
 }
 

@@ -1,7 +1,7 @@
 import { parseIp } from '../api/addresses.ts';
 import type { CertificateDetails, NameList } from './certificate-details.ts';
 
-/** Returns why an authority may not certify the names of a certificate below it, by RFC 5280, 4.2.1.10. */
+/** Returns why a certificate's names violate a CA's name constraints (RFC 5280, 4.2.1.10), if they do. */
 export function nameConstraintViolation(
   { permitted, excluded }: CertificateDetails,
   { names }: CertificateDetails,
@@ -73,7 +73,7 @@ function inRange(constraint: Buffer, text: string): boolean {
   });
 }
 
-/** Undefined for a URI without a host, or with an address in its place: constraints are for names only. */
+/** Returns undefined if the URI has no host or has an IP address, because constraints apply only to names. */
 function uriHost(uri: string): string | undefined {
   const host = /^[^:/?#]+:\/\/(?:[^/?#@]*@)?(\[[^\]]*\]|[^:/?#]*)/.exec(uri)?.[1] ?? '';
   return host === '' || host.startsWith('[') || parseIp(host) !== undefined ? undefined : host;

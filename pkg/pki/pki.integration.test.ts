@@ -23,7 +23,7 @@ const identity = {
   ipAddresses: ['192.168.1.101', '2001:db8::1:0:5'],
 };
 
-test.each(algorithms)('a leaf verifies against its authority and names its user: %s', async (keyAlgorithm) => {
+test.each(algorithms)('a leaf verifies against its CA and identifies its user: %s', async (keyAlgorithm) => {
   const ca = await createCa('kubernetes', lifetime.notBeforeMs, lifetime.notAfterMs, keyAlgorithm);
   const leaf = await createCertificate(ca, { ...identity, keyAlgorithm, usages: ['client auth'], ...lifetime });
   const cert = new X509Certificate(leaf.certPem);
@@ -68,7 +68,7 @@ test('openssl accepts a serving certificate for its purpose, and no other', asyn
   }
 });
 
-test.each(algorithms)('a request is read as another library reads it, and signed: %s', async (keyAlgorithm) => {
+test.each(algorithms)('parses a CSR as another library does, and signs it: %s', async (keyAlgorithm) => {
   const { csrPem } = await createSigningRequest({ ...identity, keyAlgorithm });
   const theirs = new x509.Pkcs10CertificateRequest(csrPem);
   expect(await theirs.verify()).toBe(true);
@@ -93,7 +93,7 @@ test('a certificate has exactly the usages that are granted', async () => {
   expect(signed(['cert sign']).getExtension(x509.ExtendedKeyUsageExtension)).toBeNull();
 });
 
-test('a request of another library is read: several kinds of names, several organizations in one part', async () => {
+test('parses a CSR from another library, with several SAN types and a multi-valued RDN', async () => {
   const algorithm = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
   const csr = await x509.Pkcs10CertificateRequestGenerator.create({
     name: [{ O: ['system:nodes', 'qa'] }, { CN: ['system:node:w1'] }],
@@ -119,7 +119,7 @@ test('a request of another library is read: several kinds of names, several orga
   });
 });
 
-test('an authority of another program signs under its own name and key identifier', async () => {
+test('an external CA signs with its own name and key identifier', async () => {
   const keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const dir = mkdtempSync(path.join(tmpdir(), 'pki-'));
   try {
@@ -152,7 +152,7 @@ test('an authority of another program signs under its own name and key identifie
   }
 });
 
-test('what is no request, or was changed after it was signed, is refused', async () => {
+test('rejects a malformed or tampered CSR', async () => {
   const { csrPem } = await createSigningRequest(identity);
   const [begin = '', ...lines] = csrPem.split('\n');
   const der = Buffer.from(lines.slice(0, -2).join(''), 'base64');
@@ -162,9 +162,9 @@ test('what is no request, or was changed after it was signed, is refused', async
   expect(() => parseSigningRequest(csrPem.replaceAll(' REQUEST', ''))).toThrow('PEM block type');
   const changed = Buffer.from(der);
   changed.write('system:masts', der.indexOf('system:nodes'), 'latin1');
-  expect(() => parseSigningRequest(asPem(changed))).toThrow('the signature of the certificate request is wrong');
+  expect(() => parseSigningRequest(asPem(changed))).toThrow('the certificate request has an invalid signature');
   expect(() => parseSigningRequest(asPem(Buffer.concat([der, Buffer.of(0)])))).toThrow('malformed');
-  // Each error is an error, whatever byte is wrong or missing.
+  // Parsing must throw an Error, whichever byte is corrupt or missing.
   for (let at = 0; at < der.length; at++) {
     const broken = Buffer.from(der);
     broken[at] = (broken[at] ?? 0) ^ 0xff;

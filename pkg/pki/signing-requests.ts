@@ -24,20 +24,20 @@ import {
 
 /** PKCS #10 certificate requests. */
 
-/** Whom a certificate names, and the key that is made for it. */
+/** The subject of a certificate, and the key to generate for it. */
 export interface CertificateIdentity {
   readonly commonName: string;
   /** Becomes the groups of a Kubernetes user. */
   readonly organizations?: readonly string[];
   readonly dnsNames?: readonly string[];
   readonly ipAddresses?: readonly string[];
-  /** Of the new key; ECDSA-P256 unless said. */
+  /** The algorithm of the new key. Defaults to ECDSA-P256. */
   readonly keyAlgorithm?: KeyAlgorithm;
 }
 
 export type ParsedSigningRequest = SubjectName & AlternativeNames;
 
-/** Creates a key and a request for a certificate of it. */
+/** Creates a private key and a CSR for it. */
 export async function createSigningRequest(
   request: CertificateIdentity,
 ): Promise<{ readonly csrPem: string; readonly keyPem: string }> {
@@ -69,11 +69,11 @@ export function readRequest(csrPem: string): RawRequest {
   if (body === undefined || subject === undefined || publicKey === undefined)
     throw new Error('malformed certificate request');
   if (!isSignedBy(bytesRead(publicKey), oidOf(partsOf(algorithm)[0]), bytesRead(body), bitsOf(signature)))
-    throw new Error('the signature of the certificate request is wrong');
+    throw new Error('the certificate request has an invalid signature');
   return { subject, publicKey, attributes: rest.filter((part) => isTagged(part, 0)).flatMap((part) => partsOf(part)) };
 }
 
-/** What a PEM request asks for. Throws when it is malformed, or not signed by its own key. */
+/** Parses a PEM-encoded CSR. Throws if it is malformed or not signed by its own key. */
 export const parseSigningRequest = (csrPem: string): ParsedSigningRequest => wantedBy(readRequest(csrPem));
 
 export function wantedBy({ subject, attributes }: RawRequest): ParsedSigningRequest {
@@ -85,7 +85,7 @@ export function wantedBy({ subject, attributes }: RawRequest): ParsedSigningRequ
   return { ...readSubject(subject), ...readAlternativeNames(names) };
 }
 
-/** The same, but undefined in place of an error. */
+/** Like `parseSigningRequest`, but returns undefined instead of throwing. */
 export function tryParseSigningRequest(csrPem: string): ParsedSigningRequest | undefined {
   try {
     return parseSigningRequest(csrPem);

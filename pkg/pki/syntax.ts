@@ -13,7 +13,7 @@ import { formatIp, parseIp } from '../api/addresses.ts';
 import { bits, nothing, numbered, octets, oid, sequence, setOf, text, yes } from './der.ts';
 import { signatureAlgorithmOf, signBytes } from './keys.ts';
 
-/** The parts that certificates (RFC 5280) and certificate requests (RFC 2986) have in common, written and read. */
+/** Encodes and decodes the structures shared by certificates (RFC 5280) and CSRs (RFC 2986). */
 
 export const oids = {
   commonName: '2.5.4.3',
@@ -25,14 +25,14 @@ export const oids = {
   nameConstraints: '2.5.29.30',
   authorityKeyId: '2.5.29.35',
   extendedKeyUsage: '2.5.29.37',
-  /** The attribute of a request that holds the extensions it asks for. */
+  /** The CSR attribute that holds the requested extensions. */
   extensionRequest: '1.2.840.113549.1.9.14',
 } as const;
 
 export interface Extension {
   readonly oid: string;
   readonly critical?: boolean;
-  /** In DER. */
+  /** DER-encoded. */
   readonly value: Uint8Array;
 }
 
@@ -48,22 +48,22 @@ export interface AlternativeNames {
   readonly uris: readonly string[];
 }
 
-/** Numbers of the kinds of names in a GeneralName. */
+/** The tags of the GeneralName choices. */
 const nameTags = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
 const contextClass = 3;
 
-/** The bytes from which a block was read. A signature covers these, not what writing it again would give. */
+/** The original bytes of a block. A signature covers these, and re-encoding might differ. */
 export const bytesRead = (block: BaseBlock): Uint8Array => block.valueBeforeDecodeView;
 
 /** Throws when the bytes are not exactly one ASN.1 value. */
 export function readDer(der: Uint8Array): BaseBlock {
   const { offset, result } = fromBER(der);
-  if (offset !== der.length) throw new Error(`malformed ASN.1: ${result.error || 'bytes after the end'}`);
+  if (offset !== der.length) throw new Error(`malformed ASN.1: ${result.error || 'trailing data'}`);
   return result;
 }
 
 export function partsOf(block: BaseBlock | undefined): readonly BaseBlock[] {
-  if (!(block instanceof Constructed)) throw new Error('malformed ASN.1: a value where a list belongs');
+  if (!(block instanceof Constructed)) throw new Error('malformed ASN.1: expected a constructed value');
   return block.valueBlock.value;
 }
 
@@ -89,11 +89,11 @@ export function writeAlgorithm(key: KeyObject): Uint8Array {
   return sequence(oid(algorithm), ...(keyType === 'rsa' ? [nothing] : []));
 }
 
-/** A certificate or a request: its content, and this key's signature of it. */
+/** Encodes a certificate or CSR: the content followed by its signature. */
 export const signed = (content: Uint8Array, key: KeyObject): Uint8Array =>
   sequence(content, writeAlgorithm(key), bits(signBytes(content, key)));
 
-/** One block, as OpenSSL writes it. */
+/** Encodes one PEM block in OpenSSL's format. */
 export function pemText(label: string, der: Uint8Array): string {
   const lines =
     Buffer.from(der)
@@ -136,7 +136,7 @@ export function readExtension(extensions: BaseBlock, wanted: string): BaseBlock 
   return undefined;
 }
 
-/** The extension for these names, if there are any. */
+/** Returns the subjectAltName extension, if there are any names. */
 export function alternativeNames(
   dnsNames: readonly string[] = [],
   ipAddresses: readonly string[] = [],
@@ -164,7 +164,7 @@ export function readAlternativeNames(block: BaseBlock | undefined): AlternativeN
   const texts = (tag: number): string[] => of(tag).map((bytes) => bytes.toString('latin1'));
   const addresses = of(nameTags.ip);
   if (addresses.some(({ length }) => length !== 4 && length !== 16))
-    throw new Error('an IP address among the names has neither 4 nor 16 bytes');
+    throw new Error('a subject alternative name has an IP address that is not 4 or 16 bytes long');
   return {
     dnsNames: texts(nameTags.dns),
     ipAddresses: addresses.map((bytes) => formatIp([...bytes])),

@@ -30,7 +30,7 @@ const purposes = {
   'netscape sgc': '2.16.840.1.113730.4.1',
 } as const;
 
-/** What a certificate may be used for, in the words of CertificateSigningRequests. */
+/** A key usage, as named in a CertificateSigningRequest. */
 export type KeyUsage = keyof typeof keyBits | keyof typeof purposes;
 
 export function keyUsageBits(usages: readonly KeyUsage[]): readonly number[] {
@@ -54,7 +54,7 @@ export function usageExtensions(usages: readonly KeyUsage[]): readonly Extension
   ];
 }
 
-/** Bit 0 is the highest of the first byte; what comes after the last bit that is set is cut off. */
+/** Bit 0 is the high bit of the first byte. Trailing zero bits are omitted. */
 function bitString(numbers: readonly number[]): Uint8Array {
   const last = Math.max(...numbers);
   const bytes = new Uint8Array((last >> 3) + 1);

@@ -54,7 +54,7 @@ const filesOf = (chain: readonly Made[]) => ({
   key: privateKeyPem((chain[0] as Made).key),
 });
 
-/** Returns what a client says about a server with this chain, and a server about a client. */
+/** Returns the result of verifying this chain as a server certificate and as a client certificate. */
 async function verdicts(chain: readonly Made[], ca: string): Promise<readonly string[]> {
   const server = createServer({
     ...filesOf(chain),
@@ -68,7 +68,7 @@ async function verdicts(chain: readonly Made[], ca: string): Promise<readonly st
       .on('error', () => undefined)
       .once('data', (data: Buffer) => {
         received += data.toString();
-        // Twice, as a kubelet asks for each request.
+        // Verify twice, because the kubelet verifies on each request.
         socket.end(clientCertificateError(socket, ca)?.message ?? clientCertificateError(socket, ca)?.message ?? 'ok');
       });
   });

@@ -43,7 +43,7 @@ export function peerCertificate(
   return peers.get(socket);
 }
 
-/** Skips what it cannot read, as Go does. */
+/** Skips certificates that cannot be parsed, as Go does. */
 function readBundle(text: string): readonly X509Certificate[] {
   return pemBlocks(text).flatMap((block) => {
     try {
@@ -66,14 +66,14 @@ function chainsOf(certificate: X509Certificate, ca: Bundle, usage: string): read
   try {
     chains = validChains(certificate, cas, { usage, chainMax });
   } catch {
-    // OpenSSL has read it, but it is not what RFC 5280 describes.
+    // OpenSSL parsed the certificate, but it does not conform to RFC 5280.
     chains = [];
   }
   results.set(key, chains);
   return chains;
 }
 
-/** Returns why the bundle does not vouch for the certificate at this time; undefined when it does. */
+/** Returns why the certificate does not verify against the bundle at this time, or undefined if it does. */
 export function chainError(
   certificate: X509Certificate | undefined,
   ca: Bundle,
@@ -96,7 +96,7 @@ export function clientCertificateError(socket: TLSSocket, ca: Bundle): Error | u
   return chainError(certificate, ca, 'client', Date.now());
 }
 
-/** A resumed session has lost the issuers that the client sent. */
+/** Disables session resumption, because a resumed session lacks the client's intermediate certificates. */
 export const noResumption = { secureOptions: constants.SSL_OP_NO_TICKET } as const;
 
 /**

@@ -5,16 +5,16 @@ import path from 'node:path';
 const root = path.resolve(__dirname, '../../..');
 const directory = path.join(root, '.cache/test-programs');
 
-/** Those that this test file has looked at. */
+/** Binaries that this test file has already checked. */
 const known = new Set<string>();
 
 interface Made {
   readonly startedMs: number;
-  /** Relative to the project's folder. */
+  /** Relative to the repository root. */
   readonly inputs: readonly string[];
 }
 
-/** Whether no source has been changed, replaced or moved since the program was bundled. */
+/** Reports whether the sources are unchanged since the binary was bundled. */
 function isFresh(record: string): boolean {
   try {
     const { startedMs, inputs } = JSON.parse(readFileSync(record, 'utf8')) as Made;
@@ -25,8 +25,8 @@ function isFresh(record: string): boolean {
 }
 
 /**
- * For tests: the program `cmd/NAME` as one file, as it is shipped. It is bundled once for all test files, by a process that
- * ends: the esbuild that a test imports keeps hundreds of megabytes until the last test has run.
+ * Returns `cmd/NAME` as a single-file bundle, as it is shipped. The bundle is built once for all test files, in a child
+ * process, because importing esbuild would hold hundreds of megabytes until the last test ends.
  */
 export function bundledBinary(name: string): string {
   const [file, record] = [path.join(directory, `${name}.cjs`), path.join(directory, `${name}.json`)];
@@ -35,11 +35,11 @@ export function bundledBinary(name: string): string {
   if (isFresh(record)) return file;
   mkdirSync(directory, { recursive: true });
   const startedMs = Date.now();
-  // Several test files may do the same at once.
+  // Several test files may build the bundle concurrently.
   const [fresh, meta] = [`${file}.${process.pid}`, `${record}.${process.pid}`];
   const flags = ['--bundle', '--platform=node', '--format=cjs', '--log-level=error'];
   const absent = ['cpu-features', 'bufferutil', 'utf-8-validate', '*.node'].map((module) => `--external:${module}`);
-  // "coxswain" starts by itself; the others export what it calls.
+  // "coxswain" runs on load. The other commands only export their main function.
   const footer = name === 'coxswain' ? [] : ['--footer:js=module.exports.main(process.argv.slice(2));'];
   const command = require.resolve('esbuild/bin/esbuild');
   execFileSync(

@@ -4,18 +4,18 @@ import fs from 'node:fs';
 type Call = (...args: unknown[]) => unknown;
 
 export interface FaultPlan {
-  /** The program is killed when it begins its write of this number, counted from 0. */
+  /** Kills the run at the start of the write with this zero-based index. */
   readonly killedAtWrite?: number | undefined;
-  /** Its read of this number fails once, as on a disk or a network with a fault. */
+  /** Fails the read with this index once, simulating a disk or network error. */
   readonly failedRead?: number | undefined;
-  /** Its I/O call of this number, read or write, fails once and has no effect. */
+  /** Fails the I/O call with this index once, whether it is a read or a write. The call has no effect. */
   readonly failedCall?: number | undefined;
 }
 
 /**
- * One run of a program's part, which may be killed: from that moment on none of its writes reaches the world, and it
- * learns of none. Files below `folder` count by themselves while `live` runs; other ways to change the world, such as
- * requests and programs that are called, ask `write` and `read` first.
+ * One run of a component with injected faults. Once it is killed, none of its writes take effect or complete. File
+ * access under `folder` is intercepted automatically while `live` runs. Other side effects, such as requests and
+ * commands, must call `write` or `read` first.
  */
 export class FaultyRun {
   readonly #directory: string;
@@ -61,7 +61,7 @@ export class FaultyRun {
     return this.#reads++ !== this.#limits.failedRead;
   }
 
-  /** Ends with `run`, whose failure is passed on, or with the kill. */
+  /** Settles when `run` settles or when the run is killed. */
   async live(run: () => Promise<unknown>): Promise<void> {
     watchFiles();
     await Promise.race([
@@ -83,10 +83,10 @@ const isInOpenDirectory = (file: unknown): boolean => String(file).startsWith('/
 
 const lives = new AsyncLocalStorage<FaultyRun>();
 
-/** Runs what another program does meanwhile: it is neither killed nor counted. */
+/** Runs code on behalf of another process: its I/O is neither counted nor failed. */
 export const elsewhere = <T>(run: () => T): T => lives.exit(run);
 
-/** What a killed program awaits for ever. */
+/** A killed run waits on this promise forever. */
 export const never = new Promise<never>(() => undefined);
 
 const writers = [
@@ -112,7 +112,7 @@ const readers = ['access', 'lstat', 'opendir', 'readFile', 'readdir', 'readlink'
 
 let areWatched = false;
 
-/** Puts a check before Node's own functions for files. It only concerns what is called from within `Life.live`. */
+/** Intercepts Node's file functions. Only calls made within `FaultyRun.live` are affected. */
 function watchFiles(): void {
   if (areWatched) return;
   areWatched = true;
@@ -169,7 +169,7 @@ function diskFault(name: string): Error {
   return Object.assign(new Error(`EIO: i/o error, ${name}`), { code: 'EIO', syscall: name });
 }
 
-/** A program that is killed while it writes a file leaves a part of it. */
+/** A process that is killed while writing a file leaves a partial file. */
 const torn = new WeakSet<FaultyRun>();
 const wholeWrite = fs.writeFileSync;
 function tear(name: string, [path, content]: readonly unknown[]): void {

@@ -1,7 +1,10 @@
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
 
-/** Below the range from which the kernel takes the ports of outgoing connections, which may come before the listener. */
+/**
+ * Below the kernel's ephemeral port range, so that an outgoing connection cannot take the port before the listener
+ * does.
+ */
 const [lowest, highest] = [12_000, 32_000];
 
 function isFree(port: number): Promise<boolean> {
@@ -20,7 +23,7 @@ export async function freePort(): Promise<number> {
   }
 }
 
-/** Different ones. */
+/** Returns `count` distinct free ports. */
 export async function freePorts(count: number): Promise<number[]> {
   const ports = new Set<number>();
   while (ports.size < count) ports.add(await freePort());

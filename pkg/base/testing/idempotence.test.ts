@@ -35,7 +35,7 @@ testIdempotence('settings that are written whole, and once', {
   changes: { a: (directory) => writeFileSync(path.join(directory, 'etc', 'a'), 'mine') },
 });
 
-test('who is killed leaves half a file, and does nothing more', async () => {
+test('a killed run leaves a partial file and makes no further writes', async () => {
   const directory = world();
   const faultyRun = new FaultyRun(directory, { killedAtWrite: 1 });
   const steps: string[] = [];
@@ -51,7 +51,7 @@ test('who is killed leaves half a file, and does nothing more', async () => {
   end(directory);
 });
 
-test('a read fails once, with the error of a broken disk', async () => {
+test('a read fails once with EIO', async () => {
   const directory = world();
   writeFileSync(path.join(directory, 'a'), 'b');
   const faultyRun = new FaultyRun(directory, { failedRead: 0 });

@@ -1,37 +1,37 @@
 import { isDeepStrictEqual } from 'node:util';
 import { FaultyRun, type FaultPlan } from './faulty-run.ts';
 
-/** Something that a program sets up: volumes, files of a node, objects of a cluster. */
+/** A setup operation under test, such as preparing volumes, node files or cluster objects. */
 export interface SetUp<World> {
-  /** Makes a world as the first run finds it. Kills are tried in a new one each. */
+  /** Creates the initial state. Each simulated kill starts from a new one. */
   readonly world: () => World | Promise<World>;
-  /** The folder whose files count as the world's. */
+  /** The directory whose files are part of the state. */
   readonly folder: (world: World) => string;
-  /** One run, as a process makes it that has just started: it knows only what it finds in the world. */
+  /** Runs the operation as a freshly started process would, with no state in memory. */
   readonly run: (world: World, faultyRun: FaultyRun) => Promise<unknown>;
-  /** What the user has in the end, without what each run may choose anew, such as times and serial numbers. */
+  /** Returns the resulting state, without values that may differ between runs, such as times and serial numbers. */
   readonly outcome: (world: World) => unknown;
-  /** What each world has of its own and no later run may replace, such as keys. */
+  /** Returns generated values that later runs must preserve, such as keys. */
   readonly identity?: (world: World) => unknown;
-  /** What users change after the first run, and mean to keep. */
+  /** User changes after the first run that later runs must preserve. */
   readonly changes?: Readonly<Record<string, (world: World) => unknown>>;
-  /** What users change, and the next run sets back on purpose. */
+  /** User changes that the next run is expected to revert. */
   readonly undone?: Readonly<Record<string, (world: World) => unknown>>;
-  /** A first run that ends without an error has done everything, also when a read has failed. */
+  /** If set, a first run that returns without an error must be complete, even if a read failed. */
   readonly reportsFailures?: true;
   /** Also fails each I/O call of the first run once, reads and writes alike. */
   readonly failsEachCall?: true;
   readonly end?: (world: World) => unknown;
 }
 
-/** Jest takes long to find that large objects are the same. */
+/** Jest's deep equality is slow for large objects. */
 function expectSame(found: unknown, expected: unknown): void {
   if (!isDeepStrictEqual(found, expected)) expect(found).toEqual(expected);
 }
 
 /**
- * Tests that the set-up may run again: after it has finished, after a user's change, after a kill at each of its writes,
- * and after each of its reads has failed. Nothing is lost, and the end is the same.
+ * Tests that a setup operation is idempotent: after it has finished, after a user change, after a kill at each write,
+ * and after a failure of each read. Nothing may be lost, and the outcome must be the same.
  */
 export function testIdempotence<World>(title: string, setUp: SetUp<World>): void {
   const nothing: NonNullable<SetUp<World>['changes']> = { nothing: () => undefined };
@@ -56,7 +56,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       outcome: await setUp.outcome(world),
       identity: await setUp.identity?.(world),
     });
-    /** The world after a run and a user's change. */
+    /** Returns the state after one run and a user change. */
     const changed = async (change: (world: World) => unknown): Promise<World> => {
       const world = await made();
       await run(world);
@@ -76,7 +76,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
     });
 
     if (setUp.undone !== undefined)
-      test.each(Object.entries(setUp.undone))('the next run sets back %s', async (_, change) => {
+      test.each(Object.entries(setUp.undone))('the next run reverts %s', async (_, change) => {
         const world = await made();
         await run(world);
         const first = await setUp.outcome(world);
@@ -86,7 +86,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         expectSame(await setUp.outcome(world), first);
       });
 
-    test('killed at any write, it finishes the next time', async () => {
+    test('after a kill at any write, the next run completes', async () => {
       const whole = await made();
       await run(whole);
       const expected = await setUp.outcome(whole);
@@ -102,7 +102,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
     });
 
     if (setUp.failsEachCall === true)
-      test('any I/O call may fail once: the run reports it and succeeds when repeated, or has done everything', async () => {
+      test('after any I/O failure, the run either completes or reports the error and succeeds on retry', async () => {
         const whole = await made();
         await run(whole);
         const expected = await setUp.outcome(whole);
@@ -117,7 +117,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       });
 
     if (setUp.reportsFailures === true)
-      test('a first run whose read fails tells it, or has done everything', async () => {
+      test('a first run with a failed read either reports the error or completes', async () => {
         const whole = await made();
         await run(whole);
         const expected = await setUp.outcome(whole);
@@ -137,7 +137,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       });
 
     test.each(Object.entries({ ...nothing, ...setUp.changes }))(
-      'a read that fails loses nothing after a user has changed %s',
+      'a failed read loses nothing after a user has changed %s',
       async (_, change) => {
         for (let failedRead = 0; ; failedRead++) {
           const world = await changed(change);

@@ -14,7 +14,9 @@ function accepts(port: number): Promise<boolean> {
   });
 }
 
-/** Resolves once something listens at this port of 127.0.0.1: a service may begin to listen long after `run` was called. */
+/**
+ * Resolves once this port of 127.0.0.1 accepts connections. A service may start listening long after `run` is called.
+ */
 export async function listening(port: number): Promise<void> {
   while (!(await accepts(port))) await delay(againMs);
 }

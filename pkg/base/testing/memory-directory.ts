@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
-/** For tests that create thousands of small files, which takes a disk longer than everything else that they do. */
+/** A tmpfs directory for tests that create thousands of small files, where disk I/O would dominate. */
 export const memoryDirectory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();

@@ -5,7 +5,10 @@ import path from 'node:path';
 export const latin1File = (directory: string): Buffer =>
   Buffer.concat([Buffer.from(`${directory}/caf`), Buffer.of(0xe9)]);
 
-/** Creates `directory/deep` with `levels` nested directories of 100 letters, and the file `bottom` in the last one. */
+/**
+ * Creates `directory/deep` with `levels` nested directories with 100-character names, and the file `bottom` in the last
+ * one.
+ */
 export function makeDeepTree(directory: string, levels = 45): void {
   const [deep, outer] = [path.join(directory, 'deep'), path.join(directory, 'outer')];
   mkdirSync(deep, { recursive: true });

@@ -62,7 +62,7 @@ interface Fault {
  */
 export class FakeApiServer {
   readonly store: FakeStore;
-  /** Further answers by path, such as documents of OpenAPI. */
+  /** Additional responses by path, such as OpenAPI documents. */
   readonly documents = new Map<string, JsonObject>();
   /** "METHOD path" of every request, watches included. */
   readonly requests: string[] = [];

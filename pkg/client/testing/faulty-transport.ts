@@ -3,7 +3,7 @@ import { never } from '../../base/testing/faulty-run.ts';
 import { connectionError } from '../client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../transport.ts';
 
-/** The requests of a program that may be killed, or whose reads may fail. */
+/** A transport for a component that may be killed, or whose reads may fail. */
 export class FaultyTransport implements Transport {
   readonly #transport: Transport;
   readonly #faultyRun: FaultyRun;

@@ -29,7 +29,7 @@ export class MemoryTransport implements Transport {
   #closed = false;
   /** Simulates an unreachable server: new requests fail, open watches continue until `cutWatches`. */
   isAway = false;
-  /** How many of the next requests are answered with a conflict, by call: `{ 'update pods': 2 }`. */
+  /** The number of upcoming requests that fail with a conflict, by call: `{ 'update pods': 2 }`. */
   readonly conflicts = new Map<string, number>();
   constructor(server: FakeApiServer) {
     this.#server = server;
@@ -77,7 +77,7 @@ export class MemoryTransport implements Transport {
           if (text !== undefined) pieces.push(text);
           end();
         },
-        destroy: () => end(connectionError('the connection was lost while reading the answer')),
+        destroy: () => end(connectionError('connection lost while reading the response')),
         once: (_, listener) => onClose.push(listener),
       };
       const conflicts = this.conflicts.get(name) ?? 0;

@@ -1,7 +1,7 @@
 import { sleep, type Clock } from '../../base/clock.ts';
 
 const pollMs = 5;
-/** Ends a test whose condition never comes; slow machines need a part of it. */
+/** Fails a test whose condition never holds. It is generous for the sake of slow hosts. */
 const deadlineMs = 60_000;
 
 /** Polls until `condition` is true. Throws with `what` after a minute. */

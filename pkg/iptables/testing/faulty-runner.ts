@@ -3,17 +3,14 @@ import type { CommandRunner } from '../iptables.ts';
 
 const looks = /^(-C|-S|-L.*|-t|list|show)$/;
 
-/** Programs that only show something: `iptables -t nat -A` has a table, too, and changes it. */
+/** Reports whether a command is read-only. `-t nat` alone does not tell, since `iptables -t nat -A` also has it. */
 function isLook(command: string, args: readonly string[], input: string): boolean {
   if (command.endsWith('-save') || /^route get /.test(input)) return true;
   const words = command.startsWith('nft') ? args : args.filter((word) => word !== '-t');
   return words.some((word) => looks.test(word));
 }
 
-/**
- * Programs that count as writes and reads of the process that runs them. Those that cannot look, for instance because
- * others hold the lock, end with 4 as iptables does.
- */
+/** Counts commands as reads and writes of the run. A failed read exits with 4, as iptables does on lock contention. */
 export function faultyRunner(run: CommandRunner, faultyRun: FaultyRun): CommandRunner {
   return async (command, args, input) => {
     if (!isLook(command, args, input)) return faultyRun.write() ? run(command, args, input) : never;

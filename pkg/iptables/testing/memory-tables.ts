@@ -16,14 +16,11 @@ const failed = (code: number, stderr: string): ShellResult => ({ code, stdout: '
 
 const targetOf = (rule: string): string => / -[jg] (\S+)/.exec(` ${rule}`)?.[1] ?? '';
 
-/**
- * The rules of one address family in one backend, as the programs of iptables change and show them. Rules are compared as
- * text.
- */
+/** An in-memory model of the iptables rules of one address family and backend. Rules are compared as text. */
 export class MemoryTables {
   #tables = emptyTables();
 
-  /** Returns undefined for a program that is not one of iptables. */
+  /** Returns undefined if the command is not an iptables command. */
   run(command: string, args: readonly string[], input: string): ShellResult | undefined {
     if (!/^ip6?tables\b/.test(command)) return undefined;
     if (command.endsWith('-save')) return done(this.text(args[1]));
@@ -46,7 +43,7 @@ export class MemoryTables {
     return `${lines.join('\n')}\n`;
   }
 
-  /** Removes the first rule of a chain, as another program does. */
+  /** Removes the first rule of a chain, as another process might. */
   remove(table: string, chain: string): void {
     this.#tables.get(table)?.get(chain)?.shift();
   }

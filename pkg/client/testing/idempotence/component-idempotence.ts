@@ -6,37 +6,37 @@ import type { PlainState } from './plain-state.ts';
 import type { Traffic } from './component-transport.ts';
 import { recreate, type Step } from './steps.ts';
 
-/** What a program is tried with. */
+/** A test scenario for a component. */
 export interface Trial {
-  /** Makes the objects that its first run finds. */
+  /** Creates the initial objects. */
   readonly start: (cluster: MemoryCluster) => unknown;
-  /** What happens after the first run, and makes work: "is scaled down". Each is tried by itself. */
+  /** Changes after the first run that require work, such as "is scaled down". Each is tested separately. */
   readonly then?: Readonly<Record<string, Step>>;
   /**
-   * Objects that a user deletes and makes anew, under the same names, while the program does not see what it has done for
-   * the first ones.
+   * Resources that a user deletes and recreates under the same names, before the component has seen its own writes for
+   * the old objects.
    */
   readonly anew?: readonly Resource[];
-  /** What users change, and mean to keep: all that the program leaves alone. */
+  /** User changes that the component must preserve. */
   readonly keeps?: Readonly<Record<string, Step>>;
-  /** What kubelets, drivers and others do when the program has come to rest. */
+  /** What kubelets, drivers and other actors do once the component is idle. */
   readonly others?: Step;
-  /** How long the program works in the end. Default: 30. */
+  /** The duration of the final run. Defaults to 30. */
   readonly seconds?: number;
   readonly customKinds?: readonly KindRow[];
-  /** Writes that name an object by its name alone, on purpose: "PATCH nodes" -> why. */
+  /** Writes that intentionally address an object by name only, with the reason: "PATCH nodes" -> reason. */
   readonly byName?: Readonly<Record<string, string>>;
 }
 
-/** Longer than an expectation may stay open. */
+/** Longer than the timeout of controller expectations. */
 const patientSeconds = 400;
-/** Programs that ask again and again do so in the same way. */
+/** Enough to cover components that poll, since their later reads repeat. */
 const failedReadsMax = 25;
 
 /**
- * Tests that a program comes to the same end whatever happens on the way: killed at each of its writes and started
- * again, with a failure of each read and each write, and with a cache that is behind. No object is made or deleted more
- * often than needed, and what users change stays.
+ * Tests that a component converges to the same state when it is killed at each write and restarted, when each read or
+ * write fails, and when its cache is stale. No object may be created or deleted more often than necessary, and user
+ * changes must be preserved.
  */
 export function testComponentIdempotence(name: string, program: Program, trial: Trial): void {
   const { start, then = {}, keeps = {}, anew = [], others = () => undefined, seconds = 30, customKinds } = trial;
@@ -69,12 +69,12 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
       ({ traffic } = cluster);
     });
 
-    test('changes no object by its name alone: it may be another one by now', () => {
+    test('never modifies an object by name alone, since it may have been replaced', () => {
       const known = Object.keys(trial.byName ?? {});
       expect([...traffic.byName].filter((write) => !known.includes(write))).toEqual([]);
     });
 
-    test('killed at any write, it finishes the next time', async () => {
+    test('completes after a kill at any write', async () => {
       for (let killedAtWrite = 0; ; killedAtWrite++) {
         const cluster = scene();
         if (!(await run(cluster, { killedAtWrite })).wasKilled) break;
@@ -83,16 +83,16 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
       }
     });
 
-    test('a read that fails is tried again', async () => {
+    test('retries a failed read', async () => {
       for (let failedRead = 0; failedRead < Math.min(traffic.reads, failedReadsMax); failedRead++) {
         const cluster = scene();
-        // The last one may fail at the end of the usual time.
+        // The last read may fail at the very end of the normal run time.
         await run(cluster, { failedRead }, { seconds: 2 * seconds });
         expect({ failedRead, state: cluster.state }).toEqual({ failedRead, state: expected });
       }
     });
 
-    test.each(['refused', 'unanswered'] as const)('a write that is %s is tried again', async (kind) => {
+    test.each(['refused', 'unanswered'] as const)('retries a write that is %s', async (kind) => {
       for (let atWrite = 0; ; atWrite++) {
         const cluster = scene();
         await run(cluster, {}, { failedWrite: { kind, atWrite } });
@@ -102,7 +102,7 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
       }
     });
 
-    test('a cache that is behind does no harm', async () => {
+    test('tolerates a stale cache', async () => {
       let live = expected;
       for (const plural of ['nothing', ...traffic.watched]) {
         const cluster = await started();
@@ -118,8 +118,8 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
         await run(cluster, {}, { seconds: heldAtMs / 1000 + seconds + patientSeconds });
         const { objects, ...counts } = cluster.state;
         expect({ plural, objects }).toEqual({ plural, objects: expected.objects });
-        // A program that sees each event may make and delete more than one that has just started, but not more than
-        // that.
+        // A component that sees every event may create and delete more than a freshly started one, so that is the upper
+        // bound.
         if (plural === 'nothing') live = cluster.state;
         expect({ plural, surplus: surplus(counts, [expected, live]) }).toEqual({ plural, surplus: [] });
       }
@@ -127,8 +127,8 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
   });
 
   if (anew.length > 0)
-    test.each(['it is watched', 'it is listed anew'])(
-      `${name}: what is deleted and made anew has a life of its own, when %s`,
+    test.each(['it is watched', 'it is relisted'])(
+      `${name}: treats a recreated object as new, when %s`,
       async (how) => {
         const plain = await started();
         await run(plain);
@@ -136,9 +136,9 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
           const cluster = await started();
           const release = cluster.holdWatches(plural);
           cluster.clock.after(1000, () => {
-            if (how === 'it is listed anew') cluster.server.cutWatches();
+            if (how === 'it is relisted') cluster.server.cutWatches();
             recreate(...anew)(cluster);
-            if (how === 'it is listed anew') cluster.server.expireHistory();
+            if (how === 'it is relisted') cluster.server.expireHistory();
           });
           cluster.clock.after(2000, release);
           await run(cluster);
@@ -148,7 +148,7 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
     );
 
   test.each(Object.entries({ nothing: () => undefined, ...keeps }))(
-    `${name}: keeps what a user has changed: %s`,
+    `${name}: preserves user changes: %s`,
     async (_, change: Step) => {
       const cluster = await started();
       await run(cluster);
@@ -160,7 +160,7 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
   );
 }
 
-/** Returns what was made or deleted more often than in each of the others: "made 4 of Pod". */
+/** Returns the kinds that were created or deleted more often than in every baseline, such as "made 4 of Pod". */
 function surplus(counts: Omit<PlainState, 'objects'>, others: readonly PlainState[]): readonly string[] {
   return (['made', 'deleted'] as const).flatMap((what) =>
     Object.entries(counts[what])

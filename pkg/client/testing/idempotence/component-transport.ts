@@ -4,33 +4,30 @@ import { connectionError } from '../../client-error.ts';
 import { FaultyTransport } from '../faulty-transport.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../transport.ts';
 
-/** A single write that fails: before it is carried out, or after that, so that only its answer is lost. */
+/** A single write that fails, either before it is applied or afterwards, so that only the response is lost. */
 export interface FailedWrite {
   readonly kind: 'refused' | 'unanswered';
-  /** Counted from 0. */
+  /** Zero-based. */
   readonly atWrite: number;
 }
 
-/** What a program asked of the API server, by method and resource: "DELETE pods". */
+/** The requests that a component sent, by method and resource, such as "DELETE pods". */
 export interface Traffic {
   reads: number;
   readonly watched: Set<string>;
-  /** Writes that could have met another object of the same name. */
+  /** Writes that could have hit another object with the same name. */
   readonly byName: Set<string>;
   readonly failed: Set<string>;
 }
 
 export interface Interference {
   readonly failedWrite?: FailedWrite | undefined;
-  /** Resolves when events of this resource may go on. */
+  /** Resolves when watch events for this resource may be delivered. */
   readonly released: (plural: string) => Promise<void>;
   readonly traffic: Traffic;
 }
 
-/**
- * The requests of a program that may be killed. Its events inform users and change nothing: they
- * do not count as writes.
- */
+/** A transport for a component that may be killed. Events are informational and do not count as writes. */
 export class ComponentTransport implements Transport {
   readonly #transport: Transport;
   readonly #living: Transport;
@@ -50,7 +47,7 @@ export class ComponentTransport implements Transport {
     const { traffic, failedWrite } = this.#interference;
     if (request.method === 'GET') {
       const isWatch = searchParams.get('watch') === 'true';
-      // Watches end and begin anew all the time: only the first one counts.
+      // Watches restart constantly, so only the first one counts.
       const isCounted = !isWatch || !traffic.watched.has(plural);
       if (isCounted) traffic.reads++;
       const response = await (isCounted ? this.#living : this.#transport).send(request);
@@ -73,7 +70,7 @@ export class ComponentTransport implements Transport {
     if (fails) traffic.failed.add(write);
     if (fails && failedWrite?.kind === 'refused') throw connectionError('connection refused');
     const response = await this.#living.send(request);
-    if (fails) throw connectionError('the connection was lost while waiting for the answer');
+    if (fails) throw connectionError('connection lost while waiting for the response');
     return response;
   }
 

@@ -12,21 +12,21 @@ import { type PlainState, plainState } from './plain-state.ts';
 
 /** A Wednesday. */
 const startMs = Date.parse('2030-01-09T12:00:00Z');
-/** Others who answer each other for ever are stopped by this. */
+/** Stops actors that would otherwise react to each other forever. */
 const answersMax = 100;
 
-/** A program that calls the API server only, such as a controller manager. Resolves when the signal aborts. */
+/** A component that talks only to the API server, such as a controller manager. Resolves when the signal aborts. */
 export type Program = (client: ApiClient, deps: ClientDependencies, signal: AbortSignal) => Promise<void>;
 
 export interface Run {
   readonly program: Program;
   readonly seconds: number;
-  /** What kubelets, drivers and others do whenever the program has nothing more to do at this moment. */
+  /** What kubelets, drivers and other actors do whenever the component is idle. */
   readonly others: (cluster: MemoryCluster) => void;
   readonly failedWrite?: FailedWrite;
 }
 
-/** A cluster in memory, in virtual time. Programs come and go; the objects stay. */
+/** An in-memory cluster with virtual time. Its objects persist across component restarts. */
 export class MemoryCluster {
   readonly clock: VirtualClock;
   readonly server: FakeApiServer;
@@ -42,18 +42,18 @@ export class MemoryCluster {
     this.server = new FakeApiServer({ clock: this.clock, random: this.#random }, customKinds);
   }
 
-  /** Returns a cluster with the same objects at the same time, which goes its own way from now on. */
+  /** Returns an independent copy with the same objects and the same time. */
   copy(): MemoryCluster {
-    // Another seed, so that no name is chosen twice.
+    // Use another seed, so that generated names do not repeat.
     const copy = new MemoryCluster(this.#customKinds, { nowMs: this.clock.nowMs(), seed: 8 });
     copy.server.store.copy(this.server.store);
     for (const [path, document] of this.server.documents) copy.server.documents.set(path, document);
     return copy;
   }
 
-  /** Starts a program that remembers nothing, and ends it after its time, or when it is killed. */
+  /** Runs a fresh instance of the component until its time is up or it is killed. */
   run(run: Run, faultyRun: FaultyRun): Promise<void> {
-    // A program that was killed may not have noticed it yet.
+    // A killed component may not have stopped yet.
     const ended = this.#last.then(() => this.#run(run, faultyRun));
     this.#last = ended.catch(() => undefined);
     return ended;
@@ -79,12 +79,12 @@ export class MemoryCluster {
         others(this);
         if (this.server.store.revision === revision) return;
       }
-      throw new Error('the program and the others answer each other for ever');
+      throw new Error('the component and the other actors never converge');
     };
     try {
       await this.clock.advanceAsync(seconds * 1000, settle);
     } finally {
-      stop.abort(new Error('the program was ended'));
+      stop.abort(new Error('the component was stopped'));
       for (const plural of this.#held.keys()) this.#release(plural);
       await endOf(running, faultyRun);
       clock.end();
@@ -92,7 +92,7 @@ export class MemoryCluster {
     }
   }
 
-  /** Holds back the events of a resource's watches. Returns the function that lets them go on. */
+  /** Holds back watch events for a resource. Returns a function that releases them. */
   holdWatches(plural: string): () => void {
     this.#held.set(plural, []);
     return () => this.#release(plural);
@@ -104,13 +104,13 @@ export class MemoryCluster {
     for (const release of waiting) release();
   }
 
-  /** Resolves when the watches of the resource go on. */
+  /** Resolves when watch events for the resource are released. */
   async #released(plural: string): Promise<void> {
     for (let waiting = this.#held.get(plural); waiting !== undefined; waiting = this.#held.get(plural))
       await new Promise<void>((resolve) => waiting?.push(resolve));
   }
 
-  /** Changes every object in a way that means nothing, so that everybody looks at them again. */
+  /** Makes a no-op change to every object, so that all controllers reconcile it again. */
   touchAll(): void {
     for (const collection of this.server.store.collections)
       for (const [key, object] of collection.objects) {
@@ -119,13 +119,13 @@ export class MemoryCluster {
       }
   }
 
-  /** All that users see: see `plainState`. */
+  /** The user-visible state. See `plainState`. */
   get state(): PlainState {
     return plainState(this.server.store.collections);
   }
 }
 
-/** Ends with the program, or when it is killed: it would wait for the answer to its last write for ever. */
+/** Settles when the component exits or is killed. A killed component would wait forever for its last write. */
 async function endOf(running: Promise<void>, faultyRun: FaultyRun): Promise<void> {
   let hasEnded = false;
   const ended = running.finally(() => {
@@ -139,7 +139,7 @@ async function endOf(running: Promise<void>, faultyRun: FaultyRun): Promise<void
   if (hasEnded) await ended;
 }
 
-/** Timers of a process that may have ended. */
+/** A clock whose timers stop when the process is killed. */
 class FaultyClock implements Clock {
   readonly #clock: Clock;
   #ended = false;

@@ -18,8 +18,8 @@ export interface PlainState {
 }
 
 /**
- * Returns all objects without what each run may choose anew: uids, versions, times and the ends of generated names. How
- * many objects were made and deleted on the way is part of it: nothing is made twice.
+ * Returns all objects without the fields that vary between runs: UIDs, versions, times and generated name suffixes. It
+ * includes the number of creations and deletions, to detect duplicate work.
  *
  *   { objects: [{ kind: 'Pod', metadata: { name: 'web-*' } }, ...], made: { Pod: 2 }, deleted: {} }
  */
@@ -45,7 +45,7 @@ function countEvents(collections: readonly FakeCollection[], type: 'ADDED' | 'DE
   return Object.fromEntries(counts.filter(([, count]) => count > 0));
 }
 
-/** Uids, generated names and addresses of pods, with what takes their place in texts. */
+/** Maps UIDs, generated names and pod IPs to stable placeholders. */
 function aliasesOf(objects: readonly StoredObject[]): ReadonlyMap<string, string> {
   const aliases = new Map<string, string>();
   for (const { kind, metadata, status } of objects) {

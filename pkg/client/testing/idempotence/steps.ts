@@ -3,7 +3,7 @@ import type { MemoryCluster } from './memory-cluster.ts';
 
 const allVerbs = ['create', 'delete', 'get', 'list', 'patch', 'update', 'watch'];
 
-/** What somebody does in a cluster. */
+/** An action on the cluster. */
 export type Step = (cluster: MemoryCluster) => void;
 
 export const inOrder =
@@ -12,7 +12,7 @@ export const inOrder =
     for (const step of steps) step(cluster);
   };
 
-/** Makes an object in the namespace default. `metadata` is merged with its name. */
+/** Creates an object in the default namespace. `metadata` is merged with its name. */
 export const create =
   (resource: Resource, name: string, body: object = {}): Step =>
   ({ server }) => {
@@ -26,7 +26,7 @@ export const create =
     } as ApiObject);
   };
 
-/** Merges members into the given members of an object: `{ spec: { replicas: 1 } }`. */
+/** Merges fields into an object, for example `{ spec: { replicas: 1 } }`. */
 export const change =
   (resource: Resource, name: string, parts: Readonly<Record<string, object>>): Step =>
   ({ server }) => {
@@ -40,21 +40,21 @@ function merged(old: ApiObject, parts: Readonly<Record<string, object>>): ApiObj
   return { ...old, ...Object.fromEntries(changed) } as ApiObject;
 }
 
-/** Changes all objects of a resource, whatever their names are. */
+/** Changes all objects of a resource. */
 export const changeAll =
   (resource: Resource, parts: Readonly<Record<string, object>>): Step =>
   ({ server }) => {
     for (const object of server.all(resource)) server.change(resource, keyOf(object), (old) => merged(old, parts));
   };
 
-/** Deletes an object as `kubectl delete` does: finalizers hold it. */
+/** Deletes an object like `kubectl delete`, respecting finalizers. */
 export const remove =
   (resource: Resource, name: string): Step =>
   ({ server }) => {
     server.remove(resource, resource.namespaced ? `default/${name}` : name);
   };
 
-/** Deletes the objects of these resources and makes them anew as a user would, under the same names. */
+/** Deletes the objects of these resources and recreates them under the same names. */
 export const recreate =
   (...resources: readonly Resource[]): Step =>
   ({ server }) => {
@@ -95,7 +95,7 @@ function marked(object: ApiObject): ApiObject {
   return { ...object, metadata };
 }
 
-/** Removes all other resources from discovery: a garbage collector watches all that it can. */
+/** Removes all other resources from discovery, because the garbage collector watches everything that it finds. */
 export const serveOnly =
   (...resources: readonly (Resource & { readonly verbs?: readonly string[] })[]): Step =>
   ({ server }) => {
