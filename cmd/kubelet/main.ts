@@ -62,7 +62,7 @@ import type { KubeletDeps } from '../../pkg/kubelet/work/kubelet-deps.ts';
 import { kubeletOptions } from './options.ts';
 import { settings } from './settings.ts';
 
-/** Upstream's place, whatever the folder of the logs themselves is. */
+/** The upstream location, regardless of where the logs themselves are stored. */
 const logLinksDir = '/var/log/containers';
 
 type HostDeps = Pick<
@@ -100,14 +100,14 @@ function identity(options: Options, config: KubeletSettings): NodeIdentity {
   };
 }
 
-/** Returns what finds the node's own credentials for an image. */
+/** Returns a function that looks up the node's own credentials for an image. */
 function registryCredentials(
   options: Options,
   deps: { readonly clock: Clock; readonly logger: Logger },
 ): (image: string) => Promise<readonly AuthConfig[]> {
   const [config, binDir] = ['config', 'bin-dir'].map((name) => options.string(`image-credential-provider-${name}`));
   if ((config === '') !== (binDir === ''))
-    throw new OptionError('--image-credential-provider-config and --image-credential-provider-bin-dir go together');
+    throw new OptionError('--image-credential-provider-config and --image-credential-provider-bin-dir must be set together');
   const providers = new CredentialProviders(config === '' ? [] : readProviderConfig(config ?? '', binDir ?? ''), deps);
   const directories = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
   const host = new HostImages(deps);
@@ -128,7 +128,7 @@ function registryCredentials(
   };
 }
 
-/** Returns this machine as the kubelet measures and uses it. */
+/** Returns the kubelet's dependencies on the real host. */
 function thisHost(options: Options, config: KubeletSettings, nodeName: string, logger: Logger): HostDeps {
   const cpus = options.optional('machine-cpus');
   const memory = options.optional('machine-memory');
@@ -166,7 +166,7 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
   const config = settings(options, logger);
   for (const { field, why } of fieldsWithoutEffect(config.source))
-    logger.warn({ field, why }, 'a field of the kubelet configuration has no effect');
+    logger.warn({ field, why }, 'ignoring unsupported kubelet configuration field');
   if (config.protectKernelDefaults) assertKernelFlags((flag) => readFileSync(`/proc/sys/${flag}`, 'utf8'));
   const clock = new SystemClock();
   const random = new SystemRandom();

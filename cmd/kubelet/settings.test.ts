@@ -7,7 +7,7 @@ import { settings } from './settings.ts';
 const read = (...flags: readonly string[]): KubeletSettings =>
   settings(parseOptions(kubeletOptions, flags), silentLogger);
 
-test('a flag for yes or no may stand without a value, also before another one', () => {
+test('a boolean flag needs no value, even before another flag', () => {
   const { source, failSwapOn } = read('--rotate-certificates', '--fail-swap-on', '--anonymous-auth=false', '--v=2');
   expect([source['rotateCertificates'], failSwapOn]).toEqual([true, true]);
   expect(source['authentication']).toMatchObject({ anonymous: { enabled: false } });

@@ -3,10 +3,10 @@ import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { readConfigFiles } from '../../pkg/kubelet/settings/config-files.ts';
 import { settingsFrom, type KubeletSettings } from '../../pkg/kubelet/settings/config.ts';
 
-/** Flags over the files: each flag that was given replaces one field. */
+/** Applies flags on top of the configuration files. Each flag that is set overrides one field. */
 export function settings(options: Options, logger: Logger): KubeletSettings {
   const { fields, skipped } = readConfigFiles(options.string('config'), options.string('config-dir'));
-  if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files of --config-dir that do not end in .conf');
+  if (skipped.length > 0) logger.warn({ files: skipped }, 'skipped files in --config-dir without the .conf suffix');
   const given: Record<string, unknown> = {};
   const set = (flag: string, field: string, convert: (text: string) => unknown = (text) => text): void => {
     const text = options.optional(flag);

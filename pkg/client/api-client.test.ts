@@ -220,6 +220,6 @@ users: [{name: u, user: ${user}}]`;
     expect(
       inClusterConfig({ KUBERNETES_SERVICE_HOST: 'fd00::1', KUBERNETES_SERVICE_PORT: '443' }, directory),
     ).toMatchObject({ server: 'https://[fd00::1]:443', namespace: 'ns', token: { kind: 'file' } });
-    expect(() => inClusterConfig({}, directory)).toThrow('not in a pod');
+    expect(() => inClusterConfig({}, directory)).toThrow('unable to load in-cluster configuration');
   });
 });

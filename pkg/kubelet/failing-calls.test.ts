@@ -29,7 +29,7 @@ async function lifeOfPod(failedCall: number): Promise<{ readonly failed?: string
   return { ...(failed !== undefined && { failed }), outcome: { sandboxes, starts: rig.runtime.starts } };
 }
 
-test('a pod runs once in one sandbox and leaves nothing, whichever call of the runtime fails once', async () => {
+test('a pod runs once in one sandbox and leaks nothing when any runtime call fails once', async () => {
   const failures = new Set<string>();
   for (let failedCall = 0; ; failedCall++) {
     const { failed, outcome } = await lifeOfPod(failedCall);

@@ -24,7 +24,7 @@ const end = (folder: string): void => rmSync(folder, { recursive: true });
 const certificateOf = (folder: string): X509Certificate =>
   new X509Certificate(readFileSync(path.join(folder, 'kubelet.crt')));
 
-/** A certificate of the company, which does not name the node's address. */
+/** A user-provided certificate that does not include the node's address. */
 async function putOwnPair(folder: string): Promise<void> {
   const ca = await createCa('Example Company', nowMs, nowMs + 1e9);
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [], usages: ['server auth'] as const };
@@ -88,7 +88,7 @@ testIdempotence('the certificate by which the kubelet reaches the API server', {
     return { validFrom, subject };
   },
   changes: {
-    // As the rotation stores it.
+    // In the format that certificate rotation writes.
     'the certificate for a newer one': async (folder) =>
       storePair(path.join(folder, 'pki'), 'kubelet-client', await clientPair(nowMs - 1e6), nowMs + 1000),
   },

@@ -15,10 +15,10 @@ const lifetimeSeconds = 3;
 const container = (name: string, more: object = {}): Container => ({ name, image: 'busybox:1', ...more });
 const data: readonly Volume[] = [{ name: 'data', emptyDir: {} }];
 
-/** With how many containers end by themselves with 0, each time that they run. */
+/** Containers that exit with 0 each time they run. */
 const finite = ['init', 'job'];
 
-/** One kubelet of the node. The time of an earlier one that was killed has passed when it starts. */
+/** Successive kubelets on one node. Each starts after the previous one was killed. */
 class Lives {
   readonly rig = new KubeletRig();
   #playing = Promise.resolve();
@@ -54,7 +54,7 @@ class Lives {
         ({ name, state }) => `${name}: ${Object.keys(state ?? {}).join()}`,
       );
     return {
-      // Nothing runs twice that needs to run once.
+      // No container runs more often than it should.
       starts: [...this.rig.runtime.starts].sort(),
       pods: this.rig.server.all(pods).map((pod) => [pod.metadata.name, pod.status?.phase, ...states(pod)]),
       files: existsSync(this.dataDir)
@@ -126,11 +126,11 @@ const changes: Readonly<Record<string, Change>> = {
   },
 };
 
-/** Only calls of the runtime and requests are counted here: a kill between two files is tried above. */
+/** Only runtime calls and API requests count here. Kills between file writes are tested above. */
 const noFolder = '/nowhere';
 
 test.each(Object.entries(changes))(
-  '%s: a kubelet that is killed meanwhile is followed by one that ends it',
+  '%s: the next kubelet completes the work of one that was killed',
   async (_, { pods: specs, change }) => {
     /** Returns what is left after one kubelet has run, another one was perhaps killed, and a last one has run. */
     const after = async (killedAtWrite?: number): Promise<unknown> => {

@@ -23,15 +23,15 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     gauge('kubernetes_build_info', 'Version of this kubelet.', one({ git_version: kubeletVersion })),
     gauge(
       'kubelet_running_pods',
-      'Pods that have a ready sandbox.',
+      'Number of pods with a running sandbox.',
       () =>
         kubelet.parts.cache.all().filter(({ sandboxes }) => sandboxes.some(({ state }) => state === 'SANDBOX_READY'))
           .length,
     ),
-    gauge('kubelet_running_containers', 'Containers by state.', () =>
+    gauge('kubelet_running_containers', 'Number of containers, by state.', () =>
       tally(containers(), (state) => ({ container_state: state })),
     ),
-    gauge('kubelet_desired_pods', 'Pods in all sources.', () => kubelet.parts.workers.pods().length),
+    gauge('kubelet_desired_pods', 'Number of pods in all sources.', () => kubelet.parts.workers.pods().length),
     // A kubelet whose configuration has an error does not start.
     gauge('kubelet_node_config_error', 'Whether the configuration has an error.', () => 0),
     gauge('volume_manager_total_volumes', 'Volumes of the pods of this node, by plugin.', () =>
@@ -40,7 +40,7 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     gauge('kubelet_node_name', 'Name of this node.', one({ node: kubelet.deps.identity.name })),
     gauge(
       'kubelet_evictions',
-      'Pods that were evicted, by the signal whose threshold or the limit that was passed.',
+      'Cumulative number of pod evictions, by eviction signal or exceeded limit.',
       () =>
         [...kubelet.parts.guard.evictions.counts].map(([signal, value]) => ({
           labels: { eviction_signal: signal },
@@ -50,7 +50,7 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     ...(['start', 'end'] as const).map((which) =>
       gauge(
         `kubelet_graceful_shutdown_${which}_time_seconds`,
-        `When the last graceful shutdown of the node ${which === 'start' ? 'began' : 'was complete'}, since 1970; 0 if there was none.`,
+        `Unix time at which the last graceful node shutdown ${which === 'start' ? 'started' : 'ended'}, or 0 if there was none.`,
         async () => (await lastShutdown(kubelet.deps.rootDir))[which],
       ),
     ),

@@ -57,14 +57,14 @@ import { PodRecords } from './work/pod-records.ts';
 import { PodWorkers } from './work/pod-workers.ts';
 
 /**
- * The least number of parallel runtime calls: one can wait for the network or the disk while another computes. More than
- * one for each processor would only delay them all.
+ * The minimum number of parallel runtime calls: one can wait for I/O while another uses the CPU. More than one per CPU
+ * would only slow them all down.
  */
 const startsAtOnceMin = 2;
 
 /**
- * What a kubelet consists of, from the ground up. Each function adds a floor to those `below`: what a part uses exists
- * before it. Only triggers go up, by `PodTriggers`.
+ * Builds the kubelet's modules in dependency order. Each function adds a layer on top of those `below`. Only
+ * `PodTriggers` calls upward.
  */
 export function buildModules(deps: KubeletDeps): KubeletParts {
   const ground = layGround(deps);
@@ -75,7 +75,7 @@ export function buildModules(deps: KubeletDeps): KubeletParts {
   return makeTop(deps, withWorkers);
 }
 
-/** What is known of this node's pods, and what all parts report to the API. */
+/** The pod sources and the writers that report to the API server. */
 interface Ground {
   readonly events: PodEvents;
   readonly triggers: PodTriggers;
@@ -84,7 +84,7 @@ interface Ground {
   readonly api: ApiPods;
   readonly objects: ClusterObjects;
   readonly statuses: StatusWriter;
-  /** Aborted when the kubelet ends: its calls to the runtime end, the containers do not. */
+  /** Aborted at kubelet shutdown. It cancels runtime calls, but containers keep running. */
   readonly stopping: AbortController;
 }
 
@@ -101,7 +101,7 @@ function layGround({ clock, logger, settings, connect }: KubeletDeps): Ground {
   };
 }
 
-/** What runs, what is left of the node, and its Node object with both. */
+/** The runtime state, the node's available resources, and the Node object. */
 interface Observed extends Ground {
   readonly cgroups: PodCgroups;
   readonly cache: RuntimeCache;
@@ -152,12 +152,12 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
   return { ...below, cgroups, cache, prober, pressures, shutdownState, agent };
 }
 
-/** Whether every source of pods was read: what runs without being in one can be removed then, and its devices given away. */
+/** Whether every pod source has synced. Only then can unknown pods be removed and their devices freed. */
 export function areAllPodsKnown({ cache, manifests, api }: Pick<Observed, 'cache' | 'manifests' | 'api'>): boolean {
   return cache.listed && manifests.areKnown && api.areKnown;
 }
 
-/** What the node grants to single pods: resources, devices, processors and user ids. */
+/** Per-pod allocations: resources, devices, CPUs and user IDs. */
 interface WithGrants extends Observed {
   readonly allocations: PodAllocations;
   readonly devices: NodeDevices;
@@ -213,7 +213,7 @@ function swapForPodsBytes({ settings, hostInfo }: KubeletDeps): number {
   return settings.limitedSwap ? swapCapacityBytes(hostInfo) : 0;
 }
 
-/** The files that containers see: images and volumes. */
+/** Images and volumes. */
 interface WithFiles extends WithGrants {
   readonly images: ImagePuller;
   readonly imageCollector: ImageCollector;
@@ -271,7 +271,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
   return { ...below, images, imageCollector, imageVolumes, csiDrivers, csi, volumes };
 }
 
-/** What runs pods. From here on, triggers reach it. */
+/** The pod workers. Triggers are delivered from this point on. */
 interface WithWorkers extends WithFiles {
   readonly runtime: PodRuntime;
   readonly workers: PodWorkers;
@@ -341,7 +341,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
   });
 }
 
-/** Throws if the file is there and cannot be read: a pod would get an empty one for its whole life. */
+/** Throws if the file exists but cannot be read, because a pod would otherwise keep an empty copy for its lifetime. */
 function readOrEmpty(file: string): string {
   try {
     return file === '' ? '' : readFileSync(file, 'utf8');
@@ -351,7 +351,7 @@ function readOrEmpty(file: string): string {
   }
 }
 
-/** What gives work to the workers: the API, a node that is short of something or shuts down, and what is left over. */
+/** The loops that drive the workers: API session, eviction, node shutdown and housekeeping. */
 export interface KubeletParts extends WithWorkers {
   /** Undefined for a node that runs static pods only. */
   readonly session: ApiSession | undefined;
@@ -370,7 +370,7 @@ function makeTop(deps: KubeletDeps, below: WithWorkers): KubeletParts {
     nodeName: identity.name,
     images: imageCollector,
     onChange: () => agent.reportSoon(),
-    // Nobody else replaces static pods: they start again when they are gone.
+    // No controller replaces static pods, so restart them once they have terminated.
     onShutdownCancelled: (uids) => {
       for (const uid of uids) if (manifests.withUid(uid) !== undefined) workers.remove(uid);
     },

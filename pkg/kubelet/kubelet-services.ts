@@ -26,7 +26,9 @@ export interface ServerPaths {
   readonly logger: Logger;
 }
 
-/** Returns the servers of a kubelet: the API on 10250, the local health check on 10248, and the status pages if they have a port. */
+/**
+ * Returns the kubelet's servers: the API on 10250, the local health check on 10248, and the read-only port if enabled.
+ */
 export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Promise<readonly Runnable[]> {
   const { settings, identity, cri } = kubelet.deps;
   const { clock, logger } = paths;
@@ -56,7 +58,7 @@ export async function kubeletServices(kubelet: Kubelet, paths: ServerPaths): Pro
   return services;
 }
 
-/** Returns what reads the certificate to serve with: one from the files of the settings, or the kubelet's own. */
+/** Returns a function that loads the serving certificate, from the configured files or self-signed. */
 async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): Promise<() => ServingPair> {
   const { settings, identity, addresses } = kubelet.deps;
   const own =
@@ -65,7 +67,7 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): P
       : await selfSignedPair(certDir, identity.name, addresses, clock);
   const names = { certDir, nodeName: identity.name, addresses };
   return () => {
-    // Until the cluster has signed one, the kubelet answers with its own.
+    // Serve the self-signed certificate until the cluster has signed one.
     const signed = own !== undefined && settings.serverTlsBootstrap ? signedPair(names, clock.nowMs()) : undefined;
     const found =
       signed !== undefined
@@ -110,7 +112,7 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: He
         try {
           return resourceMetrics(await usage.resources(), startedMs());
         } catch (err) {
-          logger.warn({ cause: errorMessage(err) }, 'reading the usage of the containers failed');
+          logger.warn({ cause: errorMessage(err) }, 'failed to read container usage');
           return scrapeError(1).join('\n');
         }
       },

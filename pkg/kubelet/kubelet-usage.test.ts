@@ -5,7 +5,7 @@ import { KubeletRig } from './testing/kubelet-rig.ts';
 import { noUsage } from './testing/memory-cgroups.ts';
 import { KubeletUsage } from './kubelet-usage.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 test("the usage of a node is that of its root cgroup, and a pod's that of its own", async () => {
@@ -25,7 +25,7 @@ test("the usage of a node is that of its root cgroup, and a pod's that of its ow
   await rig.end();
 });
 
-test('what a container uses is read from its cgroup, or else asked of the runtime', async () => {
+test('reads container usage from its cgroup, falling back to the runtime', async () => {
   const rig = new KubeletRig();
   await rig.start();
   rig.run('web');
@@ -44,7 +44,7 @@ test('what a container uses is read from its cgroup, or else asked of the runtim
   await rig.end();
 });
 
-test('the logs of each container, and what the programs of the node use', async () => {
+test('reports container log sizes and system container usage', async () => {
   const rig = new KubeletRig();
   await rig.start();
   rig.run('web');
@@ -66,7 +66,7 @@ test('the logs of each container, and what the programs of the node use', async 
   await rig.end();
 });
 
-test('how a pod stands to its limits, how long it waited, and what is in its volumes, without all details of its cgroups', async () => {
+test("reports a pod's limits, pressure and volume usage without full cgroup details", async () => {
   const rig = new KubeletRig();
   await rig.start();
   rig.run('web', {

@@ -35,14 +35,14 @@ import {
   type UsageInputs,
 } from './server/stats-summary.ts';
 
-/** Reads what the node, its pods and their claims use, at every call. */
+/** Reads the resource usage of the node, its pods and their PVCs. Nothing is cached. */
 export class KubeletUsage {
   readonly #kubelet: Kubelet;
   readonly #clock: Clock;
   readonly #claims: VolumeUsage;
-  /** Apart from claims, which can belong to a server that is away. */
+  /** Separate from PVCs, whose storage server may be unreachable. */
   readonly #ownVolumes: VolumeUsage;
-  /** The first process of a container of each pod: the runtime's answer with it is large. */
+  /** Caches one container PID per pod, because the runtime's verbose status is large. */
   readonly #pids = new Map<string, number>();
   constructor(kubelet: Kubelet, clock: Clock, volumePeriodMs: number) {
     this.#kubelet = kubelet;
@@ -52,12 +52,12 @@ export class KubeletUsage {
   }
 
   async now(): Promise<UsageInputs> {
-    // Without cgroups, the runtime has no figures.
+    // Without cgroups, the runtime has no statistics.
     return this.#with(this.#kubelet.deps.settings.cgroupsPerQos ? this.#runtimeStats() : this.#cgroupStats());
   }
   /**
-   * Returns the processor time and memory of the containers, without their files. The runtime has a process for each
-   * container, and asks all of them; their cgroups can be read directly, which metrics-server causes every few seconds.
+   * Returns container CPU and memory usage, without file system usage. metrics-server requests this every few seconds,
+   * so it reads cgroups directly: the runtime would query one shim process per container.
    */
   async resources(): Promise<UsageInputs> {
     return this.#with(this.#cgroupStats());
@@ -80,7 +80,7 @@ export class KubeletUsage {
     for (const pod of workers.pods())
       for (const { id, name } of cache.get(podUid(pod)).containers.filter(isRunning)) {
         const used = await cgroups.usage(pod, id).catch(() => undefined);
-        // It has just ended, or this runtime keeps containers elsewhere, such as in virtual machines.
+        // The container has just exited, or the runtime keeps containers elsewhere, such as in VMs.
         if (used === undefined && this.#kubelet.deps.settings.cgroupsPerQos) return this.#runtimeStats();
         if (used === undefined) continue;
         rows.push({
@@ -102,7 +102,7 @@ export class KubeletUsage {
     return rows;
   }
 
-  /** Returns the swap of the node, of running pods and of their containers; nothing is read on a machine without swap. */
+  /** Returns the swap usage of the node, running pods and containers. Nothing is read on a host without swap. */
   async #swap(): Promise<UsageInputs['swap']> {
     const {
       deps,
@@ -114,7 +114,7 @@ export class KubeletUsage {
     for (const pod of workers.pods()) {
       const running = cache.get(podUid(pod)).containers.filter(isRunning);
       for (const id of running.length === 0 ? [] : [undefined, ...running.map((container) => container.id)]) {
-        // One that ends meanwhile has no cgroup any more.
+        // The cgroup is gone if it has just terminated.
         const swap = await cgroups.swap(pod, id).catch(() => undefined);
         if (swap !== undefined) found.set(id ?? podUid(pod), swap);
       }
@@ -122,7 +122,7 @@ export class KubeletUsage {
     return found;
   }
 
-  /** Returns how running pods and containers used what they have, by the uid of the pod or the container's id. */
+  /** Returns detailed statistics of running pods and containers, by pod UID or container ID. */
   async details(): Promise<ReadonlyMap<string, CgroupDetails>> {
     const {
       deps,
@@ -133,7 +133,7 @@ export class KubeletUsage {
       const uid = podUid(pod);
       const running = cache.get(uid).containers.filter(isRunning);
       for (const id of running.length === 0 ? [] : [undefined, ...running.map((container) => container.id)]) {
-        // One that ends meanwhile has no cgroup any more.
+        // The cgroup is gone if it has just terminated.
         const details = await cgroups.details(pod, id).catch(() => undefined);
         if (details !== undefined)
           found.set(id ?? uid, {
@@ -145,7 +145,7 @@ export class KubeletUsage {
     return found;
   }
 
-  /** Returns what running containers may use, and what their processes hold, by the container's id. */
+  /** Returns the limits and process statistics of running containers, by container ID. */
   async holdings(): Promise<ReadonlyMap<string, ContainerHoldings>> {
     const {
       deps,
@@ -162,7 +162,7 @@ export class KubeletUsage {
     return found;
   }
 
-  /** Returns what only the summary has. */
+  /** Returns the data that only the stats summary needs. */
   async forSummary(): Promise<Omit<SummaryInputs, keyof UsageInputs>> {
     const { workers, volumes } = this.#kubelet.parts;
     const [claims, ownVolumes, storage, system, groups] = await Promise.all([
@@ -175,7 +175,7 @@ export class KubeletUsage {
     return { claims, ownVolumes, storage, system, ...groups };
   }
 
-  /** Reads no files for limits: they are those that were allocated. */
+  /** Limits come from the allocation, so no files are read for them. */
   async #groups(): Promise<Pick<SummaryInputs, 'memoryLimits' | 'pressures' | 'processes'>> {
     const { workers, cache, cgroups } = this.#kubelet.parts;
     const [memoryLimits, pressures, processes] = [
@@ -215,7 +215,7 @@ export class KubeletUsage {
     return {
       logs,
       logDisk: usage.diskUse(settings.podLogsDir),
-      // Of a runtime that does not report the place, they are assumed to be beside the pods.
+      // If the runtime does not report an image file system, assume that it is the node's.
       imageDisk: usage.diskUse(images?.mountpoint ?? rootDir),
       images: { bytes: images?.usedBytes ?? 0, inodes: images?.inodesUsed ?? 0 },
     };
@@ -287,7 +287,7 @@ export class KubeletUsage {
     for (const id of this.#pids.keys()) if (!ids.has(id)) this.#pids.delete(id);
     const found = await Promise.all(
       running.map(async (pod) => {
-        // The cgroup of a pod that ends meanwhile is gone.
+        // The cgroup is gone if the pod has just terminated.
         const used = await cgroups.usage(pod).catch(() => undefined);
         const names = { uid: podUid(pod), namespace: podNamespace(pod), name: podName(pod), cgroup: cgroups.name(pod) };
         if (used === undefined) return [];
@@ -301,7 +301,7 @@ export class KubeletUsage {
     return this.#kubelet.parts.cache.get(podUid(pod)).containers.find(isRunning)?.id ?? '';
   }
 
-  /** All containers of a pod see its network. With the host's network it has none of its own. */
+  /** All containers of a pod share its network. A hostNetwork pod has none of its own. */
   async #networks(pod: Pod): Promise<readonly NetworkCounters[]> {
     if (pod.spec.hostNetwork === true) return [];
     const { cri, usage } = this.#kubelet.deps;

@@ -6,7 +6,7 @@ import type { Container, PersistentVolume, PersistentVolumeClaim, Pod, Volume } 
 import type { SliceUnits } from './cgroups/systemd-units.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 const minute = 60;
@@ -47,7 +47,7 @@ const isReadyNode = (): boolean =>
   rig.server.get(nodes, 'w1')?.status.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') ===
   true;
 
-test('a node that somebody labels as another kind of machine is labelled correctly again, and keeps other labels', async () => {
+test('restores the OS and architecture labels and keeps other labels', async () => {
   await run({});
   rig.label({ disk: 'ssd', 'kubernetes.io/os': 'windows' });
   await rig.until('it is corrected', () => {
@@ -56,7 +56,7 @@ test('a node that somebody labels as another kind of machine is labelled correct
   });
 });
 
-test('events tell what changes on a node: its conditions at a start and later, and that it is cordoned', async () => {
+test('records events for condition changes and cordoning', async () => {
   await run({});
   const cordon = (unschedulable: boolean): void => {
     rig.server.change(nodes, 'w1', (node) => ({ ...node, spec: { ...node.spec, unschedulable } }));
@@ -109,7 +109,7 @@ test('the API shows a static pod until its containers have stopped, not only unt
   await rig.until('it is gone', () => rig.pod('agent-w1') === undefined);
 });
 
-test('a static pod whose manifest is back before its containers have stopped starts again as soon as they have', async () => {
+test('a static pod whose manifest returns during termination restarts once its containers have stopped', async () => {
   const manifests = path.join(rig.folder, 'manifests');
   rig.settings = { staticPodPath: manifests };
   const spec = { containers: [{ name: 'agent', image: 'busybox:1' }], terminationGracePeriodSeconds: 600 };
@@ -122,7 +122,7 @@ test('a static pod whose manifest is back before its containers have stopped sta
   await rm(file);
   await rig.until('it is being stopped', () => rig.events.includes('Killing: Stopping container agent'));
   await writeFile(file, manifest);
-  // The folder is read every 20 s.
+  // The directory is read every 20 s.
   await rig.advanceSeconds(45);
   rig.runtime.exit('agent', 0);
   await rig.advanceSeconds(2);
@@ -131,7 +131,7 @@ test('a static pod whose manifest is back before its containers have stopped sta
   rig.runtime.busy.clear();
 });
 
-test('a kubelet that is told to stop while it starts, because its port is taken for instance, ends', async () => {
+test('a kubelet that is stopped during startup, for example because its port is in use, exits', async () => {
   rig.startKubelet();
   await rig.stopKubelet();
 }, 30_000);
@@ -188,11 +188,11 @@ test('a restarted kubelet writes nothing about the running pods, also in the fol
     'create nodes': 1,
     'get nodes': 1,
     'patch nodes/status': 3,
-    // That it starts, and how its node is.
+    // The Starting event and the node's conditions.
     'create events': 4,
     'get leases': 1,
     'update leases': 60,
-    // Those of drivers that are not here.
+    // The slices of unregistered drivers.
     'delete resourceslices': 1,
   });
   // Each is inspected once, or twice if the listing and the pod's own sync coincide at the start.
@@ -233,7 +233,7 @@ test('ten minutes without the API server: containers are restarted, only one pod
 });
 
 describe('the cgroup driver', () => {
-  /** Systemd, which makes the cgroup of a slice below that of its parents. */
+  /** A fake systemd, which nests the cgroup of a slice under its parents. */
   const systemd: SliceUnits = {
     start: async (slice, limits) => {
       const parts = slice.replace('.slice', '').split('-');
@@ -264,7 +264,7 @@ describe('the cgroup driver', () => {
   test('must not be systemd where systemd does not run', async () => {
     rig.runtime.systemdCgroups = true;
     rig.startKubelet();
-    await expect(rig.stopKubelet()).rejects.toThrow('cgroupDriver: "systemd" needs a machine that systemd manages');
+    await expect(rig.stopKubelet()).rejects.toThrow('cgroupDriver: "systemd" requires a host that runs systemd');
     rig.runtime.systemdCgroups = false;
     rig.startKubelet();
     await rig.until('the node is ready', isReadyNode);

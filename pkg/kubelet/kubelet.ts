@@ -11,7 +11,7 @@ import { StaticPods } from './sources/static-pods.ts';
 import type { KubeletDeps } from './work/kubelet-deps.ts';
 
 /**
- * The agent of one node. `kubelet-floors.ts` makes its parts; this class starts and stops them.
+ * The node agent. `kubelet-modules.ts` builds its modules, and this class starts and stops them.
  *
  *   sources (API informer, manifests) -> PodWorkers -> PodRuntime -> CRI
  *   RuntimeCache, Prober -> PodTriggers -> PodWorkers    PodWorkers -> StatusWriter -> API
@@ -25,13 +25,13 @@ export class Kubelet implements Runnable {
     this.parts = buildModules(deps);
   }
 
-  /** Starts the pods of the present manifests, and ends those of removed ones. */
+  /** Starts the pods of current manifests and terminates those of removed ones. */
   #setStaticPods(found: readonly Pod[], isComplete: boolean): void {
     const { manifests, workers, session } = this.parts;
     const before = manifests.all();
     manifests.set(found, isComplete);
     for (const uid of before.map(podUid)) if (manifests.withUid(uid) === undefined) workers.remove(uid);
-    // One that is still being removed is added when it is gone.
+    // A pod that is still terminating is added once it is gone.
     for (const pod of manifests.all()) if (!workers.has(podUid(pod))) workers.update(pod);
     session?.checkMirrors(before);
   }
@@ -47,7 +47,7 @@ export class Kubelet implements Runnable {
     }
   }
 
-  /** Finds what earlier kubelets left on this node. Rejects if this one cannot continue with it. */
+  /** Loads the state that previous kubelets left on this node. Rejects if it is incompatible. */
   async #prepare(signal: AbortSignal): Promise<void> {
     const { settings, rootDir, mounter, logLinksDir } = this.deps;
     const { userNamespaces, csi, devices, placement, cgroups } = this.parts;
@@ -63,7 +63,7 @@ export class Kubelet implements Runnable {
     await cgroups.start(driver);
   }
 
-  /** Ends what waits for the runtime or for a driver: the kubelet ends at once, its pods keep running. */
+  /** Cancels calls to the runtime and drivers, so that the kubelet exits immediately. Pods keep running. */
   #stopCalls(signal: AbortSignal): void {
     const { cri, snapshots, runtimeEvents } = this.deps;
     this.parts.stopping.abort(signal.reason);
@@ -73,7 +73,7 @@ export class Kubelet implements Runnable {
     this.parts.devices.close();
   }
 
-  /** Returns all that runs, in the order in which it starts. */
+  /** Returns all services in start order. */
   #services(): readonly Runnable[] {
     const { runtimeEvents, clock } = this.deps;
     const { cache, agent, statuses, devices, placement, workers, housekeeping, guard, session } = this.parts;
@@ -101,14 +101,14 @@ export class Kubelet implements Runnable {
     return [new StaticPods({ folder, nodeName: identity.name, checkMs, defaults }, { clock, logger, onPods })];
   }
 
-  /** Resolves when everything that another kubelet needs is on the disk. */
+  /** Resolves when all state for the next kubelet is on disk. */
   async #finish(): Promise<void> {
     const { prober, allocationFiles, placement, devices } = this.parts;
     prober.stop();
-    // Those of pods that were not looked at yet would be missing.
+    // Otherwise the allocations of pods that have not synced yet would be missing.
     if (areAllPodsKnown(this.parts))
       await allocationFiles.write().catch((err: unknown) => {
-        this.deps.logger.warn({ cause: errorMessage(err) }, 'cannot write the allocations of pods for another kubelet');
+        this.deps.logger.warn({ cause: errorMessage(err) }, 'failed to write the pod allocation checkpoint');
       });
     await placement.settled();
     await devices.settled();

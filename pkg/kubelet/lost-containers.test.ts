@@ -63,7 +63,7 @@ test('a completed container that is lost stays completed, and a running one rest
   expect(statusOf('done')?.state?.terminated?.exitCode).toBe(0);
 });
 
-test('a pod of a saved cluster starts again once, whatever its restart policy', async () => {
+test('a pod restored from a snapshot restarts once, regardless of its restart policy', async () => {
   await run({ restartPolicy: 'Never' });
   await writeFile(path.join(rig.folder, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
   await rig.advanceSeconds(2);

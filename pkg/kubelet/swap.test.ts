@@ -35,7 +35,7 @@ async function run(name: string, container: Container): Promise<void> {
   await rig.until(`${name} is ready`, () => rig.isReady(name));
 }
 
-test('with failSwapOn, a kubelet does not start on a machine with swap', () => {
+test('with failSwapOn, the kubelet does not start on a host with swap', () => {
   rig.settings = { failSwapOn: true };
   expect(() => rig.startKubelet()).toThrow(
     'running with swap on is not supported, please disable swap or set --fail-swap-on flag to false',
@@ -57,7 +57,7 @@ test('without any setting no container has swap', async () => {
   expect(await rig.cgroups.read('/kubepods')).toMatchObject({ noSwap: true });
 });
 
-test('with LimitedSwap a container has its share, which a resize of its processors keeps and one of its memory cannot change', async () => {
+test("with LimitedSwap, a CPU resize keeps a container's swap and a memory resize cannot change it", async () => {
   rig.settings = limited;
   rig.startKubelet();
   await run('web', sized('512Mi'));
@@ -84,7 +84,7 @@ test('with LimitedSwap a container has its share, which a resize of its processo
   });
 });
 
-test('the node says how much swap it has, that its volumes can get there, and who uses it', async () => {
+test('the node reports its swap capacity and usage, and warns that volumes can be swapped', async () => {
   rig.settings = limited;
   rig.startKubelet();
   await run('web', sized('512Mi'));

@@ -3,13 +3,13 @@ import path from 'node:path';
 import { type DeviceUsage, readDevices } from './device-usage.ts';
 import { type Pressures, readCgroupPressures } from '../host/pressure.ts';
 
-/** How a cgroup used its processors and memory. */
+/** Detailed CPU and memory statistics of a cgroup. */
 export interface CgroupDetails {
   readonly userNs: number;
   readonly systemNs: number;
-  /** How many periods of its processor limit have passed; 0 without a limit. */
+  /** Elapsed CFS periods, or 0 without a CPU limit. */
   readonly periods: number;
-  /** In how many of them it had to wait. */
+  /** The number of throttled periods. */
   readonly throttledPeriods: number;
   readonly throttledNs: number;
   readonly cacheBytes: number;
@@ -22,19 +22,21 @@ export interface CgroupDetails {
 
 export interface DetailPaths {
   readonly version: 1 | 2;
-  /** The cgroup's folders; undefined for a controller that the kernel does not have. */
+  /** The cgroup's directories. Undefined for a controller that the kernel lacks. */
   readonly cpu: string | undefined;
   readonly cpuacct: string | undefined;
   readonly memory: string | undefined;
   readonly devices: string | undefined;
-  /** Its folder in the tree of v2, which can exist beside the controllers of v1. */
+  /** The directory in the v2 hierarchy, which can coexist with v1 controllers. */
   readonly unified: string | undefined;
 }
 
-/** Cgroup v1 counts the time of processors in ticks of the C library. */
+/** cgroup v1 reports CPU time in USER_HZ ticks. */
 const tickNs = 1e7;
 
-/** Returns the folder of a container's cgroup: runtimes name it after the id, below systemd with more around it. */
+/**
+ * Returns the directory of a container's cgroup. Runtimes name it after the ID, with a prefix and suffix under systemd.
+ */
 export function containerDirectory(pod: string, containerId: string): string | undefined {
   const name = readdirSync(pod).find((entry) => entry.includes(containerId));
   return name === undefined ? undefined : path.join(pod, name);

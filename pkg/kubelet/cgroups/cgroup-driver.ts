@@ -5,22 +5,22 @@ import type { Cgroups } from './pod-cgroups.ts';
 import { type ManagedCgroups, SystemdCgroups } from './systemd-cgroups.ts';
 import type { SliceUnits } from './systemd-units.ts';
 
-/** How often a runtime that does not answer is asked: it may be starting, like this kubelet. */
+/** Attempts to query the runtime, which may still be starting. */
 const triesMax = 3;
 const retryMs = 1000;
 
 export interface CgroupDriverDeps {
   readonly cri: Pick<ContainerRuntime, 'usesSystemdCgroups'>;
   readonly cgroups: ManagedCgroups;
-  /** Undefined if systemd does not run on this machine. */
+  /** Undefined if the host does not run systemd. */
   readonly slices: SliceUnits | undefined;
   readonly clock: Clock;
 }
 
 /**
- * Returns what makes the pods' cgroups. As in upstream, the runtime's driver counts, and the configured one if the
- * runtime does not report it: both work in the same tree. Rejects with KubeletError `badConfig` if it is systemd, and
- * systemd does not run.
+ * Returns the cgroup driver for pods. As upstream does, it prefers the driver that the runtime reports over the
+ * configured one, since both must use the same tree. Rejects with KubeletError `badConfig` if the driver is systemd and
+ * systemd is not running.
  */
 export async function cgroupDriver(
   deps: CgroupDriverDeps,
@@ -32,7 +32,7 @@ export async function cgroupDriver(
   if (deps.slices === undefined)
     throw new KubeletError(
       'badConfig',
-      'invalid kubelet configuration: cgroupDriver: "systemd" needs a machine that systemd manages; use cgroupfs, in the runtime too (containerd: SystemdCgroup = false)',
+      'invalid kubelet configuration: cgroupDriver: "systemd" requires a host that runs systemd; use cgroupfs for both the kubelet and the runtime (containerd: SystemdCgroup = false)',
     );
   return new SystemdCgroups(deps.cgroups, deps.slices, deps.clock);
 }

@@ -14,7 +14,7 @@ afterEach(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** Folders replace the kernel's hierarchies: written values can be read back. */
+/** Plain directories stand in for the kernel's hierarchies, so written values can be read back. */
 function tree(...mounts: readonly (readonly [directory: string, type: string, options: string])[]): CgroupTree {
   for (const [directory] of mounts) mkdirSync(path.join(root, directory));
   const mountinfo = mounts
@@ -70,7 +70,7 @@ test.each([
 ])('pods use no swap: %s', async (type, file) => {
   const cgroups = tree(['memory', type, 'rw,memory']);
   mkdirSync(path.join(root, 'memory/kubepods'));
-  // The kernel makes these files, with cgroup v2.
+  // With cgroup v2, the kernel creates these files.
   for (const directory of ['memory', 'memory/kubepods'])
     writeFileSync(path.join(root, directory, 'cgroup.controllers'), 'memory\n');
   const options = {
@@ -84,7 +84,7 @@ test.each([
   expect(readFileSync(path.join(root, 'memory/kubepods', file), 'utf8')).toBe('0');
 });
 
-test('swap that pods may use again after a kubelet that gave them none', async () => {
+test('re-enables swap that a previous kubelet disabled', async () => {
   const cgroups = tree(['memory', 'cgroup2', 'rw']);
   mkdirSync(path.join(root, 'memory/kubepods'));
   const file = path.join(root, 'memory/kubepods/memory.swap.max');
@@ -95,7 +95,7 @@ test('swap that pods may use again after a kubelet that gave them none', async (
   expect(readFileSync(file, 'utf8')).toBe('max');
 });
 
-test('the swap of the machine, of a pod and of its container, with v1 and v2', async () => {
+test('reads node, pod and container swap with v1 and v2', async () => {
   const files = (contents: Readonly<Record<string, string>>): void => {
     for (const [name, text] of Object.entries(contents)) {
       mkdirSync(path.dirname(path.join(root, name)), { recursive: true });
@@ -121,7 +121,7 @@ test('the swap of the machine, of a pod and of its container, with v1 and v2', a
   expect(await v1.swap('/pod')).toEqual({ usedBytes: 4096 });
 });
 
-test('what a container did with its processors and memory, with v1 and v2, also below systemd', async () => {
+test('reads container CPU and memory details with v1, v2 and systemd', async () => {
   const none = { total: 0, avg10: 0, avg60: 0, avg300: 0 };
   const pressure = 'some avg10=1.25 avg60=0.00 avg300=0.00 total=700\n';
   const files = (contents: Readonly<Record<string, string>>): void => {
@@ -192,7 +192,7 @@ test('what a container did with its processors and memory, with v1 and v2, also 
   expect(await v2.container('/pod', 'gone')).toBeUndefined();
 });
 
-test('usage of a cgroup, without the page cache that can be dropped, with v1, v2 and at the root of v2', async () => {
+test('usage excludes reclaimable page cache with v1, v2 and at the v2 root', async () => {
   const files = (contents: Readonly<Record<string, string>>): void => {
     for (const [name, text] of Object.entries(contents)) {
       mkdirSync(path.dirname(path.join(root, name)), { recursive: true });

@@ -17,14 +17,11 @@ export interface CgroupLimits {
   /** 0: no limit. */
   readonly memoryBytes?: number;
   readonly pidsMax?: number;
-  /**
-   * Whether the memory of the cgroup, and of all that are created below it, stays out of the swap; false lifts it again,
-   * which needs v2.
-   */
+  /** Disables swap for the cgroup and its future children. `false` re-enables it, which requires v2. */
   readonly noSwap?: boolean;
 }
 
-/** What the runtime gave a container. */
+/** The cgroup settings that the runtime applied to a container. */
 export interface ContainerCgroup {
   readonly limits: ReadableLimits;
   readonly processes: readonly number[];
@@ -74,9 +71,9 @@ export function parseCgroupMounts(mountinfo: string): readonly CgroupMount[] {
 }
 
 /**
- * Converts cpu shares (2..262144) to cpu.weight of cgroup v2 (1..10000), like runc since 1.3.2. One processor is 100, the
- * weight of systemd's own slices: by the older linear formula it was 40, and the control plane of a small machine lost
- * most of its time to whatever ran beside the pods.
+ * Converts CPU shares (2..262144) to cgroup v2 cpu.weight (1..10000), like runc since 1.3.2. One CPU maps to 100, the
+ * weight of systemd's own slices. The older linear formula gave 40, which let other processes starve the control plane
+ * on a small host.
  */
 export function cpuWeight(shares: number): number {
   const bits = Math.log2(shares);
@@ -148,7 +145,7 @@ export class CgroupTree {
     return this.#hierarchies.every((mount) => existsSync(path.join(mount.path, name)));
   }
 
-  /** Whether the cgroup exists in the hierarchy that systemd keeps: with v1 the one without controllers. */
+  /** Whether the cgroup exists in systemd's hierarchy, which under v1 is the named one without controllers. */
   isManaged(name: string): boolean {
     const kept = this.#hierarchies.find(({ controllers }) => controllers.length === 0) ?? this.#hierarchies[0];
     return kept !== undefined && existsSync(path.join(kept.path, name));
@@ -241,7 +238,7 @@ export class CgroupTree {
   }
 
   /**
-   * Returns what the cgroup and all below it, or a container in it, have used; '/' is the whole machine. Rejects if it
+   * Returns the usage of a cgroup and its descendants, or of a container in it. '/' is the whole host. Rejects if it
    * does not exist.
    */
   async usage(name: string, containerId?: string): Promise<CgroupUsage> {
@@ -258,13 +255,15 @@ export class CgroupTree {
     });
   }
 
-  /** Whether the kernel can limit the swap of this cgroup, and so of others: with v1 it cannot. */
+  /** Whether the kernel supports swap limits for this cgroup, and so for others. v1 does not. */
   limitsSwap(name: string): boolean {
     const directory = this.#directory('memory', name);
     return this.version === 2 && directory !== undefined && existsSync(path.join(directory, 'memory.swap.max'));
   }
 
-  /** Returns the swap of a cgroup or, with its id, of a container in it; '/' is the whole machine. Rejects if it does not exist. */
+  /**
+   * Returns the swap usage of a cgroup, or of a container in it. '/' is the whole host. Rejects if it does not exist.
+   */
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
     if (name === '/') return readHostSwap(this.#meminfo);
     const own = this.#directory('memory', name);
@@ -274,7 +273,7 @@ export class CgroupTree {
     );
   }
 
-  /** Returns how the cgroup of a pod or, with its id, of a container used what it has. Rejects if it does not exist. */
+  /** Returns detailed statistics for a pod's cgroup, or for a container in it. Rejects if it does not exist. */
   async details(name: string, containerId?: string): Promise<CgroupDetails> {
     const below = (own: string | undefined): string | undefined =>
       own === undefined || containerId === undefined ? own : containerDirectory(own, containerId);
@@ -289,7 +288,7 @@ export class CgroupTree {
     });
   }
 
-  /** Returns how long the tasks of a cgroup or, with its id, of a container in it waited; nothing if it does not exist. */
+  /** Returns pressure stall information for a cgroup, or for a container in it. Empty if it does not exist. */
   async pressures(name: string, containerId?: string): Promise<Pressures> {
     try {
       return readCgroupPressures(this.#unified(name, containerId));
@@ -299,7 +298,7 @@ export class CgroupTree {
     }
   }
 
-  /** Returns the folder in the tree of v2, which can exist beside the controllers of v1. */
+  /** Returns the directory in the v2 hierarchy, which can coexist with v1 controllers. */
   #unified(name: string, containerId: string | undefined): string | undefined {
     const mount = this.#everywhere.find(({ version }) => version === 2);
     const directory = mount === undefined ? undefined : path.join(mount.path, name);
@@ -307,7 +306,7 @@ export class CgroupTree {
     return containerId === undefined ? directory : containerDirectory(directory, containerId);
   }
 
-  /** Returns the limits and processes of a container, by the cgroup of its pod; undefined if it has ended. */
+  /** Returns the limits and processes of a container in a pod's cgroup, or undefined if it has exited. */
   async container(name: string, containerId: string): Promise<ContainerCgroup | undefined> {
     const pod = this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '';
     const directory = existsSync(pod) ? containerDirectory(pod, containerId) : undefined;
@@ -332,7 +331,7 @@ export class CgroupTree {
     return [...found];
   }
 
-  /** Returns how many processes the cgroup has, with those below it. The runtime puts them into every hierarchy. */
+  /** Counts the processes in the cgroup and its descendants. The runtime adds them to every hierarchy. */
   async processCount(name: string): Promise<number> {
     const found = new Set<number>();
     await collectProcesses(this.#directory('memory', name) ?? this.#directory('cpu', name) ?? '', found);
@@ -352,8 +351,9 @@ export class CgroupTree {
   }
 
   /**
-   * Returns the names of the direct child cgroups. The first hierarchy has them all, since they are removed from it
-   * last, except those that only a runtime made. Reading the whole dozen of v1 would be most of an idle kubelet's work.
+   * Returns the names of the direct child cgroups. Only the first hierarchy is read, because cgroups are removed from
+   * it last; it lacks only those that a runtime created elsewhere. Reading all v1 hierarchies would dominate the CPU
+   * usage of an idle kubelet.
    */
   async children(name: string): Promise<readonly string[]> {
     const [first] = this.#hierarchies;

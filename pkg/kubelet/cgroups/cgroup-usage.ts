@@ -5,23 +5,23 @@ import { isNotFound } from '../../base/errors.ts';
 export interface MemoryUsage {
   /** Includes the page cache, like the limit. */
   readonly memoryBytes: number;
-  /** Without the page cache that the kernel can drop at once. */
+  /** Excludes page cache that the kernel can reclaim immediately. */
   readonly workingSetBytes: number;
-  /** What the processes have allocated: nothing of it comes from a file. */
+  /** Anonymous memory. */
   readonly rssBytes: number;
   readonly pageFaults: number;
-  /** Those that waited for a disk. */
+  /** Page faults that required disk I/O. */
   readonly majorPageFaults: number;
 }
 
-/** What the processes of a cgroup and of all below it have used, including those that have ended. */
+/** The cumulative usage of a cgroup and its descendants, including exited processes. */
 export interface CgroupUsage extends MemoryUsage {
   readonly cpuNs: number;
 }
 
 export interface UsagePaths {
   readonly version: 1 | 2;
-  /** The cgroup's folder with the files of this controller; undefined if the kernel has none. */
+  /** The cgroup's directory for this controller, or undefined if the kernel lacks it. */
   readonly cpu: string | undefined;
   readonly memory: string | undefined;
   readonly meminfo: string;
@@ -33,8 +33,8 @@ export function figure(text: string, name: string): number {
 }
 
 /**
- * Throws ENOENT if the cgroup does not exist. Synchronous: the kernel makes these files of what it has in memory, in some
- * 20 us each, and to hand a read to a thread costs several times as much.
+ * Throws ENOENT if the cgroup does not exist. Reads synchronously: the kernel generates each file in about 20 us, and
+ * the thread pool costs several times as much.
  */
 export function readUsage(paths: UsagePaths): CgroupUsage {
   return { cpuNs: readCpu(paths), ...readMemory(paths) };
@@ -76,7 +76,7 @@ function used(file: string, meminfo: string): number {
   try {
     return Number(readFileSync(file, 'utf8'));
   } catch (err) {
-    // The root of a cgroup v2 machine has memory.stat only.
+    // The cgroup v2 root has only memory.stat.
     if (!isNotFound(err) || !file.endsWith('memory.current')) throw err;
     const hostInfo = readFileSync(meminfo, 'utf8');
     return (figure(hostInfo, 'MemTotal') - figure(hostInfo, 'MemFree')) * 1024;

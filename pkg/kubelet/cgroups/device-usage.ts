@@ -1,9 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** What a cgroup has read from and written to one block device. */
+/** The I/O of a cgroup on one block device. */
 export interface DeviceUsage {
-  /** The kernel's numbers of the device, such as 254:0. */
+  /** The major and minor number, such as 254:0. */
   readonly device: string;
   readonly readBytes: number;
   readonly writtenBytes: number;
@@ -11,7 +11,7 @@ export interface DeviceUsage {
   readonly writes: number;
 }
 
-/** Without a folder, or in a kernel that does not count, there are no devices. */
+/** Returns no devices if the directory is missing or the kernel has no I/O accounting. */
 export function readDevices(version: 1 | 2, directory: string | undefined): readonly DeviceUsage[] {
   if (directory === undefined) return [];
   const lines = (file: string): readonly (readonly string[])[] =>

@@ -22,7 +22,7 @@ export function podCgroupName(qos: QosClass, uid: string): string {
 
 export interface NodeAmounts {
   readonly cpuMilli: number;
-  /** Without the eviction threshold: pods over what is allocatable are evicted, before the kernel ends a process. */
+  /** Excludes the eviction threshold, so that pods are evicted before the OOM killer runs. */
   readonly memoryBytes: number;
 }
 
@@ -67,7 +67,7 @@ export class PodCgroups {
     tree: Cgroups,
     options: {
       readonly allocatable: NodeAmounts;
-      /** Whether all pods together must not use more memory than is allocatable. */
+      /** Whether to limit the total memory of all pods to node allocatable. */
       readonly limitMemory: boolean;
       readonly cpuQuota: boolean;
       readonly pidsLimit: number;
@@ -85,7 +85,7 @@ export class PodCgroups {
     this.#swap = options.swap;
   }
 
-  /** Creates the cgroups of all pods together. `driver` makes them instead of the given tree, from now on. */
+  /** Creates the top-level QoS cgroups. `driver` replaces the initial cgroup driver from now on. */
   async start(driver = this.#tree): Promise<void> {
     this.#tree = driver;
     await this.#tree.ensure('/kubepods', {
@@ -153,11 +153,11 @@ export class PodCgroups {
     return this.#tree.usage(this.#name(pod), containerId);
   }
 
-  /** Of all pods together without a pod. Rejects if the pod, or the container, has no cgroup. */
+  /** Without a pod, returns the total for all pods. Rejects if the pod or container has no cgroup. */
   async swap(pod?: Pod, containerId?: string): Promise<SwapUsage> {
     return this.#tree.swap(pod === undefined ? '/kubepods' : this.#name(pod), containerId);
   }
-  /** Of all pods together without a pod. */
+  /** Without a pod, returns the total for all pods. */
   async pressures(pod?: Pod, containerId?: string): Promise<Pressures> {
     return this.#tree.pressures(pod === undefined ? '/kubepods' : this.#name(pod), containerId);
   }
@@ -170,7 +170,7 @@ export class PodCgroups {
     return this.#tree.container(this.#name(pod), id);
   }
 
-  /** Returns what all pods together have used. */
+  /** Returns the total usage of all pods. */
   async total(): Promise<CgroupUsage> {
     return this.#tree.usage('/kubepods');
   }
@@ -178,7 +178,7 @@ export class PodCgroups {
   get memoryLimitBytes(): number | undefined {
     return this.#limitMemory ? this.#allocatable.memoryBytes : undefined;
   }
-  /** Returns what is left of the memory for all pods; undefined if they have no common limit. */
+  /** Returns the memory available to all pods, or undefined if they have no common limit. */
   async memory(): Promise<{ readonly available: number; readonly capacity: number } | undefined> {
     if (!this.#limitMemory) return undefined;
     const [capacity, { workingSetBytes }] = [this.#allocatable.memoryBytes, await this.total()];

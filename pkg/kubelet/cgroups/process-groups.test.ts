@@ -22,7 +22,7 @@ function addContainer(id: string, podUid: string, pid: number): void {
   writeFileSync(path.join(paths.tasks, id, 'config.json'), JSON.stringify(config));
 }
 
-test('usage is the sum over processes, and CPU time does not fall when one ends', async () => {
+test('usage is the sum over processes, and CPU time does not decrease when one exits', async () => {
   addProcess(1, 'node', 1000, 1000);
   addProcess(10, 'a', 1, 1);
   addProcess(11, 'a', 2, 2);

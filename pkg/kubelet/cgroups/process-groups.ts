@@ -21,7 +21,7 @@ export interface ContainerProcesses {
   readonly pids: readonly number[];
 }
 
-/** Processes and containers end at any time. */
+/** Processes and containers can exit at any time. */
 function unlessGone<T>(read: () => T): T | undefined {
   try {
     return read();
@@ -59,7 +59,7 @@ export function podUidOf(name: string): string | undefined {
 
 /** /proc counts CPU time in hundredths of a second on every architecture. */
 const tickNs = 1e7;
-/** One request for statistics asks about every container. */
+/** Cached briefly, because one stats request looks up every container. */
 const listingMs = 500;
 const noLimits: ReadableLimits = { cpuShares: 2, cpuQuotaUs: 0, memoryBytes: 0 };
 
@@ -183,7 +183,7 @@ export class ProcessGroups implements ManagedCgroups {
         unlessGone(() => readFileSync(`${this.#paths.proc}/${pid}/${file}`, 'utf8')) ?? '';
       const [stat, status] = [read('stat'), read('status')];
       const fields = stat.slice(stat.lastIndexOf(') ') + 2).split(' ');
-      // As proc(5) numbers them. Each figure is followed by that of the children that the process has waited for.
+      // Field numbers from proc(5). Each value is followed by the same value for reaped children.
       const add = (...numbers: readonly number[]): number =>
         numbers.reduce((total, number) => total + Number(fields[number - 3] ?? 0), 0);
       const anonymousBytes = figure(status, 'RssAnon') * 1024;

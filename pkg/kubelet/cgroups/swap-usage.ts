@@ -8,7 +8,7 @@ export interface SwapUsage {
   readonly limitBytes?: number;
 }
 
-/** Returns what the machine has, and what of it is used. */
+/** Returns the host's swap capacity and usage. */
 export function readHostSwap(meminfo: string): SwapUsage {
   const text = readFileSync(meminfo, 'utf8');
   const bytes = (name: string): number => figure(text, name) * 1024;
@@ -16,14 +16,14 @@ export function readHostSwap(meminfo: string): SwapUsage {
 }
 
 /**
- * Reads the memory controller's folder of a cgroup. Throws ENOENT if it does not exist. With v1 there is no limit of the
- * swap alone. Synchronous, since no disk is involved.
+ * Reads a cgroup's memory controller. Throws ENOENT if it does not exist. v1 has no swap-only limit. Synchronous, since
+ * no disk is involved.
  */
 export function readSwap(version: 1 | 2, directory: string | undefined): SwapUsage {
   if (directory === undefined) return { usedBytes: 0, limitBytes: 0 };
   const read = (file: string): string => readFileSync(path.join(directory, file), 'utf8').trim();
   if (version === 1) return { usedBytes: figure(read('memory.stat'), 'total_swap') };
-  // A kernel that does not count the swap of cgroups has no such files.
+  // These files are absent without swap accounting.
   if (existsSync(directory) && !existsSync(path.join(directory, 'memory.swap.max')))
     return { usedBytes: 0, limitBytes: 0 };
   const [used, limit] = [Number(read('memory.swap.current')), read('memory.swap.max')];

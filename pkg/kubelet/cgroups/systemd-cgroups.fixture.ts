@@ -8,8 +8,8 @@ import { SystemdCgroups } from './systemd-cgroups.ts';
 import { SystemdUnits } from './systemd-units.ts';
 
 /**
- * Runs on the machine of `systemd-cgroups.integration.test.ts`: makes, changes and removes the cgroup of a pod, and writes down what
- * systemd says.
+ * Runs in the sandbox of `systemd-cgroups.integration.test.ts`. Creates, updates and removes a pod cgroup, and logs
+ * what systemd reports.
  */
 const log = process.argv[2] as string;
 const write = (line: string): void => appendFileSync(log, `${line}\n`);
@@ -27,7 +27,7 @@ function property(name: 'ActiveState' | 'CPUQuotaPerSecUSec' | 'TasksMax'): stri
 }
 
 async function main(): Promise<void> {
-  // Those of the real machine are hidden below it.
+  // The host's own mounts are hidden underneath.
   const mountinfo = readFileSync('/proc/self/mountinfo', 'utf8')
     .split('\n')
     .filter((line) => line.includes(` ${root} `) && line.includes(' - cgroup2 '))

@@ -7,7 +7,7 @@ import { SystemdCgroups } from './systemd-cgroups.ts';
 import { nameInSlice, sliceName, slicePath } from './systemd-names.ts';
 import { SystemdUnits } from './systemd-units.ts';
 
-test('slices are named as by upstream', () => {
+test('slice names match upstream', () => {
   const pod = '/kubepods/burstable/pod1234-ab';
   expect(sliceName(pod)).toBe('kubepods-burstable-pod1234_ab.slice');
   expect(slicePath(pod)).toBe('/kubepods.slice/kubepods-burstable.slice/kubepods-burstable-pod1234_ab.slice');
@@ -15,11 +15,11 @@ test('slices are named as by upstream', () => {
   expect([nameInSlice(sliceName(pod)), nameInSlice('cri-containerd-1.scope')]).toEqual(['pod1234-ab', undefined]);
 });
 
-test('systemd is told every limit, and stops no slice in which something runs', async () => {
+test('sends every limit to systemd and never stops a slice that has processes', async () => {
   const calls: string[] = [];
   const shell = {
     run: async (_: string, args: readonly string[]): Promise<void> => {
-      // After the names of the service, its object and its interface.
+      // Skip the service, object and interface names.
       calls.push(args.slice(6).join(' '));
       return Promise.resolve();
     },
@@ -27,7 +27,7 @@ test('systemd is told every limit, and stops no slice in which something runs', 
   const kernel = new MemoryCgroups();
   const cgroups = new SystemdCgroups(kernel, new SystemdUnits(shell), new VirtualClock(0));
   const path = slicePath('/kubepods/podu');
-  // The kernel has the folder when systemd has started the slice.
+  // The cgroup directory exists once systemd has started the slice.
   await kernel.ensure(path, {});
   await cgroups.ensure('/kubepods/podu', { cpuShares: 1024, cpuQuotaUs: 12_500, memoryBytes: 4096, pidsMax: 5 });
   await cgroups.set('/kubepods/podu', { cpuQuotaUs: 0, memoryBytes: 0, noSwap: false });
@@ -44,8 +44,8 @@ test('systemd is told every limit, and stops no slice in which something runs', 
 });
 
 /**
- * A machine of its own: systemd, which starts only D-Bus, with a cgroup2 tree. Its bus has an address that no real
- * machine has. Systemd uses only a bus that it has started itself.
+ * An isolated systemd that starts only D-Bus, with a cgroup2 tree. Its bus address differs from that of any real host.
+ * systemd uses only a bus that it started itself.
  */
 const script = `set -e
 mount -t tmpfs t /run; mount -t tmpfs t /etc/systemd; mount -t tmpfs t /sys/fs/cgroup

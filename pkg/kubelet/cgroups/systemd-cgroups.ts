@@ -13,12 +13,12 @@ const checkMs = 2;
 /** How long systemd may take to start a slice. */
 const startMsMax = 10_000;
 
-/** The cgroups of the kernel, below those that systemd makes. */
+/** Kernel cgroups under the slices that systemd creates. */
 export type ManagedCgroups = Cgroups & Pick<CgroupTree, 'isManaged'>;
 
 /**
- * The cgroups of pods as slices of systemd, which is the only one that may make cgroups on a machine that it manages.
- * The limits are written to the kernel as well: systemd rounds some of them.
+ * Manages pod cgroups as systemd slices, since only systemd may create cgroups on a host that it manages. Limits are
+ * also written to the kernel directly, because systemd rounds some of them.
  */
 export class SystemdCgroups implements Cgroups {
   readonly #tree: ManagedCgroups;
@@ -46,13 +46,13 @@ export class SystemdCgroups implements Cgroups {
   async ensure(name: string, limits: CgroupLimits): Promise<void> {
     const slice = sliceName(name);
     const start = async (): Promise<void> => this.#units.start(slice, limits, this.version);
-    // A slice of an earlier kubelet runs; of one that another program stopped, only the folder may be left.
+    // A slice from a previous kubelet is still active. If another process stopped it, only the directory may remain.
     await (this.#tree.isManaged(slicePath(name))
       ? this.#units.change(slice, limits, this.version).catch(start)
       : start());
     for (let waitedMs = 0; !this.#tree.isManaged(slicePath(name)); waitedMs += checkMs) {
       if (waitedMs >= startMsMax)
-        throw new KubeletError('timeout', `systemd has not started ${slice} within ${startMsMax / 1000} s`);
+        throw new KubeletError('timeout', `systemd did not start ${slice} within ${startMsMax / 1000} s`);
       await sleep(this.#clock, checkMs);
     }
     await this.#tree.ensure(slicePath(name), limits);
@@ -94,7 +94,7 @@ export class SystemdCgroups implements Cgroups {
   }
 
   async remove(name: string): Promise<boolean> {
-    // Systemd would end what still runs there.
+    // Stopping the slice would kill the remaining processes.
     if ((await this.processes(name)).length > 0) return false;
     if (this.#tree.isManaged(slicePath(name))) await this.#units.stop(sliceName(name));
     return this.#tree.remove(slicePath(name));

@@ -1,11 +1,11 @@
 import type { CommandShell } from '../contracts/command-shell.ts';
 import { type CgroupLimits, cpuWeight } from './cgroup-tree.ts';
 
-/** The slices of systemd. All calls reject if systemd refuses them. */
+/** Operations on systemd slices. All calls reject if systemd returns an error. */
 export interface SliceUnits {
   /** Resolves when systemd has accepted the job. */
   start(slice: string, limits: CgroupLimits, version: 1 | 2): Promise<void>;
-  /** Changes the limits of a slice that runs. */
+  /** Changes the limits of an active slice. */
   change(slice: string, limits: CgroupLimits, version: 1 | 2): Promise<void>;
   /** Stops the slice and everything in it. */
   stop(slice: string): Promise<void>;
@@ -14,12 +14,12 @@ export interface SliceUnits {
 const manager = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'];
 const unlimited = String(2n ** 64n - 1n);
 const amount = (limit: number): string => (limit === 0 ? unlimited : String(limit));
-/** Systemd writes quotas in whole percent of a processor: a smaller one would be rounded down. */
+/** systemd rounds CPU quotas down to a whole percent. */
 const quotaStepUs = 10_000;
 
 type Property = readonly [name: string, type: string, ...values: readonly string[]];
 
-/** Returns the limits as properties of a unit, with which systemd restores them when it reads its units again. */
+/** Returns the limits as unit properties, so that systemd restores them on daemon-reload. */
 export function limitProperties(limits: CgroupLimits, version: 1 | 2): readonly Property[] {
   const { cpuShares, cpuQuotaUs, cpuPeriodUs = 100_000, memoryBytes, pidsMax, noSwap } = limits;
   const properties: Property[] = [];
@@ -38,7 +38,7 @@ export function limitProperties(limits: CgroupLimits, version: 1 | 2): readonly 
   return properties;
 }
 
-/** Asks systemd over D-Bus with its own program, `busctl`. */
+/** Calls systemd over D-Bus through `busctl`. */
 export class SystemdUnits implements SliceUnits {
   readonly #shell: Pick<CommandShell, 'run'>;
   constructor(shell: Pick<CommandShell, 'run'>) {
@@ -51,7 +51,7 @@ export class SystemdUnits implements SliceUnits {
       ['Description', 's', `Pods: ${slice}`],
       ['Wants', 'as', '1', parent],
       ['DefaultDependencies', 'b', 'false'],
-      // Without accounting, systemd makes no cgroup for the controller.
+      // Without accounting, systemd does not create a cgroup for the controller.
       ...[
         'CPUAccounting',
         'MemoryAccounting',
@@ -65,7 +65,7 @@ export class SystemdUnits implements SliceUnits {
 
   async change(slice: string, limits: CgroupLimits, version: 1 | 2): Promise<void> {
     const properties = limitProperties(limits, version);
-    // Only until the next start of the machine.
+    // A runtime-only change, which lasts until reboot.
     await this.#call('SetUnitProperties', 'sba(sv)', slice, 'true', ...words(properties));
   }
 

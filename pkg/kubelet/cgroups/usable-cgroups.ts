@@ -3,7 +3,7 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 import { type HostInfo, swapCapacityBytes } from '../host/host-info.ts';
 import type { ManagedCgroups } from './systemd-cgroups.ts';
 
-/** Throws KubeletError if the machine has no cgroups, or not the version that the settings need. */
+/** Throws KubeletError if the host has no cgroups, or not the version that the settings require. */
 export function assertUsableCgroups(
   { present, version }: Pick<ManagedCgroups, 'present' | 'version'>,
   {
@@ -35,7 +35,7 @@ export function assertUsableCgroups(
   if (problem !== undefined) throw new KubeletError('badConfig', problem);
 }
 
-/** Throws KubeletError if the machine has swap and the settings do not allow it. */
+/** Throws KubeletError if the host has swap and the settings do not allow it. */
 export function assertUsableSwap(
   hostInfo: Pick<HostInfo, 'info'>,
   { failSwapOn }: { readonly failSwapOn: boolean },

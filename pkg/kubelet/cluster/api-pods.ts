@@ -6,7 +6,7 @@ import { pods } from '../../client/resources.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import { isMirrorOf, podKey, podName, podNamespace, podUid } from '../contracts/labels.ts';
 
-/** This node's pods as the API has them. Nothing is known of them until `connect`, and never on a node without an API. */
+/** This node's pods in the API server. Empty until `connect`, and always in standalone mode. */
 export class ApiPods {
   readonly #isStandalone: boolean;
   /** Undefined until the kubelet has a certificate, and without an API server. */
@@ -25,7 +25,10 @@ export class ApiPods {
   get client(): ApiClient | undefined {
     return this.#client;
   }
-  /** Whether the API's pods were listed, or there are none: pods that are not among them are not wanted then. */
+  /**
+   * Whether the pods have been listed, or there is no API server. Once true, pods that are not in the list are
+   * unwanted.
+   */
   get areKnown(): boolean {
     return this.#isStandalone || this.#informer?.synced === true;
   }
@@ -42,7 +45,7 @@ export class ApiPods {
     return this.copyOf(pod)?.status;
   }
 
-  /** Deletes the API's object of a pod that has ended. Rejects if the API cannot be reached. */
+  /** Deletes a terminated pod from the API server. Rejects if the API server is unreachable. */
   async deleteNow(pod: Pod): Promise<void> {
     try {
       await this.#client?.delete(

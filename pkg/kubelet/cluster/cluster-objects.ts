@@ -27,7 +27,7 @@ import type { WatchedKind, WatchedObjects } from './watched-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
 
-/** The maximum age of a cached object for a running pod. ConfigMaps and Secrets are followed instead, where possible. */
+/** The maximum age of a cached object for a running pod. ConfigMaps and Secrets are watched instead, where possible. */
 export const objectAgeMsMax = 10_000;
 /**
  * The maximum age of a cached object for a starting pod. It is short because the pod may have been created right after
@@ -97,7 +97,7 @@ export class ClusterObjects {
     );
   }
 
-  /** Reads an object that may be as old as a watch makes it; one for a starting pod is fetched. */
+  /** Reads from the watch cache, except for a starting pod, for which the object is fetched. */
   async #follow<T>(
     kind: WatchedKind,
     namespace: string,
@@ -124,7 +124,7 @@ export class ClusterObjects {
       client.get(csiDrivers, { name }, options),
     );
   }
-  /** Returns the live object: the pod may just have been given its devices. */
+  /** Bypasses the cache, because the claim may have just been allocated. */
   async resourceClaim(namespace: string, name: string): Promise<ResourceClaim | undefined> {
     return this.#api()
       .get(resourceClaims, { namespace, name })
@@ -133,7 +133,7 @@ export class ClusterObjects {
         throw err;
       });
   }
-  /** Returns the live object: the node waits for its change. */
+  /** Bypasses the cache, because the caller is waiting for the object to change. */
   async attachment(name: string): Promise<VolumeAttachment | undefined> {
     return this.#api()
       .get(volumeAttachments, { name })
@@ -199,7 +199,7 @@ export class ClusterObjects {
     return (await this.tokenUntil(pod, audience, expirationSeconds)).text;
   }
 
-  /** Returns such a token with the time of its end. */
+  /** Returns a bound token with its expiration time. */
   async tokenUntil(pod: Pod, audience: string | undefined, expirationSeconds: number): Promise<ServiceAccountToken> {
     const client = this.#client;
     if (client === undefined) throw new KubeletError('volume', 'no API server is configured');

@@ -65,7 +65,7 @@ function writer(copy: () => Pod | undefined): StatusWriter {
   return made;
 }
 
-describe('the status of a pod', () => {
+describe('pod status', () => {
   test('a removed address is removed from the API, even if the kubelet has an old copy of the pod', async () => {
     const old = pod;
     const statuses = writer(() => old);
@@ -78,7 +78,7 @@ describe('the status of a pod', () => {
     }
   });
 
-  test('conditions of others are not changed, even with an older copy', async () => {
+  test('conditions owned by others are preserved, even with a stale copy', async () => {
     const statuses = writer(() => pod);
     server.change(pods, 'default/p', (now: Pod) => ({
       ...now,
@@ -133,7 +133,7 @@ describe('the status of a pod', () => {
   });
 });
 
-describe('the status of a node', () => {
+describe('node status', () => {
   const node = 'io.k8s.api.core.v1.NodeStatus';
   const from = {
     capacity: { cpu: '2', 'example.com/dongle': '4' },

@@ -29,8 +29,8 @@ const refusalsMax = 5;
 const awayRetryMs = 1000;
 
 /**
- * How long the steps of a starting pod are collected: one that has its address runs soon after, and a write on the way
- * would delay the one that others wait for.
+ * How long status updates of a starting pod are batched. A pod runs soon after it gets its IP, and an intermediate
+ * write would delay the one that clients wait for.
  */
 const startingMs = 200;
 
@@ -208,7 +208,7 @@ export class StatusWriter implements Runnable {
       const pod = this.#latest.get(uid)?.pod;
       this.#logger.warn(
         { pod: pod === undefined ? uid : formatPod(pod), cause: errorMessage(err) },
-        'the last status of a pod was rejected; deleting the pod without it',
+        'final pod status was rejected; deleting the pod anyway',
       );
     }
   }

@@ -14,7 +14,7 @@ const transport = new MemoryTransport(server);
 const objects = new WatchedObjects(transport.client(deps), () => undefined, deps);
 afterEach(() => objects.close());
 
-test('while the API is away, only the first reading of an object waits for it', async () => {
+test('while the API server is down, only the first read of an object blocks', async () => {
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'a', name: 'web' } });
   transport.isAway = true;
   /** How many seconds pass until the object is read. */

@@ -4,9 +4,9 @@ import { Informer } from '../../client/informer.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import type { ConfigMap, Secret } from '../../generated/types/core-v1.ts';
 
-/** Longer than the time between two readings of a running pod. */
+/** Longer than the interval at which a running pod reads its objects. */
 const unreadMsMax = 300_000;
-/** Afterwards, the object is fetched without a watch. */
+/** After this timeout, the object is fetched without a watch. */
 const syncMsMax = 3000;
 
 const resources = { configMaps, secrets };
@@ -15,15 +15,15 @@ type Followed = ConfigMap | Secret;
 
 interface Watch {
   readonly informer: Informer<Followed>;
-  /** Settled when the watch has begun, or has taken too long to: then nobody else waits for it. */
+  /** Settles when the watch has synced or timed out. Later readers do not wait. */
   readonly begun: Promise<void>;
   readonly stop: AbortController;
   expiry: Timer;
 }
 
 /**
- * The ConfigMaps and Secrets that running pods show as files, each with a watch of its own: a node may not read the others.
- * A watch ends when its object was not read for five minutes.
+ * Caches the ConfigMaps and Secrets that running pods mount. Each has its own watch, because a node may not read the
+ * others. A watch stops when its object has not been read for five minutes.
  */
 export class WatchedObjects {
   readonly #client: ApiClient;
@@ -40,7 +40,7 @@ export class WatchedObjects {
     this.#deps = deps;
   }
 
-  /** Returns undefined if the object's watch cannot begin now. */
+  /** Returns undefined if the watch cannot be started now. */
   async read(
     kind: WatchedKind,
     namespace: string,
@@ -62,7 +62,7 @@ export class WatchedObjects {
     const watch = { informer, begun, stop: new AbortController(), expiry: this.#expiry(key) };
     this.#watches.set(key, watch);
     informer.onChange(() => {
-      // The reader who began the watch waits for the first list.
+      // The reader that started the watch waits for the initial list.
       if (informer.synced) this.#onChange(kind, namespace, name);
     });
     void informer.run(watch.stop.signal);

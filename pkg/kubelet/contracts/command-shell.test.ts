@@ -17,41 +17,41 @@ function childrenOf(...parents: readonly number[]): readonly Process[] {
         const [state = '', parent = ''] = readFileSync(`/proc/${name}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
         return [{ pid: Number(name), state, parent: Number(parent) }];
       } catch {
-        // It has ended since the folder was read.
+        // The process exited after the directory was read.
         return [];
       }
     })
     .filter(({ parent }) => parents.includes(parent));
 }
 
-test('arguments reach the program as they are, and a failure has its output', async () => {
+test('passes arguments unchanged, and includes the output in errors', async () => {
   const words = ["it's", '$HOME `id` "x"', 'two\nlines', '\\', '*', ''];
   await shell.run('test', [words.join('|'), '=', 'it\'s|$HOME `id` "x"|two\nlines|\\|*|']);
   await expect(shell.run('sh', ['-c', 'echo "$0, $1" >&2; exit 32', ...words])).rejects.toThrow(
-    'ended with 32: it\'s, $HOME `id` "x"',
+    'exited with code 32: it\'s, $HOME `id` "x"',
   );
-  await expect(shell.run('/no/such/program', [])).rejects.toThrow('ended with 127');
+  await expect(shell.run('/no/such/program', [])).rejects.toThrow('exited with code 127');
 });
 
-test('commands run in parallel, and no ended process is left behind', async () => {
+test('runs commands in parallel and leaves no zombies', async () => {
   const pipe = `/tmp/command-shell-${process.pid}`;
   await shell.run('mkfifo', [pipe]);
-  // The first one ends only when the second one has written.
+  // The first command exits only after the second has written.
   await Promise.all([shell.run('cat', [pipe]), shell.run('sh', ['-c', 'echo x > "$0"', pipe])]);
   await shell.run('rm', [pipe]);
   const ended = (): number =>
     childrenOf(...childrenOf(process.pid).map(({ pid }) => pid)).filter(({ state }) => state === 'Z').length;
   for (let n = 0; n < 10; n++) await shell.run('true', []);
-  // Each command collects those that ended before it.
+  // Each command reaps those that exited before it.
   for (let n = 0; n < 100 && ended() > 2; n++) await shell.run('true', []);
   expect(ended()).toBeLessThanOrEqual(2);
 });
 
-test('the commands of a shell that was killed still answer, and the next command has a new one', async () => {
+test('commands of a killed shell still complete, and the next command starts a new shell', async () => {
   const running = shell.run('sh', ['-c', 'sleep 0.5; exit 3']);
-  // It answers when the first command has started.
+  // This returns once the first command has started.
   await shell.run('true', []);
   for (const { pid } of childrenOf(process.pid)) process.kill(pid, 'SIGKILL');
-  await expect(running).rejects.toThrow('ended with 3');
+  await expect(running).rejects.toThrow('exited with code 3');
   await shell.run('true', []);
 });

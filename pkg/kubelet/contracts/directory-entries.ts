@@ -2,8 +2,8 @@ import { access, readdir, rmdir } from 'node:fs/promises';
 import { errorCode, isNotFound } from '../../base/errors.ts';
 
 /**
- * Returns the names in a folder, none if it does not exist. Rejects if the folder cannot be read: callers remove what is
- * missing from the answer.
+ * Lists a directory, or returns nothing if it does not exist. Rejects on any other error, because callers clean up
+ * whatever is missing from the result.
  */
 export async function entriesIn(directory: string): Promise<readonly string[]> {
   try {
@@ -14,7 +14,7 @@ export async function entriesIn(directory: string): Promise<readonly string[]> {
   }
 }
 
-/** Whether the file or folder exists. Rejects if that cannot be found out. */
+/** Reports whether the path exists. Rejects if that cannot be determined. */
 export async function exists(file: string): Promise<boolean> {
   try {
     await access(file);

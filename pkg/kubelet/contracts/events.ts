@@ -11,7 +11,7 @@ import {
 
 const waitEventMs = 10_000;
 const lastSentMax = 2000;
-/** Events are cut there, too. */
+/** Event messages are truncated at the same length. */
 const keyMessageLengthMax = 1024;
 
 /** Receives events, usually the API's event recorder. */

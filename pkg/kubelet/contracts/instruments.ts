@@ -1,27 +1,27 @@
 import { Counter, Histogram, published, TimeLeft } from '../../base/instruments.ts';
 import type { ContainerStatus, Pod, PodStatus, Volume } from '../../generated/types/core-v1.ts';
 
-/** What dashboards and alerts ask of a kubelet, beside what it knows when it is asked (server/kubelet-metrics.ts). */
+/** Kubelet counters and histograms. Metrics that are computed at scrape time are in `kubelet-metrics.ts`. */
 const containerType = 'container_type';
 
-export const startedPods = published(new Counter('kubelet_started_pods_total', 'Pods whose sandbox was started.'));
+export const startedPods = published(new Counter('kubelet_started_pods_total', 'Cumulative number of pods started.'));
 export const startedPodErrors = published(
-  new Counter('kubelet_started_pods_errors_total', 'Sandboxes that did not start.'),
+  new Counter('kubelet_started_pods_errors_total', 'Cumulative number of errors when starting pods.'),
 );
 export const startedContainers = published(
-  new Counter('kubelet_started_containers_total', 'Containers that were started.', [containerType]),
+  new Counter('kubelet_started_containers_total', 'Cumulative number of containers started.', [containerType]),
 );
 export const startedContainerErrors = published(
-  new Counter('kubelet_started_containers_errors_total', 'Containers that did not start.', [containerType, 'code']),
+  new Counter('kubelet_started_containers_errors_total', 'Cumulative number of errors when starting containers.', [containerType, 'code']),
 );
 const terminatedContainers = published(
-  new Counter('kubelet_terminated_containers_total', 'Containers that ended.', [containerType, 'exit_code', 'reason']),
+  new Counter('kubelet_terminated_containers_total', 'Cumulative number of container terminations.', [containerType, 'exit_code', 'reason']),
 );
 export const admissionRejections = published(
-  new Counter('kubelet_admission_rejections_total', 'Pods that were refused.', ['reason']),
+  new Counter('kubelet_admission_rejections_total', 'Cumulative number of pod admission rejections.', ['reason']),
 );
 export const criticalPreemptions = published(
-  new Counter('kubelet_preemptions', 'Pods that were ended for a critical one, by the resource that it lacked.', [
+  new Counter('kubelet_preemptions', 'Cumulative number of pods preempted for a critical pod, by resource.', [
     'preemption_signal',
   ]),
 );
@@ -29,30 +29,30 @@ export const criticalPreemptions = published(
 export const relistDuration = published(
   new Histogram(
     'kubelet_pleg_relist_duration_seconds',
-    'How long it takes to list the containers of the runtime and to inspect what changed.',
+    'Duration in seconds of relisting pods in the container runtime.',
   ),
 );
 export const relistInterval = published(
-  new Histogram('kubelet_pleg_relist_interval_seconds', 'Time from the begin of one listing to the next.'),
+  new Histogram('kubelet_pleg_relist_interval_seconds', 'Interval in seconds between relists.'),
 );
 export const podWork = published(
-  new Histogram('kubelet_pod_worker_duration_seconds', 'How long one sync of a pod takes.', ['operation_type']),
+  new Histogram('kubelet_pod_worker_duration_seconds', 'Duration in seconds of syncing a single pod.', ['operation_type']),
 );
 export const podStart = published(
   new Histogram(
     'kubelet_pod_start_duration_seconds',
-    'Time from when the kubelet first sees a pod until it runs.',
+    'Duration in seconds from when the kubelet first sees a pod until it is running.',
     [],
     [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600],
   ),
 );
 export const cgroupWork = published(
-  new Histogram('kubelet_cgroup_manager_duration_seconds', 'How long a change of a cgroup takes.', ['operation_type']),
+  new Histogram('kubelet_cgroup_manager_duration_seconds', 'Duration in seconds of cgroup operations.', ['operation_type']),
 );
 export const storageWork = published(
   new Histogram(
     'storage_operation_duration_seconds',
-    'How long work on a volume takes.',
+    'Duration in seconds of storage operations.',
     ['migrated', 'operation_name', 'status', 'volume_plugin'],
     [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600],
   ),
@@ -60,19 +60,19 @@ export const storageWork = published(
 export const clientCertificateLeft = published(
   new TimeLeft(
     'kubelet_certificate_manager_client_ttl_seconds',
-    'Time until the certificate ends with which the kubelet asks the API server.',
+    'Seconds until the kubelet client certificate expires.',
   ),
 );
 export const clientRenewalErrors = published(
   new Counter(
     'kubelet_certificate_manager_client_expiration_renew_errors',
-    'Renewals of that certificate that failed.',
+    'Number of client certificate renewal errors.',
   ),
 );
 export const servingCertificateLeft = published(
   new TimeLeft(
     'kubelet_certificate_manager_server_ttl_seconds',
-    "Time until the certificate of the kubelet's port ends.",
+    'Seconds until the kubelet serving certificate expires.',
   ),
 );
 
@@ -88,7 +88,7 @@ export function containerTypeOf({ spec }: Pod, name: string): string {
   return has(spec.initContainers) ? 'init_container' : has(spec.containers) ? 'container' : 'ephemeral_container';
 }
 
-/** Counts the containers that have ended from one status to the next. */
+/** Counts the containers that terminated between two statuses. */
 export function countEnded(before: PodStatus | undefined, after: PodStatus): void {
   const ended = (status: ContainerStatus | undefined): boolean => status?.state?.terminated !== undefined;
   for (const [field, type] of kindsOfContainers)
@@ -105,7 +105,7 @@ export function volumePluginName(volume: Volume): string {
   return `kubernetes.io/${kind === 'emptyDir' ? 'empty-dir' : kind === 'hostPath' ? 'host-path' : kind.toLowerCase()}`;
 }
 
-/** Labels of work on a volume. */
+/** Returns the metric labels of a storage operation. */
 export function storageLabels(operation: string, plugin: string): (succeeded: boolean) => readonly string[] {
   return (succeeded) => ['false', operation, succeeded ? 'success' : 'fail-unknown', plugin];
 }

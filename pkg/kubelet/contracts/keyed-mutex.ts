@@ -1,4 +1,4 @@
-/** Runs the work of one key after another, in the order of the calls; other keys do not wait. */
+/** Serializes work per key, in call order. Different keys run concurrently. */
 export class KeyedMutex {
   readonly #last = new Map<string, Promise<unknown>>();
 

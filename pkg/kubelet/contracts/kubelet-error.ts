@@ -5,7 +5,7 @@
  *   configError   a container cannot be configured (a missing ConfigMap, Secret or key)
  *   unsupported   the pod needs a feature that this kubelet does not support
  *   timeout       an operation timed out
- *   command       a program of the node failed
+ *   command       a command on the node failed
  */
 export type KubeletErrorCode =
   'badConfig' | 'badManifest' | 'volume' | 'configError' | 'unsupported' | 'timeout' | 'command';

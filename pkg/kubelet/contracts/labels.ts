@@ -37,7 +37,7 @@ export function podUid(pod: Pod): string {
   return pod.metadata.uid ?? '';
 }
 
-/** The generation that a status or condition is about; nothing for pods of servers that count none. */
+/** Returns the observedGeneration field for a status or condition, or nothing if the pod has no generation. */
 export function observedGeneration({ metadata: { generation = 0 } }: Pod): { readonly observedGeneration?: number } {
   return generation === 0 ? {} : { observedGeneration: generation };
 }

@@ -12,7 +12,7 @@ export async function readStateFile(file: string): Promise<unknown> {
   }
 }
 
-/** Replaces the file as a whole: a crash or a power loss meanwhile leaves the former one. */
+/** Replaces the file atomically, so a crash or power loss leaves the previous contents. */
 export async function writeStateFile(file: string, value: object): Promise<void> {
   await replaceFile(file, JSON.stringify(value), { mode: 0o600 });
 }

@@ -1,4 +1,4 @@
-/** Waits for the work until the signal aborts, and rejects with its reason then. The work itself goes on. */
+/** Waits for `work`, or rejects with the signal's reason when it aborts. The work is not cancelled. */
 export async function unlessAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   return new Promise<T>((resolve, reject) => {
     const leave = (): void => reject(signal.reason as Error);

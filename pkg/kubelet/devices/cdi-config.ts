@@ -1,12 +1,12 @@
 import type { ContainerConfig, Mount } from '../../cri/client/messages.ts';
 import type { ContainerEdits } from './cdi-files.ts';
 
-/** Edits that the runtime's API has fields for. The others need a runtime that reads CDI files itself. */
+/** Edits that CRI has fields for. Other edits require a runtime with native CDI support. */
 const known = new Set(['env', 'deviceNodes', 'mounts', 'additionalGids']);
 
 /**
- * Makes the changes of CDI devices in a container's configuration, for runtimes that do not know such devices. Variables
- * replace those of the pod, as they do in the runtimes. Throws if a device needs more than such a runtime can do.
+ * Applies CDI edits to a container config, for runtimes without CDI support. As in the runtimes, environment variables
+ * override the pod's. Throws if an edit cannot be expressed in CRI.
  */
 export function withCdiEdits(config: ContainerConfig, edits: readonly ContainerEdits[]): ContainerConfig {
   for (const edit of edits) assertPossible(edit);
@@ -47,7 +47,7 @@ function assertPossible(edits: ContainerEdits): void {
   const special = (edits.mounts ?? []).filter(({ type = '' }) => !['', 'bind', 'none'].includes(type));
   if (others.length === 0 && special.length === 0) return;
   const what = [...others, ...special.map(({ type = '' }) => `mounts of type ${type}`)].join(', ');
-  throw new Error(`the container's devices need a runtime that knows CDI devices (${what}), such as containerd 2`);
+  throw new Error(`the container's devices require a runtime with CDI support (${what}), such as containerd 2`);
 }
 
 function toMount({ hostPath, containerPath, options = [] }: NonNullable<ContainerEdits['mounts']>[number]): Mount {

@@ -3,10 +3,10 @@ import path from 'node:path';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 
-/** Where vendors describe their devices. A device in the second folder replaces one of the same name in the first. */
+/** The directories of CDI specs. A device in the second overrides one with the same name in the first. */
 export const cdiDirectories: readonly string[] = ['/etc/cdi', '/var/run/cdi'];
 
-/** What a device changes in a container, as far as it is read here. */
+/** The supported subset of CDI container edits. */
 export interface ContainerEdits {
   /** `NAME=value` */
   readonly env?: readonly string[];
@@ -27,7 +27,7 @@ export interface ContainerEdits {
 interface CdiFile {
   readonly kind: string;
   readonly devices?: readonly { readonly name: string; readonly containerEdits?: ContainerEdits }[];
-  /** For every container that gets one of the devices. */
+  /** Applied to every container that uses one of the spec's devices. */
   readonly containerEdits?: ContainerEdits;
 }
 
@@ -37,8 +37,8 @@ interface Found {
 }
 
 /**
- * Returns the changes for devices named like `vendor.com/class=device`, those of their files first, once each. Follows
- * the Container Device Interface (CDI). Throws if a device is in none of the folders, or twice in one of them.
+ * Resolves Container Device Interface (CDI) names such as `vendor.com/class=device` to their edits. Spec-level edits
+ * come first, once each. Throws if a device is missing or defined twice in one directory.
  */
 export async function cdiEdits(
   names: ReadonlySet<string>,
@@ -67,7 +67,7 @@ export async function cdiEdits(
   });
 }
 
-/** A driver may be writing a file just now: the others count without it. */
+/** Skips unreadable files, because a driver may be writing one. */
 async function filesIn(directory: string, damaged: string[]): Promise<readonly CdiFile[]> {
   const names = await readdir(directory).catch((err: unknown) => {
     if (isNotFound(err)) return [];

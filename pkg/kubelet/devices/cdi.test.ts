@@ -19,7 +19,7 @@ function write(name: string, content: unknown): void {
 }
 const edits = async (...names: readonly string[]): Promise<unknown> => cdiEdits(new Set(names), directories);
 
-test('devices are found by kind and name, after what their file changes for all', async () => {
+test('resolves devices by kind and name, with spec-level edits first', async () => {
   write(
     'etc/vendor.yaml',
     'kind: vendor.com/gpu\ncontainerEdits: {env: [ALL=1]}\ndevices:\n- {name: a, containerEdits: {env: [A=1]}}\n- {name: b}',
@@ -28,7 +28,7 @@ test('devices are found by kind and name, after what their file changes for all'
   expect(await edits('vendor.com/gpu=a', 'vendor.com/gpu=b')).toEqual([{ env: ['ALL=1'] }, { env: ['A=1'] }, {}]);
 });
 
-test('the later folder counts; a device twice in one folder is refused, like one that is missing', async () => {
+test('the later directory wins; duplicate and missing devices are rejected', async () => {
   const device = (value: string): unknown => ({
     kind: 'v.com/x',
     devices: [{ name: 'a', containerEdits: { env: [value] } }],
@@ -75,7 +75,7 @@ test('a container gets the variables, devices, mounts and groups', () => {
   });
 });
 
-test('devices that need more than the runtime can do are refused', () => {
+test('rejects edits that the runtime cannot apply', () => {
   const hooks = { env: [], hooks: [{ hookName: 'createContainer', path: '/bin/hook' }] };
-  expect(() => withCdiEdits(config, [hooks])).toThrow('need a runtime that knows CDI devices (hooks)');
+  expect(() => withCdiEdits(config, [hooks])).toThrow('require a runtime with CDI support (hooks)');
 });

@@ -37,14 +37,14 @@ test.each([
       Checksum: 3660592824,
     },
   ],
-])("a file of upstream's kubelet is read, and written with the same checksum: %s", async (_, stored) => {
+])('reads an upstream checkpoint and writes the same checksum: %s', async (_, stored) => {
   await writeFile(file, JSON.stringify(stored));
   expect(await readCheckpoint(file)).toEqual(stored.Data);
   await writeCheckpoint(file, stored.Data);
   expect(await readCheckpoint(file)).toEqual(stored.Data);
 });
 
-test('a damaged file is refused, an absent one is not', async () => {
+test('rejects a corrupt checkpoint but accepts a missing one', async () => {
   expect(await readCheckpoint(file)).toBeUndefined();
   await writeFile(
     file,
@@ -53,7 +53,7 @@ test('a damaged file is refused, an absent one is not', async () => {
   await expect(readCheckpoint(file)).rejects.toThrow('checkpoint is corrupted');
 });
 
-test("the plugin's response survives", () => {
+test("the plugin's response round-trips", () => {
   expect(decodeResponse(entry.AllocResp).envs).toEqual({ NVIDIA_VISIBLE_DEVICES: 'tegra' });
   expect(encodeResponse({ envs: { NVIDIA_VISIBLE_DEVICES: 'tegra' } })).toBe(entry.AllocResp);
 });

@@ -8,14 +8,14 @@ export interface DeviceEntry {
   readonly PodUID: string;
   readonly ContainerName: string;
   readonly ResourceName: string;
-  /** Device ids by NUMA node; -1: the plugin gave none. */
+  /** Device IDs by NUMA node, or under -1 if the plugin reported none. */
   readonly DeviceIDs: Readonly<Record<string, readonly string[]>>;
   /** The plugin's ContainerAllocateResponse, in protobuf and base64. */
   readonly AllocResp: string;
 }
 
 export interface CheckpointData {
-  /** Null, not empty, if there are none: the checksum tells them apart. */
+  /** Null rather than empty if there are none, because the checksum differs. */
   readonly PodDeviceEntries: readonly DeviceEntry[] | null;
   readonly RegisteredDevices: Readonly<Record<string, readonly string[]>>;
 }
@@ -54,7 +54,7 @@ export function checksum({ PodDeviceEntries: entries, RegisteredDevices: devices
   );
 }
 
-/** Returns the stored data, or undefined if there is no file. Throws if it is damaged. */
+/** Returns the checkpoint, or undefined if there is no file. Throws if it is corrupt. */
 export async function readCheckpoint(file: string): Promise<CheckpointData | undefined> {
   const stored = await readStateFile(file);
   if (stored === undefined) return undefined;

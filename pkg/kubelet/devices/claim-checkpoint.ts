@@ -5,9 +5,9 @@ import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 export interface ClaimDevice {
   readonly PoolName: string;
   readonly DeviceName: string;
-  /** The claim's share of a device that several claims have. Absent in files of earlier versions. */
+  /** The claim's share of a shared device. Absent in files from earlier versions. */
   readonly ShareID?: string | null;
-  /** The requests that it serves; none: all of the claim. */
+  /** The requests that the device satisfies. Empty means all requests of the claim. */
   readonly RequestNames: readonly string[] | null;
   readonly CDIDeviceIDs: readonly string[] | null;
 }
@@ -24,13 +24,13 @@ export interface ClaimState {
 
 const form = { kind: 'DRACheckpoint', apiVersion: 'checkpoint.dra.kubelet.k8s.io/v1' };
 
-/** The IEEE CRC-32, which ends every gzip stream. Node 20 has no other way to it. */
+/** Computes the IEEE CRC-32 from a gzip trailer, because Node 20 has no other API for it. */
 function crc32(text: string): number {
   const stream = gzipSync(text, { level: 0 });
   return stream.readUInt32LE(stream.length - 8);
 }
 
-/** Returns the stored claims, none if there is no file. Throws if it is damaged. */
+/** Returns the checkpointed claims, or none if there is no file. Throws if it is corrupt. */
 export async function readClaims(file: string): Promise<readonly ClaimState[]> {
   const stored = await readStateFile(file);
   if (stored === undefined) return [];

@@ -75,7 +75,7 @@ afterEach(async () => {
 });
 
 test.each(['v1', 'v1beta1'] as const)(
-  'a driver of %s prepares a claim for its first pod and cleans up after the last',
+  'a %s driver prepares a claim for its first pod and unprepares it after the last',
   async (version) => {
     const made = await driver(version);
     run('p', 'q');
@@ -92,7 +92,7 @@ test.each(['v1', 'v1beta1'] as const)(
   },
 );
 
-test('a pod waits, and says why, while no driver answers or the driver refuses', async () => {
+test('a pod waits and reports why while the driver is unavailable or fails', async () => {
   const hears = (text: string): Promise<void> =>
     eventually(text, () =>
       rig.events.some(
@@ -135,7 +135,7 @@ test('a new claim waits for one of the same name whose pod was deleted by force'
   expect([made.prepared, made.unprepared.at(-1)]).toEqual([['shared', 'shared'], 'shared']);
 });
 
-test('a container gets the devices that it asked for as an extended resource', async () => {
+test('a container gets devices that it requested as an extended resource', async () => {
   await driver();
   const resources = { requests: { 'gpu.com/card': '1' }, limits: { 'gpu.com/card': '1' } };
   run('p');
@@ -166,7 +166,7 @@ test('a restarted kubelet knows which claims to clean up', async () => {
   expect(made.unprepared).toEqual(['shared']);
 });
 
-test('the share that a claim has of a device is stored', async () => {
+test("checkpoints a claim's share of a device", async () => {
   const made = await driver();
   const shareId = 'ac051fac-2ead-46d9-b8b4-4e0fbeb7455d';
   made.devices = () => [
@@ -233,7 +233,7 @@ test("the file has upstream's format", async () => {
     expect(await readClaims(file)).toEqual(claims);
     await writeFile(file, JSON.stringify({ Data: data, Checksum: 1 }));
     await expect(readClaims(file)).rejects.toThrow('checkpoint is corrupted');
-    // Its next writing would forget which devices are prepared.
+    // Otherwise the next write would lose track of the prepared devices.
     const manager = new ClaimManager({ file } as unknown as ClaimManagerDeps);
     await expect(manager.load()).rejects.toThrow('checkpoint is corrupted');
   } finally {

@@ -24,22 +24,22 @@ export interface ClaimManagerDeps {
 }
 
 /**
- * The ResourceClaims that pods of this node use. Drivers make their devices ready before the first of these pods starts,
- * and clean up after the last one has ended.
+ * Manages the ResourceClaims of this node's pods. Drivers prepare a claim before its first pod starts and unprepare it
+ * after its last pod terminates.
  */
 export class ClaimManager implements Runnable {
   readonly name = 'resource claims';
   readonly #deps: ClaimManagerDeps;
   readonly #turns = new KeyedMutex();
-  /** By uid. They are on disk before a driver is called, so that no device stays prepared for ever. */
+  /** Keyed by UID. Checkpointed before a driver is called, so that no device stays prepared forever. */
   readonly #claims = new Map<string, ClaimState>();
-  /** Claims whose drivers have answered since this kubelet started. */
+  /** Claims that were prepared since this kubelet started. */
   readonly #prepared = new Set<string>();
   constructor(deps: ClaimManagerDeps) {
     this.#deps = deps;
   }
 
-  /** Rejects if the file cannot be read: the next change would replace it, and no driver would free the devices in it. */
+  /** Rejects if the checkpoint cannot be read. Otherwise the next write would overwrite it and leak its devices. */
   async load(): Promise<void> {
     try {
       for (const claim of await readClaims(this.#deps.file)) this.#claims.set(claim.ClaimUID, claim);
@@ -56,7 +56,7 @@ export class ClaimManager implements Runnable {
     await this.#turns.take('file', async () => writeClaims(this.#deps.file, [...this.#claims.values()]));
   }
 
-  /** Frees claims of pods that ended while no kubelet ran. */
+  /** Unprepares the claims of pods that terminated while the kubelet was down. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await sleep(this.#deps.clock, lookMs, { signal }).catch(() => undefined);
@@ -66,12 +66,12 @@ export class ClaimManager implements Runnable {
       for (const uid of users)
         if (!active.has(uid))
           await this.release(uid).catch((err: unknown) => {
-            this.#deps.logger.warn({ pod: uid, cause: errorMessage(err) }, 'cannot free the devices of a pod');
+            this.#deps.logger.warn({ pod: uid, cause: errorMessage(err) }, 'failed to unprepare pod devices');
           });
     }
   }
 
-  /** Makes the devices of all claims of the pod ready. Rejects with the reason if one is not. */
+  /** Prepares all claims of the pod. Rejects if any of them fails. */
   async prepare(pod: Pod): Promise<void> {
     for (const entry of claimEntries(pod)) {
       const claim = await this.#claimOf(pod, entry);
@@ -83,7 +83,7 @@ export class ClaimManager implements Runnable {
   async #claimOf(pod: Pod, entry: PodResourceClaim): Promise<ResourceClaim | undefined> {
     const name = claimNameOf(pod, entry);
     if (name === null) return undefined;
-    if (name === undefined) throw new Error(`the ResourceClaim of "${entry.name}" is not created yet`);
+    if (name === undefined) throw new Error(`the ResourceClaim for "${entry.name}" has not been created yet`);
     const claim = await this.#deps.claim(podNamespace(pod), name);
     if (claim === undefined)
       throw new Error(`failed to fetch ResourceClaim ${name} referenced by pod ${podName(pod)}: not found`);
@@ -126,7 +126,7 @@ export class ClaimManager implements Runnable {
     this.#prepared.add(uid);
   }
 
-  /** Call when the pod's containers have ended for good. Rejects while a driver cannot clean up. */
+  /** Call this when the pod has terminated. Rejects while a driver fails to unprepare. */
   async release(user: string): Promise<void> {
     const uses = ({ PodUIDs }: ClaimState): boolean => PodUIDs[user] !== undefined;
     for (const { ClaimUID: uid } of [...this.#claims.values()].filter(uses))
@@ -203,7 +203,10 @@ function claimUses(
   ];
 }
 
-/** Whether a device serves the request that a container names; without a name it gets all devices of the claim. */
+/**
+ * Whether a device satisfies the request that a container names. Without a request name, all devices of the claim
+ * match.
+ */
 function serves({ RequestNames: names }: ClaimDevice, request: string | undefined): boolean {
   if ((request ?? '') === '' || names === null || names.length === 0) return true;
   return names.some((name) => name === request || name.split('/')[0] === request);

@@ -3,19 +3,19 @@ import type { ContainerAllocateResponse } from '../../generated/grpc/kubelet.ts'
 import { withCdiEdits } from './cdi-config.ts';
 import type { ContainerEdits } from './cdi-files.ts';
 
-/** What a container needs to use the devices that its pod was given. */
+/** The settings that a container needs to use its allocated devices. */
 export interface ContainerDevices {
   readonly environment: ReadonlyMap<string, string>;
   readonly mounts: readonly Mount[];
   readonly devices: NonNullable<ContainerConfig['devices']>;
   readonly annotations: ReadonlyMap<string, string>;
-  /** Names like `vendor.com/class=device`, which the runtime looks up in the machine's CDI files. */
+  /** Names such as `vendor.com/class=device`, which the runtime resolves from the node's CDI specs. */
   readonly cdiDevices: ReadonlySet<string>;
-  /** What these devices change, for a runtime that does not look them up. */
+  /** The resolved edits, for a runtime without CDI support. */
   readonly cdiEdits?: readonly ContainerEdits[];
 }
 
-/** Combines the answers of several plugins. Where two give the same path or name, the first one counts. */
+/** Merges the responses of several plugins. On a duplicate path or name, the first one wins. */
 export function containerDevices(responses: readonly ContainerAllocateResponse[]): ContainerDevices {
   const mounts = new Map<string, Mount>();
   const devices = new Map<string, ContainerDevices['devices'][number]>();

@@ -1,13 +1,13 @@
 import type { ContainerAllocateResponse, Device } from '../../generated/grpc/kubelet.ts';
 import { decodeResponse, type DeviceEntry, encodeResponse } from './checkpoint.ts';
 
-/** The devices of one resource that one container has, with what the plugin said about their use. */
+/** The devices of one resource that are allocated to one container, with the plugin's Allocate response. */
 export interface Grant {
   readonly podUid: string;
   readonly container: string;
   readonly resource: string;
   readonly ids: readonly string[];
-  /** The same ids by NUMA node; -1: the plugin gave none. */
+  /** The same IDs by NUMA node, or under -1 if the plugin reported none. */
   readonly byNode: Readonly<Record<string, readonly string[]>>;
   readonly response: ContainerAllocateResponse;
 }

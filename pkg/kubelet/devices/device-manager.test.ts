@@ -94,7 +94,7 @@ test('healthy devices are allocatable; none is when the plugin is gone', async (
   await until(clock, 'its end', () => manager.offers.amounts().allocatable[resource] === '0');
 });
 
-test('a container gets what the plugin says, after the plugin has prepared the devices', async () => {
+test("a container gets the plugin's allocation after PreStartContainer", async () => {
   const made = await plugin(['a', 'b'], {
     options: { pre_start_required: true, get_preferred_allocation_available: true },
     preferred: ['b'],
@@ -121,7 +121,7 @@ test('a container gets what the plugin says, after the plugin has prepared the d
   expect((await manager.forContainer(user, container('other', 0))).devices).toEqual([]);
 });
 
-test('no device is given twice, also not to pods that come together; those of ended pods are free again', async () => {
+test('never allocates a device twice, even to concurrent pods, and frees those of terminated pods', async () => {
   await plugin(['a', 'b', 'c']);
   const wish = (uid: string): Promise<void> => manager.allocate(pod(uid, [container('main', 2)]));
   const results = await Promise.allSettled([wish('first'), wish('second')]);
@@ -136,7 +136,7 @@ test('no device is given twice, also not to pods that come together; those of en
   expect(manager.grants('first', 'main')).toEqual([]);
 });
 
-test('a container uses the devices of an ended init container, but not those of a sidecar', async () => {
+test('a container reuses the devices of a completed init container, but not of a sidecar', async () => {
   await plugin(['a', 'b', 'c']);
   await manager.allocate(
     pod(
@@ -166,7 +166,7 @@ test('devices stay with their container when the kubelet restarts; it starts onl
   expect((await manager.forContainer(user, container('main', 1))).environment.get('DEVICES')).toBe(before[0]?.ids[0]);
 });
 
-test('a pod ends whose devices are gone after a restart of the machine; one that runs is left alone', async () => {
+test('fails a pod whose devices are gone after a reboot, but leaves a running pod alone', async () => {
   await plugin(['a', 'b']);
   const [stopped, kept] = [pod('stopped', [container('main', 1)]), pod('kept', [container('main', 1)])];
   await manager.allocate(stopped);
@@ -183,7 +183,7 @@ test('a pod ends whose devices are gone after a restart of the machine; one that
   expect(lost).toEqual([`stopped: ${why}`]);
 });
 
-test('the status tells the health of a pod’s devices', async () => {
+test('pod status reports device health', async () => {
   const made = await plugin(['a']);
   await manager.allocate(pod('u', [container('main', 1)]));
   made.report({ a: false });
@@ -198,12 +198,12 @@ test.each([
   ['v1beta1', 'cpu', 'the ResourceName "cpu" is invalid'],
   ['v1beta1', 'kubernetes.io/gpu', 'the ResourceName "kubernetes.io/gpu" is invalid'],
   ['v1beta1', 'vendor.com/silent', 'failed to get device plugin options'],
-])('a plugin for %s %s is refused', async (version, name, message) => {
+])('rejects a plugin for %s %s', async (version, name, message) => {
   const other = new FixtureDevicePlugin(folder, name, []);
   await expect(other.register(version)).rejects.toThrow(message);
 });
 
-test('devices close to the wanted NUMA nodes come first, and the plugin chooses among them', async () => {
+test('prefers devices on the requested NUMA nodes, and lets the plugin choose among them', async () => {
   const made = await plugin(['a', 'b', 'c', 'd'], {
     numaNodes: { a: 0, b: 1, c: 1 },
     options: { get_preferred_allocation_available: true },

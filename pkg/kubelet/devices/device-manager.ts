@@ -22,7 +22,7 @@ const unhealthy = (resource: string): Error =>
   new Error(`previously allocated devices are no longer healthy; cannot allocate unhealthy devices ${resource}`);
 
 export interface DeviceManagerDeps {
-  /** The folder of the plugins' sockets, where the checkpoint is stored too. */
+  /** The directory of plugin sockets, which also holds the checkpoint. */
   readonly folder: string;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -30,7 +30,7 @@ export interface DeviceManagerDeps {
   readonly activePods: () => ReadonlySet<string> | undefined;
   /** Called when the node's resources may have changed. */
   readonly onChange: () => void;
-  /** Called when devices of the pod came, went or changed their health. */
+  /** Called when a pod's devices appear, disappear or change health. */
   readonly onPodChange: (uid: string) => void;
   /** Whether a container of this pod and name runs now. */
   readonly runs: (uid: string, container: string) => boolean;
@@ -39,15 +39,17 @@ export interface DeviceManagerDeps {
 }
 
 /**
- * Gives devices of plugins to containers. A container keeps its devices for the pod's life, also over restarts of the
- * kubelet. One pod is served at a time, so that no device is given twice.
+ * Allocates device plugin resources to containers. A container keeps its devices for the lifetime of the pod, across
+ * kubelet restarts. Allocation is serialized, so that no device is allocated twice.
  */
 export class DeviceManager {
   readonly offers: DeviceOffers;
   readonly #deps: DeviceManagerDeps;
   readonly #turns = new KeyedMutex();
   #grants: readonly Grant[] = [];
-  /** Grants of an earlier kubelet for containers that have not run since: the machine may have other devices by now. */
+  /**
+   * Allocations from a previous kubelet for containers that have not run since. The node's devices may have changed.
+   */
   readonly #former = new WeakSet<Grant>();
   constructor(deps: DeviceManagerDeps) {
     this.#deps = deps;
@@ -63,9 +65,9 @@ export class DeviceManager {
       for (const grant of this.#grants) this.#former.add(grant);
       for (const resource of Object.keys(data?.RegisteredDevices ?? {})) this.offers.expect(resource);
     } catch (err) {
-      // A damaged file is replaced, as upstream does. One that cannot be read now may be whole.
+      // A corrupt checkpoint is overwritten, as upstream does. One that merely cannot be read now may be intact.
       if (errorCode(err) !== undefined) throw err;
-      this.#deps.logger.warn({ cause: errorMessage(err) }, 'cannot read which devices the pods of this node have');
+      this.#deps.logger.warn({ cause: errorMessage(err) }, 'failed to read the device checkpoint');
     }
   }
 
@@ -88,7 +90,7 @@ export class DeviceManager {
   #offersChanged(resource: string, changed: readonly string[]): void {
     this.#deps.onChange();
     this.#save().catch((err: unknown) => {
-      this.#deps.logger.warn({ cause: errorMessage(err) }, 'cannot store the devices of this node');
+      this.#deps.logger.warn({ cause: errorMessage(err) }, 'failed to write the device checkpoint');
     });
     for (const grant of this.#grants)
       if (grant.resource === resource && this.#deps.runs(grant.podUid, grant.container)) this.#former.delete(grant);
@@ -97,12 +99,14 @@ export class DeviceManager {
     for (const uid of new Set(pods.map((grant) => grant.podUid))) this.#deps.onPodChange(uid);
   }
 
-  /** Whether the resource is one of devices, not one that somebody else wrote into the node's status. */
+  /**
+   * Whether the resource comes from a device plugin, as opposed to an extended resource patched into the node status.
+   */
   manages(resource: string): boolean {
     return this.offers.get(resource) !== undefined || this.#grants.some((grant) => grant.resource === resource);
   }
 
-  /** The resources of devices that a container asks for, with their number. */
+  /** Returns the device resources that a container requests, with their counts. */
   #wanted({ resources }: Container): readonly (readonly [string, number])[] {
     return Object.entries(resources?.limits ?? {})
       .filter(([name]) => this.manages(name))
@@ -111,8 +115,8 @@ export class DeviceManager {
   }
 
   /**
-   * Gives all containers of a new pod their devices. Rejects if there are too few, and gives it none then. `place` is
-   * called for each container before, and tells the NUMA nodes that its devices should be close to.
+   * Allocates devices to all containers of a new pod, or rejects and allocates none if there are too few. `place` is
+   * called first for each container and returns its preferred NUMA nodes.
    */
   async allocate(pod: Pod, place: Place = () => undefined): Promise<void> {
     const [init, main] = [pod.spec.initContainers ?? [], pod.spec.containers];
@@ -144,7 +148,7 @@ export class DeviceManager {
     return this.#grants.filter((grant) => grant.podUid === uid && grant.container === container);
   }
 
-  /** Returns the devices of init containers that have ended when this container starts. */
+  /** Returns the devices of init containers that complete before this container starts. */
   #reusable(pod: Pod, container: Container, resource: string): readonly string[] {
     return leftByInit(pod, container, (name) =>
       this.#grantsOf(podUid(pod), name).flatMap((grant) => (grant.resource === resource ? grant.ids : [])),
@@ -152,8 +156,8 @@ export class DeviceManager {
   }
 
   /**
-   * Returns what a container, or the whole pod, wants of the devices of which the plugin tells the NUMA nodes. Counts
-   * devices that it has already as the only free ones.
+   * Returns the demand of a container, or of the whole pod, for devices with NUMA topology. If it already has devices,
+   * only those count as free.
    */
   demands(pod: Pod, container?: Container): readonly Demand[] {
     const { initContainers = [], containers } = pod.spec;
@@ -203,7 +207,7 @@ export class DeviceManager {
       const reusable = this.#reusable(pod, container, resource);
       const ids = await this.#choose(resource, count, { healthy, reusable, nodes });
       const { plugin } = offer;
-      if (plugin === undefined) throw new Error(`the plugin of ${resource} is gone`);
+      if (plugin === undefined) throw new Error(`the device plugin for ${resource} is disconnected`);
       const response = await plugin.allocate(ids);
       const devices = ids.map((id) => offer.devices.get(id) ?? { ID: id });
       this.#grants = [
@@ -214,8 +218,7 @@ export class DeviceManager {
   }
 
   /**
-   * Devices of ended init containers come first, then those that are close to the NUMA nodes, then those that the plugin
-   * prefers.
+   * Prefers devices of completed init containers, then those on the requested NUMA nodes, then the plugin's preference.
    */
   async #choose(
     resource: string,
@@ -241,7 +244,7 @@ export class DeviceManager {
         ?.devices.get(id)
         ?.topology?.nodes?.some(({ ID }) => from.nodes?.includes(Number(ID ?? 0))) === true;
     const close = available.filter(isClose);
-    // The plugin chooses among the close ones, or what else to take if these are too few.
+    // The plugin chooses among the aligned devices or, if they are too few, chooses the remainder.
     const hasEnough = close.length > needed;
     const certain = hasEnough ? again : [...again, ...close];
     if (certain.length === count) return certain;
@@ -286,7 +289,7 @@ export class DeviceManager {
     return containerDevices(grants().map(({ response }) => response));
   }
 
-  /** A container that was cut off from its devices by a restart of the machine never gets them back: its pod ends. */
+  /** A container whose devices disappeared in a reboot never gets them back, so its pod fails. */
   #assertPresent(grant: Grant): void {
     const { podUid: uid, resource, ids } = grant;
     const healthy = new Set(this.offers.healthy(resource));
@@ -303,7 +306,7 @@ export class DeviceManager {
     if (offer?.options.pre_start_required !== true) return;
     const plugin: DevicePlugin | undefined = offer.plugin;
     try {
-      if (plugin === undefined) throw new Error(`the plugin of ${resource} is gone`);
+      if (plugin === undefined) throw new Error(`the device plugin for ${resource} is disconnected`);
       await plugin.preStart(ids);
     } catch (err) {
       throw new Error(`device plugin PreStartContainer rpc failed with err: ${errorMessage(err)}`, { cause: err });

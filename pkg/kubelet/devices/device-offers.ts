@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import type { Device, DevicePluginOptions } from '../../generated/grpc/kubelet.ts';
 import type { DevicePlugin } from './device-plugin.ts';
 
-/** A resource whose plugin has been gone for this long is no longer one of devices. */
+/** A resource is forgotten after its plugin has been disconnected for this long. */
 const forgetMs = 300_000;
 
 interface Offer {
@@ -21,7 +21,7 @@ export const isHealthy = ({ health }: Device): boolean => health === 'Healthy';
 /** The devices that plugins offer on this node, by resource. */
 export class DeviceOffers {
   readonly #clock: Clock;
-  /** Called with the ids of devices that came, went or changed their health. */
+  /** Called with the IDs of devices that appeared, disappeared or changed health. */
   readonly #onChange: (resource: string, changed: readonly string[]) => void;
   readonly #offers = new Map<string, Offer>();
   constructor(clock: Clock, onChange: (resource: string, changed: readonly string[]) => void) {
@@ -29,7 +29,7 @@ export class DeviceOffers {
     this.#onChange = onChange;
   }
 
-  /** Expects a resource from before this kubelet started: it has no devices until its plugin registers again. */
+  /** Restores a resource from the checkpoint. It has no devices until its plugin registers again. */
   expect(resource: string): void {
     this.#set(resource, undefined, {});
   }
@@ -60,7 +60,7 @@ export class DeviceOffers {
     this.#onChange(resource, []);
   }
 
-  /** Takes the plugin's list, unless another plugin has replaced it meanwhile. */
+  /** Stores the plugin's device list, unless another plugin has replaced it. */
   report(resource: string, plugin: DevicePlugin, devices: readonly Device[]): void {
     const offer = this.#offers.get(resource);
     if (offer?.plugin !== plugin) return;
@@ -73,7 +73,7 @@ export class DeviceOffers {
     this.#onChange(resource, changed);
   }
 
-  /** The plugin is gone: none of its devices is healthy. */
+  /** Marks all devices of a disconnected plugin as unhealthy. */
   disconnect(resource: string, plugin: DevicePlugin): void {
     plugin.close();
     const offer = this.#offers.get(resource);

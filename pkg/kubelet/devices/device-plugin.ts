@@ -12,11 +12,11 @@ import { PluginChannel } from '../plugins/plugin-channel.ts';
 export const devicePluginVersion = 'v1beta1';
 
 const optionsMs = 10_000;
-/** Devices can be reset for their next user. */
+/** Generous, because a plugin may reset a device before reuse. */
 const allocateMs = 120_000;
 const preStartMs = 30_000;
 
-/** One device plugin. Rejects with CriError, whose message has gRPC's code, or when the time is over. */
+/** A client for one device plugin. Rejects with CriError, whose message includes the gRPC code, or on timeout. */
 export class DevicePlugin {
   readonly #channel: PluginChannel;
   constructor(endpoint: string, clock: Clock) {
@@ -26,11 +26,11 @@ export class DevicePlugin {
   async options(): Promise<DevicePluginOptions> {
     return this.#channel.call('GetDevicePluginOptions', {}, optionsMs);
   }
-  /** Passes on all devices at first, and again after every change. Settles when the plugin is gone. */
+  /** Reports all devices initially and after every change. Settles when the plugin disconnects. */
   async watch(onDevices: (devices: readonly Device[]) => void): Promise<void> {
     await this.#channel.receive<ListAndWatchResponse>('ListAndWatch', ({ devices }) => onDevices(devices ?? []));
   }
-  /** Returns the devices that the plugin would like to be used, if it says any. */
+  /** Returns the plugin's preferred allocation, if it has one. */
   async preferred(
     available: readonly string[],
     included: readonly string[],

@@ -23,8 +23,8 @@ function assertExtended(resource: string): void {
 }
 
 /**
- * Where device plugins make themselves known: they call this kubelet at the socket in their folder, or it finds theirs
- * in the folder of all plugins.
+ * Registers device plugins, which either call the kubelet's socket in the device plugin directory or are discovered in
+ * the plugin registry directory.
  */
 export class DeviceRegistration implements Runnable, PluginHandler {
   readonly name = 'device plugins';
@@ -42,7 +42,7 @@ export class DeviceRegistration implements Runnable, PluginHandler {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    // Plugins watch their sockets: one that is removed tells its plugin to register with the new kubelet.
+    // Plugins watch their sockets and re-register when the socket is removed.
     for (const entry of await readdir(this.#directory, { withFileTypes: true }).catch(() => []))
       if (entry.isSocket()) await rm(path.join(this.#directory, entry.name), { force: true });
     const calls = { Register: async (request: RegisterRequest) => this.#respond(request) };
@@ -64,7 +64,7 @@ export class DeviceRegistration implements Runnable, PluginHandler {
       await this.#connect(resource, path.join(this.#directory, endpoint));
       return {};
     } catch (err) {
-      this.#logger.warn({ resource, cause: errorMessage(err) }, 'a device plugin was refused');
+      this.#logger.warn({ resource, cause: errorMessage(err) }, 'rejected device plugin registration');
       throw err;
     }
   }
@@ -77,7 +77,7 @@ export class DeviceRegistration implements Runnable, PluginHandler {
       plugin.close();
       throw new Error(`failed to get device plugin options: ${errorMessage(err)}`, { cause: err });
     }
-    this.#logger.info({ resource }, 'a device plugin is connected');
+    this.#logger.info({ resource }, 'device plugin connected');
     void this.#follow(resource, plugin);
     return plugin;
   }
@@ -85,8 +85,8 @@ export class DeviceRegistration implements Runnable, PluginHandler {
   async #follow(resource: string, plugin: DevicePlugin): Promise<void> {
     const cause = await plugin
       .watch((devices) => this.#offers.report(resource, plugin, devices))
-      .then(() => 'it ended its list of devices', errorMessage);
-    this.#logger.info({ resource, cause }, 'a device plugin is gone');
+      .then(() => 'the ListAndWatch stream ended', errorMessage);
+    this.#logger.info({ resource, cause }, 'device plugin disconnected');
     this.#offers.disconnect(resource, plugin);
   }
 

@@ -19,10 +19,10 @@ export type { Claim, PreparedDevice };
 const callMs = 45_000;
 /** A driver that restarts within this time keeps its slices. */
 const restartMs = 30_000;
-/** The newest version first: a driver can have both. */
+/** Newest first, since a driver may support both. */
 const versions = ['v1', 'v1beta1'];
 
-/** One driver of dynamic resource allocation. Rejects with the driver's message. */
+/** A client for one DRA driver. Rejects with the driver's error message. */
 export class DraDriver {
   readonly #channel: PluginChannel;
   readonly #name: string;
@@ -37,7 +37,7 @@ export class DraDriver {
     );
   }
 
-  /** Makes the claim's devices ready; repeated calls give the same answer. */
+  /** Prepares the claim's devices. The call is idempotent. */
   async prepare(claim: Claim): Promise<readonly PreparedDevice[]> {
     const { claims } = await this.#channel.call<NodePrepareResourcesResponse>(
       'NodePrepareResources',
@@ -62,7 +62,7 @@ export class DraDriver {
     { namespace, name }: Claim,
     response: { readonly error?: string | undefined } | undefined,
   ): void {
-    if (response === undefined) throw new Error(`${call} of driver ${this.#name} left out claim ${namespace}/${name}`);
+    if (response === undefined) throw new Error(`${call} of driver ${this.#name} skipped claim ${namespace}/${name}`);
     if ((response.error ?? '') !== '')
       throw new Error(`${call} failed for claim ${namespace}/${name}: ${response.error}`);
   }
@@ -76,9 +76,9 @@ export class DraDriver {
 export class DraDrivers implements PluginHandler {
   readonly #clock: Clock;
   readonly #drivers = new Map<string, DraDriver>();
-  /** When a driver was last here, if it is gone or does not answer. */
+  /** When each missing or unresponsive driver was last seen. */
   readonly #goneAtMs = new Map<string, number>();
-  /** Whether all slices of this node are of drivers that are here. */
+  /** Whether all ResourceSlices of this node belong to registered drivers. */
   #areSlicesKnown = false;
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -94,7 +94,7 @@ export class DraDrivers implements PluginHandler {
     const version = versions.find((each) => offered.includes(`${each}.DRAPlugin`));
     if (version === undefined)
       throw new Error(
-        `none of the supported gRPC services is offered by DRA driver ${name}: it has ${offered.join(', ')}, this kubelet needs ${versions.map((each) => `${each}.DRAPlugin`).join(' or ')}`,
+        `DRA driver ${name} offers none of the supported gRPC services: it has ${offered.join(', ')}, this kubelet needs ${versions.map((each) => `${each}.DRAPlugin`).join(' or ')}`,
       );
     this.#drivers.get(name)?.close();
     this.#drivers.set(name, new DraDriver(name, endpoint, version, this.#clock));
@@ -109,7 +109,7 @@ export class DraDrivers implements PluginHandler {
     return Promise.resolve();
   }
 
-  /** Deletes the slices of drivers that are gone, so that the scheduler no longer gives away their devices. */
+  /** Deletes the ResourceSlices of removed drivers, so that the scheduler stops allocating their devices. */
   sliceCleanup(client: ApiClient, nodeName: string, logger: Logger): Runnable {
     return {
       name: 'device slices',
@@ -119,7 +119,7 @@ export class DraDrivers implements PluginHandler {
           await this.#poll();
           if (signal.aborted || this.#areSlicesKnown) continue;
           await this.#deleteSlices(client, nodeName, signal).catch((err: unknown) => {
-            if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, 'cannot delete old device slices');
+            if (!signal.aborted) logger.debug({ cause: errorMessage(err) }, 'failed to delete stale ResourceSlices');
           });
         }
       },

@@ -24,24 +24,24 @@ export interface NodeDevicesDeps {
   readonly rootDir: string;
   /** Returns the current claim in the API. */
   readonly claim: (namespace: string, name: string) => Promise<ResourceClaim | undefined>;
-  /** The known pods that have not ended. */
+  /** The known pods that have not terminated. */
   readonly activePods: () => readonly Pod[];
-  /** Whether these are all pods of the node: devices of others can be given away then. */
+  /** Whether all pods of the node are known, so that the devices of other pods can be freed. */
   readonly allPodsKnown: () => boolean;
   readonly runtime: Pick<ContainerRuntime, 'looksUpCdi'>;
   /** Called with the number of devices of each resource, at the start and when it may have changed. */
   readonly onChange: (amounts: DeviceAmounts) => void;
   readonly onPodChange: (uid: string) => void;
   readonly runs: (uid: string, container: string) => boolean;
-  /** Ends a pod whose devices are gone. */
+  /** Fails a pod whose devices are gone. */
   readonly end: (uid: string, why: Refusal) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** Creates all that gives devices to pods: device plugins, and drivers of dynamic resource allocation. */
+/** Wires up device plugins and DRA drivers. */
 export class NodeDevices {
-  /** What the pods of this node get. */
+  /** The devices allocated to this node's pods. */
   readonly ofPods: PodDevices;
   /** For the plugins that are found by their sockets, by type. */
   readonly handlers: Readonly<Record<'DevicePlugin' | 'DRAPlugin', PluginHandler>>;
@@ -78,7 +78,7 @@ export class NodeDevices {
     this.#deps.onChange(this.#plugins.offers.amounts());
   }
 
-  /** Returns the socket that says which devices, processors and memory the pods of this node have. */
+  /** Returns the pod resources API server, which reports the devices, CPUs and memory assigned to pods. */
   podResources(paths: ContainerPinning): Runnable {
     return new SocketServer(
       path.join(this.#deps.rootDir, 'pod-resources', 'kubelet.sock'),
@@ -95,7 +95,7 @@ export class NodeDevices {
     );
   }
 
-  /** Reads which devices the pods of this node have. Call before `services` run. */
+  /** Loads the checkpoints. Call this before `services` run. */
   async load(): Promise<void> {
     await this.#plugins.load();
     await this.#claims.load();
@@ -111,12 +111,12 @@ export class NodeDevices {
     return this.#drivers.sliceCleanup(client, nodeName, this.#deps.logger);
   }
 
-  /** Ends all calls to plugins and drivers: none may hold up the end of the kubelet. */
+  /** Cancels all calls to plugins and drivers, so that none delays shutdown. */
   close(): void {
     this.#drivers.close();
     for (const name of this.#plugins.offers.resources()) this.#plugins.offers.get(name)?.plugin?.close();
   }
-  /** Resolves when nothing is written any more. */
+  /** Resolves when all pending writes have finished. */
   async settled(): Promise<void> {
     await this.#plugins.settled();
     this.#drivers.close();

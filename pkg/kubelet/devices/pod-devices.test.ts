@@ -58,7 +58,7 @@ afterEach(async () => {
   await rig.end();
 });
 
-test('a pod gets its devices from the plugin, and its status tells their health', async () => {
+test('a pod gets devices from the plugin, and its status reports their health', async () => {
   rig.run('user', asking('user', 1));
   await eventually('it runs', () => rig.isReady('user'));
   const [made] = rig.runtime.named('user');
@@ -77,7 +77,7 @@ test('a pod gets its devices from the plugin, and its status tells their health'
   await eventually('one device is left', () => allocatable() === '1');
 });
 
-test('a pod that asks for too many is refused; the room of one that is gone is free', async () => {
+test('rejects a pod that requests too many devices, and frees those of a deleted pod', async () => {
   rig.run('first', asking('first', 1));
   await eventually('the first runs', () => rig.isReady('first'));
   rig.run('greedy', asking('greedy', 2));
@@ -92,7 +92,7 @@ test('a pod that asks for too many is refused; the room of one that is gone is f
   await eventually('both devices are used', () => rig.isReady('later'));
 });
 
-test('a pod fails, and can be replaced, if its device is gone after a restart of the machine', async () => {
+test('a pod fails, and can be replaced, if its device is gone after a reboot', async () => {
   rig.run('user', asking('user', 1));
   await eventually('it runs', () => rig.isReady('user'));
   await rig.stopKubelet();
@@ -119,7 +119,7 @@ test('a container does not start without its CDI devices on a runtime that would
   expect(rig.runtime.named('user')).toEqual([]);
 });
 
-test('monitoring programs can ask which pod has which devices', async () => {
+test('the pod resources API reports which pod has which devices', async () => {
   rig.run('user', asking('user', 2));
   await eventually('it runs', () => rig.isReady('user'));
   const channel = new PluginChannel(

@@ -26,10 +26,10 @@ function rows(resource: string, byNode: Readonly<Record<string, readonly string[
   }));
 }
 
-/** The processors and memory that belong to one container alone. */
+/** The CPUs and memory that are exclusively assigned to a container. */
 export interface ContainerPinning {
   readonly exclusiveCpus: (pod: Pod, container: Container) => readonly number[];
-  /** Those that containers can get. */
+  /** The CPUs that are available for exclusive assignment. */
   readonly allocatableCpus: readonly number[];
   readonly memoryOf: (pod: Pod, container: Container) => readonly MemoryBlock[];
   readonly allocatableMemory: readonly MemoryBlock[];
@@ -43,10 +43,10 @@ function memoryRows(blocks: readonly MemoryBlock[]): readonly ContainerMemory[] 
   }));
 }
 
-/** The calls of `v1.PodResourcesLister`: which devices and processors the pods of this node have. */
+/** Implements `v1.PodResourcesLister`, which reports the devices and CPUs assigned to pods. */
 export function podResourcesCalls(
   devices: DeviceManager,
-  /** Pods that have not ended. */
+  /** Pods that have not terminated. */
   pods: () => readonly Pod[],
   claimsOf: (pod: Pod, container: Container) => readonly DynamicResource[],
   paths: ContainerPinning,

@@ -17,10 +17,10 @@ import { rankPods } from './rank.ts';
 import { type Signal, signals, type Supplies, type Threshold } from '../node/thresholds.ts';
 
 const everyMs = 10_000;
-/** How long an evicted pod may take until the next one is considered. */
+/** How long to wait for an evicted pod to terminate before considering the next one. */
 const endMs = 30_000;
 const endCheckMs = 1_000;
-/** The grace period of pods that must give something back at once. */
+/** The grace period for hard evictions. */
 const hardGraceSeconds = 1;
 
 export interface EvictionManagerDeps {
@@ -33,11 +33,11 @@ export interface EvictionManagerDeps {
   readonly meter: PodMeter;
   /** The pods that have running containers. */
   readonly pods: () => readonly Pod[];
-  /** Returns false if the kubelet ends the pod already. */
+  /** Returns false if the pod is already terminating. */
   readonly end: (uid: string, ending: PodTermination) => boolean;
-  /** Whether the pod has ended and gave back everything but its logs. */
+  /** Whether the pod has terminated and released everything except its logs. */
   readonly hasEnded: (uid: string) => boolean;
-  /** Removes what no running pod needs: ended containers and unused images. */
+  /** Removes dead containers and unused images. */
   readonly reclaimDisk: () => Promise<void>;
   readonly onPressure: () => void;
 }
@@ -48,13 +48,14 @@ interface Measured {
 }
 
 /**
- * Keeps the node from running out of memory, disk space and process ids: reports the pressure, removes what nobody
- * needs, and then evicts one pod after another. Pods over their own limits for local storage go first, all at once.
+ * Protects the node from running out of memory, disk space and PIDs. It reports node pressure, reclaims unused
+ * resources, and then evicts pods one at a time. Pods that exceed their own ephemeral storage limits are evicted first,
+ * all at once.
  */
 export class EvictionManager implements Runnable {
   readonly name = 'evictions';
   readonly #deps: EvictionManagerDeps;
-  /** How many pods were evicted, by the signal or the limit that was passed. */
+  /** Eviction counts, by signal or exceeded limit. */
   readonly counts = new Map<string, number>();
   constructor(deps: EvictionManagerDeps) {
     this.#deps = deps;
@@ -64,7 +65,7 @@ export class EvictionManager implements Runnable {
     const { clock, logger } = this.#deps;
     while (!signal.aborted) {
       const evicted = await this.#round().catch((err: unknown): readonly string[] => {
-        logger.warn({ cause: errorMessage(err) }, 'pods could not be checked for eviction');
+        logger.warn({ cause: errorMessage(err) }, 'eviction check failed');
         return [];
       });
       if (evicted.length > 0) await this.#waitForEnd(evicted, signal);
@@ -92,12 +93,12 @@ export class EvictionManager implements Runnable {
     events.node(nodeName, 'Warning', 'EvictionThresholdMet', `Attempting to reclaim ${resource}`);
     if (kind === 'disk' && (!pressures.supplies.hasImageDisk || !threshold.signal.startsWith('nodefs.'))) {
       await reclaimDisk().catch((err: unknown) => {
-        logger.warn({ cause: errorMessage(err) }, 'not all that is unused could be removed');
+        logger.warn({ cause: errorMessage(err) }, 'failed to reclaim some node resources');
       });
       if (await pressures.isRelieved()) return [];
     }
     const evicted = await this.#evictOne(threshold, supplies);
-    if (evicted === undefined) logger.warn({ signal: threshold.signal }, 'no pod can be evicted from the node');
+    if (evicted === undefined) logger.warn({ signal: threshold.signal }, 'eviction thresholds are met, but no pod can be evicted');
     return evicted === undefined ? [] : [evicted];
   }
 
@@ -134,14 +135,14 @@ export class EvictionManager implements Runnable {
   ): string {
     const { end, events, logger } = this.#deps;
     if (end(podUid(pod), { reason: 'Evicted', ...ending })) {
-      logger.warn({ pod: formatPod(pod), why: ending.message }, 'evicting a pod');
+      logger.warn({ pod: formatPod(pod), why: ending.message }, 'evicting pod');
       events.pod(pod, 'Warning', 'Evicted', ending.message, annotations);
       this.counts.set(signal, (this.counts.get(signal) ?? 0) + 1);
     }
     return podUid(pod);
   }
 
-  /** Returns what the pod uses of what the signal measures; undefined if it ends meanwhile. */
+  /** Returns the pod's usage of the signal's resource, or undefined if the pod has terminated. */
   async #measure(pod: Pod, signal: Signal): Promise<Measured | undefined> {
     const { meter, logger, pressures } = this.#deps;
     const { pressure, resource } = signals[signal];
@@ -159,7 +160,7 @@ export class EvictionManager implements Runnable {
       const containers = resource === 'inodes' ? none : containerBytes({ logs, layers });
       return { used: onDisk[part], containers };
     } catch (err) {
-      logger.debug({ pod: formatPod(pod), cause: errorMessage(err) }, 'cannot measure what a pod uses');
+      logger.debug({ pod: formatPod(pod), cause: errorMessage(err) }, 'failed to measure pod usage');
       return undefined;
     }
   }
@@ -174,7 +175,7 @@ export class EvictionManager implements Runnable {
         const ofContainers = pressures.supplies.hasImageDisk ? bytesOf(use.logs) : containers;
         const exceeded = exceededStorage(pod, { volumes: bytesOf(use.volumes), containers, ofContainers });
         if (exceeded === undefined) continue;
-        // It is the pod's own fault and no disruption: a Job counts it as a failure.
+        // This is caused by the pod and is not a disruption, so a Job counts it as a failure.
         const ending = { message: exceeded.message, isDisruption: false, graceSecondsMax: hardGraceSeconds };
         evicted.push(this.#evict(pod, exceeded.signal, ending));
       } catch (err) {
@@ -185,7 +186,7 @@ export class EvictionManager implements Runnable {
   }
 }
 
-/** Which disk a signal is about. */
+/** Returns the file system that a signal refers to. */
 function diskOf(signal: Signal, hasImageDisk: boolean): 'node' | 'images' | 'both' {
   if (!hasImageDisk) return 'both';
   return signal.startsWith('nodefs.') ? 'node' : 'images';

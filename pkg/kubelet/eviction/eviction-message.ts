@@ -6,9 +6,9 @@ import { amountText, signals, type Supply, type Threshold, thresholdText } from 
 export interface EvictionCause {
   readonly threshold: Threshold;
   readonly supply: Supply | undefined;
-  /** What each running container uses of the resource, by name; empty if that is not known by container. */
+  /** The usage of each running container, by name. Empty if the resource is not tracked per container. */
   readonly containers: ReadonlyMap<string, number>;
-  /** What the whole pod uses. */
+  /** The usage of the whole pod. */
   readonly used: number | undefined;
 }
 
@@ -18,7 +18,7 @@ export interface EvictionText {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Returns why the pod is evicted, in upstream's words, which tools parse. */
+/** Returns the eviction message in upstream's format, which tools parse. */
 export function evictionText(pod: Pod, { threshold, supply, containers, used }: EvictionCause): EvictionText {
   const { resource } = signals[threshold.signal];
   const sentences = [`The node was low on resource: ${resource}. `];

@@ -43,7 +43,7 @@ test.each<readonly [string, Readonly<Record<string, number>>, readonly Pod[], re
     undefined,
   ],
   ['a critical one of lower priority', { cpu: 900 }, [pod('agent', { cpu: '1' }, {}, 2_000_000_000)], ['agent']],
-])('%s ends', (_, missing, others, expected) => {
+])('preempts %s', (_, missing, others, expected) => {
   const ended = podsToPreempt(critical, others, new Map(Object.entries(missing)));
   expect(ended?.map(({ metadata }) => metadata.name).sort()).toEqual(expected?.toSorted());
 });

@@ -3,13 +3,12 @@ import { qosClass } from '../../api/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { requestedAmounts } from '../pod/admission.ts';
 
-/** How much is missing of each resource. */
+/** The shortfall of each resource. */
 export type Missing = ReadonlyMap<string, number>;
 
 /**
- * Returns the pods that must end so that a critical pod gets what is missing; undefined if all of lower priority would
- * not be enough. Guaranteed pods end only for what the others cannot give back, burstable ones only for what the
- * best-effort ones cannot.
+ * Returns the pods to preempt for a critical pod, or undefined if all lower-priority pods would not be enough.
+ * BestEffort pods go first, then Burstable, then Guaranteed; each class covers only what the previous ones cannot.
  */
 export function podsToPreempt(critical: Pod, others: readonly Pod[], missing: Missing): readonly Pod[] | undefined {
   const candidates = others.filter((pod) => isBelow(pod, critical));
@@ -28,7 +27,7 @@ function isBelow(pod: Pod, critical: Pod): boolean {
   return own !== undefined && other !== undefined && own < other;
 }
 
-/** Returns what is still missing after these pods have ended. */
+/** Returns the shortfall that remains after these pods are preempted. */
 export function missingAfter(missing: Missing, ended: readonly Pod[]): Missing {
   const freed = ended.map(requestedAmounts);
   const left = [...missing].map(
@@ -38,7 +37,7 @@ export function missingAfter(missing: Missing, ended: readonly Pod[]): Missing {
   return new Map(left.filter(([, amount]) => amount > 0));
 }
 
-/** Takes the pod that gives back most of what is missing, again and again, and then leaves out those not needed. */
+/** Greedily picks the pod that covers most of the shortfall, then drops victims that are not needed. */
 function fewest(pods: readonly Pod[], missing: Missing): readonly Pod[] {
   const chosen: Pod[] = [];
   for (let left = missing; left.size > 0; left = missingAfter(missing, chosen)) {
@@ -54,7 +53,7 @@ function fewest(pods: readonly Pod[], missing: Missing): readonly Pod[] {
   }, chosen);
 }
 
-/** Returns 0 if the pod gives back all that is missing, and 1 more for each resource of which it has nothing. */
+/** Returns 0 if the pod covers the whole shortfall, plus 1 for each resource that it does not use at all. */
 function distance(pod: Pod, missing: Missing): number {
   const left = missingAfter(missing, [pod]);
   return [...left].reduce((sum, [resource, amount]) => sum + (amount / (missing.get(resource) ?? amount)) ** 2, 0);

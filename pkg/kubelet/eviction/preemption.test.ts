@@ -2,7 +2,7 @@ import { pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -22,14 +22,14 @@ async function run(name: string, cpu: string, spec: Partial<Pod['spec']> = {}): 
   await rig.until(`${name} is ready`, () => rig.isReady(name));
 }
 
-test('a critical pod that does not fit starts once a pod of lower priority has ended for it', async () => {
+test('a critical pod that does not fit starts after a lower-priority pod is preempted', async () => {
   await run('small', '500m');
   await run('large', '1200m', { terminationGracePeriodSeconds: 60 });
   const stop = rig.runtime.stopContainer.bind(rig.runtime);
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it takes a while'));
   add('dns', '1', critical);
   await rig.advanceSeconds(20);
-  // The room is taken: the next pod does not get it.
+  // The freed resources are reserved, so the next pod does not get them.
   add('late', '200m');
   await rig.until('late is refused', () => hasFailed('late'));
   expect(rig.runtime.named('dns')).toEqual([]);
@@ -52,7 +52,7 @@ test('a critical pod that does not fit starts once a pod of lower priority has e
   expect(rig.isReady('small')).toBe(true);
 });
 
-test('a critical pod does not wait forever for a pod that does not end', async () => {
+test('a critical pod does not wait forever for a victim to terminate', async () => {
   await run('stuck', '1500m', { terminationGracePeriodSeconds: 20 });
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it does not stop'));
   add('dns', '1', critical);
@@ -61,7 +61,7 @@ test('a critical pod does not wait forever for a pod that does not end', async (
   await rig.until('dns is ready', () => rig.isReady('dns'));
 });
 
-test('a critical pod that waits for room can be deleted', async () => {
+test('a critical pod can be deleted while it waits for resources', async () => {
   await run('stuck', '1500m', { terminationGracePeriodSeconds: 3600 });
   rig.runtime.stopContainer = async () => Promise.reject(new Error('it does not stop'));
   add('dns', '1', critical);
@@ -70,7 +70,7 @@ test('a critical pod that waits for room can be deleted', async () => {
   await rig.until('it is gone', () => rig.server.get(pods, 'default/dns') === undefined);
 });
 
-test('nobody ends for a critical pod that does not fit anyway, or must not run here', async () => {
+test('preempts nothing for a critical pod that cannot fit or is not allowed on the node', async () => {
   await run('web', '1500m');
   add('huge', '3', critical);
   add('elsewhere', '1', { ...critical, nodeSelector: { disk: 'ssd' } });
@@ -82,7 +82,7 @@ test('nobody ends for a critical pod that does not fit anyway, or must not run h
   expect(rig.isReady('web')).toBe(true);
 });
 
-test('a critical pod that needs more gets it, without a restart, once a pod of lower priority has ended for it', async () => {
+test('a critical pod is resized in place after a lower-priority pod is preempted', async () => {
   await run('dns', '500m', critical);
   await run('small', '100m');
   await run('large', '1300m', { terminationGracePeriodSeconds: 60 });

@@ -9,7 +9,7 @@ import { formatPod, podUid } from '../contracts/labels.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { type Missing, missingAfter, podsToPreempt } from './preemption-victims.ts';
 
-/** The least time that pods get to end, and how much longer than their grace period it may take. */
+/** The minimum wait for victims to terminate, and the allowance beyond their grace period. */
 const endSecondsMin = 10;
 const graceFactor = 1.5;
 const defaultGraceSeconds = 30;
@@ -25,25 +25,25 @@ export interface PreemptionDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly events: PodEvents;
-  /** Returns what the node lacks for the pod beside the others. */
+  /** Returns the resources that the node lacks to run the pod alongside the others. */
   readonly shortages: (pod: Pod, others: readonly Pod[]) => readonly Shortage[];
-  /** Whether the pod gives back what it uses soon anyway. */
+  /** Whether the pod is already terminating and will release its resources. */
   readonly isEnding: (pod: Pod) => boolean;
-  /** Returns false if the kubelet ends the pod already. */
+  /** Returns false if the pod is already terminating. */
   readonly end: (uid: string, ending: PodTermination) => boolean;
 }
 
 interface Preempted {
-  /** What is missing after those have ended that do so anyway. */
+  /** The shortfall that remains after terminating pods are gone. */
   readonly left: Missing;
   readonly leaving: readonly Pod[];
   readonly chosen: readonly Pod[] | undefined;
 }
 
-/** Makes room for critical pods by ending others. Those that wait for their room keep it. */
+/** Preempts pods to admit critical pods. Freed resources stay reserved for the waiting pod. */
 export class Preemption {
   readonly #deps: PreemptionDeps;
-  /** When waiting pods start even if the others have not ended, by uid. */
+  /** When each waiting pod starts even if its victims have not terminated, by UID. */
   readonly #deadlinesMs = new Map<string, number>();
   constructor(deps: PreemptionDeps) {
     this.#deps = deps;
@@ -57,8 +57,8 @@ export class Preemption {
   }
 
   /**
-   * Call again until the pod no longer waits. `others` are those that use the node. Returns why the pod cannot start even
-   * if all of lower priority end, or undefined.
+   * Call this repeatedly until the pod stops waiting. `others` are the pods that hold node resources. Returns a
+   * rejection if preempting all lower-priority pods would not be enough.
    */
   makeRoom(pod: Pod, others: readonly Pod[]): PodRejection | undefined {
     const uid = podUid(pod);
@@ -78,13 +78,13 @@ export class Preemption {
     return undefined;
   }
 
-  /** Ends others for a running pod that waits for more resources, if it is critical. Call again after one has ended. */
+  /** Preempts pods for a critical pod with a deferred resize. Call this again after a victim has terminated. */
   makeRoomToGrow(wanted: Pod, others: readonly Pod[]): void {
     const lacking = isCriticalPod(wanted) ? this.#deps.shortages(wanted, others) : [];
     if (lacking.length > 0) this.#preempt(wanted, others, lacking);
   }
 
-  /** Ends what must end besides the pods that do so anyway. `chosen` is undefined if that would not be enough. */
+  /** Preempts the pods needed beyond those already terminating. `chosen` is undefined if that would not be enough. */
   #preempt(pod: Pod, others: readonly Pod[], lacking: readonly Shortage[]): Preempted {
     const missing = new Map(
       lacking.map(({ resource, requested, used, capacity }) => [resource, requested + used - capacity]),
@@ -100,7 +100,7 @@ export class Preemption {
   #end(pod: Pod, critical: Pod, resource: string): void {
     const { end, events, logger } = this.#deps;
     if (!end(podUid(pod), ending)) return;
-    logger.warn({ pod: formatPod(pod), for: formatPod(critical), resource }, 'ending a pod to make room');
+    logger.warn({ pod: formatPod(pod), for: formatPod(critical), resource }, 'preempting pod to admit a critical pod');
     events.pod(pod, 'Warning', ending.reason, ending.message);
     criticalPreemptions.add([resource]);
   }

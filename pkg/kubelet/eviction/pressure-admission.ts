@@ -9,8 +9,8 @@ import { pressureKinds } from '../node/thresholds.ts';
 const conditionNames = { memory: 'MemoryPressure', disk: 'DiskPressure', pid: 'PIDPressure' } as const;
 
 /**
- * Returns why a new pod must not start on a node under pressure. Critical pods may always start. If only memory is
- * short, pods that request some may start, and those that tolerate the taint.
+ * Returns why a new pod is rejected under node pressure. Critical pods are always admitted. Under memory pressure
+ * alone, pods that request memory or tolerate the taint are also admitted.
  */
 export function pressureRejection(pod: Pod, pressure: Pressure): PodRejection | undefined {
   const held = pressureKinds.filter((kind) => pressure[kind]);

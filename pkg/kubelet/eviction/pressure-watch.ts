@@ -5,18 +5,18 @@ import { type Judgement, NodePressure, type Pressure } from '../node/node-pressu
 import type { Supplies } from '../node/thresholds.ts';
 import type { SignalObserver } from './signal-observations.ts';
 
-/** What was found at one look. */
+/** The result of one check. */
 export interface PressureFinding extends Judgement {
   readonly supplies: Supplies;
-  /** Whether a condition of the node is another one than before. */
+  /** Whether a node condition has changed. */
   readonly isNews: boolean;
 }
 
-/** Looks at what is left on the node, and remembers which conditions that gives it. Evicting pods is up to others. */
+/** Observes eviction signals and derives the node's pressure conditions. It does not evict pods. */
 export class PressureWatch {
   readonly supplies: SignalObserver;
   readonly #judge: NodePressure;
-  /** Undefined before the first look. */
+  /** Undefined before the first check. */
   #pressure: Pressure | undefined;
   constructor(
     supplies: SignalObserver,
@@ -28,7 +28,7 @@ export class PressureWatch {
     this.#judge = new NodePressure(clock, [...hardThresholds, ...softThresholds], pressureTransitionMs);
   }
 
-  /** The node's conditions, as of the last look. */
+  /** The node's conditions as of the last check. */
   get pressure(): Pressure {
     this.#pressure ??= this.#judge.judge(this.supplies.own()).pressure;
     return this.#pressure;
@@ -42,7 +42,7 @@ export class PressureWatch {
     return { ...judgement, supplies, isNews };
   }
 
-  /** Whether so much is available that no pod must be evicted. */
+  /** Whether enough is available that no pod needs to be evicted. */
   async isRelieved(): Promise<boolean> {
     return this.#judge.isRelieved(await this.supplies.all());
   }

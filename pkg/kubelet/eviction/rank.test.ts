@@ -18,7 +18,7 @@ const order = (candidates: readonly Candidate[], resource: StarvedResource = 'me
     .map(({ metadata }) => metadata.name)
     .join(' ');
 
-test('first what uses more than it requests, then the lowest priority, then the most beyond the request', () => {
+test('ranks by usage above requests, then lowest priority, then largest excess', () => {
   expect(
     order([
       candidate('within', 0, 400, 500),
@@ -34,12 +34,12 @@ test('a pod that cannot be measured comes first', () => {
   expect(order([candidate('known', 0, 900, 0), candidate('unknown', 1000, undefined, 0)])).toBe('unknown known');
 });
 
-test('requests do not count for process ids: the lowest priority, then the most processes', () => {
+test('for PIDs, ranks by lowest priority and then by process count', () => {
   const pods = [candidate('few', 0, 3), candidate('important', 10, 5000), candidate('many', 0, 400)];
   expect(order(pods, 'pids')).toBe('many few important');
 });
 
-test('an overhead counts only beside a request', () => {
+test('pod overhead counts only if there is a request', () => {
   const { pod, used } = candidate('bare', 0, 500);
   const bare = { pod: { ...pod, spec: { ...pod.spec, overhead: { memory: '1Gi' } } }, used };
   expect(order([candidate('asks', 0, 600, 400), bare])).toBe('bare asks');

@@ -3,7 +3,7 @@ import { hasPodLevelResources, podRequests } from '../../api/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { StarvedResource } from '../node/thresholds.ts';
 
-/** What one pod uses of the resource that is short. */
+/** One pod's usage of the starved resource. */
 export interface Candidate {
   readonly pod: Pod;
   /** Undefined if it could not be measured: such a pod comes first, like upstream's. */
@@ -21,8 +21,8 @@ const unmeasuredFirst = (a: Candidate, b: Candidate): number =>
   Number(a.used !== undefined) - Number(b.used !== undefined);
 
 /**
- * Returns the pods in the order in which they are evicted: first those that use more than they request, then by
- * priority, then by how much more they use than they request. Process ids cannot be requested: priority comes first.
+ * Sorts pods into eviction order: first those whose usage exceeds their requests, then by priority, then by the excess.
+ * PIDs cannot be requested, so priority comes first for them.
  */
 export function rankPods(resource: StarvedResource, candidates: readonly Candidate[]): readonly Pod[] {
   const order =
@@ -42,8 +42,8 @@ export function rankPods(resource: StarvedResource, candidates: readonly Candida
 }
 
 /**
- * Returns what the pod requests of a resource: only what it sets as a whole if it does so, and with the overhead only
- * beside a request.
+ * Returns the pod's request for a resource. Pod-level resources take precedence, and overhead counts only if there is a
+ * request.
  */
 function requestOf(pod: Pod, resource: string): number {
   const { resources, overhead } = pod.spec;

@@ -11,7 +11,7 @@ export interface SignalObserverDeps {
   readonly cgroups: Pick<PodCgroups, 'memory'>;
 }
 
-/** Reads what is left of the node's memory, disks and process ids. */
+/** Observes the node's available memory, disk space and PIDs. */
 export class SignalObserver {
   readonly #deps: SignalObserverDeps;
   /** Where the runtime keeps images and containers; undefined until it has reported it. */
@@ -26,7 +26,7 @@ export class SignalObserver {
     return usage.diskUse(this.#imageDirectory ?? rootDir).device !== usage.diskUse(rootDir).device;
   }
 
-  /** What can be read without the runtime. */
+  /** Returns the signals that can be read without the runtime. */
   own(): Supplies {
     const { hostInfo, usage, rootDir } = this.#deps;
     const images = disk(usage.diskUse(this.#imageDirectory ?? rootDir));
@@ -38,18 +38,18 @@ export class SignalObserver {
       ...supply('nodefs.inodesFree', node.inodes),
       ...supply('imagefs.available', images.space),
       ...supply('imagefs.inodesFree', images.inodes),
-      // The runtime keeps the writable layers beside the images.
+      // The runtime stores writable layers on the image file system.
       ...supply('containerfs.available', images.space),
       ...supply('containerfs.inodesFree', images.inodes),
     };
   }
 
-  /** Never rejects: what cannot be read is left out. */
+  /** Never rejects. Signals that cannot be read are omitted. */
   async all(): Promise<Supplies> {
     const { cri, cgroups, rootDir } = this.#deps;
     if (this.#imageDirectory === undefined) {
       const found = await cri.imageFilesystems().catch(() => undefined);
-      // Of a runtime that does not report the place, they are assumed to be beside the pods.
+      // If the runtime does not report an image file system, assume that it is the node's.
       if (found !== undefined) this.#imageDirectory = found[0]?.mountpoint ?? rootDir;
     }
     const pods = await cgroups.memory().catch(() => undefined);
@@ -61,7 +61,7 @@ function supply(signal: keyof Supplies, amounts: Supply | undefined): Supplies {
   return amounts === undefined ? {} : { [signal]: amounts };
 }
 
-/** A file system that cannot be read has no capacity, and one that makes inodes as needed has none to count. */
+/** An unreadable file system has no capacity, and one with dynamic inodes has no inode count. */
 function disk(use: DiskUse): { readonly space: Supply | undefined; readonly inodes: Supply | undefined } {
   return {
     space: use.capacityBytes === 0 ? undefined : { available: use.availableBytes, capacity: use.capacityBytes },

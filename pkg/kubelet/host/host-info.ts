@@ -10,7 +10,7 @@ import type { SystemCgroupNames } from './system-cgroups.ts';
 
 export const kubeletVersion = 'v1.36.2';
 
-/** The properties and resources of this machine. */
+/** The properties and resources of the host. */
 export interface HostInfo {
   readonly cpuMilli: number;
   readonly memoryBytes: number;
@@ -21,10 +21,10 @@ export interface HostInfo {
 }
 
 export interface HostOverrides {
-  /** For a node in a container that sees the resources of the whole machine. */
+  /** Overrides for a node in a container, which would otherwise see the resources of the whole host. */
   readonly cpuMilli?: number | undefined;
   readonly memoryBytes?: number | undefined;
-  /** Distinguishes several nodes on one machine. */
+  /** Distinguishes several nodes on one host. */
   readonly nodeName: string;
 }
 
@@ -54,7 +54,9 @@ export function nodeArchitecture(): string {
   return architectures[arch()] ?? arch();
 }
 
-/** Reads what an administrator has set aside: folders such as hugepages-2048kB. A kernel without them has no such folder. */
+/**
+ * Reads the preallocated huge pages from directories such as hugepages-2048kB, which are absent without kernel support.
+ */
 export function hugePages(directory: string): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   for (const name of existsSync(directory) ? readdirSync(directory) : []) {
@@ -65,7 +67,7 @@ export function hugePages(directory: string): ReadonlyMap<number, number> {
   return found;
 }
 
-/** Returns how much swap the machine has: 0 if it is off. */
+/** Returns the swap capacity, or 0 if swap is off. */
 export function swapCapacityBytes({ info }: Pick<HostInfo, 'info'>): number {
   return info.swap?.capacity ?? 0;
 }
@@ -75,7 +77,7 @@ export function readHostInfo(rootDir: string, overrides: HostOverrides): HostInf
   const osRelease = firstLine('/etc/os-release');
   const machineId = firstLine('/etc/machine-id', '/var/lib/dbus/machine-id');
   const memoryBytes = overrides.memoryBytes ?? totalmem();
-  // A node with a part of the machine's memory has the same part of its swap.
+  // A node with a fraction of the host's memory gets the same fraction of its swap.
   const swapBytes = Math.floor(meminfoBytes('SwapTotal') * Math.min(1, memoryBytes / totalmem()));
   return {
     cpuMilli: overrides.cpuMilli ?? cpus().length * 1000,
@@ -103,26 +105,26 @@ export function nodeAddresses(requested: readonly string[]): readonly string[] {
   return chooseAddresses(requested, { interfaces: networkInterfaces(), routes });
 }
 
-/** The current resource usage of the machine. */
+/** The current resource usage of the host. */
 export interface HostUsage {
   readonly availableMemoryBytes: () => number;
   readonly diskUse: (directory: string) => DiskUse;
   /** The processes and threads that can still be started, and the most that the kernel allows. */
   readonly processIds: () => { readonly available: number; readonly capacity: number };
   readonly networkCounters: (pid: number | 'self') => readonly NetworkCounters[];
-  /** How much tasks of the whole machine wait. */
+  /** Pressure stall information for the whole host. */
   readonly pressures: () => Pressures;
-  /** Returns the path of a block device by the kernel's numbers, such as 254:0. */
+  /** Returns the path of a block device by its major and minor number, such as 254:0. */
   readonly deviceName: (device: string) => string;
   readonly openFiles: (pids: readonly number[]) => Promise<OpenFiles>;
   readonly systemCgroups: () => SystemCgroupNames;
 }
 
 export interface DiskUse {
-  /** The number of the file system: folders with different ones are on different disks. */
+  /** The device ID, which differs between file systems. */
   readonly device: number;
   readonly usedShare: number;
-  /** Of the inodes; 0 if the file system makes them as needed. */
+  /** The inode capacity, or 0 if the file system allocates inodes dynamically. */
   readonly inodes: number;
   readonly freeInodes: number;
   readonly capacityBytes: number;
@@ -152,7 +154,7 @@ export function processIds(): { readonly available: number; readonly capacity: n
   return { available: capacity - running, capacity };
 }
 
-/** A device that was removed keeps its numbers as a name. */
+/** Falls back to the device numbers if the device was removed. */
 export function blockDeviceName(device: string): string {
   try {
     return `/dev/${path.basename(readlinkSync(`/sys/dev/block/${device}`))}`;

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** What a network interface has received and sent since it exists. */
+/** The cumulative counters of a network interface. */
 export interface NetworkCounters {
   readonly name: string;
   readonly rxBytes: number;
@@ -13,7 +13,7 @@ export interface NetworkCounters {
   readonly txDropped: number;
 }
 
-/** The loopback, and the node's ends of the cables to containers: what passes there is counted at the other end. */
+/** Skips the loopback and the host side of veth pairs, whose traffic is counted in the pod. */
 const uncounted = /^(lo$|veth|docker|nerdctl)/;
 
 /** Parses /proc/PID/net/dev: eight columns of what was received, then eight of what was sent. */
@@ -31,7 +31,7 @@ export function parseNetDev(text: string): readonly NetworkCounters[] {
     });
 }
 
-/** Returns the interfaces that a process sees; none if it has ended. */
+/** Returns the interfaces in a process's network namespace, or none if it has exited. */
 export function networkCounters(pid: number | 'self'): readonly NetworkCounters[] {
   try {
     return parseNetDev(readFileSync(`/proc/${pid}/net/dev`, 'utf8'));

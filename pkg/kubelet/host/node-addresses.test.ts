@@ -21,7 +21,7 @@ const withoutIpv4: HostNetwork = {
   routes: { IPv4: '', IPv6: '' },
 };
 
-test('addresses that were asked for are taken as they are', () => {
+test('uses requested addresses unchanged', () => {
   expect(chooseAddresses(['192.0.2.10', '2001:db8::10'], hostInfo)).toEqual(['192.0.2.10', '2001:db8::10']);
 });
 
@@ -33,7 +33,7 @@ test('an unspecified address chooses the family, not the address', () => {
   ]);
 });
 
-test('a machine without IPv4 has its IPv6 address', () => {
+test('a host without IPv4 uses its IPv6 address', () => {
   expect(chooseAddresses([], withoutIpv4)).toEqual(['2001:db8::10']);
   expect(chooseAddresses([], { ...withoutIpv4, interfaces: { lo: hostInfo.interfaces['lo'] } })).toEqual([]);
 });

@@ -15,8 +15,8 @@ const unspecified = new Map<string, readonly Family[]>([
 ]);
 
 /**
- * Returns the node's addresses: those that were asked for, else that of the default route's interface, else the first that
- * others can reach. IPv4 comes first, unless `::` was asked for.
+ * Returns the node's addresses: the requested ones, or else that of the default route's interface, or else the first
+ * routable one. IPv4 is preferred unless `::` was requested.
  */
 export function chooseAddresses(requested: readonly string[], network: HostNetwork): readonly string[] {
   const families = unspecified.get(requested[0] ?? '');

@@ -2,7 +2,7 @@ import { openSync, closeSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { countOpenFiles } from './open-files.ts';
 
-test('the open files and sockets of processes, of which one has ended', async () => {
+test('counts open files and sockets, ignoring an exited process', async () => {
   const before = await countOpenFiles([process.pid]);
   const file = openSync('/dev/null', 'r');
   const server = createServer();

@@ -7,7 +7,7 @@ export interface OpenFiles {
   readonly sockets: number;
 }
 
-/** Counts the open files of these processes. One that has ended has none. */
+/** Counts the open files of these processes. Exited processes count as zero. */
 export async function countOpenFiles(pids: readonly number[], procDir = '/proc'): Promise<OpenFiles> {
   let [descriptors, sockets] = [0, 0];
   for (const pid of pids) {

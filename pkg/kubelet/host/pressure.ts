@@ -18,26 +18,28 @@ export interface WaitingTimes {
 /** The kernel's pressure stall information by resource. Those that it does not measure are absent. */
 export type Pressures = Readonly<Partial<Record<'cpu' | 'memory' | 'io', WaitingTimes>>>;
 
-/** `folder`: of a cgroup in the tree of v2. */
+/** `directory` is a cgroup in the v2 hierarchy. */
 export function readCgroupPressures(directory: string | undefined): Pressures {
   return directory === undefined ? {} : readPressures((resource) => path.join(directory, `${resource}.pressure`));
 }
 
-/** Reads the file of each resource, of a cgroup or of the whole machine. */
+/** Reads the pressure file of each resource, for a cgroup or the whole host. */
 export function readPressures(fileOf: (resource: string) => string): Pressures {
   return Object.fromEntries(
     (['cpu', 'memory', 'io'] as const).flatMap((resource) => {
       try {
         return [[resource, parsePressure(readFileSync(fileOf(resource), 'utf8'))]];
       } catch {
-        // The kernel was built or started without it, or the cgroup is gone.
+        // PSI is disabled in the kernel, or the cgroup is gone.
         return [];
       }
     }),
   );
 }
 
-/** Parses lines like "some avg10=1.50 avg60=0.80 avg300=0.10 total=12345". Older kernels have no `full` for processors. */
+/**
+ * Parses lines like "some avg10=1.50 avg60=0.80 avg300=0.10 total=12345". Older kernels have no `full` line for CPU.
+ */
 export function parsePressure(text: string): WaitingTimes {
   const line = (kind: string): WaitingTime => {
     const words = text

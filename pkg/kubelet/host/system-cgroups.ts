@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** The cgroups of the programs that run the pods. Absent if a program has none of its own. */
+/** The cgroups of the kubelet and the runtime. Absent if the process has no cgroup of its own. */
 export interface SystemCgroupNames {
   readonly kubelet?: string;
   readonly runtime?: string;
@@ -12,21 +12,21 @@ export class SystemCgroups {
   readonly #runtimeName: string;
   readonly #procDir: string;
   #runtimePid: string | undefined;
-  /** Runtimes name their socket after their program: unix:///run/containerd/containerd.sock. */
+  /** A runtime's socket is named after its binary, as in unix:///run/containerd/containerd.sock. */
   constructor(runtimeEndpoint: string, procDir = '/proc') {
     this.#runtimeName = path.basename(runtimeEndpoint, '.sock');
     this.#procDir = procDir;
   }
 
   names(): SystemCgroupNames {
-    // The whole of /proc is read once for each process of the runtime.
+    // Scan /proc only when the runtime's PID has changed.
     if (this.#runtimePid === undefined || !this.#isRuntime(this.#runtimePid))
       this.#runtimePid = readdirSync(this.#procDir).find((entry) => /^\d+$/.test(entry) && this.#isRuntime(entry));
     const [kubelet, runtime] = [this.#cgroupOf('self'), this.#cgroupOf(this.#runtimePid)];
     return { ...(kubelet === undefined ? {} : { kubelet }), ...(runtime === undefined ? {} : { runtime }) };
   }
 
-  /** The kernel keeps the first 15 characters of a program's name. */
+  /** The kernel truncates process names to 15 characters. */
   #isRuntime(pid: string): boolean {
     return this.#read(pid, 'comm').trim() === this.#runtimeName.slice(0, 15);
   }
@@ -38,7 +38,7 @@ export class SystemCgroups {
     return name === undefined || name === '/' || name.startsWith('/..') ? undefined : name;
   }
 
-  /** A process that ends meanwhile has no name. */
+  /** A process that has exited has no name. */
   #read(pid: string, file: string): string {
     try {
       return readFileSync(path.join(this.#procDir, pid, file), 'utf8');

@@ -14,7 +14,7 @@ afterEach(() => rmSync(directory, { recursive: true }));
 const clock = new VirtualClock();
 const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
 
-/** A program that notes what it is asked and writes `answer`. */
+/** A provider binary that records its request and prints the given response. */
 function command(name: string, reply: string): void {
   const file = path.join(directory, name);
   writeFileSync(
@@ -38,7 +38,7 @@ const response = (more: object): string =>
   JSON.stringify({ kind: 'CredentialProviderResponse', apiVersion, cacheKeyType: 'Registry', ...more });
 const auth = { 'a.example.io': { username: 'u', password: 'p' }, 'b.example.io': { username: 'other', password: '' } };
 
-test('a provider is asked once for a registry until its answer is too old', async () => {
+test("caches a provider's response per registry until it expires", async () => {
   command('vault', response({ auth }));
   const providers = providersOf(config({ args: ['get'], env: [{ name: 'WHO', value: 'kubelet' }] }));
   const found = [{ username: 'u', password: 'p' }];
@@ -52,7 +52,7 @@ test('a provider is asked once for a registry until its answer is too old', asyn
   expect(readFileSync(`${directory}/asked`, 'utf8').trim().split('\n')).toHaveLength(2);
 });
 
-test('a provider that fails, or answers in another version, has nothing', async () => {
+test('a provider that fails or uses another API version yields no credentials', async () => {
   command('vault', response({ auth, apiVersion: 'credentialprovider.kubelet.k8s.io/v1beta1' }));
   expect(await providersOf(config({})).credentials('a.example.io/app:1')).toEqual([]);
   command('vault', 'no answer');
@@ -63,10 +63,10 @@ test.each([
   [{ name: 'a/b' }, 'providers.name: "a/b" must be'],
   [{ matchImages: [] }, 'providers.matchImages of vault: at least one is required'],
   [{ defaultCacheDuration: undefined }, 'providers.defaultCacheDuration of vault: required'],
-  [{ tokenAttributes: { cacheType: 'Token' } }, 'tokens of service accounts are not passed on'],
+  [{ tokenAttributes: { cacheType: 'Token' } }, 'service account tokens are not supported'],
   [{ name: 'missing' }, 'missing did not exist'],
   [{ apiversion: 'v1' }, 'providers.apiversion of vault: unknown field'],
-])('%j is refused: %s', (provider, message) => {
+])('rejects %j: %s', (provider, message) => {
   command('vault', '');
   expect(() => readProviderConfig(config(provider), directory)).toThrow(message);
 });
@@ -85,7 +85,7 @@ test("the node's own credentials are those of the first config.json, read for ea
   expect(await nodeCredentials(directories, 'b.example.io/app:1')).toEqual([]);
 });
 
-test('pods that start together share one run of a provider, whose keys may be URLs or null', async () => {
+test('concurrent pulls share one provider run, whose keys may be URLs or null', async () => {
   command('vault', response({ auth: { 'https://a.example.io/v2/': auth['a.example.io'], '*.example.io': null } }));
   const providers = providersOf(config({}));
   const found = await Promise.all([1, 2, 3].map(() => providers.credentials('a.example.io/app:1')));

@@ -9,14 +9,14 @@ import { withoutTag } from '../../cri/client/image-name.ts';
 import { keyringEntries, lookUp, matchesImage } from './docker-config.ts';
 import type { CredentialProvider } from './provider-config.ts';
 
-/** The limit of upstream: a program may have to repeat a request. */
+/** The upstream timeout. A provider may need to retry a request. */
 const runMsMax = 60_000;
 const responseBytesMax = 1024 * 1024;
 
 interface Answer {
   readonly cacheKeyType?: string;
   readonly cacheDuration?: string;
-  /** By the images that they are for. */
+  /** Keyed by image pattern. */
   readonly auth?: JsonValue;
 }
 interface Cached {
@@ -24,14 +24,17 @@ interface Cached {
   readonly untilMs: number;
 }
 
-/** Runs the programs of a CredentialProviderConfig, which know credentials that change, such as those of clouds. */
+/**
+ * Runs the plugins of a CredentialProviderConfig, which supply short-lived credentials such as those of cloud
+ * registries.
+ */
 export class CredentialProviders {
   readonly #providers: readonly CredentialProvider[];
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** By provider and what its answer holds for: an image, a registry or everything. */
+  /** Keyed by provider and cache key type: image, registry or global. */
   readonly #cache = new Map<string, Cached>();
-  /** By provider and image. Pods that start together share one run of the program. */
+  /** Keyed by provider and image, so that concurrent pulls share one plugin run. */
   readonly #running = new Map<string, Promise<Answer>>();
   constructor(
     providers: readonly CredentialProvider[],
@@ -42,9 +45,9 @@ export class CredentialProviders {
     this.#logger = logger;
   }
 
-  /** Returns the credentials for an image, by its full name. A provider that fails has none, and is named in the log. */
+  /** Returns the credentials for a fully qualified image. A failing provider is logged and skipped. */
   async credentials(fullName: string): Promise<readonly AuthConfig[]> {
-    // As upstream's kubelet asks: one answer is for all versions of an image.
+    // As upstream does, omit the tag, so that one response covers all versions of the image.
     const image = withoutTag(fullName);
     const requested = this.#providers.filter(({ matchImages }) =>
       matchImages.some((pattern) => matchesImage(pattern, image)),
@@ -54,7 +57,7 @@ export class CredentialProviders {
         this.#request(provider, image).catch((err: unknown) => {
           this.#logger.warn(
             { provider: provider.name, image, cause: errorMessage(err) },
-            'a credential provider failed',
+            'credential provider failed',
           );
           return {} as Answer;
         }),
@@ -86,7 +89,7 @@ export class CredentialProviders {
   }
 }
 
-/** The program gets a CredentialProviderRequest and writes a CredentialProviderResponse, which errors must not repeat. */
+/** Sends a CredentialProviderRequest and reads a CredentialProviderResponse. Errors must never include the response. */
 function run({ program, args, env, apiVersion }: CredentialProvider, image: string): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const limits = { timeout: runMsMax, killSignal: 'SIGKILL' as const, maxBuffer: responseBytesMax };
@@ -94,18 +97,18 @@ function run({ program, args, env, apiVersion }: CredentialProvider, image: stri
     const child = execFile(program, args, options, (err, stdout, stderr) => {
       if (err !== null) {
         const why =
-          err.killed === true ? `it took longer than ${runMsMax / 1000} s` : `it ended with ${String(err.code)}`;
+          err.killed === true ? `timed out after ${runMsMax / 1000} s` : `exited with code ${String(err.code)}`;
         reject(new Error(`${why}: ${stderr.trim()}`));
         return;
       }
       const answer = parsed(stdout);
       if (!isJsonObject(answer) || answer['kind'] !== 'CredentialProviderResponse')
-        reject(new Error('it did not write a CredentialProviderResponse'));
+        reject(new Error('the output is not a CredentialProviderResponse'));
       else if (answer['apiVersion'] !== apiVersion)
-        reject(new Error(`it answered in ${String(answer['apiVersion'])} where ${apiVersion} is configured`));
+        reject(new Error(`the response has apiVersion ${String(answer['apiVersion'])}, expected ${apiVersion}`));
       else resolve(answer as Answer);
     });
-    // A program that does not read its request may have ended.
+    // The plugin may exit without reading its request.
     child.stdin?.on('error', () => undefined);
     child.stdin?.end(JSON.stringify({ kind: 'CredentialProviderRequest', apiVersion, image }));
   });

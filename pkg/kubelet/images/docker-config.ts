@@ -5,11 +5,14 @@ import type { AuthConfig } from '../../cri/client/messages.ts';
 export interface KeyringEntry {
   /** The key in a Docker configuration, such as https://index.docker.io/v1/ or *.example.io/team. */
   readonly server: string;
-  /** It has no `server_address`: containerd drops credentials unless that is a URL of the very host that it asks. */
+  /**
+   * Has no `server_address`, because containerd drops credentials unless it is a URL of exactly the host being
+   * contacted.
+   */
   readonly auth: AuthConfig;
 }
 
-/** Go matches the names of JSON fields in any case. */
+/** Go matches JSON field names case-insensitively. */
 function field(object: JsonObject, name: string): JsonValue | undefined {
   return object[name] ?? Object.entries(object).find(([key]) => key.toLowerCase() === name)?.[1];
 }

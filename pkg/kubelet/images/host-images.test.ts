@@ -49,7 +49,7 @@ test('with outbound access, a built-in image on the node counts as absent', asyn
   expect(await start(false, 'real', 'Never')).toEqual(['none', 'Warning ErrImageNeverPull']);
 });
 
-test('a pull that gives the built-in image ends in a warning', async () => {
+test('warns when a pull returns the built-in image', async () => {
   expect(await start(false, 'built')).toEqual(['built', 'Normal Pulling', 'Normal Pulled', 'Warning BuiltInImage']);
 });
 
@@ -59,7 +59,7 @@ test('a built-in image replaces a pull that cannot connect, but not one that the
   expect(await start(false, rejected)).toEqual(['none', 'Normal Pulling', 'Warning Failed']);
 });
 
-test('the host is asked for the login of a registry, and a failure means no login', async () => {
+test('fetches registry credentials from the host, and continues without them on failure', async () => {
   const server = createServer(({ url, headers }, response) => {
     const isKnown = headers['x-coxswain-machine'] === 'k' && url === '/credentials?registry=r.test%3A5000';
     response.writeHead(isKnown ? 200 : 403).end('{"auths":{"r.test:5000":{"username":"u","password":"p"}}}');

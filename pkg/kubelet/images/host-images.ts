@@ -14,10 +14,10 @@ interface Settings {
   readonly credentials?: { readonly url: string; readonly key: string };
 }
 
-/** Longer than the host gives a credential helper. */
+/** Longer than the host's timeout for a credential helper. */
 const askMsMax = 40_000;
 
-/** What the host of a local cluster tells a node about images. On any other node, the file is absent. */
+/** Image settings that the host of a local cluster passes to a node. On other nodes, the file is absent. */
 export class HostImages {
   readonly #file: string;
   readonly #logger: Logger;
@@ -41,7 +41,7 @@ export class HostImages {
     return builtIn?.[fullName]?.includes(id) === true ? { offline } : undefined;
   }
 
-  /** Returns the host user's login for an image's registry. It is asked for at each pull, and never stored. */
+  /** Returns the host user's credentials for an image's registry. They are fetched for each pull and never stored. */
   async credentials(fullName: string): Promise<readonly AuthConfig[]> {
     const { credentials } = await this.#settings();
     if (credentials === undefined) return [];
@@ -52,7 +52,7 @@ export class HostImages {
         const headers = { 'x-coxswain-machine': credentials.key };
         get(url, { headers, agent: false, signal: AbortSignal.timeout(askMsMax) }, (response) => {
           if (response.statusCode === 200) resolve(text(response));
-          else response.destroy(new Error(`the host answered ${response.statusCode}`)).on('error', reject);
+          else response.destroy(new Error(`the host responded with status ${response.statusCode}`)).on('error', reject);
         }).on('error', reject);
       });
       return lookUp(dockerConfigEntries(config, true) ?? [], fullName).map(({ auth }) => auth);

@@ -9,7 +9,10 @@ interface Rig {
   readonly clock: VirtualClock;
 }
 
-/** Three unused images on a disk that has to lose one; `foreign` belongs to a container that is not the kubelet's. */
+/**
+ * Three unused images on a disk where one must be removed. `foreign` is used by a container that the kubelet does not
+ * manage.
+ */
 async function rig(imageMaximumGcAgeMs: number, disk = { availableBytes: 1.4e9, capacityBytes: 10e9 }): Promise<Rig> {
   const removed: string[] = [];
   const warnings: string[] = [];
@@ -46,7 +49,7 @@ async function rig(imageMaximumGcAgeMs: number, disk = { availableBytes: 1.4e9, 
   return { collector: made, removed, warnings, clock };
 }
 
-test('an image that cannot be removed does not keep the others, and frees no space', async () => {
+test('an image that cannot be removed frees no space and does not block the others', async () => {
   const { collector, removed } = await rig(Infinity);
   await expect(collector.collect()).rejects.toThrow(
     'errors in image deletion: [the image is used by a running container]',
@@ -57,7 +60,7 @@ test('an image that cannot be removed does not keep the others, and frees no spa
   expect(all).toEqual(['old', 'recent']);
 });
 
-test('no image is too old before the kubelet is', async () => {
+test('no image exceeds the maximum age before the kubelet does', async () => {
   const { collector, removed, clock } = await rig(2000, { availableBytes: 9e9, capacityBytes: 10e9 });
   await collector.collect();
   expect(removed).toEqual([]);
@@ -66,7 +69,7 @@ test('no image is too old before the kubelet is', async () => {
   expect(removed).toEqual(['old', 'recent']);
 });
 
-test('the node says that its disk stays full, and that collecting keeps failing', async () => {
+test('records events when the disk stays full and collection keeps failing', async () => {
   const full = await rig(500, { availableBytes: 0, capacityBytes: 10e9 });
   const message =
     "Insufficient free disk space on the node's image filesystem (100% of 9.3 GiB used). Failed to free sufficient " +

@@ -20,7 +20,7 @@ export interface ImageCollectorDeps {
   /** The full names of images that pods use as volumes. */
   readonly volumeImages: () => readonly string[];
   readonly onImagesRemoved: () => void;
-  /** Tells people who look at the node. */
+  /** Records a warning event on the node. */
   readonly warn: (reason: string, message: string) => void;
   readonly pullRecords?: Pick<PullRecords, 'begin' | 'prune'>;
 }
@@ -35,7 +35,7 @@ export class ImageCollector {
     this.#deps = deps;
   }
 
-  /** Call at the start: what is there already counts as old, so that it can be removed when the disk is full. */
+  /** Call this at startup. Existing images count as old, so they can be removed when the disk is full. */
   async begin(): Promise<void> {
     this.#beganMs = this.#deps.clock.nowMs();
     const images = await this.#deps.cri.listImages();
@@ -44,8 +44,9 @@ export class ImageCollector {
   }
 
   /**
-   * Removes images that were not used for long, and others if their disk is too full. Rejects if that does not help; the
-   * node's events report it from the second time on, as the first may come before the runtime has measured its disk.
+   * Removes images past the maximum age, and more if disk usage is above the threshold. Rejects if that is not enough.
+   * An event is recorded only from the second failure on, because the runtime may not have measured its disk the first
+   * time.
    */
   async collect(): Promise<void> {
     const { imageGcHighPercent, imageMaximumGcAgeMs } = this.#deps.settings;
@@ -65,7 +66,7 @@ export class ImageCollector {
     const nowMs = clock.nowMs();
     const [uses, filesystems] = [await this.#uses(nowMs), await cri.imageFilesystems()];
     const old = outdatedImages(uses, nowMs, settings.imageMaximumGcAgeMs, this.#beganMs);
-    for (const { image } of old) await this.#remove(image.id, 'removed an image that was not used for long');
+    for (const { image } of old) await this.#remove(image.id, 'removed an image that exceeded the maximum age');
     if (old.length > 0) onImagesRemoved();
     const disk = usage.diskUse(filesystems[0]?.mountpoint ?? rootDir);
     if (disk.capacityBytes === 0) {
@@ -123,12 +124,12 @@ export class ImageCollector {
     });
   }
 
-  /** Returns the reason if the image cannot be removed, such as a container that is not the kubelet's. Others can. */
+  /** Returns the error message if the image cannot be removed, for example because an unmanaged container uses it. */
   async #remove(id: string, message: string): Promise<string | undefined> {
     try {
       await this.#deps.cri.removeImage(id);
     } catch (err) {
-      this.#deps.logger.warn({ image: id, cause: errorMessage(err) }, 'an unused image cannot be removed');
+      this.#deps.logger.warn({ image: id, cause: errorMessage(err) }, 'failed to remove unused image');
       return errorMessage(err);
     }
     this.#images.delete(id);

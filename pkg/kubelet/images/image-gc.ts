@@ -12,9 +12,9 @@ export interface ImageUse {
 const isRemovable = ({ inUse, image }: ImageUse): boolean => !inUse && !image.pinned;
 
 /**
- * Returns the images that no container has used for longer than the maximum age. None before the kubelet, which began at
- * `beganMs`, is older than that itself: it does not know when they were used. After that, an image that it never saw in
- * use is too old, however recently it was pulled.
+ * Returns the images that have been unused for longer than the maximum age. Returns none until the kubelet, started at
+ * `beganMs`, is that old itself, because earlier use is unknown. After that, an image never seen in use is outdated,
+ * however recently it was pulled.
  */
 export function outdatedImages(
   images: readonly ImageUse[],
@@ -26,7 +26,7 @@ export function outdatedImages(
   return images.filter((use) => isRemovable(use) && nowMs - (use.lastUsedMs ?? -Infinity) > maximumAgeMs);
 }
 
-/** Returns the images that can go, the longest unused first: none in use, pinned or younger than the minimum age. */
+/** Returns the removable images, least recently used first. Excludes those in use, pinned or below the minimum age. */
 export function removableImages(
   images: readonly ImageUse[],
   nowMs: number,
@@ -46,7 +46,7 @@ type Disk = Pick<DiskUse, 'availableBytes' | 'capacityBytes'>;
 const usedPercent = ({ availableBytes, capacityBytes }: Disk): number =>
   100 - Math.floor((availableBytes * 100) / capacityBytes);
 
-/** Returns how much has to go from a disk that is too full, or undefined for one that is not. */
+/** Returns the bytes to free if disk usage is above the threshold, otherwise undefined. */
 export function bytesToFree(
   disk: Disk,
   { imageGcHighPercent, imageGcLowPercent }: Readonly<Record<'imageGcHighPercent' | 'imageGcLowPercent', number>>,
@@ -62,7 +62,7 @@ function sizeText(bytes: number): string {
   return power === 0 ? `${bytes} B` : `${(bytes / 1024 ** power).toFixed(1)} ${sizeUnits[power - 1] ?? ''}`;
 }
 
-/** Says that the disk is still too full after `freed` bytes of images have gone. */
+/** Returns the message for a disk that is still too full after `freed` bytes of images were removed. */
 export function fullDiskMessage(disk: Disk, freed: number): string {
   return (
     `Insufficient free disk space on the node's image filesystem (${usedPercent(disk)}% of ` +

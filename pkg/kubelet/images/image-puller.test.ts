@@ -14,7 +14,7 @@ import type { PullCredential } from './pull-secrets.ts';
 
 const waiting = { signal: new AbortController().signal };
 
-test('the events of a long pull say how much of the image has arrived', async () => {
+test('events report the progress of a long pull', async () => {
   const clock = new VirtualClock();
   const messages: string[] = [];
   const events = new PodEvents(clock);
@@ -77,7 +77,7 @@ test('the events of a long pull say how much of the image has arrived', async ()
   ]);
 });
 
-test('a private image on the node is pulled again for a pod with other credentials, and refused without', async () => {
+test('a cached private image is pulled again for a pod with other credentials, and denied without any', async () => {
   const clock = new VirtualClock();
   const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
   const requested: (string | undefined)[] = [];
@@ -133,7 +133,7 @@ test('a private image on the node is pulled again for a pod with other credentia
   rmSync(directory, { recursive: true });
 });
 
-test('a pull is cancelled when no pod waits for it any more, and makes room for the next', async () => {
+test('a pull is cancelled when no pod waits for it, which frees its slot', async () => {
   const clock = new VirtualClock();
   const cancelled: string[] = [];
   const cri = {

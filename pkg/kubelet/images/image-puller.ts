@@ -25,15 +25,15 @@ export type ImageFailureReason =
   | 'RegistryUnavailable'
   | 'SignatureValidationFailed';
 
-/** Failures that a runtime names at the beginning of its message. */
+/** Failure reasons that a runtime puts at the start of its error message. */
 const namedFailures = [
   ['RegistryUnavailable', 'the registry is unavailable'],
   ['SignatureValidationFailed', 'the signature validation failed'],
 ] as const;
-/** In front of a runtime's message; left out of events. */
+/** A prefix of runtime errors that is omitted from events. */
 const unknownStatus = 'rpc error: code = Unknown desc = ';
 
-/** How Go programs report that they could not connect, directly or through a proxy. */
+/** Matches Go's connection errors, both direct and through a proxy. */
 const unreachable = /dial tcp|no such host|i\/o timeout|TLS handshake timeout|proxyconnect|the host cannot reach/;
 
 /** An image is not available. Contains the reason and message for the container's status. */
@@ -56,15 +56,15 @@ export interface PullableImage {
   readonly username: string;
 }
 
-/** How often there is an event with the progress of a pull. */
+/** The interval between pull progress events. */
 const progressMs = 15_000;
 const megabyte = 1e6;
 
 interface Pulled {
   readonly ref: string;
-  /** What the registry accepted; undefined if it asked for nothing. */
+  /** The credential that the registry accepted, or undefined for an anonymous pull. */
   readonly used: PullCredential | undefined;
-  /** Without the wait for other pulls. */
+  /** Excludes time spent queued behind other pulls. */
   readonly tookMs: number;
 }
 
@@ -144,8 +144,8 @@ export class ImagePuller {
     const policy = container.imagePullPolicy ?? (full.endsWith(':latest') ? 'Always' : 'IfNotPresent');
     const mayUse = async ({ id }: Image): Promise<boolean> =>
       this.#records === undefined || this.#records.mayUse(image, id, credentials);
-    // Unless the cluster is offline, a built-in image does not stand for its name: only a pull can tell whether the
-    // registry is reachable.
+    // Unless the cluster is offline, treat a built-in image as absent: only a pull shows whether the registry is
+    // reachable.
     const builtIn = present && (await this.#hostImages?.builtIn(full, present.id));
     if (present !== undefined && policy !== 'Always' && builtIn?.offline !== false && (await mayUse(present))) {
       this.#events.container(
@@ -259,13 +259,13 @@ export class ImagePuller {
     }
   }
 
-  /** A pull that was cancelled or that failed late may have stored a private image all the same. */
+  /** A pull that was cancelled or failed late may still have stored a private image. */
   async #restrictLeftover(full: string, formerId: string | undefined): Promise<void> {
     const left = await this.#cri.imageStatus(full).catch(() => undefined);
     if (left !== undefined && left.id !== formerId) await this.#records?.restrict(left.id);
   }
 
-  /** Records how much of a large image has arrived. Returns a function that ends it. */
+  /** Records progress events for a long pull. Returns a function that stops them. */
   #reportProgress(pod: Pod, container: Container, image: string, full: string): () => void {
     let timer: Timer;
     let ended = false;
@@ -305,9 +305,9 @@ export class ImagePuller {
     } finally {
       pulling.pods--;
       if (pulling.pods === 0) {
-        // The next pod begins anew.
+        // The next pod starts a new pull.
         if (this.#pulling.get(key) === pulling) this.#pulling.delete(key);
-        pulling.cancel.abort(new Error('no pod waits for the image any more'));
+        pulling.cancel.abort(new Error('no pod is waiting for the image'));
       }
     }
   }

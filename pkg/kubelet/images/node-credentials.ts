@@ -4,9 +4,9 @@ import type { AuthConfig } from '../../cri/client/messages.ts';
 import { dockerConfigEntries, lookUp } from './docker-config.ts';
 
 /**
- * Returns the credentials for an image, by its full name, that an administrator has put on the node, the most specific
- * first. They are in the first of these directories that has a valid config.json, or else a .dockercfg. The file is read
- * for each pull, so that a new password needs no restart.
+ * Returns the node-level credentials for a fully qualified image, most specific first. They come from the first
+ * directory with a valid config.json, or else a .dockercfg. The file is read on each pull, so a new password needs no
+ * restart.
  */
 export async function nodeCredentials(directories: readonly string[], image: string): Promise<readonly AuthConfig[]> {
   for (const name of ['config.json', '.dockercfg'])

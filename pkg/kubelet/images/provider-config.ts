@@ -6,7 +6,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { parseDurationMs } from '../../base/duration.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
-/** A program that gives credentials for the images of some registries. */
+/** A plugin that provides credentials for some registries. */
 export interface CredentialProvider {
   readonly name: string;
   readonly program: string;
@@ -21,8 +21,8 @@ const versions = ['v1', 'v1beta1', 'v1alpha1'];
 const fields = new Set(['name', 'matchImages', 'defaultCacheDuration', 'apiVersion', 'args', 'env', 'tokenAttributes']);
 
 /**
- * Reads a CredentialProviderConfig, or all of a folder in the order of their names. Throws KubeletError `badConfig` that
- * names the file and the field.
+ * Reads a CredentialProviderConfig, or a directory of them in alphabetical order. Throws KubeletError `badConfig` with
+ * the file and field.
  */
 export function readProviderConfig(file: string, binDir: string): readonly CredentialProvider[] {
   const providers = new Map<string, CredentialProvider>();
@@ -37,7 +37,7 @@ export function readProviderConfig(file: string, binDir: string): readonly Crede
     }
     const { kind, apiVersion, providers: rows } = isJsonObject(config) ? config : ({} as JsonObject);
     if (kind !== 'CredentialProviderConfig' || !versions.some((row) => apiVersion === `kubelet.config.k8s.io/${row}`))
-      throw fail('it needs kind: CredentialProviderConfig and apiVersion: kubelet.config.k8s.io/v1');
+      throw fail('expected kind: CredentialProviderConfig and apiVersion: kubelet.config.k8s.io/v1');
     if (!Array.isArray(rows) || rows.length === 0) throw fail('providers: at least one is required');
     for (const row of rows as readonly JsonValue[]) {
       if (!isJsonObject(row)) throw fail('providers: must be objects');
@@ -65,11 +65,11 @@ function filesOf(file: string): readonly string[] {
 function providerOf(row: JsonObject, binDir: string, fail: (problem: string) => KubeletError): CredentialProvider {
   const { name, apiVersion, defaultCacheDuration } = row;
   if (typeof name !== 'string' || !/^[^/ ]+$/.test(name) || name === '.' || name === '..')
-    throw fail(`providers.name: ${JSON.stringify(name)} must be the name of a program, without "/" and spaces`);
+    throw fail(`providers.name: ${JSON.stringify(name)} must be a binary name without "/" or spaces`);
   const invalid = (field: string, problem: string): KubeletError => fail(`providers.${field} of ${name}: ${problem}`);
   for (const field of Object.keys(row)) if (!fields.has(field)) throw invalid(field, 'unknown field');
   if (row['tokenAttributes'] !== undefined && row['tokenAttributes'] !== null)
-    throw invalid('tokenAttributes', 'tokens of service accounts are not passed on by this kubelet');
+    throw invalid('tokenAttributes', 'service account tokens are not supported by this kubelet');
   if (!versions.some((version) => apiVersion === `credentialprovider.kubelet.k8s.io/${version}`))
     throw invalid('apiVersion', `${JSON.stringify(apiVersion)} must be credentialprovider.kubelet.k8s.io/v1`);
   const matchImages = textsOf(row['matchImages']);

@@ -29,7 +29,7 @@ async function pull(by: PullRecords, id: string, used: PullCredential | undefine
   await by.ended(image, { id, used });
 }
 
-test('a private image is for pods with the Secret that it was pulled with, or the same credentials', async () => {
+test('a private image is available to pods with the same Secret or the same credentials', async () => {
   await pull(records(), 'id', from('a', 'right'));
   const later = records();
   expect(await later.mayUse(image, 'id', [])).toBe(false);
@@ -42,14 +42,14 @@ test('a private image is for pods with the Secret that it was pulled with, or th
   expect(await later.mayUse('other.example/copy:1', 'id', [from('a', 'right')])).toBe(false);
 });
 
-test('an image that was pulled without a Secret is for all pods, as is one that the kubelet did not pull', async () => {
+test('an image pulled without a Secret, or preloaded, is available to all pods', async () => {
   const own = records();
   await pull(own, 'id', { auth: { username: 'node' } });
   expect(await own.mayUse(image, 'id', [])).toBe(true);
   expect(await own.mayUse(image, 'preloaded', [])).toBe(true);
 });
 
-test('an image whose pull was cut off does not count as preloaded', async () => {
+test('an image whose pull was interrupted does not count as preloaded', async () => {
   await records().begun(image);
   const next = records();
   expect(await next.mayUse(image, 'id', [])).toBe(false);
@@ -58,7 +58,7 @@ test('an image whose pull was cut off does not count as preloaded', async () => 
   expect(await next.mayUse(image, 'id', [])).toBe(false);
 });
 
-test('a failed pull leaves nothing, a damaged record proves nothing', async () => {
+test('a failed pull leaves no record, and a corrupt record grants nothing', async () => {
   const own = records();
   await own.begun(image);
   await own.ended(image);
@@ -79,7 +79,7 @@ test('the other policies', async () => {
   expect(await some.mayUse('busybox:1', 'preloaded', [])).toBe(false);
 });
 
-test('images that are gone are forgotten, unless they came meanwhile', async () => {
+test('prunes the records of removed images, except those pulled in the meantime', async () => {
   const own = records();
   await pull(own, 'gone', from('a', 'x'));
   await pull(own, 'there', from('a', 'x'));

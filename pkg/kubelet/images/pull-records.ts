@@ -36,22 +36,22 @@ interface PulledRecord {
 }
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1';
-/** More Secrets with the same credentials are recognised, but not noted. */
+/** Further Secrets with the same credentials are accepted but not recorded. */
 const secretsMax = 100;
 
 /**
- * Remembers with which credentials images were pulled: a private image that is on the node is only for pods that could
- * have pulled it themselves. Kept in files as upstream's kubelet has them, so that either goes on from the other's:
+ * Records the credentials with which images were pulled, so that a cached private image is available only to pods that
+ * could pull it themselves. The files have the upstream format, so either kubelet can read the other's:
  *
- *   pulling/sha256-HASH   written before a pull: without it, an image whose pull was cut off would count as preloaded
- *   pulled/sha256-HASH    who may use an image, by its id
+ *   pulling/sha256-HASH   written before a pull, so that an interrupted pull does not count as preloaded
+ *   pulled/sha256-HASH    who may use an image, by image ID
  */
 export class PullRecords {
   readonly #directory: string;
   readonly #rules: VerificationRules;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** How many pulls of an image are under way. */
+  /** The number of pulls in progress, by image. */
   readonly #pulling = new Map<string, number>();
   /** Pods that start together often pull the same image, and thus change the same files. */
   readonly #turns = new KeyedMutex();
@@ -66,7 +66,7 @@ export class PullRecords {
     this.#logger = logger;
   }
 
-  /** Call at the start. Images whose pull was cut off by the end of the last kubelet may be used by nobody yet. */
+  /** Call this at startup. Images whose pull was interrupted by a kubelet restart are restricted. */
   async begin(images: readonly Image[]): Promise<void> {
     for (const intent of await this.#all('pulling')) {
       const { image } = intent as { readonly image?: string };
@@ -78,7 +78,7 @@ export class PullRecords {
     }
   }
 
-  /** Notes an image that a pull left behind without a result, so that it does not count as preloaded. */
+  /** Restricts an image left behind by an incomplete pull, so that it does not count as preloaded. */
   async restrict(imageId: string): Promise<void> {
     await this.#turns.take(imageId, async () => {
       if ((await this.#read(imageId)) === undefined) await this.#write(this.#stamp(imageId));
@@ -114,8 +114,9 @@ export class PullRecords {
   }
 
   /**
-   * Call after `begun`. `pulled`: the image that is there now, and what the registry accepted; absent for a pull that has
-   * failed. If that cannot be noted, the image stays one whose pull is under way, which nobody may use unasked.
+   * Call this after `begun`. `pulled` is the resulting image and the accepted credential, and is absent if the pull
+   * failed. If the record cannot be written, the image stays marked as being pulled, so no pod can use it without
+   * authenticating.
    */
   async ended(
     image: string,
@@ -125,7 +126,7 @@ export class PullRecords {
       try {
         await this.#turns.take(pulled.id, () => this.#grant(image, pulled.id, pulled.used));
       } catch (err) {
-        this.#logger.error({ image, cause: errorMessage(err) }, 'it cannot be noted who may use an image');
+        this.#logger.error({ image, cause: errorMessage(err) }, 'failed to write image pull record');
         return;
       }
     }
@@ -137,7 +138,7 @@ export class PullRecords {
     }
   }
 
-  /** Notes who may use the image from now on: with credentials of a Secret those who have them, otherwise every pod. */
+  /** Grants access to the image: to holders of the credential if it came from a Secret, otherwise to all pods. */
   async #grant(image: string, imageId: string, used: PullCredential | undefined): Promise<void> {
     const known = await this.#read(imageId);
     const record = known === undefined || known === 'unreadable' ? this.#stamp(imageId) : known;
@@ -149,7 +150,7 @@ export class PullRecords {
     await this.#write({ ...this.#stamp(imageId), credentialMapping });
   }
 
-  /** Forgets images that are gone. Call with all images as they were at `sinceMs`. */
+  /** Removes the records of deleted images. Pass all images as of `sinceMs`. */
   async prune(imageIds: ReadonlySet<string>, sinceMs: number): Promise<void> {
     for (const row of await this.#all('pulled')) {
       const { imageRef, lastUpdatedTime } = row as Partial<PulledRecord>;
@@ -188,12 +189,12 @@ export class PullRecords {
     await mkdir(path.dirname(file), { recursive: true, mode: 0o700 });
     await writeStateFile(file, value);
   }
-  /** A file that cannot be read proves nothing: the image has to be pulled again. */
+  /** An unreadable record grants nothing, so the image is pulled again. */
   async #read(imageId: string): Promise<PulledRecord | 'unreadable' | undefined> {
     try {
       return (await readStateFile(this.#file('pulled', imageId))) as PulledRecord | undefined;
     } catch (err) {
-      this.#logger.warn({ image: imageId, cause: errorMessage(err) }, 'the record of a pulled image cannot be read');
+      this.#logger.warn({ image: imageId, cause: errorMessage(err) }, 'failed to read image pull record');
       return 'unreadable';
     }
   }

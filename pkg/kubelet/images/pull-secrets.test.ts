@@ -47,7 +47,7 @@ test('a key with many stars is matched without backtracking', () => {
   expect(tried(`${'a'.repeat(60)}.test/app`, `${'*a'.repeat(40)}b.test`)).toEqual([]);
 });
 
-test('field names have any case, and an identity token replaces its placeholder user', () => {
+test('field names are case-insensitive, and an identity token replaces its placeholder user', () => {
   const Auths = {
     'a.test': { Username: 'u', Password: 'p' },
     'b.test': { auth: Buffer.from('0000:').toString('base64'), identitytoken: 't' },

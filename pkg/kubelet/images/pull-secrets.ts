@@ -6,7 +6,7 @@ import type { PodEvents } from '../contracts/events.ts';
 import { podNamespace } from '../contracts/labels.ts';
 import { dockerConfigEntries, lookUp, type KeyringEntry } from './docker-config.ts';
 
-/** Credentials for a registry, and the Secret of the pod that they are from; without one, every pod has them. */
+/** Registry credentials and the pod's Secret that they came from. Without a Secret, they are node-wide. */
 export interface PullCredential {
   readonly auth: AuthConfig;
   readonly secret?: { readonly uid: string; readonly namespace: string; readonly name: string };

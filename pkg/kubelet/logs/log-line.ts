@@ -5,7 +5,7 @@ export interface LogLine {
   /** RFC 3339 with nanoseconds. */
   readonly time: string;
   readonly stream: 'stdout' | 'stderr';
-  /** What the container wrote, with its newline unless the line continues in the next record. */
+  /** The container's output, including the newline unless the line continues in the next record. */
   readonly content: Buffer;
 }
 

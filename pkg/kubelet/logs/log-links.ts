@@ -27,7 +27,7 @@ export async function linkLog(
   await symlink(file, link);
 }
 
-/** Makes links that a kubelet which was killed just after the start of a container has not made. */
+/** Creates links that are missing because the kubelet was killed right after starting a container. */
 export async function linkRunning(directory: string, states: readonly PodRuntimeState[]): Promise<void> {
   const present = new Set(await readdir(directory));
   for (const { name, namespace, containers } of states)

@@ -45,7 +45,7 @@ describe('readLog', () => {
   test('one stream', async () => expect(await read({ stream: 'stderr' })).toBe('two\n'));
 });
 
-test('tail gives no more lines than asked for while the container writes', async () => {
+test('tail returns no more lines than requested while the container writes', async () => {
   writeFileSync(file, `${at(1)} stdout F one\n${at(2)} stdout F two\n`);
   const options = { follow: false, timestamps: false, tailLines: 2 };
   const deps = { clock: new VirtualClock(), running: () => true };

@@ -60,7 +60,7 @@ export async function* readLog(
     let splitter = new LineSplitter();
     const buffer = Buffer.alloc(chunkBytes);
     let last = false;
-    // What the container writes meanwhile is more than was asked for.
+    // Ignore anything that the container writes after the request.
     let left = options.follow || options.tailLines === undefined ? Infinity : options.tailLines;
     while (!signal.aborted) {
       const { bytesRead } = await handle.read(buffer, 0, chunkBytes, position);
@@ -116,7 +116,7 @@ async function reopened(file: string, handle: FileHandle): Promise<FileHandle | 
 class Formatter {
   readonly #options: LogOptions;
   #bytesLeft: number;
-  /** A log that is not followed ends after the lines that were asked for, although the file may grow meanwhile. */
+  /** Without follow, output ends after the requested lines, even if the file grows. */
   #linesLeft: number;
   #parse: LogFormat | undefined;
   #midLine = false;

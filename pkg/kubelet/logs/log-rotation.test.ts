@@ -58,7 +58,7 @@ test('leftovers of an interrupted compression are removed', async () => {
   expect(existsSync(`${log}.20261120-135959.tmp`)).toBe(false);
 });
 
-test('a log that is there twice, because a compression was interrupted at its end, counts once', async () => {
+test('a log duplicated by an interrupted compression counts once', async () => {
   for (const name of ['20261120-135958.gz', '20261120-135959', '20261120-135959.gz'])
     writeFileSync(`${log}.${name}`, name);
   writeFileSync(log, 'long enough to go');

@@ -35,9 +35,9 @@ export async function rotateLogs(
 ): Promise<void> {
   for (const container of states.flatMap(({ containers }) => containers)) {
     if (container.state !== 'CONTAINER_RUNNING' || container.logPath === '') continue;
-    // In a worker thread, each of these calls would take the process ten times as long.
+    // Synchronous, because the thread pool would cost ten times as much per call.
     const size = statSync(container.logPath, { throwIfNoEntry: false })?.size;
-    // A kubelet that was killed after it had renamed the log: the runtime still writes there.
+    // The kubelet was killed after renaming the log, so the runtime still writes to the renamed file.
     if (size === undefined) await deps.cri.reopenContainerLog(container.id);
     if (size === undefined || size < limits.containerLogMaxBytes) continue;
     const rotated = `${container.logPath}.${rotationStamp(deps.clock.nowMs())}`;
@@ -57,7 +57,7 @@ async function tidyRotated(log: string, filesMax: number): Promise<void> {
   const prefix = `${path.basename(log)}.`;
   const found = (await readdir(directory)).filter((name) => name.startsWith(prefix)).sort();
   const rotated = found.filter((name) => !name.endsWith(unfinished));
-  // A compressed log whose original is still there was written whole just before a kubelet was killed.
+  // If the original still exists, the kubelet was killed right after it finished compressing.
   const copied = rotated.filter((name) => rotated.includes(`${name}.gz`));
   for (const name of copied) rotated.splice(rotated.indexOf(name), 1);
   const doomed = [

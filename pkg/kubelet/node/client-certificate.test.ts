@@ -40,7 +40,7 @@ function writeKubeconfig(file: string, user: object): void {
   writeFileSync(file, JSON.stringify(config));
 }
 
-/** The certificate of this node from `fromMs` on, for ten days. */
+/** A certificate for this node, valid for ten days from `fromMs`. */
 async function nodePair(fromMs: number): Promise<KeyPair> {
   const times = { notBeforeMs: fromMs, notAfterMs: fromMs + 10 * day };
   return createCertificate(await createCa('ca', times.notBeforeMs, times.notAfterMs), {
@@ -53,7 +53,7 @@ async function nodePair(fromMs: number): Promise<KeyPair> {
   });
 }
 
-/** Signs the first request that comes. */
+/** Signs the first CSR that appears. */
 async function approve(certPem: string, signal: AbortSignal): Promise<void> {
   const admin = connectClient({ server: server.url }, deps);
   while (!signal.aborted) {
@@ -77,7 +77,7 @@ const endOf = ({ cert }: ClientConfig): number => {
   return Date.parse(new X509Certificate(cert.kind === 'file' ? readFileSync(cert.path) : cert.text).validTo);
 };
 
-test('a certificate that has ended is replaced with the help of a new bootstrap kubeconfig', async () => {
+test('replaces an expired certificate using a new bootstrap kubeconfig', async () => {
   const nowMs = Date.now();
   const [ended, renewed] = [await nodePair(nowMs - 20 * day), await nodePair(nowMs - day)];
   writeKubeconfig(paths.kubeconfig, {
@@ -94,6 +94,6 @@ test('a certificate that has ended is replaced with the help of a new bootstrap 
   expect(endOf(await certifiedClientConfig(paths, rotating, deps, stop.signal))).toBeGreaterThan(nowMs);
   stop.abort();
   await approved;
-  // A valid one stays: nobody would sign another request.
+  // A valid certificate is kept. No further CSR would be signed.
   expect(endOf(await certifiedClientConfig(paths, rotating, deps, AbortSignal.abort()))).toBeGreaterThan(nowMs);
 });

@@ -30,10 +30,10 @@ export interface CertificateDeps {
 
 export type SignerName = 'kubernetes.io/kube-apiserver-client-kubelet' | 'kubernetes.io/kubelet-serving';
 
-/** The first look comes soon: the cluster itself approves client certificates. For others, somebody has to. */
+/** Poll early: client CSRs are approved automatically. Other CSRs need manual approval. */
 const pollMs = { first: 200, most: 5_000 };
 const retryMs = 2_000;
-/** A signing request that is not answered within this time is created again. */
+/** A CSR that is still pending after this time is recreated. */
 const requestMsMax = 15 * 60_000;
 const clientStem = 'kubelet-client';
 const clientLink = `${clientStem}-current.pem`;
@@ -87,7 +87,7 @@ export async function requestCertificate(
       return { certPem: Buffer.from(status.certificate, 'base64').toString('utf8'), keyPem };
     await sleep(deps.clock, waitMs, { signal });
   }
-  throw new KubeletError('timeout', `certificate request ${name} was not answered`);
+  throw new KubeletError('timeout', `timed out waiting for certificate request ${name} to be approved`);
 }
 
 /**
@@ -112,8 +112,8 @@ export function storePair(
 }
 
 /**
- * Returns how to reach the API server. Gets a certificate first if there is none, or if it has ended, as after a long time
- * without power, and an administrator has put a new bootstrap kubeconfig on the node.
+ * Returns the API client configuration. First bootstraps a certificate if there is none, or if it has expired and an
+ * administrator has provided a new bootstrap kubeconfig.
  */
 export async function certifiedClientConfig(
   paths: CertificatePaths,
@@ -128,7 +128,7 @@ export async function certifiedClientConfig(
   if (existsSync(paths.kubeconfig)) {
     const config = load();
     if (!hasEnded(config, deps.clock.nowMs()) || !existsSync(paths.bootstrapKubeconfig)) return config;
-    deps.logger.warn({ kubeconfig: paths.kubeconfig }, 'the client certificate has ended; requesting another one');
+    deps.logger.warn({ kubeconfig: paths.kubeconfig }, 'client certificate has expired; requesting a new one');
   }
   await ensureClientCertificate(paths, deps, signal);
   return load();
@@ -150,7 +150,7 @@ async function ensureClientCertificate(
   if (paths.bootstrapKubeconfig === '')
     throw new KubeletError(
       'badConfig',
-      `${paths.kubeconfig} does not exist, and there is no --bootstrap-kubeconfig to get one with`,
+      `${paths.kubeconfig} does not exist and --bootstrap-kubeconfig is not set`,
     );
   for (;;) {
     signal.throwIfAborted();
@@ -174,7 +174,7 @@ async function ensureClientCertificate(
     } catch (err) {
       if (signal.aborted) throw err;
       const level = hasCode(err, 'unauthorized', 'forbidden') ? 'warn' : 'debug';
-      deps.logger[level]({ cause: errorMessage(err) }, 'no client certificate yet');
+      deps.logger[level]({ cause: errorMessage(err) }, 'failed to get a client certificate; retrying');
     }
     await sleep(deps.clock, retryMs, { signal });
   }
@@ -203,8 +203,8 @@ function writeKubeconfig(file: string, server: string, ca: TextSource | undefine
 }
 
 /**
- * Makes the client read its certificate from the certificate folder, where rotation stores new ones. A pair in the
- * kubeconfig itself is copied there first, unless the folder already has a later one from the same issuer.
+ * Points the client at the certificate directory, where rotation stores new certificates. A pair embedded in the
+ * kubeconfig is copied there first, unless the directory has a newer one from the same issuer.
  */
 function withRotatedPair(config: ClientConfig, certDir: string, nowMs: number): ClientConfig {
   const link = path.join(certDir, clientLink);
@@ -263,11 +263,11 @@ export class CertificateRotation implements Runnable {
           signal,
         );
         storePair(this.#paths.certDir, clientStem, pair, clock.nowMs());
-        logger.info({}, 'replaced the client certificate');
+        logger.info({}, 'rotated the client certificate');
       } catch (err) {
         if (signal.aborted) return;
         clientRenewalErrors.add();
-        logger.warn({ cause: errorMessage(err) }, 'client certificate was not replaced; will try again');
+        logger.warn({ cause: errorMessage(err) }, 'failed to rotate the client certificate; retrying');
         await sleep(clock, 60_000, { signal }).catch(() => undefined);
       }
     }

@@ -9,7 +9,7 @@ const flags: Readonly<Record<string, string>> = {
   'kernel/keys/root_maxbytes': '25000000\n',
 };
 
-test('protectKernelDefaults refuses a kernel with other flags, and names them', () => {
+test('protectKernelDefaults rejects and names unexpected kernel flags', () => {
   expect(() => assertKernelFlags((flag) => flags[flag] ?? '')).not.toThrow();
   expect(() => assertKernelFlags((flag) => (flag === 'kernel/panic' ? '0\n' : (flags[flag] ?? '')))).toThrow(
     'invalid kernel flag: kernel/panic, expected value: 10, actual value: 0',

@@ -1,6 +1,6 @@
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
-/** What a kernel must do so that pods that run out of memory, and faults of its own, end as expected. */
+/** The kernel settings that the kubelet expects for OOM handling and panics. */
 const expected: Readonly<Record<string, number>> = {
   'vm/overcommit_memory': 1,
   'vm/panic_on_oom': 0,

@@ -49,7 +49,7 @@ export interface NodeAgentDeps {
 export class NodeAgent implements Runnable {
   readonly name = 'node status';
   readonly #deps: NodeAgentDeps;
-  /** Undefined while the runtime does not answer. */
+  /** Undefined while the runtime is unreachable. */
   #runtime: RuntimeVersion | undefined;
   #runtimeStatus: RuntimeStatus = unknownStatus;
   #images: readonly Image[] = [];
@@ -57,14 +57,14 @@ export class NodeAgent implements Runnable {
   #volumesInUse: readonly string[] | undefined;
   /** The list in the last status that was compared or sent. */
   #sentInUse: readonly string[] | undefined;
-  /** The resources that are devices of plugins. */
+  /** Device plugin resources. */
   #devices: Pick<NodeStatus, 'capacity' | 'allocatable'> = {};
-  /** When the images were listed; -Infinity: list them at the next look. */
+  /** When the images were last listed. -Infinity forces a list at the next check. */
   #imagesAtMs = -Infinity;
   #node: Node | undefined;
   #isCordoned = false;
   #client: ApiClient | undefined;
-  /** When the status was written; -Infinity: write it at the next look. */
+  /** When the status was last written. -Infinity forces a write at the next check. */
   #reportedAtMs = -Infinity;
   /** Version, conditions and health of the runtime, serialized for comparison. */
   #seen = '';
@@ -132,7 +132,7 @@ export class NodeAgent implements Runnable {
     this.#devices = amounts;
     this.reportSoon();
   }
-  /** Call when something changed that others wait for. */
+  /** Triggers an early status update. */
   reportSoon(): void {
     this.#changed = true;
     this.#wake?.();
@@ -143,7 +143,7 @@ export class NodeAgent implements Runnable {
       await this.#checkRuntime();
       if (this.#client !== undefined && this.#node !== undefined && this.#isReportDue())
         await this.#report(this.#client, this.#node, signal);
-      // A change during the report found no pause to end.
+      // A change during the report had no sleep to interrupt.
       const isBehind = this.#changed && this.#client !== undefined;
       await this.#pause(this.#ready && !isBehind ? this.#deps.settings.nodeStatusUpdateMs : unreadyCheckMs, signal);
     }
@@ -179,7 +179,7 @@ export class NodeAgent implements Runnable {
     if (this.#runtime === undefined) await this.#checkRuntime();
     const { clock, logger, identity, events, hostInfo, mounter } = this.#deps;
     this.#node = await registerNode(client, identity, () => this.status(), { clock, logger, signal });
-    logger.info({ node: identity.name }, 'node is registered');
+    logger.info({ node: identity.name }, 'registered node');
     events.node(identity.name, 'Normal', 'Starting', 'Starting kubelet.');
     this.#notify(nodeChanges(undefined, this.status()));
     this.#reportSchedulable(this.#node);
@@ -226,7 +226,7 @@ export class NodeAgent implements Runnable {
         this.#imagesAtMs = clock.monotonicMs();
       }
     } catch (err) {
-      logger.debug({ cause: errorMessage(err) }, 'container runtime status is not known');
+      logger.debug({ cause: errorMessage(err) }, 'failed to get container runtime status');
       this.#runtime = undefined;
       this.#runtimeStatus = unknownStatus;
     }
@@ -258,7 +258,7 @@ export class NodeAgent implements Runnable {
       this.#notify(reasons);
     } catch (err) {
       if (signal.aborted) return;
-      logger.debug({ cause: errorMessage(err) }, 'node status was not written');
+      logger.debug({ cause: errorMessage(err) }, 'failed to update node status');
       if (hasCode(err, 'notFound')) await this.connect(client, signal).catch(() => undefined);
     }
   }

@@ -8,8 +8,7 @@ const pressures: Readonly<Record<string, readonly [under: string, free: string]>
 };
 
 /**
- * Returns the reasons of the events about changes of a node's conditions. Readiness is no change where nothing was
- * known of it before.
+ * Returns event reasons for changes in node conditions. Readiness does not count as changed if it was unknown before.
  */
 export function nodeChanges(before: NodeStatus | undefined, now: NodeStatus): readonly string[] {
   return (now.conditions ?? []).flatMap(({ type, status }) => {

@@ -56,7 +56,7 @@ export class NodeLease implements Runnable {
         // After a failed request the known version may still be the latest one; after a conflict it is not.
         if (!hasCode(err, 'unavailable')) this.#last = undefined;
         delayMs = this.#backoff.nextMs();
-        if (!signal.aborted) this.#logger.debug({ cause: errorMessage(err) }, 'node lease was not renewed');
+        if (!signal.aborted) this.#logger.debug({ cause: errorMessage(err) }, 'failed to renew node lease');
       }
       await sleep(relaxed(this.#clock), delayMs, { signal }).catch(() => undefined);
     }

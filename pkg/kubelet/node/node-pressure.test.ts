@@ -5,7 +5,7 @@ import { parseThresholds, type Supplies } from './thresholds.ts';
 const none = { memory: false, disk: false, pid: false };
 const gibibyte = 2 ** 30;
 
-test('a condition is there as soon as a threshold is passed, even a soft one, and stays for the transition period', () => {
+test('sets a condition as soon as any threshold is met, and keeps it for the transition period', () => {
   const clock = new VirtualClock();
   const { hard, soft } = parseThresholds({
     evictionHard: { 'memory.available': '100Mi', 'nodefs.available': '10%' },
@@ -32,7 +32,7 @@ test('a condition is there as soon as a threshold is passed, even a soft one, an
   expect(free(gibibyte)).toEqual([false, []]);
 });
 
-test('a grace period begins again after the supply recovered', () => {
+test('the grace period resets when the resource recovers', () => {
   const clock = new VirtualClock();
   const { soft } = parseThresholds({
     evictionHard: {},
@@ -63,7 +63,7 @@ test('pods are evicted until as much as evictionMinimumReclaim is available beyo
   expect([14, 15].map((available) => pressure.isRelieved(free(available)))).toEqual([false, true]);
 });
 
-test('shares are of the capacity, and 0% switches a threshold off', () => {
+test('percentages are relative to capacity, and 0% disables a threshold', () => {
   const { hard } = parseThresholds({ evictionHard: { 'nodefs.inodesFree': '5%', 'nodefs.available': '0%' } });
   const pressure = new NodePressure(new VirtualClock(), hard, 0);
   const inodes = (available: number): boolean =>
@@ -79,13 +79,13 @@ test.each([
   [{ 'memory.available': 'much' }, 'evictionHard: quantities must match'],
   [{ 'memory.available': '-1' }, 'eviction threshold memory.available must be positive: -1'],
   [{ 'nodefs.available': '101%' }, 'eviction percentage threshold nodefs.available must be <= 100%: 101%'],
-])('%j is refused', (evictionHard, text) =>
+])('rejects %j', (evictionHard, text) =>
   expect(() => parseThresholds({ evictionHard: evictionHard as unknown as Readonly<Record<string, string>> })).toThrow(
     text,
   ),
 );
 
-test('evictionMinimumReclaim names a wrong signal and a wrong amount', () => {
+test('reports an invalid signal or amount in evictionMinimumReclaim', () => {
   const reclaim = (evictionMinimumReclaim: Readonly<Record<string, string>>): unknown =>
     parseThresholds({ evictionHard: {}, evictionMinimumReclaim });
   expect(() => reclaim({ disk: '1Gi' })).toThrow('evictionMinimumReclaim: unsupported eviction signal disk');

@@ -18,11 +18,10 @@ export interface Judgement {
 }
 
 /**
- * Judges whether the node is short of something.
+ * Evaluates eviction thresholds.
  *
- * A condition is there as soon as a threshold is passed, hard or soft, and stays for the transition period after the
- * last time, so that it does not flap. Pods are evicted after the threshold's grace period, until `reclaim` more than
- * the threshold is available.
+ * A condition is set as soon as a hard or soft threshold is met, and stays set for the transition period to prevent
+ * flapping. Pods are evicted after the threshold's grace period, until the threshold plus `reclaim` is available.
  */
 export class NodePressure {
   readonly #clock: Clock;
@@ -37,7 +36,7 @@ export class NodePressure {
     this.#transitionMs = transitionMs;
   }
 
-  /** Looks at the supplies again. Those that are not known are left out. */
+  /** Evaluates new observations. Unknown signals are skipped. */
   judge(supplies: Supplies): Judgement {
     const nowMs = this.#clock.monotonicMs();
     const passed = this.#thresholds.filter(
@@ -61,19 +60,19 @@ export class NodePressure {
     };
   }
 
-  /** Whether so much is available that no pod must be evicted. */
+  /** Whether enough is available that no pod needs to be evicted. */
   isRelieved(supplies: Supplies): boolean {
     return this.#thresholds.every((threshold) => isOver(threshold, supplies));
   }
 }
 
-/** Whether less is available than the threshold demands. */
+/** Whether the available amount is below the threshold. */
 export function isPassed({ signal, amount }: Threshold, supplies: Supplies): boolean {
   const supply = supplies[signal];
   return supply !== undefined && supply.available < thresholdAmount(amount, supply.capacity);
 }
 
-/** Whether the threshold and what must be reclaimed beyond it are available. */
+/** Whether the threshold plus the minimum reclaim is available. */
 export function isOver({ signal, amount, reclaim }: Threshold, supplies: Supplies): boolean {
   const supply = supplies[signal];
   return (

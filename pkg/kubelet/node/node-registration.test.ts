@@ -5,7 +5,7 @@ import { ClientError } from '../../client/client-error.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { registerNode } from './node-registration.ts';
 
-test('the node is registered within half a second once the API server answers', async () => {
+test('registers the node within half a second of the API server becoming available', async () => {
   const clock = new VirtualClock();
   const client = {
     create: (_: unknown, object: Node) =>

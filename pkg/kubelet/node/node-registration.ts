@@ -20,7 +20,7 @@ export interface NodeIdentity {
 }
 
 const retryMsFirst = 100;
-/** The first node of a cluster registers at the moment when its API server, which it starts itself, answers. */
+/** Kept short, because the first node starts the API server itself and should register as soon as it is up. */
 const retryMsMax = 500;
 
 /** Registers the node, retrying until it succeeds. Returns the Node object. Rejects only with the signal's reason. */
@@ -36,7 +36,7 @@ export async function registerNode(
       return await tryRegister(client, identity, status());
     } catch (err) {
       if (deps.signal.aborted) throw deps.signal.reason;
-      deps.logger.debug({ node: identity.name, cause: errorMessage(err) }, 'node is not registered yet');
+      deps.logger.debug({ node: identity.name, cause: errorMessage(err) }, 'failed to register node; retrying');
     }
     const tookMs = deps.clock.monotonicMs() - startMs;
     await sleep(deps.clock, Math.max(delayMs, pollDelayMs(tookMs)), { signal: deps.signal });
@@ -82,10 +82,10 @@ function newNode(identity: NodeIdentity, status: NodeStatus): Node {
   };
 }
 
-/** Labels that pods are placed by, and whose values the machine itself has. */
+/** Scheduling labels whose values come from the host. */
 const hostLabels = ['kubernetes.io/arch', 'kubernetes.io/os'];
 
-/** Corrects the labels of a registered node that say what its machine is. */
+/** Restores the OS and architecture labels of a registered node. */
 export async function reconcileHostLabels(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
   const labels = Object.entries(identity.labels).filter(([key]) => hostLabels.includes(key));
   return reconcileLabels(client, { ...identity, labels: Object.fromEntries(labels) }, node);
@@ -123,7 +123,7 @@ export function nodeStatusPatch(
   return strategicMergePatchBetween((from ?? {}) as JsonObject, wanted, 'io.k8s.api.core.v1.NodeStatus');
 }
 
-/** The API server stores no empty list; one here would be a change each time. */
+/** The API server drops empty lists, so sending one would look like a change every time. */
 function stored(value: unknown): unknown {
   return Array.isArray(value) && value.length === 0 ? undefined : value;
 }

@@ -1,10 +1,10 @@
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import type { Threshold } from './thresholds.ts';
 
-/** The settings that show in the Node. */
+/** The settings that affect the Node object. */
 export interface NodeSettings {
   readonly port: number;
-  /** Absent: true. */
+  /** Defaults to true. */
   readonly cgroupsPerQos?: boolean;
   readonly maxPods: number;
   readonly podsPerCore: number;

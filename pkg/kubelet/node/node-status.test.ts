@@ -8,7 +8,7 @@ import { nodeResources } from './node-status.ts';
 
 const hostInfo = { cpuMilli: 4000, memoryBytes: 2 ** 33, diskBytes: 2 ** 37, info: {} } as HostInfo;
 
-test('what is reserved, and what the hard thresholds keep free, is not allocatable', () => {
+test('allocatable excludes reservations and hard eviction thresholds', () => {
   const settings = settingsFrom({
     kubeReserved: { cpu: '500m', memory: '1Gi', 'ephemeral-storage': '8Gi' },
     evictionHard: { 'memory.available': '12.5%', 'nodefs.available': '25%' },
@@ -21,7 +21,7 @@ test('what is reserved, and what the hard thresholds keep free, is not allocatab
   expect(nodeResources(settingsFrom({}), hostInfo).allocatable['memory']).toBe(`${2 ** 23 - 100 * 1024}Ki`);
 });
 
-test('huge pages are offered, and no longer count as memory', () => {
+test('huge pages are reported as a resource and subtracted from memory', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'pages-'));
   for (const [name, count] of Object.entries({ 'hugepages-2048kB': 512, 'hugepages-1048576kB': 0 })) {
     mkdirSync(path.join(directory, name));
@@ -48,6 +48,6 @@ test.each([
   [{ podsPerCore: 10 }, '40'],
   [{ podsPerCore: 10, maxPods: 20 }, '20'],
   [{ podsPerCore: 0 }, '110'],
-])('%j: the node takes %s pods', (source, pods) =>
+])('%j: pod capacity is %s', (source, pods) =>
   expect(nodeResources(settingsFrom(source), hostInfo).capacity['pods']).toBe(pods),
 );

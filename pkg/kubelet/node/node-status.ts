@@ -21,7 +21,7 @@ export interface NodeStatusInputs {
   readonly volumesInUse: readonly string[] | undefined;
   readonly previous: NodeStatus | undefined;
   readonly pressure: Pressure;
-  /** Whether the machine is about to be switched off. */
+  /** Whether the node is shutting down. */
   readonly isShuttingDown: boolean;
   readonly nowMs: number;
 }
@@ -53,7 +53,7 @@ export function nodeResources(
     allocatable: {
       ...capacity,
       cpu: cpu % 1000 === 0 ? String(cpu / 1000) : quantityOfMilli(cpu),
-      // Huge pages are set aside: nothing else can use that memory.
+      // Huge pages are preallocated, so nothing else can use that memory.
       memory: kib(Math.max(0, memory - hugeBytes)),
       'ephemeral-storage': quantityOfInteger(disk),
     },
@@ -65,7 +65,7 @@ export function podsMemoryBytes({ systemReserved, kubeReserved }: NodeSettings, 
   return Math.max(0, memoryBytes - reserved('memory', systemReserved, kubeReserved));
 }
 
-/** Returns what is left beside the reservations and the hard threshold. */
+/** Returns the capacity minus reservations and the hard eviction threshold. */
 function allocatableOf(
   resource: 'memory' | 'ephemeral-storage',
   signal: Signal,
@@ -129,7 +129,7 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
         names: [...image.digests, ...image.tags].slice(0, 5),
         sizeBytes: image.sizeBytes,
       })),
-    // The kubelet itself makes trees read-only, whatever the handler.
+    // The kubelet implements recursive read-only mounts itself, for any handler.
     runtimeHandlers: (runtimeStatus.handlers.length === 0 ? unnamedHandlers : runtimeStatus.handlers).map(
       ({ name, userNamespaces }) => ({ name, features: { recursiveReadOnlyMounts: true, userNamespaces } }),
     ),

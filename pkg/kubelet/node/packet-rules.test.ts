@@ -2,7 +2,7 @@ import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { PacketRules } from './packet-rules.ts';
 
-test('the hint and the guard of 127.0.0.0/8 are written once, and again when somebody has flushed the tables', async () => {
+test('writes the hint and firewall chains once, and again after the tables are flushed', async () => {
   const clock = new VirtualClock();
   const [present, written]: [Set<string>, string[]] = [new Set(), []];
   const iptables = {
@@ -22,7 +22,7 @@ test('the hint and the guard of 127.0.0.0/8 are written once, and again when som
   expect(written[0]).toMatch(/-I INPUT -j KUBE-FIREWALL\n-I OUTPUT -j KUBE-FIREWALL\nCOMMIT\n$/);
   present.delete('KUBE-IPTABLES-HINT');
   await clock.advanceAsync(180_000);
-  // The jumps are still there: a second one each would stay for ever.
+  // The jumps still exist, and duplicates would never be removed.
   expect(written[1]).not.toContain('-I ');
   controller.abort();
   await running;

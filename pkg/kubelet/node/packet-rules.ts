@@ -8,9 +8,9 @@ import { Rounds, type Iptables } from '../../iptables/iptables.ts';
 const checkMs = 60_000;
 
 /**
- * The chains that other programs expect of a kubelet, under upstream's names. KUBE-IPTABLES-HINT stays empty: where it
- * is shows programs in containers, such as those of a pod network, whether this machine uses the legacy or the nftables
- * backend. KUBE-FIREWALL drops packets from elsewhere to 127.0.0.0/8, which `route_localnet` would let in.
+ * The chains that other components expect from a kubelet, with upstream's names. KUBE-IPTABLES-HINT stays empty: its
+ * presence tells containerized tools, such as CNI plugins, whether the node uses the legacy or nftables backend.
+ * KUBE-FIREWALL drops external packets to 127.0.0.0/8, which `route_localnet` would otherwise allow.
  */
 const chains = `*mangle
 :KUBE-IPTABLES-HINT - [0:0]
@@ -22,7 +22,7 @@ COMMIT
 const jump = ['-j', 'KUBE-FIREWALL'];
 const hint = 'KUBE-IPTABLES-HINT';
 
-/** Writes these chains, and again when somebody has removed them. They stay when the kubelet ends. */
+/** Writes these chains and restores them if they are removed. They remain after the kubelet exits. */
 export class PacketRules implements Runnable {
   readonly name = 'packet rules';
   readonly #iptables: Pick<Iptables, 'hasRule' | 'hasChain' | 'restore'>;
@@ -44,7 +44,7 @@ export class PacketRules implements Runnable {
     while (!signal.aborted) {
       const fault = await this.#ensure().then(() => undefined, errorMessage);
       if (fault !== undefined && fault !== lastFault)
-        this.#logger.warn({ cause: fault }, 'the rules of the kubelet were not written; will try again');
+        this.#logger.warn({ cause: fault }, "failed to write the kubelet's iptables rules; retrying");
       lastFault = fault;
       await sleep(relaxed(this.#clock), checkMs, { signal }).catch(() => undefined);
     }

@@ -12,7 +12,7 @@ import { ServingRotation, signedPair } from './serving-rotation.ts';
 
 const day = 24 * 3600;
 
-/** A cluster in which somebody approves requests, or not. */
+/** A fake cluster in which CSRs may or may not be approved. */
 class Cluster {
   readonly requests: CertificateSigningRequest[] = [];
   reads = 0;
@@ -29,7 +29,7 @@ class Cluster {
   } as unknown as ApiClient;
 }
 
-test('the certificate is requested until somebody approves it, and again before it expires', async () => {
+test('requests a certificate until it is approved, and again before it expires', async () => {
   const certDir = mkdtempSync(path.join(tmpdir(), 'serving-'));
   const clock = new VirtualClock(Date.parse('2026-12-01T00:00:00Z'));
   const cluster = new Cluster();
@@ -45,7 +45,7 @@ test('the certificate is requested until somebody approves it, and again before 
     cluster.certificate = (await createCertificate(ca, { ...subject, ...times, usages: ['server auth'] })).certPem;
   };
 
-  // A key is made in real time.
+  // Key generation takes real time.
   const requested = async (count: number): Promise<void> => {
     while (cluster.requests.length < count) await new Promise((resolve) => setTimeout(resolve, 5));
   };
@@ -54,7 +54,7 @@ test('the certificate is requested until somebody approves it, and again before 
   expect(cluster.requests.map(({ spec }) => [spec.signerName, spec.usages])).toEqual([
     ['kubernetes.io/kubelet-serving', ['digital signature', 'server auth']],
   ]);
-  // The first certificate is not waited for: a look every 5 s.
+  // The first certificate is polled for every 5 s.
   expect(cluster.reads).toBeLessThan(135);
   expect(signedPair(names, clock.nowMs())).toBeUndefined();
 

@@ -10,7 +10,7 @@ import { requestCertificate, rotationTimeMs, storePair, type CertificateDeps } f
 const stem = 'kubelet-server';
 const retryMs = 60_000;
 
-/** What the certificate is for. */
+/** The names that the certificate must cover. */
 export interface ServedNames {
   readonly certDir: string;
   readonly nodeName: string;
@@ -28,7 +28,7 @@ export function isValidFor(
   return fits && Date.parse(cert.validTo) > nowMs;
 }
 
-/** Returns certificate and key that the cluster has signed for these names, in one text; undefined if there is none. */
+/** Returns the cluster-signed certificate and key for these names as one PEM string, or undefined if there is none. */
 export function signedPair(names: ServedNames, nowMs: number): string | undefined {
   const file = path.join(names.certDir, `${stem}-current.pem`);
   if (!existsSync(file)) return undefined;
@@ -37,8 +37,8 @@ export function signedPair(names: ServedNames, nowMs: number): string | undefine
 }
 
 /**
- * For `serverTLSBootstrap`: requests the certificate of the kubelet's port from the cluster, and a new one before it
- * expires. Somebody has to approve each request: `kubectl certificate approve NAME`.
+ * Implements `serverTLSBootstrap`: requests a serving certificate from the cluster and renews it before it expires.
+ * Each CSR needs approval with `kubectl certificate approve NAME`.
  */
 export class ServingRotation implements Runnable {
   readonly name = 'serving certificate';
@@ -73,7 +73,7 @@ export class ServingRotation implements Runnable {
         logger.info({ node: nodeName }, 'received the serving certificate');
       } catch (err) {
         if (signal.aborted) return;
-        logger.warn({ cause: errorMessage(err) }, 'no serving certificate; will ask again');
+        logger.warn({ cause: errorMessage(err) }, 'failed to get a serving certificate; retrying');
         await sleep(clock, retryMs, { signal }).catch(() => undefined);
       }
     }

@@ -7,10 +7,10 @@ import { invalidField } from '../contracts/kubelet-error.ts';
 export const pressureKinds = ['memory', 'disk', 'pid'] as const;
 export type PressureKind = (typeof pressureKinds)[number];
 
-/** What pods are evicted for, as messages and annotations name it. */
+/** The resource that causes an eviction, as named in messages and annotations. */
 export type StarvedResource = 'memory' | 'ephemeral-storage' | 'inodes' | 'pids';
 
-/** What can be short: the condition of the node that it causes, and the resource that pods give back. */
+/** The eviction signals, each with the node condition that it sets and the resource that eviction reclaims. */
 export const signals = {
   'memory.available': { pressure: 'memory', resource: 'memory' },
   'allocatableMemory.available': { pressure: 'memory', resource: 'memory' },
@@ -26,22 +26,22 @@ export type Signal = keyof typeof signals;
 
 export interface Threshold {
   readonly signal: Signal;
-  /** A quantity, or a share such as 10%. */
+  /** A quantity, or a percentage such as 10%. */
   readonly amount: string;
-  /** How long less must be available before pods are evicted; 0 for a hard threshold. */
+  /** How long the threshold must be met before pods are evicted. 0 for a hard threshold. */
   readonly graceMs: number;
-  /** How much more than `amount` must be available until it is over; a quantity or a share. */
+  /** The minimum reclaim beyond `amount`, as a quantity or percentage. */
   readonly reclaim: string;
 }
 
-/** What is free, and of how much. */
+/** The available amount and capacity of a resource. */
 export interface Supply {
   readonly available: number;
   readonly capacity: number;
 }
 export type Supplies = Readonly<Partial<Record<Signal, Supply>>>;
 
-/** Upstream's. Those for images also keep the writable layers of containers from filling a disk of their own. */
+/** The upstream defaults. The imagefs thresholds also keep writable layers from filling a dedicated disk. */
 export const hardDefaults: Readonly<Record<string, string>> = {
   'memory.available': '100Mi',
   'nodefs.available': '10%',
@@ -50,7 +50,7 @@ export const hardDefaults: Readonly<Record<string, string>> = {
   'imagefs.inodesFree': '5%',
 };
 
-/** The kubelet's fields of the same names, each with a text by signal. */
+/** The KubeletConfiguration fields of the same names, each keyed by signal. */
 export interface ThresholdFields {
   readonly evictionHard: Readonly<Record<string, string>>;
   readonly evictionSoft?: Readonly<Record<string, string>>;
@@ -91,7 +91,7 @@ export function parseThresholds({
 
 type Amount = Pick<Threshold, 'signal' | 'amount'>;
 
-/** Switch a threshold off. */
+/** Values that disable a threshold. */
 const neverPassed: readonly string[] = ['0%', '100%'];
 
 function amounts(field: string, texts: Readonly<Record<string, string>>): readonly Amount[] {
@@ -125,7 +125,7 @@ function minimumReclaim(signal: Signal, text: string): string {
   return text;
 }
 
-/** Parses each signal's text. Errors have upstream's words after the field. */
+/** Parses the value of each signal. Errors have the field name followed by upstream's message. */
 function parsed<T>(
   field: string,
   texts: Readonly<Record<string, string>>,
@@ -134,7 +134,7 @@ function parsed<T>(
   const values = new Map<Signal, T>();
   for (const [name, text] of Object.entries(texts)) {
     if (!isSignal(name))
-      throw invalidField(field, `unsupported eviction signal ${name}; known are ${Object.keys(signals).join(', ')}`);
+      throw invalidField(field, `unsupported eviction signal ${name}; valid signals: ${Object.keys(signals).join(', ')}`);
     try {
       values.set(name, parse(name, String(text)));
     } catch (err) {
@@ -157,7 +157,7 @@ function percentage(text: string): number {
 
 /** Returns the amount of a threshold in the unit of the capacity. */
 export function thresholdAmount(amount: string, capacity: number): number {
-  // Upstream keeps shares in 32 bits.
+  // Upstream stores percentages as float32.
   return amount.endsWith('%')
     ? Math.trunc(capacity * Math.fround(Math.fround(percentage(amount)) / 100))
     : Number(quantityToInteger(amount));
@@ -169,7 +169,7 @@ export function amountText(resource: StarvedResource, value: number): string {
   return formatQuantity({ nano: BigInt(Math.trunc(value)) * 1_000_000_000n, format });
 }
 
-/** Returns the text of a threshold in messages: a quantity as it was set, a share in the unit of the capacity. */
+/** Formats a threshold for messages: a quantity as configured, or a percentage converted to an amount. */
 export function thresholdText({ signal, amount }: Threshold, capacity: number): string {
   return amount.endsWith('%')
     ? amountText(signals[signal].resource, thresholdAmount(amount, capacity))

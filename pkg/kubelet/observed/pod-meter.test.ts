@@ -14,7 +14,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test('a folder counts with everything below it, and without what its links lead to', async () => {
+test('measures a directory recursively without following links', async () => {
   const deep = path.join(directory, 'deep');
   mkdirSync(deep);
   symlinkSync('/usr', path.join(deep, 'link'));
@@ -25,7 +25,7 @@ test('a folder counts with everything below it, and without what its links lead 
   expect(await diskAmount(path.join(directory, 'gone'))).toEqual(noDisk);
 });
 
-test('the logs of a restarted container count once, its writable layers all, and what it writes to /etc/hosts', async () => {
+test("counts a restarted container's logs once, all its writable layers, and /etc/hosts", async () => {
   const pod: Pod = {
     apiVersion: 'v1',
     kind: 'Pod',

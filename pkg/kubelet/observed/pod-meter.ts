@@ -13,7 +13,7 @@ export interface DiskAmount {
 }
 
 export interface StorageUse {
-  /** Volumes that use the node's disk, by name, and `/etc/hosts`, which no volume can be called. */
+  /** Volumes on the node's disk by name, plus `/etc/hosts`, which is not a valid volume name. */
   readonly volumes: ReadonlyMap<string, DiskAmount>;
   /** By container name. */
   readonly logs: ReadonlyMap<string, DiskAmount>;
@@ -37,7 +37,7 @@ export function addDisk(...amounts: readonly (DiskAmount | undefined)[]): DiskAm
   );
 }
 
-/** Measures what running pods use of the node. Every call measures again. */
+/** Measures the resource usage of running pods. Nothing is cached. */
 export class PodMeter {
   readonly #deps: PodMeterDeps;
   constructor(deps: PodMeterDeps) {
@@ -82,10 +82,7 @@ export class PodMeter {
   }
 }
 
-/**
- * Returns the disk usage of a folder and everything below it. Does not follow links; ignores files that disappear
- * meanwhile.
- */
+/** Returns the disk usage of a directory tree. Does not follow links, and ignores files that disappear. */
 export async function diskAmount(directory: string): Promise<DiskAmount> {
   return measureTree(directory);
 }

@@ -9,10 +9,10 @@ interface Named {
 }
 
 /**
- * Containers that the kubelet stops to start them again, whatever their exit codes and restart policies say. A kubelet that
- * starts in between finds it in the pod's folder:
+ * Tracks containers that the kubelet stops in order to restart them, regardless of exit code and restart policy. The
+ * marker is stored in the pod's directory, so it survives a kubelet restart:
  *
- *   pods/UID/containers/NAME/replaced   the id of the container
+ *   pods/UID/containers/NAME/replaced   the container ID
  */
 export class ReplacedContainers {
   readonly #rootDir: string;

@@ -9,7 +9,7 @@ const replaced = { add: async () => Promise.resolve(), has: async () => Promise.
 test.each([
   ['a slow runtime, and a pod starts every second', 1000, 1000],
   ['a fast runtime, and many pods start in a second', 0, 50],
-])('%s: the listing is not put off', async (_, listingMs, everyMs) => {
+])('%s: the relist is not postponed', async (_, listingMs, everyMs) => {
   const clock = new VirtualClock();
   let listings = 0;
   const cri = {
@@ -39,7 +39,7 @@ test.each([
   await running;
 });
 
-test('an answer about one pod that is older than the last list of all pods does not stay', async () => {
+test('a pod state older than the last relist does not persist', async () => {
   const sandbox = {
     id: 's',
     state: 'SANDBOX_READY',
@@ -107,7 +107,7 @@ class TwoPods {
   }
 }
 
-test('a pod that cannot be inspected is named, counts as present, and is tried again; the others and the node go on', async () => {
+test('a pod that cannot be inspected is logged, kept and retried without affecting other pods or the node', async () => {
   const rig = new TwoPods();
   const { cache, clock, changed, warnings } = rig;
   rig.beforeB = () => Promise.reject(new Error('its record is broken'));
@@ -118,7 +118,7 @@ test('a pod that cannot be inspected is named, counts as present, and is tried a
   expect(changed).toEqual(['a']);
   expect(warnings).toEqual([
     [
-      'cannot inspect a pod in the container runtime; trying again',
+      'failed to inspect pod in the container runtime; retrying',
       { pod: 'shop/b', uid: 'b', cause: 'its record is broken' },
     ],
   ]);
@@ -131,7 +131,7 @@ test('a pod that cannot be inspected is named, counts as present, and is tried a
   expect(cache.get('b').containers).toHaveLength(1);
 });
 
-test('a pod about which the runtime never answers holds the others up for a second, once', async () => {
+test('a pod whose inspection hangs delays the others only once, by a second', async () => {
   const rig = new TwoPods();
   const { cache, clock, changed } = rig;
   let response = (): void => undefined;
@@ -150,7 +150,7 @@ test('a pod about which the runtime never answers holds the others up for a seco
   expect(changed).toEqual(['a', 'a', 'b']);
 });
 
-test('a container that is being replaced is still known as that after its status could not be read', async () => {
+test('a container stays marked as replaced after its status could not be read', async () => {
   const rig = new TwoPods();
   await rig.cache.relist();
   await rig.cache.replace('b', rig.cache.get('b').containers[0]!);
@@ -162,7 +162,7 @@ test('a container that is being replaced is still known as that after its status
   expect(rig.cache.get('b').containers).toEqual([expect.objectContaining({ isReplaced: true })]);
 });
 
-test('a runtime that does not answer at all makes the node unhealthy after three minutes', async () => {
+test('an unresponsive runtime makes the node unhealthy after three minutes', async () => {
   const rig = new TwoPods();
   await rig.cache.relist();
   rig.answers = false;
@@ -171,5 +171,5 @@ test('a runtime that does not answer at all makes the node unhealthy after three
   await rig.cache.relist();
   expect(rig.cache.reachable).toBe(false);
   expect(rig.cache.health()).toMatch('pleg was last seen active 180s ago');
-  expect(rig.warnings).toEqual([['container runtime does not answer', { cause: 'no connection' }]]);
+  expect(rig.warnings).toEqual([['container runtime is unreachable', { cause: 'no connection' }]]);
 });

@@ -25,7 +25,7 @@ type Runtime = Pick<
 >;
 
 const relistMs = 1000;
-/** While the runtime reports events; an event may be lost. */
+/** The relist interval while the runtime reports events, in case an event is lost. */
 const relistWithEventsMs = 10_000;
 /**
  * Delays of additional checks after our own actions, because a started container may exit immediately, and after an event,
@@ -34,7 +34,7 @@ const relistWithEventsMs = 10_000;
 const soonMs: readonly number[] = [60, 250, 1000, 3000];
 /** The node is unhealthy if there was no relist for this long. */
 const staleMs = 180_000;
-/** How long a listing waits for pods that the runtime does not answer about; others are not delayed further. */
+/** How long a relist waits for hanging pod inspections before it moves on. */
 const inspectMsMax = 1_000;
 
 interface Listing {
@@ -45,10 +45,10 @@ interface Listing {
 const nothing: Listing = { sandboxes: [], containers: [] };
 
 /**
- * The runtime's state of each pod, refreshed by listing soon after each action and event, and every second if the runtime
- * reports no events. Pods whose listing changed are inspected and reported. Statuses of unchanged containers are cached.
- * Whether the runtime answers is decided by the lists alone: a pod that cannot be inspected keeps its last state, and is
- * tried again at each listing.
+ * Caches the runtime state of each pod, like upstream's PLEG. It relists soon after each action and event, and every
+ * second if the runtime reports no events. Pods that changed are inspected and reported; statuses of unchanged
+ * containers are reused. Runtime health depends only on the list calls: a pod that cannot be inspected keeps its last
+ * state and is retried on each relist.
  */
 export class RuntimeCache implements Runnable {
   readonly name = 'runtime cache';
@@ -58,7 +58,7 @@ export class RuntimeCache implements Runnable {
   readonly #onChange: (uid: string) => void;
   #states = new Map<string, PodRuntimeState>();
   readonly #fingerprints = new Map<string, string>();
-  /** What was listed of pods that have not been inspected since. */
+  /** List results for pods that have not been inspected since. */
   readonly #unread = new Map<string, Listing>();
   readonly #reading = new Map<string, Promise<void>>();
   /** The pods that could not be inspected at the last try. */
@@ -79,7 +79,7 @@ export class RuntimeCache implements Runnable {
   readonly #changed = new Set<string>();
   /** Containers that are being replaced, until they are seen as exited. */
   readonly #replaced = new Set<string>();
-  /** The same for later kubelets. */
+  /** The persisted copy, for the next kubelet. */
   readonly #replacedOnDisk: Pick<ReplacedContainers, 'add' | 'has'>;
   constructor(deps: {
     readonly cri: Runtime;
@@ -139,7 +139,7 @@ export class RuntimeCache implements Runnable {
     this.#wake?.();
   }
 
-  /** Says whether the runtime reports when a container ends. */
+  /** Sets whether the runtime reports container exit events. */
   relyOnEvents(has: boolean): void {
     this.#relistMs = has ? relistWithEventsMs : relistMs;
     if (!has) this.#wake?.();
@@ -165,7 +165,7 @@ export class RuntimeCache implements Runnable {
       this.#cri.listContainers(labels, options),
     ]);
     const state = await this.#inspect(uid, { sandboxes, containers });
-    // This answer may be older than the last list of everything.
+    // This result may be older than the last relist.
     this.#compared = undefined;
     this.#unread.delete(uid);
     this.#unreadable.delete(uid);
@@ -197,7 +197,7 @@ export class RuntimeCache implements Runnable {
       const arm = (): void => {
         timer?.cancel();
         const nowMs = this.#clock.monotonicMs();
-        // A call only brings the listing forward, or pods that start one after another would put it off.
+        // A trigger can only move the relist earlier. Otherwise a stream of starting pods would postpone it.
         const everyMs = this.#unreadable.size > 0 ? relistMs : this.#relistMs;
         atMs = Math.min(atMs, Math.max(nowMs + Math.min(this.#soon.shift() ?? Infinity, everyMs), restedAtMs));
         timer = relaxed(this.#clock).after(atMs - nowMs, done);
@@ -215,7 +215,7 @@ export class RuntimeCache implements Runnable {
     this.#relistedMs = startMs;
     try {
       const [sandboxes, containers] = await Promise.all([this.#cri.listPodSandboxes(), this.#cri.listContainers()]);
-      // The client gives the same lists again while nothing changes.
+      // The client returns identical arrays while nothing changes.
       const isSame = this.#compared?.sandboxes === sandboxes && this.#compared.containers === containers;
       if (!isSame || this.#unread.size > 0) {
         this.#compared = { sandboxes, containers };
@@ -223,11 +223,11 @@ export class RuntimeCache implements Runnable {
       }
       this.#lastRelistMs = this.#clock.monotonicMs();
       relistDuration.observeMs(this.#lastRelistMs - startMs);
-      if (this.#failing) this.#logger.info({}, 'container runtime answers again');
+      if (this.#failing) this.#logger.info({}, 'container runtime is reachable again');
       this.#failing = false;
       this.#everListed = true;
     } catch (err) {
-      if (!this.#failing) this.#logger.warn({ cause: errorMessage(err) }, 'container runtime does not answer');
+      if (!this.#failing) this.#logger.warn({ cause: errorMessage(err) }, 'container runtime is unreachable');
       this.#failing = true;
     }
   }
@@ -284,7 +284,7 @@ export class RuntimeCache implements Runnable {
       const fields = { pod: `${namespace}/${name}`, uid, cause: errorMessage(err) };
       const isNew = !this.#unreadable.has(uid);
       this.#unreadable.add(uid);
-      this.#logger[isNew ? 'warn' : 'debug'](fields, 'cannot inspect a pod in the container runtime; trying again');
+      this.#logger[isNew ? 'warn' : 'debug'](fields, 'failed to inspect pod in the container runtime; retrying');
     } finally {
       this.#reading.delete(uid);
     }
@@ -317,7 +317,7 @@ export class RuntimeCache implements Runnable {
         if (old !== undefined && old.state === container.state && !isOutdated) return old;
         const isReplaced =
           this.#replaced.delete(container.id) ||
-          // An earlier kubelet may have begun it.
+          // A previous kubelet may have started the replacement.
           (known === undefined && (await this.#replacedOnDisk.has(uid, container)));
         try {
           return await this.#container(container, isReplaced || old?.isReplaced === true);

@@ -7,7 +7,7 @@ import { RuntimeEvents } from './runtime-events.ts';
 /** No earlier kubelet has stopped anything. */
 const replaced = { add: async () => Promise.resolve(), has: async () => Promise.resolve(false) };
 
-/** A runtime without containers that counts its listings, and the stream that it opened last. */
+/** A fake runtime without containers. It counts list calls and keeps the last event stream. */
 class Runtime {
   listings = 0;
   report: () => void = () => undefined;
@@ -59,15 +59,15 @@ afterEach(async () => {
   await running;
 });
 
-test('while the runtime reports events, it is listed every ten seconds, and soon after each of them', async () => {
+test('with events, relists every ten seconds and soon after each event', async () => {
   expect(await runtime.listingsIn(60)).toBe(6);
   runtime.report();
   expect(await runtime.listingsIn(0.1)).toBe(1);
 });
 
-test('when the events end, it is listed every second until they are back', async () => {
+test('when the event stream ends, relists every second until it is back', async () => {
   runtime.end(new CriError('unavailable', 'the runtime is restarted'));
-  // Asked again after a second, and relied on two seconds later.
+  // The stream is reopened after a second and trusted two seconds later.
   expect(await runtime.listingsIn(3)).toBeGreaterThanOrEqual(2);
   expect(await runtime.listingsIn(60)).toBeLessThanOrEqual(7);
 });

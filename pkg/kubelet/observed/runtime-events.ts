@@ -5,11 +5,11 @@ import { isCriError } from '../../cri/client/cri-error.ts';
 import type { EventClient } from '../../cri/client/event-client.ts';
 import type { RuntimeCache } from './runtime-cache.ts';
 
-/** A runtime without events refuses the stream within this time. */
+/** A runtime without event support rejects the stream within this time. */
 const acceptedMs = 2000;
 const retryOptions = { baseMs: 1000, factor: 2, maxMs: 60_000, jitter: 0 };
 
-/** Has the runtime's state listed when a container has ended, and rarely otherwise while the runtime reports events. */
+/** Triggers a relist when a container exits, and slows periodic relists while the runtime reports events. */
 export class RuntimeEvents implements Runnable {
   readonly name = 'runtime events';
   readonly #events: Pick<EventClient, 'follow'>;

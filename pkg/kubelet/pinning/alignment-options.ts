@@ -4,7 +4,7 @@ import { optionFlag } from './cpu-options.ts';
 export interface AlignmentOptions {
   /** Of several sets of NUMA nodes, those with the shortest distances are preferred. */
   readonly preferClosest: boolean;
-  /** On machines with more nodes the kubelet does not start: comparing all sets of them would take too long. */
+  /** The kubelet does not start on hosts with more NUMA nodes, because comparing all subsets would take too long. */
   readonly nodesMax: number;
 }
 
@@ -12,7 +12,7 @@ const nodesMaxDefault = 8;
 /** A set of nodes must fit into the bits of an integer. */
 const nodesMaxPossible = 30;
 
-/** Throws if an option is unknown or its value impossible. */
+/** Throws if an option is unknown or has an invalid value. */
 export function alignmentOptions(given: Readonly<Record<string, string>>): AlignmentOptions {
   const { 'prefer-closest-numa-nodes': closest, 'max-allowable-numa-nodes': max, ...others } = given;
   const [unknown] = Object.keys(others);

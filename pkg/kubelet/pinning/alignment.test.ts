@@ -10,7 +10,7 @@ const hints = (preferred: readonly number[], others: readonly number[] = []): re
 const either = hints([0b01, 0b10], [0b11]);
 const [first, second, both] = [hints([0b01], [0b11]), hints([0b10], [0b11]), hints([0b11])];
 
-/** Returns the nodes, `any`, or the reason why the pod is refused. */
+/** Returns the NUMA nodes, `any`, or the reason for rejecting the pod. */
 function response(policy: AlignmentPolicy, lists: readonly Hints[]): unknown {
   try {
     return alignedNodes(lists, { policy, topology: [0, 1] }) ?? 'any';
@@ -52,7 +52,7 @@ test('of two pairs of nodes, the closer one is preferred if the options say so',
   expect(nodes({ 'prefer-closest-numa-nodes': 'true' })).toEqual([2, 4]);
 });
 
-test('machines with many nodes need an option', () => {
+test('hosts with many NUMA nodes require an option', () => {
   const numaNodes = Array.from({ length: 9 }, (_, id) => ({ id, distances: [] }));
   const rules = (options: Readonly<Record<string, string>>): unknown =>
     alignmentRules('restricted', alignmentOptions(options), () => numaNodes);

@@ -7,13 +7,13 @@ export type AlignmentPolicy = 'none' | 'best-effort' | 'restricted' | 'single-nu
 
 export interface AlignmentRules {
   readonly policy: AlignmentPolicy;
-  /** The ids of the machine's NUMA nodes. */
+  /** The IDs of the host's NUMA nodes. */
   readonly topology: readonly number[];
   /** The distance between each two nodes, if near ones are to be preferred. */
   readonly distances?: readonly (readonly number[])[] | undefined;
 }
 
-/** Returns the rules for this machine. Throws if it has too many NUMA nodes. */
+/** Returns the rules for this host. Throws if it has too many NUMA nodes. */
 export function alignmentRules(
   policy: AlignmentPolicy,
   { nodesMax, preferClosest }: AlignmentOptions,
@@ -36,7 +36,7 @@ function combine(left: Hint, right: Hint): Hint {
   return { nodes: left.nodes & right.nodes, preferred: preferred && left.nodes === right.nodes };
 }
 
-/** Combines one hint of each resource, in all ways that differ. */
+/** Returns every distinct combination of one hint per resource. */
 function combinations(lists: readonly (readonly Hint[])[]): readonly Hint[] {
   let combined: readonly Hint[] = [{ nodes: undefined, preferred: true }];
   for (const list of lists) {
@@ -61,10 +61,10 @@ function averageDistance(nodes: NodeMask, distances: readonly (readonly number[]
 }
 
 /**
- * Returns the NUMA nodes that a container's resources should come from; undefined if they may come from anywhere. Throws
- * if the policy demands more than this machine can give.
+ * Returns the NUMA nodes that a container's resources should come from, or undefined for no preference. Throws if the
+ * policy cannot be satisfied.
  *
- *   processors: {0} {1} {0,1}     devices: {1} {0,1}     ->  {1}
+ *   CPUs: {0} {1} {0,1}     devices: {1} {0,1}     ->  {1}
  */
 export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): readonly number[] | undefined {
   const { policy, topology, distances } = rules;
@@ -79,7 +79,7 @@ export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): re
         ? list.filter(({ nodes, preferred }) => preferred && (nodes === undefined || countNodes(nodes) === 1))
         : list,
     );
-  // As many nodes as the resource needs that fits on the fewest ones worst.
+  // The largest of the minimum node counts of all resources.
   const least = Math.max(
     0,
     ...lists.map((list) => {

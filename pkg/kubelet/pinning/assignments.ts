@@ -1,15 +1,12 @@
 import { commonCpus, type CpuList, cpuList, formatCpuList } from './cpu-list.ts';
 
-/**
- * Which container runs on which processors. `exclusive`: by pod uid and container name. All others run on the shared
- * ones.
- */
+/** CPU assignments. `exclusive` is keyed by pod UID and container name. All other containers use the shared pool. */
 export interface Assignments {
   readonly shared: CpuList;
   readonly exclusive: Readonly<Record<string, Readonly<Record<string, CpuList>>>>;
 }
 
-/** Throws if stored assignments cannot be continued: the machine or the reservation has changed since. */
+/** Throws if checkpointed assignments are invalid because the host or the reservation has changed. */
 export function assertFits(
   { shared, exclusive }: Assignments,
   { usable, reserved, strict }: { readonly usable: CpuList; readonly reserved: CpuList; readonly strict: boolean },

@@ -1,4 +1,4 @@
-/** The ids of processors or NUMA nodes, ascending, each once. */
+/** CPU or NUMA node IDs, sorted and without duplicates. */
 export type CpuList = readonly number[];
 
 export function cpuList(ids: Iterable<number>): CpuList {
@@ -24,7 +24,7 @@ export function parseCpuList(text: string): CpuList {
         const [, first = '', last = first] = /^(\d+)(?:-(\d+))?$/.exec(part) ?? [];
         const length = Number(last) - Number(first) + 1;
         if (first === '' || length < 1)
-          throw new Error(`${JSON.stringify(text)} is not a list of processors such as 0-3,8`);
+          throw new Error(`${JSON.stringify(text)} is not a valid CPU list (for example, 0-3,8)`);
         return Array.from({ length }, (_, index) => Number(first) + index);
       }),
   );

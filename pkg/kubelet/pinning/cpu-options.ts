@@ -1,12 +1,12 @@
-/** How the static policy chooses processors: `cpuManagerPolicyOptions`. */
+/** The options of the static CPU policy: `cpuManagerPolicyOptions`. */
 export interface CpuOptions {
   /** Containers get whole cores only. */
   readonly wholeCores: boolean;
-  /** Other containers do not run on the reserved processors. */
+  /** Keeps all containers off the reserved CPUs. */
   readonly strictReservation: boolean;
-  /** What does not fit on one NUMA node is distributed evenly. */
+  /** Spreads a request evenly if it does not fit on one NUMA node. */
   readonly spreadNodes: boolean;
-  /** Processors with a common cache are preferred. */
+  /** Prefers CPUs that share a last-level cache. */
   readonly preferCache: boolean;
 }
 
@@ -16,7 +16,7 @@ const names: Readonly<Record<string, keyof CpuOptions>> = {
   'distribute-cpus-across-numa': 'spreadNodes',
   'prefer-align-cpus-by-uncorecache': 'preferCache',
 };
-/** They need a feature gate that is off unless somebody switches it on. */
+/** These require a feature gate that is off by default. */
 const alphaNames = ['align-by-socket', 'distribute-cpus-across-cores'];
 
 const truths: Readonly<Record<string, boolean>> = Object.fromEntries([
@@ -24,15 +24,15 @@ const truths: Readonly<Record<string, boolean>> = Object.fromEntries([
   ...['0', 'f', 'F', 'false', 'FALSE', 'False'].map((text) => [text, false]),
 ]);
 
-/** Parses a boolean as Go does. Throws if the text is none. */
+/** Parses a boolean as Go does. Throws if it is invalid. */
 export function optionFlag(name: string, text: string): boolean {
   const value = Object.hasOwn(truths, text) ? truths[text] : undefined;
   if (value === undefined)
-    throw new Error(`bad value for option "${name}": ${JSON.stringify(text)} is neither true nor false`);
+    throw new Error(`bad value for option "${name}": ${JSON.stringify(text)} must be true or false`);
   return value;
 }
 
-/** Throws if an option is unknown or does not fit another one. */
+/** Throws if an option is unknown or conflicts with another. */
 export function cpuOptions(given: Readonly<Record<string, string>>): CpuOptions {
   const options = { wholeCores: false, strictReservation: false, spreadNodes: false, preferCache: false };
   for (const [name, text] of Object.entries(given)) {

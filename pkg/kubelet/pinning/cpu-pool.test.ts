@@ -24,7 +24,7 @@ function give(pool: CpuPool, pod: Pod, numaNodes?: readonly number[]): Readonly<
   );
 }
 
-test('whole processors belong to their container until its pod ends; the others share the rest', () => {
+test('exclusive CPUs belong to a container until its pod terminates; other containers share the rest', () => {
   const pool = poolOf();
   expect(give(pool, podOf('a', [container('db', '2'), container('log', '500m')]))).toEqual({ db: '1-2', log: '0,3-7' });
   expect(give(pool, podOf('b', [container('web', '3')]))).toEqual({ web: '3-5' });
@@ -33,7 +33,7 @@ test('whole processors belong to their container until its pod ends; the others 
   expect(formatCpuList(pool.of('other', 'c'))).toBe('0-2,6-7');
 });
 
-test('only Guaranteed pods without resources of their own get processors for themselves', () => {
+test('only Guaranteed pods without pod-level resources get exclusive CPUs', () => {
   const pool = poolOf();
   const burstable = container('c', '2', { resources: { requests: { cpu: '2' } } });
   const own = podOf('b', [container('c', '2')]);
@@ -41,7 +41,7 @@ test('only Guaranteed pods without resources of their own get processors for the
   for (const pod of [podOf('a', [burstable]), withPodResources as Pod]) expect(give(pool, pod)).toEqual({ c: '0-7' });
 });
 
-test('init containers leave their processors to the next ones, sidecars keep theirs', () => {
+test('init container CPUs are reused, but sidecars keep theirs', () => {
   const init = [
     container('first', '4'),
     container('sidecar', '1', { restartPolicy: 'Always' }),
@@ -55,7 +55,7 @@ test('init containers leave their processors to the next ones, sidecars keep the
   });
 });
 
-test('reserved processors are not given away; too few free ones are refused and nothing changes', () => {
+test('never assigns reserved CPUs, and changes nothing when too few are free', () => {
   const pool = poolOf({ reserved: '0-1' });
   const before = pool.assignments;
   expect(() => give(pool, podOf('a', [container('c', '7')]))).toThrow(
@@ -66,18 +66,18 @@ test('reserved processors are not given away; too few free ones are refused and 
   expect(formatCpuList(pool.of('b', 'c'))).toBe('0-1');
 });
 
-test('strict-cpu-reservation: nothing runs on the reserved processors', () => {
+test('strict-cpu-reservation: nothing runs on the reserved CPUs', () => {
   const pool = poolOf({ options: { 'strict-cpu-reservation': 'true' } });
   expect(formatCpuList(pool.of('b', 'c'))).toBe('1-7');
 });
 
-test('processors come from the wanted NUMA nodes first', () => {
+test('prefers CPUs on the requested NUMA nodes', () => {
   const pool = poolOf({ topology: cpus({ nodes: 2, cores: 4 }) });
   expect(give(pool, podOf('a', [container('c', '2')]), [1])).toEqual({ c: '4-5' });
   expect(give(pool, podOf('b', [container('c', '3')]), [1])).toEqual({ c: '1,6-7' });
 });
 
-test('full-pcpus-only: whole cores, and none of which a thread is reserved', () => {
+test('full-pcpus-only: assigns whole cores, excluding those with a reserved thread', () => {
   const pool = poolOf({ options: { 'full-pcpus-only': 'true' }, topology: cpus({ cores: 4, threads: 2 }) });
   expect(() => give(pool, podOf('a', [container('c', '3')]))).toThrow(
     'SMT Alignment Error: requested 3 cpus not multiple cpus per core = 2',
@@ -88,7 +88,7 @@ test('full-pcpus-only: whole cores, and none of which a thread is reserved', () 
   expect(give(pool, podOf('a', [container('c', '4')]))).toEqual({ c: '1-2,5-6' });
 });
 
-test('as many processors are reserved as the reserved amount needs', () => {
+test('reserves enough CPUs to cover the reserved amount', () => {
   const rules = { topology: cpus({ cores: 4, threads: 2 }), options: cpuOptions({}) };
   expect(reservedCpuSet(rules, [], 1200)).toEqual([0, 4]);
   expect(reservedCpuSet(rules, [3], 1000)).toEqual([3]);
@@ -114,7 +114,7 @@ test.each([
   ],
   ['a processor twice', stored('0-7', '7'), 'pod: a, container: c cpuset: "7" overlaps with default cpuset "0-7"'],
   ['another machine', stored('0-8', '9'), `current set of available CPUs "0-7" doesn't match with CPUs in state "0-9"`],
-])('assignments of an earlier kubelet are refused with %s', (_, former, message) => {
+])('rejects checkpointed assignments with %s', (_, former, message) => {
   const rules = { topology: cpus({ cores: 8 }), reserved: [0], options: cpuOptions({}) };
   expect(() => new CpuPool(rules, former)).toThrow(message);
   expect(new CpuPool(rules, stored('0-4', '5-7')).of('a', 'c')).toEqual([5, 6, 7]);
@@ -131,6 +131,6 @@ test.each([
     { 'distribute-cpus-across-numa': 'true', 'prefer-align-cpus-by-uncorecache': 'true' },
     'can not be used at the same time',
   ],
-])('options %j are refused', (options, message) => {
+])('rejects options %j', (options, message) => {
   expect(() => cpuOptions(options)).toThrow(message);
 });

@@ -12,12 +12,12 @@ import { type LogicalCpu, threadsPerCore } from './cpu.ts';
 import { spreadCpus } from './spread-cpus.ts';
 import { takeCpus } from './take-cpus.ts';
 
-/** Whether the pod has resources of its own beside those of its containers: nothing is pinned for it then. */
+/** Whether the pod has pod-level resources. Such pods are not pinned. */
 export function hasPodResources({ spec: { resources } }: Pod): boolean {
   return [resources?.requests, resources?.limits].some((list) => Object.keys(list ?? {}).length > 0);
 }
 
-/** Returns how many processors the container gets for itself: those of Guaranteed pods that ask for whole ones. */
+/** Returns the number of exclusive CPUs, which is nonzero only for integer requests in Guaranteed pods. */
 export function exclusiveCount(pod: Pod, container: Container): number {
   const milli = milliCpu(container.resources?.requests);
   return milli % 1000 === 0 && qosClass(pod) === 'Guaranteed' && !hasPodResources(pod) ? milli / 1000 : 0;
@@ -25,12 +25,12 @@ export function exclusiveCount(pod: Pod, container: Container): number {
 
 export interface PoolRules {
   readonly topology: readonly LogicalCpu[];
-  /** Processors for the system, which no container gets for itself. */
+  /** CPUs reserved for the system, which are never assigned exclusively. */
   readonly reserved: CpuList;
   readonly options: CpuOptions;
 }
 
-/** Returns the processors to reserve: the given ones, or as many as the reserved amount needs. */
+/** Returns the CPUs to reserve: the configured ones, or enough to cover the reserved amount. */
 export function reservedCpuSet(
   { topology, options }: Pick<PoolRules, 'topology' | 'options'>,
   given: CpuList,
@@ -59,18 +59,18 @@ function choose(
 }
 
 /**
- * The processors of a machine, each of which is shared or belongs to one container:
+ * The host's CPUs, each of which is shared or exclusive to one container:
  *
  *   0 1 | 2 3 4 5 | 6 7      0 and 1 are reserved: always shared
- *   ----shared----  db       db asked for 2 and got 6 and 7
+ *   ----shared----  db       db requested 2 and got 6 and 7
  *
- * An init container that has ended leaves its processors to the next containers of its pod. Every change is complete
- * when a method returns, or did not happen if it throws.
+ * The CPUs of a completed init container are reused by later containers of the pod. Every method is atomic: if it
+ * throws, nothing has changed.
  */
 export class CpuPool {
   readonly rules: PoolRules;
   #assignments: Assignments;
-  /** Throws if the assignments of an earlier kubelet do not fit the machine or the rules. */
+  /** Throws if the checkpointed assignments do not match the host or the rules. */
   constructor(rules: PoolRules, former?: Assignments) {
     this.rules = rules;
     const { reserved, options } = rules;
@@ -84,7 +84,7 @@ export class CpuPool {
   get assignments(): Assignments {
     return this.#assignments;
   }
-  /** The processors that containers can get for themselves. */
+  /** The CPUs that are available for exclusive assignment. */
   get allocatable(): CpuList {
     return without(cpuList(this.rules.topology.map(({ id }) => id)), this.rules.reserved);
   }
@@ -94,7 +94,7 @@ export class CpuPool {
   exclusive(uid: string, container: string): CpuList | undefined {
     return this.#assignments.exclusive[uid]?.[container];
   }
-  /** The processors that the container runs on. */
+  /** Returns the CPUs that the container runs on. */
   of(uid: string, container: string): CpuList {
     return this.exclusive(uid, container) ?? this.#assignments.shared;
   }
@@ -103,7 +103,7 @@ export class CpuPool {
     return cpuList(leftByInit(pod, container, (name) => this.exclusive(podUid(pod), name) ?? []));
   }
 
-  /** Returns what a container, or the whole pod, wants for itself; undefined if nothing. */
+  /** Returns the exclusive CPU demand of a container or the whole pod, or undefined if there is none. */
   demand(pod: Pod, container?: Container): Demand | undefined {
     const { topology } = this.rules;
     const count =
@@ -122,8 +122,8 @@ export class CpuPool {
   }
 
   /**
-   * Gives a container its processors, on these NUMA nodes if possible. Does nothing if it has them, or runs on the shared
-   * ones. Throws if too few are free.
+   * Assigns exclusive CPUs to a container, on these NUMA nodes if possible. Does nothing if it already has them or uses
+   * the shared pool. Throws if too few are free.
    */
   give(pod: Pod, container: Container, numaNodes?: readonly number[]): void {
     const uid = podUid(pod);
@@ -142,7 +142,7 @@ export class CpuPool {
     };
   }
 
-  /** With whole cores only, the other threads of a reserved processor's core cannot be given away either. */
+  /** With full-pcpus-only, the sibling threads of a reserved CPU cannot be assigned either. */
   #assertWholeCores(count: number): void {
     const { topology, reserved, options } = this.rules;
     if (!options.wholeCores) return;
@@ -162,7 +162,7 @@ export class CpuPool {
       );
   }
 
-  /** Takes back what pods have. Returns whether they had anything. */
+  /** Releases the CPUs of terminated pods. Returns whether anything was released. */
   release(isOver: (uid: string) => boolean): boolean {
     const { shared, exclusive } = this.#assignments;
     const over = Object.keys(exclusive).filter(isOver);

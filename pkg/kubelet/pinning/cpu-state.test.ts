@@ -23,14 +23,14 @@ test.each([
     },
     { shared: [1, 2, 3], exclusive: { pod: { container1: [4, 5, 6], container2: [1, 2, 3] } } },
   ],
-])("a file of upstream's kubelet is read, and written with the same checksum: %s", async (_, stored, assignments) => {
+])('reads an upstream checkpoint and writes the same checksum: %s', async (_, stored, assignments) => {
   await writeFile(file, JSON.stringify(stored));
   expect(await readCpuState(file, 'none')).toEqual(assignments);
   await writeCpuState(file, 'none', assignments);
   expect(await readCpuState(file, 'none')).toEqual(assignments);
 });
 
-test('a file of another policy, or a damaged one, is refused with what to do; an absent one is not', async () => {
+test('rejects a corrupt checkpoint or one of another policy with instructions, but accepts a missing one', async () => {
   expect(await readCpuState(file, 'static')).toBeUndefined();
   await writeCpuState(file, 'none', { shared: [], exclusive: {} });
   await expect(readCpuState(file, 'static')).rejects.toThrow(

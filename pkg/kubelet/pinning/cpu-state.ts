@@ -39,8 +39,8 @@ function mapLists<A, B>(
 }
 
 /**
- * Returns what an earlier kubelet assigned, or undefined if there is no file. Throws if the file is damaged, or of
- * another policy: its containers are pinned in a way that this one would not undo.
+ * Returns the checkpointed assignments, or undefined if there is no file. Throws if the file is corrupt or from another
+ * policy, whose pinning this one would not undo.
  */
 export async function readCpuState(file: string, policy: CpuPolicy): Promise<Assignments | undefined> {
   try {

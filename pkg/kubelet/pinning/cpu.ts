@@ -1,4 +1,4 @@
-/** A processor as the kernel counts them: one hardware thread. The ids of its groups are unique on the machine. */
+/** A logical CPU, that is, one hardware thread. The IDs of its groups are unique on the host. */
 export interface LogicalCpu {
   readonly id: number;
   /** The lowest id among the threads of its core. */

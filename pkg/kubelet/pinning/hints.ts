@@ -1,13 +1,13 @@
 import type { Demand } from '../pod/device-provider.ts';
 
-/** A set of NUMA nodes: bit 0 is the first node of the machine, whatever its id. */
+/** A set of NUMA nodes as a bit mask. Bit 0 is the host's first node, regardless of its ID. */
 export type NodeMask = number;
 
-/** Nodes that can give a container what it wants of one resource. */
+/** NUMA nodes that can satisfy a container's request for one resource. */
 export interface Hint {
-  /** Undefined: it does not matter from which nodes it comes. */
+  /** Undefined means no preference. */
   readonly nodes: NodeMask | undefined;
-  /** Whether fewer nodes would never be enough, even if nothing was in use. */
+  /** Whether this is the minimum number of nodes, even on an idle host. */
   readonly preferred: boolean;
 }
 
@@ -19,7 +19,7 @@ export function countNodes(mask: NodeMask): number {
   for (let rest = mask; rest !== 0; rest &= rest - 1) count++;
   return count;
 }
-/** Nodes that the machine does not have are left out. */
+/** Ignores nodes that the host does not have. */
 export function nodeMaskOf(ids: readonly number[], topology: readonly number[]): NodeMask {
   return topology.reduce((mask, id, index) => (ids.includes(id) ? mask | (1 << index) : mask), 0);
 }
@@ -31,7 +31,7 @@ export function* subsets(mask: NodeMask): Generator<NodeMask> {
   for (let part = mask; part !== 0; part = (part - 1) & mask) yield part;
 }
 
-/** Marks those hints as preferred that have no more nodes than would be enough on an unused machine. */
+/** Marks hints as preferred if they use no more nodes than an idle host would need. */
 export function preferNarrow(masks: readonly NodeMask[], enough: number): readonly Hint[] {
   return masks.map((nodes) => ({ nodes, preferred: countNodes(nodes) === enough }));
 }

@@ -3,7 +3,7 @@ import { parseCpuList } from './cpu-list.ts';
 import type { LogicalCpu } from './cpu.ts';
 import { namesIn, readSystemFile } from './system-files.ts';
 
-/** Returns the lowest processor that shares the last-level cache; undefined if the kernel lists none. */
+/** Returns the lowest CPU that shares the last-level cache, or undefined if the kernel lists none. */
 function cacheOf(directory: string): number | undefined {
   const caches = namesIn(path.join(directory, 'cache'), /^index\d+$/)
     .map((index) => path.join(directory, 'cache', index))
@@ -13,7 +13,7 @@ function cacheOf(directory: string): number | undefined {
     : parseCpuList(readSystemFile(path.join(caches[0], 'shared_cpu_list')) ?? '')[0];
 }
 
-/** Reads the processors that are online from `/sys/devices/system`. A machine without NUMA has one node, 0. */
+/** Reads the online CPUs from `/sys/devices/system`. A host without NUMA has a single node 0. */
 export function hostCpus(systemDir = '/sys/devices/system'): readonly LogicalCpu[] {
   const cpus = path.join(systemDir, 'cpu');
   const nodes = path.join(systemDir, 'node');

@@ -17,7 +17,7 @@ async function write(files: Readonly<Record<string, string>>): Promise<void> {
   }
 }
 
-test("reads the kernel's files, without processors that are switched off", async () => {
+test('reads the topology from sysfs, skipping offline CPUs', async () => {
   await write({ 'cpu/online': '0-1,3', 'node/node0/cpulist': '0', 'node/node1/cpulist': '1,3' });
   for (const [id, siblings, socket] of [
     [0, '0', 0],
@@ -38,7 +38,7 @@ test("reads the kernel's files, without processors that are switched off", async
   ]);
 });
 
-test('a virtual machine that tells no topology has one node of single cores', async () => {
+test('a VM without topology information has one node of single cores', async () => {
   await write({ 'cpu/online': '0-1' });
   expect(hostCpus(directory)).toEqual([0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 })));
 });

@@ -1,6 +1,6 @@
 import { compareUtf8 } from '../../base/bytes.ts';
 
-/** Returns a map as Go prints it for a checksum: texts as keys are in the order of their bytes, numbers in their own. */
+/** Formats a map as Go prints it for a checksum. String keys are sorted by bytes, and numeric keys by value. */
 export function mapText<T>(
   map: Readonly<Record<string, T>>,
   text: (value: T) => string,

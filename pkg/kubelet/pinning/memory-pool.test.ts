@@ -22,7 +22,7 @@ function give(pool: MemoryPool, uid: string, bytes: number, nodes?: readonly num
 }
 const free = (pool: MemoryPool): readonly number[] => pool.nodes().map((node) => node.free);
 
-test('memory comes from as few nodes as have enough, and returns when the pod ends', () => {
+test('assigns memory from the fewest nodes possible, and releases it when the pod terminates', () => {
   const pool = poolOf();
   expect(give(pool, 'a', 70)).toEqual([0]);
   expect(give(pool, 'b', 50)).toEqual([1]);
@@ -32,7 +32,7 @@ test('memory comes from as few nodes as have enough, and returns when the pod en
   expect(free(pool)).toEqual([100, 20, 100]);
 });
 
-test('nodes that give memory together do so for all their containers', () => {
+test('nodes that form a group stay grouped for all their containers', () => {
   const pool = poolOf();
   expect(give(pool, 'a', 150)).toEqual([0, 1]);
   expect(give(pool, 'b', 40)).toEqual([2]);
@@ -43,7 +43,7 @@ test('nodes that give memory together do so for all their containers', () => {
   expect(() => give(pool, 'e', 40, [2])).toThrow('failed to find NUMA nodes to extend the current topology hint');
 });
 
-test('init containers leave their memory to the next ones', () => {
+test('init container memory is reused', () => {
   const pool = poolOf();
   const init = [container('first', 80), container('sidecar', 20, { restartPolicy: 'Always' })];
   const pod = podOf('a', [container('main', 70)], init);
@@ -51,7 +51,7 @@ test('init containers leave their memory to the next ones', () => {
   expect(free(pool)).toEqual([10, 100, 100]);
 });
 
-test('other pods have memory of all nodes', () => {
+test('other pods use memory from all nodes', () => {
   const pool = poolOf();
   const burstable = container('c', 10, { resources: { requests: { memory: '10' } } });
   pool.give(podOf('a', [burstable]), burstable);
@@ -60,7 +60,7 @@ test('other pods have memory of all nodes', () => {
 });
 
 const nodes = [0, 1].map((id) => ({ id, memoryBytes: 1000, hugePages: new Map([[2 ** 21, 100]]), distances: [] }));
-test('the reservations of all nodes are what the machine keeps from pods', () => {
+test('per-node reservations must add up to the total reservation', () => {
   const reserved = memoryReservation([{ numaNode: 1, limits: { memory: '200' } }]);
   expect([...allocatableMemory(nodes, reserved, 200)]).toEqual([
     [0, 900],
@@ -79,7 +79,7 @@ test('the reservations of all nodes are what the machine keeps from pods', () =>
     expect(() => memoryReservation([bad])).toThrow();
 });
 
-test("a file of upstream's kubelet is read, ours has its checksum, and another policy is refused", async () => {
+test('reads an upstream checkpoint, matches its checksum, and rejects another policy', async () => {
   const directory = await mkdtemp(path.join(tmpdir(), 'memory-state-'));
   const file = path.join(directory, 'memory_manager_state');
   try {
@@ -121,7 +121,7 @@ test("a file of upstream's kubelet is read, ours has its checksum, and another p
   }
 });
 
-test('the checksum has containers in the order of their names, also if these are numbers', () => {
+test('the checksum sorts containers by name, even numeric names', () => {
   const text =
     '(*state.MemoryManagerCheckpoint){PolicyName:(string)Static MachineState:(state.NUMANodeMap)map[]' +
     ' Entries:(state.ContainerMemoryAssignments)map[pod:map[10:[] 9:[]]] Checksum:(checksum.Checksum)0}';
@@ -129,7 +129,7 @@ test('the checksum has containers in the order of their names, also if these are
   expect(memoryChecksum(stored)).toBe(fnv1a32(text));
 });
 
-test("the next kubelet continues with nodes that give memory together, whoever's part is gone meanwhile", () => {
+test('the next kubelet restores node groups, whichever assignment was released', () => {
   const pool = new MemoryPool(new Map([0, 1].map((id) => [id, 900])));
   give(pool, 'a', 1000);
   give(pool, 'b', 300);

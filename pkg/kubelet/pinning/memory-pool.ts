@@ -7,7 +7,7 @@ import { countNodes, type Hint, nodeMaskOf, nodesOf, preferNarrow, subsets } fro
 import { mostAtOnce } from './pod-shares.ts';
 import { hasPodResources } from './cpu-pool.ts';
 
-/** Memory of some NUMA nodes that belongs to one container. */
+/** Memory on a set of NUMA nodes that is assigned to one container. */
 export interface MemoryBlock {
   readonly numaAffinity: readonly number[];
   readonly type: string;
@@ -23,7 +23,7 @@ export interface NodeMemory {
   free: number;
   /** The number of blocks on this node. */
   blocks: number;
-  /** The nodes that give memory to the same containers: groups never overlap, or one could use up the other's part. */
+  /** The nodes that serve the same containers. Groups never overlap, or one could consume another's memory. */
   group: readonly number[];
 }
 
@@ -32,11 +32,11 @@ function wantedBytes(pod: Pod, container: Container): number {
 }
 
 /**
- * The memory of a machine by NUMA node. Containers of Guaranteed pods get theirs from as few nodes as have enough. Every
- * change is complete when a method returns, or did not happen if it throws.
+ * The host's memory by NUMA node. Containers of Guaranteed pods get memory from the fewest nodes possible. Every method
+ * is atomic: if it throws, nothing has changed.
  */
 export class MemoryPool {
-  /** What containers can get of each node, in bytes. */
+  /** The allocatable bytes of each node. */
   readonly allocatable: ReadonlyMap<number, number>;
   #assignments: MemoryAssignments;
   constructor(allocatable: ReadonlyMap<number, number>, former: MemoryAssignments = {}) {
@@ -72,13 +72,13 @@ export class MemoryPool {
     return nodes;
   }
 
-  /** Returns the memory that ended init containers of the pod have on exactly these nodes. */
+  /** Returns the memory that the pod's completed init containers hold on exactly these nodes. */
   #left(pod: Pod, container: Container | undefined, ids: readonly number[]): number {
     const blocks = initBefore(pod, container).flatMap((name) => this.blocks(podUid(pod), name));
     return blocks.filter(({ numaAffinity }) => same(numaAffinity, ids)).reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** Returns which nodes have the memory for a container, or the whole pod; undefined if it gets none for itself. */
+  /** Returns topology hints for a container or the whole pod, or undefined if its memory is not pinned. */
   hints(pod: Pod, container?: Container): readonly Hint[] | undefined {
     const size =
       container === undefined ? mostAtOnce(pod, (each) => wantedBytes(pod, each)) : wantedBytes(pod, container);
@@ -100,7 +100,7 @@ export class MemoryPool {
     return preferNarrow(possible, Math.min(...large.map(countNodes)));
   }
 
-  /** Gives a container its memory, from these nodes if they have enough, or else from these and others. */
+  /** Assigns memory to a container from these nodes, adding more nodes if they do not have enough. */
   give(pod: Pod, container: Container, wanted: readonly number[] = []): void {
     const uid = podUid(pod);
     const size = wantedBytes(pod, container);
@@ -126,7 +126,7 @@ export class MemoryPool {
     };
   }
 
-  /** Takes from ended init containers what the next one uses again, so that it does not count twice. */
+  /** Subtracts reused memory from completed init containers, so that it is not counted twice. */
   #withoutLeft(pod: Pod, container: Container, ids: readonly number[], size: number): MemoryAssignments[string] {
     const own = { ...this.#assignments[podUid(pod)] };
     let rest = size;
@@ -139,7 +139,7 @@ export class MemoryPool {
     return own;
   }
 
-  /** Takes back what pods have. Returns whether they had anything. */
+  /** Releases the memory of terminated pods. Returns whether anything was released. */
   release(isOver: (uid: string) => boolean): boolean {
     const kept = Object.entries(this.#assignments).filter(([uid]) => !isOver(uid));
     if (kept.length === Object.keys(this.#assignments).length) return false;
@@ -151,7 +151,7 @@ export class MemoryPool {
 const same = (left: readonly number[], right: readonly number[]): boolean => left.join() === right.join();
 const order = (a: number, b: number): number => countNodes(a) - countNodes(b) || a - b;
 
-/** The names of init containers that have ended when this container starts. */
+/** Returns the names of init containers that complete before this container starts. */
 function initBefore({ spec }: Pod, container: Container | undefined): readonly string[] {
   const init = spec.initContainers ?? [];
   const at = init.findIndex(({ name }) => name === container?.name);

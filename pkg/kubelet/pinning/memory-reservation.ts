@@ -2,10 +2,10 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import type { NumaNode } from './numa-nodes.ts';
 
-/** The bytes of each NUMA node that no container gets, by node id. */
+/** The reserved bytes of each NUMA node, by node ID. */
 export type MemoryReservation = ReadonlyMap<number, number>;
 
-/** Parses `reservedMemory`. Throws if it has anything but memory, once for each node. */
+/** Parses `reservedMemory`. Throws on resources other than memory, and on duplicate nodes. */
 export function memoryReservation(list: readonly JsonValue[]): MemoryReservation {
   const reserved = new Map<number, number>();
   for (const item of list) {
@@ -30,8 +30,8 @@ export function memoryReservation(list: readonly JsonValue[]): MemoryReservation
 }
 
 /**
- * Returns what containers can get of each node. Throws unless the reservations of all nodes add up to what the whole
- * machine keeps from pods: the scheduler would count on memory that no container can get, or the other way round.
+ * Returns the allocatable memory of each node. Throws unless the per-node reservations add up to the total reservation,
+ * because the scheduler's view would not match what containers can get.
  */
 export function allocatableMemory(
   nodes: readonly NumaNode[],

@@ -59,7 +59,7 @@ export function memoryChecksum(stored: Omit<StoredMemory, 'checksum'>): number {
   );
 }
 
-/** Returns what upstream's kubelet stores about the machine. */
+/** Returns the machine state in upstream's checkpoint format. */
 export function machineState(nodes: readonly NumaNode[], pool: readonly NodeMemory[]): MachineState {
   return Object.fromEntries(
     pool.map(({ id, allocatable, free, blocks, group }) => {
@@ -79,8 +79,8 @@ export function machineState(nodes: readonly NumaNode[], pool: readonly NodeMemo
 }
 
 /**
- * Whether a stored state is that of this machine with its present reservations. Of nodes that give memory together, only
- * the sum counts: it depends on the order of earlier pods from which of them it came.
+ * Whether a checkpoint matches this host and its current reservations. For a group of nodes only the sum is compared,
+ * because the split depends on the order of earlier pods.
  */
 export function continues({ machineState: stored, entries = {} }: StoredMemory, now: MachineState): boolean {
   if (Object.keys(stored).length === 0) return Object.keys(entries).length === 0;
@@ -100,7 +100,7 @@ export function continues({ machineState: stored, entries = {} }: StoredMemory, 
   return isDeepStrictEqual(comparable(stored), comparable(now));
 }
 
-/** Returns what an earlier kubelet stored; undefined if there is no file. Throws if it is damaged or of another policy. */
+/** Returns the checkpoint, or undefined if there is no file. Throws if it is corrupt or from another policy. */
 export async function readMemoryState(file: string, policy: MemoryPolicy): Promise<StoredMemory | undefined> {
   try {
     const stored = (await readStateFile(file)) as StoredMemory | undefined;

@@ -3,17 +3,17 @@ import { parseCpuList } from './cpu-list.ts';
 import { hugePages } from '../host/host-info.ts';
 import { readSystemFile } from './system-files.ts';
 
-/** A part of the machine's memory, with the processors that are close to it. */
+/** A NUMA node: a region of memory and the CPUs local to it. */
 export interface NumaNode {
   readonly id: number;
   readonly memoryBytes: number;
   /** The bytes in huge pages, by the size of a page. */
   readonly hugePages: ReadonlyMap<number, number>;
-  /** To each node, itself included, in their order. */
+  /** The distance to each node, including itself, in node order. */
   readonly distances: readonly number[];
 }
 
-/** Reads the NUMA nodes from `/sys/devices/system`. A machine without NUMA has one node with all memory. */
+/** Reads the NUMA nodes from `/sys/devices/system`. A host without NUMA has one node with all memory. */
 export function numaNodes(memoryBytes: number, systemDir = '/sys/devices/system'): readonly NumaNode[] {
   const directory = path.join(systemDir, 'node');
   const ids = parseCpuList(readSystemFile(path.join(directory, 'online')) ?? '');

@@ -13,19 +13,19 @@ import type { MemoryPolicy } from './memory-state.ts';
 export interface PinningSettings {
   readonly cpuPolicy: CpuPolicy;
   readonly cpuOptions: CpuOptions;
-  /** Interval between checks that all containers run on their processors. */
+  /** The interval at which container cpusets are reconciled. */
   readonly reconcileMs: number;
-  /** The processors for the system; empty: as many as the reserved amount needs. */
+  /** The CPUs reserved for the system. If empty, enough are chosen to cover the reserved amount. */
   readonly reservedCpus: CpuList;
   readonly memoryPolicy: MemoryPolicy;
   readonly reservedMemory: MemoryReservation;
   readonly alignment: AlignmentPolicy;
   readonly alignmentOptions: AlignmentOptions;
-  /** Whether all containers of a pod are aligned together, instead of each for itself. */
+  /** Whether the topology manager scope is pod rather than container. */
   readonly alignPods: boolean;
 }
 
-/** The fields of KubeletConfiguration that say what containers get for themselves, and how close it must be. */
+/** The KubeletConfiguration fields of the CPU, memory and topology managers. */
 export interface PinningFields {
   readonly cpuManagerPolicy: string;
   readonly cpuManagerPolicyOptions: Readonly<Record<string, string>>;
@@ -40,7 +40,7 @@ export interface PinningFields {
 
 const alignmentPolicies: readonly AlignmentPolicy[] = ['none', 'best-effort', 'restricted', 'single-numa-node'];
 
-/** What a resize of a Guaranteed pod cannot change under these settings, and why. */
+/** Returns the resources that a Guaranteed pod cannot resize under these settings, with the reasons. */
 export function fixedResources({ cpuPolicy, memoryPolicy }: PinningSettings): FixedResources {
   const message = (policy: string): string => `Resize is infeasible for Guaranteed Pods alongside ${policy}`;
   return {

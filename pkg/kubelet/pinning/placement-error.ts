@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { PodRejection } from '../pod/admission.ts';
 
-/** Why a pod cannot have what it asks for. `reason` becomes that of its status. */
+/** Why a pod's resources cannot be allocated. `reason` becomes the reason in the pod's status. */
 export class PlacementError extends Error {
   override readonly name = 'PlacementError';
   readonly reason: 'SMTAlignmentError' | 'TopologyAffinityError';
@@ -11,7 +11,7 @@ export class PlacementError extends Error {
   }
 }
 
-/** Returns what the pod's status says about the failure. */
+/** Converts an allocation error to a pod rejection. */
 export function placementRejection(err: unknown): PodRejection {
   return err instanceof PlacementError
     ? { reason: err.reason, message: err.message }

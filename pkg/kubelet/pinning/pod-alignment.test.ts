@@ -24,7 +24,7 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
     return condition();
   });
 
-/** Two NUMA nodes with four processors each; the only device is on the second one. */
+/** Two NUMA nodes with four CPUs each. The only device is on the second node. */
 async function start(settings: JsonObject): Promise<void> {
   rig = new KubeletRig();
   rig.cpuMilli = 8000;
@@ -53,14 +53,14 @@ const cpusOf = (name: string): unknown => rig.runtime.named(name)[0]?.config.lin
 test.each([
   ['container', '1', '4-5'],
   ['pod', '6', '4-5'],
-])('scope %s: processors come from the NUMA node of the device', async (scope, first, second) => {
+])('scope %s: CPUs come from the NUMA node of the device', async (scope, first, second) => {
   await start({ topologyManagerPolicy: 'single-numa-node', topologyManagerScope: scope });
   rig.run('user', { containers: [container('gpu', '2', '1'), container('other', '1')] });
   await eventually('it runs', () => rig.isReady('user'));
   expect([cpusOf('other'), cpusOf('gpu')]).toEqual([first, second]);
 });
 
-test('a pod that cannot be aligned fails, and takes nothing', async () => {
+test('a pod that cannot be aligned fails and holds no resources', async () => {
   await start({ topologyManagerPolicy: 'restricted' });
   rig.run('first', { containers: [container('first', '2')] });
   await eventually('it runs', () => rig.isReady('first'));
@@ -77,7 +77,7 @@ test('a pod that cannot be aligned fails, and takes nothing', async () => {
   expect([cpusOf('first'), cpusOf('second'), cpusOf('fourth')]).toEqual(['1-2', '4-5', '6-7']);
 });
 
-test('monitoring programs hear who has which processors and memory, and what there is', async () => {
+test('the pod resources API reports assigned and allocatable CPUs and memory', async () => {
   await start({
     memoryManagerPolicy: 'Static',
     systemReserved: { memory: '924Mi' },

@@ -2,8 +2,8 @@ import { isSidecar } from '../../api/pod.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 
 /**
- * Returns what init containers that have ended leave to this container: all that they had, except what the containers in
- * between have now.
+ * Returns the resources of completed init containers that this container can reuse, excluding those that intermediate
+ * containers now hold.
  */
 export function leftByInit<T>(
   { spec }: Pod,
@@ -22,7 +22,7 @@ export function leftByInit<T>(
   return [...left];
 }
 
-/** Returns how much the pod has at most at one time. */
+/** Returns the pod's peak usage. */
 export function mostAtOnce({ spec }: Pod, of: (container: Container) => number): number {
   let sidecars = 0;
   let starting = 0;

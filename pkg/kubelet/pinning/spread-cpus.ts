@@ -10,9 +10,8 @@ function* combinations<T>(items: readonly T[], size: number): Generator<readonly
 }
 
 /**
- * Chooses the same number of processors on each of several NUMA nodes, on as few nodes as have enough. What cannot be
- * divided comes from those that have most left, in portions of `portion`. Of several choices, the one counts that
- * leaves the free processors most evenly distributed.
+ * Spreads CPUs evenly over the fewest NUMA nodes that have enough. The remainder comes from the nodes with the most
+ * free CPUs, in units of `portion`. Ties go to the choice that leaves free CPUs most evenly distributed.
  */
 export function spreadCpus(
   topology: readonly LogicalCpu[],

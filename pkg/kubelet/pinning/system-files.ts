@@ -11,7 +11,7 @@ export function readSystemFile(file: string): string | undefined {
   }
 }
 
-/** Returns the matching names in a folder; none if the kernel has no such folder. */
+/** Returns the matching names in a directory, or none if it does not exist. */
 export function namesIn(directory: string, pattern: RegExp): readonly string[] {
   try {
     return readdirSync(directory).filter((name) => pattern.test(name));

@@ -24,13 +24,13 @@ test('a NUMA node in a large socket is taken as a whole', () => {
   expect(takeCpus(large, parseCpuList('1-7'), 2)).toEqual([2, 3]);
 });
 
-test('too few are no answer', () => {
+test('fails when too few CPUs are available', () => {
   expect(() => takeCpus(server, [1, 2], 3)).toThrow(
     'not enough cpus available to satisfy request: requested=3, available=2',
   );
 });
 
-test('a common cache is preferred to what is close otherwise', () => {
+test('a shared cache takes precedence over other locality', () => {
   const cached = cpus({ cores: 8, threads: 2, cachesPerNode: 2 });
   const available = parseCpuList('2-7,10-15');
   expect(formatCpuList(takeCpus(cached, available, 6))).toBe('2-4,10-12');

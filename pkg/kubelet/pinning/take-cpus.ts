@@ -2,8 +2,8 @@ import { type CpuList, cpuList } from './cpu-list.ts';
 import { countGroups, type LogicalCpu, type CpuGroup, threadsPerCore } from './cpu.ts';
 
 /**
- * Returns the groups of the last kind, sorted within those of the kinds before it. At each level, groups with the
- * fewest free processors come first: what is in use already fills up before something whole is broken.
+ * Returns the groups of the last kind, sorted within the preceding kinds. At each level, groups with the fewest free
+ * CPUs come first, so that partly used groups fill up before whole ones are split.
  */
 function groupsOf(
   free: readonly LogicalCpu[],
@@ -22,9 +22,8 @@ function groupsOf(
 }
 
 /**
- * Chooses processors that are close to each other: whole sockets and NUMA nodes if that many are wanted, then whole
- * cores, then single threads. `preferCache`: keeps them in as few groups with a common cache as possible. Throws if too
- * few are available.
+ * Chooses CPUs that are close together: whole sockets and NUMA nodes if the request is large enough, then whole cores,
+ * then single threads. `preferCache` minimizes the number of last-level caches. Throws if too few are available.
  */
 export function takeCpus(
   topology: readonly LogicalCpu[],
@@ -73,7 +72,10 @@ export function takeCpus(
   return cpuList(taken);
 }
 
-/** Returns the threads of as few cores as have room for `count`; fewer if these cores are partly in use. */
+/**
+ * Returns the threads of the fewest cores that can hold `count`. The result is smaller if those cores are partly in
+ * use.
+ */
 function inWholeCores(free: readonly LogicalCpu[], count: number, threads: number): readonly LogicalCpu[] {
   const cores = new Set(cpuList(free.map(({ core }) => core)).slice(0, Math.ceil(count / threads)));
   return free.filter(({ core }) => cores.has(core)).slice(0, count);

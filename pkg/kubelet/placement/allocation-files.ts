@@ -8,7 +8,7 @@ import { writeStateFile } from '../contracts/state-file.ts';
 export type AmountsOfPods = ReadonlyMap<string, PodAmounts>;
 
 /**
- * Returns what upstream's kubelet keeps of its pods, in its own format. The checksum is FNV over the text as Go prints it:
+ * Encodes allocations in upstream's checkpoint format. The checksum is FNV over the text as Go prints it:
  *
  *   {"data": "{\"entries\":{\"UID\":{\"ContainerResources\":{\"c\":{\"limits\": ...}}}}}", "checksum": 1178570812}
  */
@@ -26,8 +26,9 @@ function podsText(pods: AmountsOfPods): string {
 }
 
 /**
- * The two files in which upstream's kubelet looks for the resources of running pods. This one has a record in each pod's
- * folder and never reads them: without them, upstream's would restart containers whose `resizePolicy` is RestartContainer.
+ * Writes the two checkpoints in which the upstream kubelet looks for the resources of running pods. This kubelet never
+ * reads them, since it keeps a record in each pod's directory. Without them, the upstream kubelet would restart
+ * containers whose `resizePolicy` is RestartContainer.
  */
 export class AllocationFiles {
   readonly #rootDir: string;
@@ -38,7 +39,7 @@ export class AllocationFiles {
     this.#allocations = allocations;
   }
 
-  /** Does nothing if nothing has changed. Call it once at a time. */
+  /** Does nothing if nothing has changed. Calls must not overlap. */
   async write(): Promise<void> {
     const { granted, actuated } = this.#allocations.all();
     await this.#writeOne('allocated_pods_state', granted);

@@ -34,7 +34,7 @@ interface Entry {
 }
 
 export interface PodAllocationsDeps {
-  /** The folder of a pod, where its record is stored. */
+  /** Returns the pod's directory, where its record is stored. */
   readonly podDir: (uid: string) => string;
   readonly clock: Clock;
   readonly events: PodEvents;
@@ -44,9 +44,9 @@ export interface PodAllocationsDeps {
 }
 
 /**
- * The resources allocated to each pod, and those its containers currently have. A pod's spec can change at any time;
- * everything that runs uses the allocated resources. Decisions are synchronous, so that two pods never get the same
- * room.
+ * Tracks the resources allocated to each pod and those applied to its containers. A pod's spec can change at any time,
+ * so everything that runs uses the allocated resources. Decisions are synchronous, so that two pods never get the same
+ * capacity.
  */
 export class PodAllocations {
   readonly #deps: PodAllocationsDeps;
@@ -69,11 +69,11 @@ export class PodAllocations {
       return JSON.parse(readFileSync(file, 'utf8')) as PodRecord;
     } catch (err) {
       if (isNotFound(err)) return undefined;
-      // What cannot be read now may be whole: the pod is tried again.
+      // A record that merely cannot be read now may be intact, so the pod is retried.
       if (errorCode(err) !== undefined) throw err;
       this.#deps.logger.warn(
         { file, cause: errorMessage(err) },
-        'cannot read the allocated resources of a pod; using those of its spec',
+        "failed to read the pod's allocated resources; using its spec",
       );
       return undefined;
     }
@@ -119,7 +119,7 @@ export class PodAllocations {
   forget(uid: string): void {
     this.#entries.delete(uid);
   }
-  /** Returns what all pods are allocated, and what was applied last, both in the form of their specs. */
+  /** Returns the allocated and last applied resources of all pods, in spec format. */
   all(): { readonly granted: ReadonlyMap<string, PodAmounts>; readonly actuated: ReadonlyMap<string, PodAmounts> } {
     const records = [...this.#entries].map(([uid, { record }]) => [uid, record] as const);
     return {
@@ -299,7 +299,7 @@ export class PodAllocations {
   }
 }
 
-/** What was applied has the effective limits; where they are those of the allocation, its own text is returned. */
+/** Applied resources contain effective limits. Where they equal the allocation, its original strings are returned. */
 function actuatedOf({ granted, held }: PodRecord): PodAmounts {
   const containers = Object.entries(held.containers).map(([name, applied]) => {
     const own = granted.containers[name];

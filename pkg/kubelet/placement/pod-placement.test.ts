@@ -12,7 +12,7 @@ const container = (name: string, cpu: string): Container => ({
   image: 'busybox:1',
   resources: { limits: { cpu, memory: '64Mi' }, requests: { cpu, memory: '64Mi' } },
 });
-/** What was set for the container last: at its start, or later. */
+/** The container's most recent cpuset. */
 const cpusOf = (name: string): unknown => {
   const [newest] = rig.runtime.named(name);
   return newest?.resources?.cpuset_cpus ?? newest?.config.linux.resources.cpuset_cpus;
@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(async () => rig.end());
 
-test('running containers leave the processors that another one gets, and return when its pod is gone', async () => {
+test('running containers move off CPUs that become exclusive, and move back when they are released', async () => {
   request('small', '100m');
   await rig.until('it runs', () => rig.isReady('small'));
   expect(rig.runtime.named('small')[0]?.config.linux.resources.cpuset_cpus).toBe('0-3');
@@ -48,9 +48,9 @@ test('running containers leave the processors that another one gets, and return 
   expect(await stateFile()).not.toHaveProperty('entries');
 });
 
-test('a pod for which too few are free fails with the reason', async () => {
+test('a pod fails with a reason when too few CPUs are free', async () => {
   await rig.stopKubelet();
-  // A kubelet with more processors in its configuration than the machine has.
+  // The kubelet is configured with more CPUs than the host has.
   rig.cpuMilli = 8000;
   rig.startKubelet();
   request('large', '4');
@@ -63,7 +63,7 @@ test('a pod for which too few are free fails with the reason', async () => {
   });
 });
 
-test('the processors of a running container cannot become more or fewer', async () => {
+test('the exclusive CPUs of a running container cannot be resized', async () => {
   request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   rig.server.change(
@@ -80,7 +80,7 @@ test('the processors of a running container cannot become more or fewer', async 
   expect(rig.runtime.named('large')[0]?.config.linux.resources.cpuset_cpus).toBe('1-2');
 });
 
-test('the next kubelet continues with the same processors, and refuses another policy', async () => {
+test('the next kubelet keeps the CPU assignments and rejects another policy', async () => {
   request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));
   await rig.stopKubelet();
@@ -103,7 +103,7 @@ test('the next kubelet continues with the same processors, and refuses another p
   rig.startKubelet();
 });
 
-test('the processors of a pod that was deleted without a kubelet are shared again', async () => {
+test('releases the CPUs of a pod that was deleted while the kubelet was down', async () => {
   request('small', '100m');
   request('large', '2');
   await rig.until('they run', () => rig.isReady('small') && rig.isReady('large'));
@@ -115,7 +115,7 @@ test('the processors of a pod that was deleted without a kubelet are shared agai
   await rig.until('they are free', () => cpusOf('small') === '0-3');
 });
 
-test('memory comes from the NUMA nodes of the processors, also with the next kubelet', async () => {
+test('memory comes from the NUMA nodes of the CPUs, also after a kubelet restart', async () => {
   await rig.stopKubelet();
   rig.cpus = cpus({ nodes: 2, cores: 2 });
   const limits = { memory: '512Mi' };

@@ -29,7 +29,7 @@ import { CpuPool, reservedCpuSet } from '../pinning/cpu-pool.ts';
 export interface PodPlacementDeps {
   readonly rootDir: string;
   readonly settings: PinningSettings;
-  /** The part of the processors that is reserved for the system and the kubelet. */
+  /** The CPU that is reserved for the system and the kubelet. */
   readonly reservedMilli: number;
   /** The memory that pods cannot use. */
   readonly keptMemoryBytes: number;
@@ -38,29 +38,29 @@ export interface PodPlacementDeps {
   readonly devices: Pick<DeviceProvider, 'admit' | 'release' | 'demands'>;
   readonly cri: Pick<ContainerRuntime, 'updateContainerResources'>;
   readonly cache: Pick<RuntimeCache, 'all'>;
-  /** The uids of the pods that have not ended; undefined until all pods of the node are known. */
+  /** The UIDs of pods that have not terminated, or undefined until all pods of the node are known. */
   readonly activePods: () => ReadonlySet<string> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Gives pods what belongs to one container alone: processors and devices. A container keeps them until its pod ends,
- * also over restarts of the kubelet.
+ * Assigns exclusive CPUs, memory and devices to containers. They are kept until the pod terminates, across kubelet
+ * restarts.
  */
 export class PodPlacement implements Runnable {
-  readonly name = 'processors of containers';
+  readonly name = 'CPU manager';
   readonly #deps: PodPlacementDeps;
   readonly #file: string;
   readonly #memoryFile: string;
   readonly #turns = new KeyedMutex();
-  /** Undefined: all containers run on all processors. */
+  /** If undefined, all containers run on all CPUs. */
   #pool: CpuPool | undefined;
-  /** Undefined: all containers have memory of all NUMA nodes. */
+  /** If undefined, all containers use memory from all NUMA nodes. */
   #memory: MemoryPool | undefined;
   #numaNodes: readonly NumaNode[] = [];
   #rules: AlignmentRules = { policy: 'none', topology: [] };
-  /** The processors that this kubelet has set for containers, by container id. */
+  /** The cpusets that this kubelet has applied, by container ID. */
   readonly #applied = new Map<string, string>();
   constructor(deps: PodPlacementDeps) {
     this.#deps = deps;
@@ -125,13 +125,16 @@ export class PodPlacement implements Runnable {
     return released.includes(true);
   }
 
-  /** Takes back what pods have that ended, or were deleted, while no kubelet ran. Returns whether they had anything. */
+  /**
+   * Releases the resources of pods that terminated or were deleted while the kubelet was down. Returns whether anything
+   * was released.
+   */
   #releaseInactive(): boolean {
     const active = this.#deps.activePods();
     return active !== undefined && this.#release((uid) => !active.has(uid));
   }
 
-  /** Gives a new pod its processors, memory and devices, or returns why it cannot have them. */
+  /** Assigns CPUs, memory and devices to a new pod, or returns why it is rejected. */
   async admit(pod: Pod): Promise<PodRejection | undefined> {
     const nodesFor = this.#alignment(pod);
     const isOwn = (uid: string): boolean => uid === podUid(pod);
@@ -154,7 +157,7 @@ export class PodPlacement implements Runnable {
     }
   }
 
-  /** Returns the function that finds the NUMA nodes of one container after another. */
+  /** Returns a function that chooses the NUMA nodes for each container in turn. */
   #alignment(pod: Pod): Place {
     const find = (container?: Container): readonly number[] | undefined => {
       const { topology } = this.#rules;
@@ -168,19 +171,19 @@ export class PodPlacement implements Runnable {
     return () => (ofPod ??= { nodes: find() }).nodes;
   }
 
-  /** Call when the pod's containers have ended for good. Rejects while a driver cannot clean up. */
+  /** Call this when the pod has terminated. Rejects while a driver fails to unprepare. */
   async release(uid: string): Promise<void> {
     await this.#deps.devices.release(uid);
     if (this.#release((owner) => owner === uid)) await this.#changed();
   }
 
-  /** The assignments are on disk before a container runs on them. The others leave its processors meanwhile. */
+  /** Checkpoints the assignments before a container uses them, and moves other containers off its CPUs. */
   async #changed(): Promise<void> {
     await this.#save();
     void this.#update();
   }
 
-  /** What the runtime must know to start the container in its place. */
+  /** Returns the cpuset settings for starting the container. */
   resources(pod: Pod, container: Container): Pick<LinuxResources, 'cpuset_cpus' | 'cpuset_mems'> {
     const cpus = formatCpuList(this.#pool?.of(podUid(pod), container.name) ?? []);
     const nodes = cpuList(this.memoryOf(pod, container).flatMap(({ numaAffinity }) => numaAffinity));
@@ -189,20 +192,20 @@ export class PodPlacement implements Runnable {
       ...(nodes.length === 0 ? {} : { cpuset_mems: nodes.join() }),
     };
   }
-  /** The memory that belongs to this container alone. */
+  /** Returns the container's pinned memory. */
   memoryOf(pod: Pod, container: Container): readonly MemoryBlock[] {
     return this.#memory?.blocks(podUid(pod), container.name) ?? [];
   }
-  /** The memory that containers can get for themselves. */
+  /** The memory that is available for pinning. */
   get allocatableMemory(): readonly MemoryBlock[] {
     const nodes = this.#memory?.nodes() ?? [];
     return nodes.map(({ id, allocatable: size }) => ({ numaAffinity: [id], type: 'memory', size }));
   }
-  /** The processors that belong to this container alone. */
+  /** Returns the container's exclusive CPUs. */
   exclusiveCpus(pod: Pod, container: Container): CpuList {
     return this.#pool?.exclusive(podUid(pod), container.name) ?? [];
   }
-  /** The processors that containers can get for themselves. */
+  /** The CPUs that are available for exclusive assignment. */
   get allocatableCpus(): CpuList {
     return this.#pool?.allocatable ?? [];
   }
@@ -212,21 +215,21 @@ export class PodPlacement implements Runnable {
     while (!signal.aborted) {
       await sleep(this.#deps.clock, this.#deps.settings.reconcileMs, { signal }).catch(() => undefined);
       if (signal.aborted) return;
-      // The next change brings it to the disk if that fails now.
+      // If the write fails, the next change retries it.
       if (this.#releaseInactive())
         await this.#save().catch((err: unknown) =>
-          this.#deps.logger.warn({ cause: errorMessage(err) }, 'cannot store the processors of containers'),
+          this.#deps.logger.warn({ cause: errorMessage(err) }, 'failed to write the CPU manager checkpoint'),
         );
       await this.#update();
     }
   }
-  /** Resolves when no write and no call of the runtime is under way any more. */
+  /** Resolves when all pending writes and runtime calls have finished. */
   async settled(): Promise<void> {
     await this.#turns.take('containers', async () => Promise.resolve());
     await this.#turns.take('file', async () => Promise.resolve());
   }
 
-  /** Moves running containers to their processors. Never rejects; what failed is tried again after the interval. */
+  /** Applies cpusets to running containers. Never rejects; failures are retried after the interval. */
   async #update(): Promise<void> {
     await this.#turns.take('containers', async () => {
       const running = this.#deps.cache
@@ -243,7 +246,7 @@ export class PodPlacement implements Runnable {
         } catch (err) {
           this.#deps.logger.debug(
             { container: name, cpus, cause: errorMessage(err) },
-            'cannot move a container to its processors',
+            'failed to update container cpuset',
           );
         }
       }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { errorCode } from '../../base/errors.ts';
 
-/** Whether a program takes connections at the socket: one that was killed leaves the file. */
+/** Reports whether a process listens on the socket. A killed process leaves the file behind. */
 export async function isListening(socket: string): Promise<boolean> {
   const connection = connect(socket);
   try {

@@ -19,7 +19,7 @@ export class PluginChannel {
     this.#clock = clock;
   }
 
-  /** The time limit is kept here, not by gRPC, which knows only the system's clock. */
+  /** The timeout is enforced here because gRPC deadlines use the system clock. */
   async call<Response>(
     method: string,
     request: object,
@@ -35,7 +35,7 @@ export class PluginChannel {
     try {
       return await this.#channel.call<Response>(this.#service, method, request, Infinity, { signal: link.signal });
     } catch (err) {
-      if (isLate) throw new Error(`${method} did not answer within ${timeoutMs / 1000} s`, { cause: err });
+      if (isLate) throw new Error(`${method} timed out after ${timeoutMs / 1000} s`, { cause: err });
       throw err;
     } finally {
       timer.cancel();

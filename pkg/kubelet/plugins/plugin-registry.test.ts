@@ -20,11 +20,11 @@ let directory: string;
 let reported: RegistrationStatus[];
 let registered: RegisteredPlugin[];
 let gone: string[];
-/** How many unregistrations fail from now on. */
+/** The number of upcoming unregistrations that fail. */
 let failures: number;
 const servers: Server[] = [];
 
-/** A plugin that serves its registration on a socket in the folder. */
+/** A plugin that serves its registration socket in the directory. */
 async function plugin(name: string, type: string, socket = name): Promise<Server> {
   const server = new Server();
   server.addService(Registration.service, {
@@ -81,7 +81,7 @@ afterEach(async () => {
   await rm(directory, { recursive: true, force: true });
 });
 
-test('a plugin is registered while its socket is there, whether it comes before the kubelet or after', async () => {
+test('a plugin is registered while its socket exists, whether it starts before or after the kubelet', async () => {
   await plugin('early', 'CSIPlugin');
   await withRegistry(async () => {
     await until(clock, 'the first', () => reported.length === 1);
@@ -110,7 +110,7 @@ test('an unregistration that failed is tried again', async () => {
   });
 });
 
-test('an update of a plugin that is taken back leaves the old one in use', async () => {
+test('a rolled-back plugin update leaves the old plugin in use', async () => {
   await plugin('driver', 'CSIPlugin', 'old');
   await withRegistry(async () => {
     await until(clock, 'the old one', () => reported.length === 1);
@@ -143,11 +143,11 @@ test('a plugin that is removed before it is back from a restart is unregistered'
   });
 });
 
-test('a plugin of an unknown type is told so', async () => {
+test('a plugin of an unknown type is notified of the error', async () => {
   await plugin('other', 'FlexPlugin');
   await withRegistry(async () => {
     await until(clock, 'an answer', () => reported.length > 0);
-    expect(reported[0]?.error).toContain('this kubelet takes no plugins of type "FlexPlugin"');
+    expect(reported[0]?.error).toContain('unsupported plugin type "FlexPlugin"');
     expect(registered).toEqual([]);
   });
 });

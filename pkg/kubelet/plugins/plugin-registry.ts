@@ -12,7 +12,7 @@ import { PluginChannel } from './plugin-channel.ts';
 
 const registration = { package: 'pluginregistration', name: 'Registration', descriptor: csiDescriptor };
 const callMs = 10_000;
-/** Interval between looks at the folder when the kernel cannot watch it, because all inotify instances are in use. */
+/** The polling interval when the directory cannot be watched because all inotify instances are in use. */
 const lookMs = 5_000;
 
 export interface RegisteredPlugin {
@@ -24,7 +24,7 @@ export interface RegisteredPlugin {
 
 /** Plugins of one type, such as storage drivers. */
 export interface PluginHandler {
-  /** Rejects if the plugin cannot be used; the plugin gets the reason, and another try later. */
+  /** Rejects if the plugin is unusable. The plugin is notified of the reason, and registration is retried later. */
   register(plugin: RegisteredPlugin, signal: AbortSignal): Promise<void>;
   unregister(name: string, signal: AbortSignal): Promise<void>;
 }
@@ -36,8 +36,8 @@ interface Registered {
 }
 
 /**
- * Finds plugins by their sockets: a plugin is registered when its socket appears in the folder, and unregistered when
- * the socket is gone. Only sockets directly in the folder count.
+ * Discovers plugins by their sockets. A plugin is registered when its socket appears in the directory and unregistered
+ * when it is removed. Subdirectories are ignored.
  */
 export class PluginRegistry implements Runnable {
   readonly name = 'plugin registry';
@@ -45,7 +45,7 @@ export class PluginRegistry implements Runnable {
   readonly #handlers: Readonly<Record<string, PluginHandler>>;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** By socket, the latest to register last. */
+  /** Keyed by socket, in registration order. */
   readonly #registered = new Map<string, Registered>();
   readonly #queue: WorkQueue;
   constructor(
@@ -84,7 +84,7 @@ export class PluginRegistry implements Runnable {
       }
     });
     if (signal.aborted) return;
-    this.#logger.warn({ folder: this.#directory, cause: errorMessage(problem) }, 'cannot watch the folder of plugins');
+    this.#logger.warn({ folder: this.#directory, cause: errorMessage(problem) }, 'cannot watch the plugin directory');
     while (!signal.aborted) {
       await sleep(this.#clock, lookMs, { signal }).catch(() => undefined);
       await this.#check();
@@ -113,7 +113,7 @@ export class PluginRegistry implements Runnable {
     }
     if (known === undefined) return;
     await this.#unregister(socket, known, signal);
-    // Last: what failed is tried again.
+    // Delete this last, so that a failure is retried.
     this.#registered.delete(socket);
   }
 
@@ -123,7 +123,7 @@ export class PluginRegistry implements Runnable {
     const former = same.findLast(([each]) => each !== socket);
     if (former === undefined) {
       await this.#handlers[known.type]?.unregister(known.name, signal);
-      this.#logger.info({ plugin: known.name, type: known.type }, 'unregistered a plugin');
+      this.#logger.info({ plugin: known.name, type: known.type }, 'unregistered plugin');
     } else if (same.at(-1)?.[0] === socket) await this.#register(former[0], former[1].inode, signal);
   }
 
@@ -134,7 +134,7 @@ export class PluginRegistry implements Runnable {
       const { type = '', name = '', endpoint = '' } = info;
       const handler = this.#handlers[type];
       try {
-        if (handler === undefined) throw new Error(`this kubelet takes no plugins of type "${type}"`);
+        if (handler === undefined) throw new Error(`unsupported plugin type "${type}"`);
         if (name === '') throw new Error('the plugin has no name');
         await handler.register(
           { name, endpoint: endpoint === '' ? socket : endpoint, versions: info.supported_versions ?? [] },
@@ -150,7 +150,7 @@ export class PluginRegistry implements Runnable {
         await this.#unregister(socket, before, signal);
       this.#registered.delete(socket);
       this.#registered.set(socket, { inode, type, name });
-      this.#logger.info({ plugin: name, type }, 'registered a plugin');
+      this.#logger.info({ plugin: name, type }, 'registered plugin');
       await channel.call('NotifyRegistrationStatus', { plugin_registered: true }, callMs, { signal });
     } finally {
       channel.close();

@@ -9,15 +9,15 @@ import { aborted } from '../../base/signals.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
 import { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 
-/** gRPC's code for an error that has none: as a Go server answers when its handler returns a plain error. */
+/** The gRPC code for an error without one, as a Go server returns for a plain error. */
 const unknownCode = 2;
 const messageBytesMax = 16 * 1024 * 1024;
 const streamsMax = 100;
 
-/** Answers one call. What it throws reaches the client as the call's message. */
+/** Handles one call. The message of a thrown error is sent to the client. */
 export type UnaryHandler = (request: never) => object | Promise<object>;
 
-/** Serves one gRPC service of this kubelet on a unix socket, for plugins and monitoring programs on the machine. */
+/** Serves one kubelet gRPC service on a Unix socket, for plugins and monitoring agents on the node. */
 export class SocketServer implements Runnable {
   readonly name: string;
   readonly #socket: string;
@@ -35,7 +35,7 @@ export class SocketServer implements Runnable {
       .lookupService(service.name);
     for (const [name, answer] of Object.entries(service.calls)) {
       const { resolvedRequestType: request, resolvedResponseType: response } = methods[name] ?? {};
-      if (!request || !response) throw new Error(`${service.name} has no call ${name}`);
+      if (!request || !response) throw new Error(`${service.name} has no method ${name}`);
       this.#grpc.handle(`/${service.name}/${name}`, (call) => ({
         message: (bytes) => {
           const reply = async (): Promise<void> => {

@@ -284,7 +284,7 @@ describe('computeActions', () => {
     });
   });
 
-  test('a container whose state the runtime has lost is ended before its successor starts', () => {
+  test('a container in unknown state is killed before its replacement starts', () => {
     const side: Container = { name: 'side', restartPolicy: 'Always' };
     const lost = (container: Container): RuntimeContainer => ran(container, { state: 'CONTAINER_UNKNOWN' });
     const what = (spec: Parameters<typeof pod>[0], ...containers: RuntimeContainer[]): readonly unknown[] => {
@@ -308,7 +308,7 @@ describe('computeActions', () => {
     ]);
   });
 
-  // The state after the machine was restarted: no sandbox is ready. Rows as in upstream's tests.
+  // The state after a reboot: no sandbox is ready.
   const i: Container = { name: 'i', image: 'img' };
   const exited = (container: Container, exitCode: number): RuntimeContainer =>
     ran(container, { state: 'CONTAINER_EXITED', exitCode });

@@ -139,7 +139,7 @@ function restartAllCause(pod: Pod, current: PodRuntimeState): RuntimeContainer |
 
 function newSandboxActions(pod: Pod, state: PodRuntimeState, attempt: number, id: string | undefined): PodActions {
   const base = { ...nothing, killPod: true, createSandbox: true, attempt, sandboxId: id };
-  // Without any container the last attempt failed before one was made: a pod that runs once has not run yet.
+  // If there is no container, the last attempt failed before creating one, so a run-once pod has not run yet.
   if (!mayRestart(pod) && attempt > 0 && state.containers.length > 0) return { ...base, createSandbox: false };
   const containersToStart = pod.spec.containers.filter((container) => {
     const last = latestContainer(state, container.name);
@@ -235,8 +235,8 @@ function mainActions(
 }
 
 /**
- * A container whose state the runtime has lost may still run: it is ended before its successor starts, so that there are
- * never two of them on the same volumes.
+ * A container in unknown state may still be running. It is killed before its replacement starts, so that two instances
+ * never share volumes.
  */
 function unknownKill(last: RuntimeContainer | undefined, kind: string): ContainerKill | undefined {
   return last?.state === 'CONTAINER_UNKNOWN'
@@ -251,7 +251,7 @@ function killCause(
 ): ContainerKill | undefined {
   if (!isHashOf(last.hash, container))
     return { container: last, message: `Container ${container.name} definition changed, will be restarted` };
-  // An earlier kubelet has begun to stop it, and may have run its hook and sent its signal.
+  // A previous kubelet started stopping it, and may have run its hook and sent its signal.
   if (last.isReplaced === true)
     return { container: last, message: `Container ${container.name} was being stopped, will be restarted` };
   const fate = restartPolicyOf(pod, container) === 'Never' ? '' : ', will be restarted';

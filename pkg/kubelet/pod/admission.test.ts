@@ -113,7 +113,7 @@ test.each<readonly [string, string, Pod, Partial<AdmittingNode>, readonly Pod[]]
     {},
     [],
   ],
-])('refused: %s, %s', (reason, message, candidate, over, others) => {
+])('rejected: %s, %s', (reason, message, candidate, over, others) => {
   expect(admitPod(candidate, others, { ...node, ...over })).toEqual({ reason, message });
 });
 

@@ -25,7 +25,7 @@ export interface PodRejection {
   readonly message: string;
 }
 
-/** A resource of which the node has too little left. Processors in thousandths, everything else in whole units. */
+/** A resource that the node has too little of. CPU is in millicores, everything else in whole units. */
 export interface Shortage {
   readonly resource: string;
   readonly requested: number;
@@ -34,9 +34,9 @@ export interface Shortage {
 }
 
 /**
- * The final check before a pod runs, since the scheduler may have used outdated data, or the pod was bound manually.
- * Returns the first reason to reject it in upstream's order, or undefined. Resources do not count for critical pods:
- * others end for them.
+ * The final check before a pod runs, since the scheduler may have used stale data or the pod was bound manually.
+ * Returns the first rejection in upstream's order, or undefined. Resources are not checked for critical pods, which
+ * preempt others.
  */
 export function admitPod(pod: Pod, others: readonly Pod[], node: AdmittingNode): PodRejection | undefined {
   const sysctls = sysctlProblem(pod, node.allowedUnsafeSysctls);
@@ -95,7 +95,7 @@ function outOf(shortage: Shortage | undefined): PodRejection | undefined {
   };
 }
 
-/** Returns every resource of which the node has too little for the pod. Extended ones that it does not know are ignored. */
+/** Returns every resource that the node has too little of for the pod. Unknown extended resources are ignored. */
 export function shortages(
   pod: Pod,
   others: readonly Pod[],
@@ -113,7 +113,7 @@ export function shortages(
     });
 }
 
-/** Returns what the pod takes of the node, including its place among the node's pods. */
+/** Returns the pod's requests, including one pod slot. */
 export function requestedAmounts(pod: Pod): ReadonlyMap<string, number> {
   const requests = Object.entries(podRequests(pod)).map(([name, quantity]) => [name, amount(name, quantity)] as const);
   return new Map([['pods', 1], ...requests]);
@@ -124,7 +124,7 @@ function rank(resource: string): number {
   return place < 0 ? 4 : place;
 }
 
-/** Returns CPU in thousandths, everything else in whole units. */
+/** Returns CPU in millicores and everything else in whole units. */
 function amount(resource: string, quantity = '0'): number {
   return Number(resource === 'cpu' ? quantityToMilli(quantity) : quantityToInteger(quantity));
 }

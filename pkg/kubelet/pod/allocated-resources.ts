@@ -24,7 +24,7 @@ export interface PodRecord {
   readonly held: PodAmounts;
 }
 
-/** Specs are never changed, and each step of a pod asks. */
+/** Cached, because specs are immutable and every sync needs the amounts. */
 const known = new WeakMap<Pod['spec'], PodAmounts>();
 
 export function podAmountsOf({ spec }: Pick<Pod, 'spec'>): PodAmounts {
@@ -49,7 +49,7 @@ const amountOf = (list: Readonly<Record<string, string>>, name: string): bigint 
 function sameList(left: Readonly<Record<string, string>> = {}, right: Readonly<Record<string, string>> = {}): boolean {
   if (left === right) return true;
   const leftNames = Object.keys(left);
-  // Mostly they have the same texts.
+  // Fast path: the strings are usually identical.
   if (leftNames.length === Object.keys(right).length && leftNames.every((name) => left[name] === right[name]))
     return true;
   const names = new Set([...Object.keys(left), ...Object.keys(right)]);

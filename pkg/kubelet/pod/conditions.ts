@@ -5,7 +5,7 @@ import type { PodPhase } from './phase.ts';
 import { resizeConditionTypes } from './resize-conditions.ts';
 import { observedGeneration } from '../contracts/labels.ts';
 
-/** The kubelet's conditions from `own`, all others from what the API has. */
+/** Merges the kubelet's conditions from `own` with all other conditions from the API server. */
 export function withForeignConditions(
   own: readonly PodCondition[] | undefined,
   api: readonly PodCondition[] | undefined,
@@ -22,14 +22,14 @@ export function withForeignConditions(
 export interface ConditionInputs {
   readonly pod: Pod;
   readonly phase: PodPhase;
-  /** Of init containers and others; undefined as long as none is known. */
+  /** The statuses of init and regular containers, or undefined until one is known. */
   readonly statuses: readonly ContainerStatus[] | undefined;
   /** The existing conditions; those owned by others are kept. */
   readonly previous: readonly PodCondition[];
   /** The current resize conditions. */
   readonly resize: readonly PodCondition[];
   readonly sandboxReady: boolean;
-  /** Why the kubelet ended the pod because the node is short of something or shuts down, once it has failed. */
+  /** The disruption message, if the pod has failed because of node pressure or shutdown. */
   readonly disruption?: string | undefined;
   readonly nowMs: number;
 }
@@ -104,7 +104,7 @@ export function podConditions(inputs: ConditionInputs): readonly PodCondition[] 
   return [...ours, ...inputs.resize, ...others];
 }
 
-/** Says which containers have no status, and which have one that is not yet as it must be; undefined: none. */
+/** Describes the containers with an unknown or incomplete status, or returns undefined if there are none. */
 function shortfall(
   containers: readonly Container[],
   { statuses = [] }: ConditionInputs,

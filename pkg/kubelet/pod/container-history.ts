@@ -31,7 +31,7 @@ export class ContainerHistory {
     const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
     for (const one of [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]) {
       if (one.containerID === undefined) continue;
-      // It waits to start again: the kubelet has decided that already.
+      // The kubelet has already decided to restart it.
       if (one.state?.waiting !== undefined) this.#last.delete(one.name);
       else this.#last.set(one.name, one);
     }
@@ -42,8 +42,8 @@ export class ContainerHistory {
   }
 
   /**
-   * Looks for containers that have run, must not run again, and are missing. `state` must be fresh: a cached one can be
-   * older than a container. Containers that started before `savedAtMs` were left behind by a save, not lost.
+   * Finds containers that have run, must not run again, and are missing. `state` must be fresh, because a cached one
+   * can predate a container. Containers that started before `savedAtMs` were dropped by a snapshot, not lost.
    */
   findLost(
     pod: Pod,

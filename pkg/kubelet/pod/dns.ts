@@ -64,18 +64,18 @@ function unique(words: readonly string[]): readonly string[] {
 
 const hostnameLengthMax = 63;
 
-/** Linux takes no longer one. */
+/** The Linux hostname limit. */
 const fullNameLengthMax = 64;
 
 export interface PodNames {
   readonly hostname: string;
   /** Its cluster domain if it has a subdomain, else ''. */
   readonly domain: string;
-  /** What the kernel returns: the hostname, with `setHostnameAsFQDN` also the domain. */
+  /** The kernel hostname, which includes the domain if `setHostnameAsFQDN` is set. */
   readonly kernelName: string;
 }
 
-/** Throws KubeletError if one of the pod's names is invalid, or the kernel does not take the whole. */
+/** Throws KubeletError if a name is invalid or the result is too long for the kernel. */
 export function podHostname(pod: Pod, clusterDomain: string): PodNames {
   const { hostname: own = '', hostnameOverride, subdomain = '', setHostnameAsFQDN } = pod.spec;
   if (hostnameOverride !== undefined) {

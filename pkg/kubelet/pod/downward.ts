@@ -74,8 +74,8 @@ const countable = /^(limits|requests)\.(cpu|memory|ephemeral-storage|hugepages-.
 const limitedByNode: ReadonlySet<string> = new Set(['cpu', 'memory', 'ephemeral-storage']);
 
 /**
- * Returns the limit that applies to a container: its own, or the pod's, or what the node can give. Zero is no limit.
- * Nobody gets huge pages without asking for them.
+ * Returns a container's effective limit: its own, the pod's, or node allocatable. Zero means no limit. Huge pages are
+ * available only if requested.
  */
 function limitOf(pod: Pod, container: Container, resource: string, { allocatable }: NodeFacts): string | undefined {
   const own = container.resources?.limits?.[resource];

@@ -24,7 +24,7 @@ test.each([
   expect(envFileValue(text.replaceAll(/(?<!a|HOME)\n/g, '\r\n'), name)).toBe(value);
 });
 
-test.each(['A', 'A=b', 'A="b"', "A ='b'", "='b'", "A='b'c", "A='b''c'", "A='b\nB=c", 'A='])('%j is refused', (line) => {
+test.each(['A', 'A=b', 'A="b"', "A ='b'", "='b'", "A='b'c", "A='b''c'", "A='b\nB=c", 'A='])('rejects %j', (line) => {
   expect(() => envFileValue(`X='1'\n${line}\nY='2'`, 'Y')).toThrow('line 2 of the file is not of the form');
   expect(envFileValue(`X='1'\n${line}\nY='2'`, 'X')).toBe('1');
 });

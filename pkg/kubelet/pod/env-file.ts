@@ -8,9 +8,8 @@ const entry =
   /[ \t\r]*(?:#[^\n]*|(?<name>[^\s=#][^\s=]*)=(?:'(?<value>[^']*)'[ \t\r]*(?:#[^\n]*)?|[ \t][^\n]*))?(?:\n|$)/y;
 
 /**
- * Returns the value of a name in a file that a shell can read, too: all values are in single quotes, and nothing in them
- * is replaced. The first entry counts; undefined if there is none. Throws KubeletError `configError` for the first line
- * before it that is not of this form.
+ * Looks up a variable in a shell-compatible env file, where values are single-quoted and not expanded. Returns the
+ * first match, or undefined. Throws KubeletError `configError` on a malformed line before the match.
  */
 export function envFileValue(text: string, name: string): string | undefined {
   for (let at = 0; at < text.length; at = entry.lastIndex) {

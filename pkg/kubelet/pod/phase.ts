@@ -5,11 +5,11 @@ import type { Container, ContainerStatus, Pod } from '../../generated/types/core
 export type PodPhase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
 
 export interface PhaseFacts {
-  /** Whether no container of the pod starts again, whatever its policy is. */
+  /** Whether no container will restart, regardless of restart policy. */
   readonly isTerminal: boolean;
   /** Whether a container has started after the init containers. */
   readonly isInitialized: boolean;
-  /** Whether a container that waits after an exit starts again whatever its policy is, as after a change of its image. */
+  /** Whether a waiting container restarts regardless of its policy, such as after an image change. */
   readonly isRestarting?: boolean;
 }
 
@@ -20,7 +20,7 @@ interface Exit {
   readonly startsAgain: boolean;
 }
 
-/** What a container does; `waiting` if it has never run. */
+/** The state of a container. `waiting` means that it has never run. */
 type Activity = 'unknown' | 'waiting' | 'running' | Exit;
 
 const isExit = (activity: Activity): activity is Exit => typeof activity === 'object';
@@ -62,7 +62,7 @@ function activity(pod: Pod, container: Container, status: ContainerStatus | unde
   return { exitCode, isWaiting: terminated === undefined, startsAgain: afterExit(pod, container, exitCode) !== 'stay' };
 }
 
-/** Whether a sidecar has not started yet, neither now nor before. */
+/** Whether a sidecar has never started. */
 function waitsForStart(status: ContainerStatus | undefined): boolean {
   const { running, terminated, waiting } = status?.state ?? {};
   if (status === undefined || terminated !== undefined) return false;

@@ -4,10 +4,10 @@ import { types } from '../../generated/schema.ts';
 import type { Volume } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
-/** Volumes for which a pod waits with an event that names the kind. */
+/** Unsupported volume types. The pod waits, with an event that names the type. */
 const refusedVolumes = [
   'gcePersistentDisk',
   'awsElasticBlockStore',
@@ -31,7 +31,7 @@ const refusedVolumes = [
 ];
 const refusedSources = ['clusterTrustBundle', 'podCertificate'];
 
-/** The fields that the sources of the kubelet do not name, by the program that acts on them. */
+/** Pod fields that the kubelet's source does not mention, grouped by the component that handles them. */
 const notNamed: Readonly<Record<string, readonly string[]>> = {
   scheduler: [
     'Affinity.podAffinity',
@@ -59,7 +59,7 @@ const notNamed: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Returns all names in the sources that act on pods of a node. Comments do not count. */
+/** Returns all identifiers in the source files that handle pods, excluding comments. */
 function namesInSources(): ReadonlySet<string> {
   const room = path.join(__dirname, '..');
   const shared = ['pod', 'resources', 'host-ports', 'tolerations', 'restart-rules', 'selectors/node-affinity'];
@@ -73,7 +73,7 @@ function namesInSources(): ReadonlySet<string> {
   return new Set(text.match(/\w+/g));
 }
 
-test('the kubelet names every field of a pod, or the table says who acts on it', () => {
+test('every pod field is handled by the kubelet or listed with its component', () => {
   const known = namesInSources();
   const prefix = 'io.k8s.api.core.v1.';
   const seen = new Set<string>();
@@ -90,7 +90,7 @@ test('the kubelet names every field of a pod, or the table says who acts on it',
   expect(unnamed.sort()).toEqual(Object.values(notNamed).flat().sort());
 });
 
-test('volumes, sources and values that this kubelet does not have are told in the events of the pod', async () => {
+test('unsupported volumes, sources and values are reported in pod events', async () => {
   const rig = new KubeletRig();
   await rig.start();
   for (const kind of refusedVolumes)

@@ -17,12 +17,11 @@ export interface ResizeRequest {
 }
 
 /**
- * Why Guaranteed pods keep their amount of a resource: their containers have parts of the machine for themselves, which
- * are given once.
+ * Why Guaranteed pods cannot resize a resource: their containers hold exclusive assignments that are made only once.
  */
 export type FixedResources = Readonly<Partial<Record<'cpu' | 'memory', string>>>;
 
-/** What a resize can never change on this node. */
+/** The resize restrictions of this node. */
 export interface ResizeRules {
   readonly fixed?: FixedResources;
   /** Whether containers can have swap. */
@@ -42,10 +41,7 @@ function fixedRefusal({ wanted, granted }: ResizeRequest, fixed: FixedResources)
   return message === undefined ? undefined : { reason: 'Infeasible', message };
 }
 
-/**
- * Checks whether this node has room for the resize. Returns undefined if it does. Only resources that increase are
- * checked.
- */
+/** Checks whether the resize fits on this node, and returns undefined if it does. Only increases are checked. */
 export function checkResize(
   request: ResizeRequest,
   others: readonly Pod[],

@@ -34,7 +34,7 @@ export function cpuShares(milli: number): number {
   return milli === 0 ? cpuSharesMin : Math.min(cpuSharesMax, Math.max(cpuSharesMin, Math.floor((milli * 1024) / 1000)));
 }
 
-/** Converts shares back; exact for all results of cpuShares from 2 thousandths on. */
+/** Converts shares back to millicores. Exact for all results of cpuShares from 2m upward. */
 export function milliOfShares(shares: number): number {
   return Math.ceil((shares * 1000) / 1024);
 }
@@ -106,7 +106,7 @@ export function oomScoreAdj(pod: Pod, container: Container, memoryCapacityBytes:
   return score === 1000 ? 999 : Math.max(3, score);
 }
 
-/** The resources of one container: CPU in thousandths, memory in bytes, 0 for no limit. */
+/** The resources of one container: CPU in millicores, memory in bytes, and 0 for no limit. */
 export interface ContainerAmounts {
   readonly cpuRequestMilli: number;
   readonly cpuLimitMilli: number;
@@ -147,7 +147,7 @@ export interface ResourceRules {
   readonly cpuQuota: boolean;
   /** Whether an out-of-memory condition kills all processes of a container instead of one; requires cgroup v2. */
   readonly oomGroup: boolean;
-  /** The sizes of the huge pages that the machine has. */
+  /** The huge page sizes of the host. */
   readonly hugePageSizes?: readonly number[];
   /**
    * Returns how much swap the container may use; undefined if the kernel cannot limit it, or has cgroup v1: with that,
@@ -161,7 +161,7 @@ export function hugePagesName(pageBytes: number): string {
   return `hugepages-${quantityOfInteger(pageBytes, 'BinarySI')}`;
 }
 
-/** A container that asks for no huge pages may use none. */
+/** A container that requests no huge pages may use none. */
 function hugePageLimits({ resources }: Container, sizes: readonly number[]): Pick<LinuxResources, 'hugepage_limits'> {
   if (sizes.length === 0) return {};
   const limits = resources?.limits ?? resources?.requests ?? {};
@@ -189,7 +189,7 @@ export function containerResources(
   return {
     cpu_period: cpuPeriodUs,
     cpu_quota: rules.cpuQuota ? cpuQuotaUs(amounts.cpuLimitMilli) : 0,
-    // A request of 0 is one: only without any does the limit count.
+    // An explicit request of 0 counts. The limit is used only if there is no request.
     cpu_shares: cpuShares(
       container.resources?.requests?.['cpu'] === undefined
         ? amounts.cpuRequestMilli || amounts.cpuLimitMilli

@@ -8,7 +8,7 @@ export interface RuntimeContainer extends ContainerStatus {
   readonly restartCount: number;
   /** The hash of the container's spec at creation. */
   readonly hash: string;
-  /** Set if the kubelet stopped it to start it again, which then does not depend on its exit code and restart policy. */
+  /** Set if the kubelet stopped it in order to restart it, regardless of exit code and restart policy. */
   readonly isReplaced?: true;
 }
 

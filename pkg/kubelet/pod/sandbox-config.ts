@@ -26,7 +26,7 @@ export interface SandboxInputs {
   readonly userNamespace: UserNamespace;
 }
 
-/** Returns namespace_name_uid, the folder of a pod's logs. */
+/** Returns namespace_name_uid, the name of the pod's log directory. */
 export function podLogDirectory(pod: Pod): string {
   return `${podNamespace(pod)}_${podName(pod)}_${podUid(pod)}`;
 }
@@ -46,7 +46,7 @@ export function seccompProfile(
 ): SecurityProfile {
   if (profile?.type === 'RuntimeDefault') return { profile_type: 'RuntimeDefault' };
   if (profile?.type === 'Localhost') {
-    // Runtimes take an empty name for none, and run the container unconfined.
+    // Runtimes treat an empty name as no profile and would run the container unconfined.
     if ((profile.localhostProfile ?? '') === '')
       throw new KubeletError('configError', 'localhostProfile must be set if seccompProfile type is Localhost.');
     return { profile_type: 'Localhost', localhost_ref: `${root}/${profile.localhostProfile}` };
@@ -54,7 +54,7 @@ export function seccompProfile(
   return { profile_type: 'Unconfined' };
 }
 
-/** Returns the groups that the pod's processes have besides their own, and whether those of the image come on top. */
+/** Returns the pod's supplemental groups, and whether the image's groups are merged in. */
 export function supplementalGroups({
   spec: { securityContext },
 }: Pod): Pick<SandboxSecurityContext, 'supplemental_groups' | 'supplemental_groups_policy'> {
@@ -107,7 +107,7 @@ export function sandboxConfig({
         seccomp: { profile_type: 'RuntimeDefault' },
         ...supplementalGroups(pod),
         ...(security?.seLinuxOptions === undefined ? {} : { selinux_options: security.seLinuxOptions }),
-        // A group without a user is refused by runtimes, and no program of the pod runs in the sandbox itself.
+        // Runtimes reject a group without a user, and no pod process runs in the sandbox itself.
         ...(security?.runAsUser === undefined
           ? {}
           : {
@@ -120,8 +120,8 @@ export function sandboxConfig({
 }
 
 /**
- * Puts a container into the user namespace of its sandbox. The owners of files in its volumes are mapped, too: what
- * belongs to root on the node belongs to root in the container. Mounts that have mappings, or an empty list, keep them.
+ * Puts a container into its sandbox's user namespace. Volume mounts are ID-mapped, so that files owned by root on the
+ * node are owned by root in the container. Mounts with their own mappings, or an empty list, are unchanged.
  */
 export function inUserNamespace(config: ContainerConfig, sandbox: SandboxConfig): ContainerConfig {
   const namespace = sandbox.linux.security_context.namespace_options?.userns_options;

@@ -22,9 +22,9 @@ const maskedPaths = [
 ];
 const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
 
-/** What the node adds to the settings of a pod. */
+/** Node-level security settings. */
 export interface SecurityRules {
-  /** The folder of Localhost profiles. */
+  /** The directory of Localhost seccomp profiles. */
   readonly seccompRoot: string;
   /** Whether containers without a profile get the runtime's own. */
   readonly seccompDefault: boolean;
@@ -95,7 +95,7 @@ export function shareTargetProcesses(
   return { ...security, namespace_options: { ...security.namespace_options, pid: 'TARGET', target_id: target.id } };
 }
 
-/** Returns the labels by which the kernel's security modules know a container; a kernel without them ignores them. */
+/** Returns the container's security module labels. A kernel without those modules ignores them. */
 function labels({
   appArmorProfile: profile,
   seLinuxOptions: options,
@@ -118,7 +118,7 @@ function appArmor({ type, localhostProfile = '' }: AppArmorProfile): SecurityPro
 
 function imageUser(image: ImageUser): Partial<ContainerSecurityContext> {
   if (image.uid === undefined && image.username !== '') return { run_as_username: image.username };
-  // Named also for root: runtimes refuse a group without a user.
+  // Set the user even for root, because runtimes reject a group without a user.
   return { run_as_user: { value: image.uid ?? 0 } };
 }
 

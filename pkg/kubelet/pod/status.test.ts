@@ -82,7 +82,7 @@ describe('podStatus', () => {
     expect([found.phase, conditions(found)['Ready']]).toEqual(['Running', 'True']);
     expect(found.initContainerStatuses?.[0]).toMatchObject({ ready: true, state: { terminated: { exitCode: 0 } } });
   });
-  test('a container that the kubelet stopped for another image has not ended, also with the policy Never', () => {
+  test('a container stopped for an image change is not terminated, even with restartPolicy Never', () => {
     const found = status({
       pod: { ...pod, spec: { ...pod.spec, restartPolicy: 'Never' } },
       state: state([container({ state: 'CONTAINER_EXITED', exitCode: 143, isReplaced: true })]),

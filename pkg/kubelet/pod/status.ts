@@ -42,7 +42,7 @@ export interface StatusInputs {
   readonly started: (containerId: string) => boolean;
   readonly hostIps: readonly string[];
   readonly nowMs: number;
-  /** Whether all containers have exited for good. */
+  /** Whether all containers have exited and will not restart. */
   readonly terminated: boolean;
   /** Set if the kubelet terminated or rejected the pod (deadline, admission, eviction, shutdown). */
   readonly verdict?: PodTermination;
@@ -109,7 +109,7 @@ function phaseOf(
     isInitialized,
     isRestarting: true,
   });
-  // Containers that never started are no reason to wait any more.
+  // Do not keep waiting for containers that never started.
   return terminated && phase !== 'Succeeded' ? 'Failed' : phase;
 }
 
@@ -199,7 +199,7 @@ function keptLastState(previous: ContainerStatus | undefined, last: RuntimeConta
 const forgotten =
   'Unable to get init container status: the runtime has removed it. The containers after it have started, so it succeeded.';
 
-/** The state of a container that the runtime does not know: the last status in the API has whether it ever ran. */
+/** Returns the state of a container that the runtime does not know. Its last API status shows whether it ever ran. */
 function lostState(
   inputs: StatusInputs,
   container: Container,

@@ -4,13 +4,16 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 
 const resource = 'ephemeral-storage';
 
-/** What counts towards the limits of a pod, in bytes. */
+/** The usage that counts toward a pod's limits, in bytes. */
 export interface LimitedStorage {
   /** By volume name. */
   readonly volumes: ReadonlyMap<string, number>;
   /** Writable layer and logs, by container name. */
   readonly containers: ReadonlyMap<string, number>;
-  /** What counts towards a container's own limit, if that is less: layers on a disk of their own do not. */
+  /**
+   * The usage that counts toward a container's own limit, if different. Layers on a separate image file system are
+   * excluded.
+   */
   readonly ofContainers?: ReadonlyMap<string, number>;
 }
 
@@ -31,7 +34,7 @@ export function hasStorageLimits(pod: Pod): boolean {
 }
 
 export interface ExceededLimit {
-  /** What upstream's metric of evictions calls it. */
+  /** The label in upstream's eviction metric. */
   readonly signal: 'emptydirfs.limit' | 'ephemeralpodfs.limit' | 'ephemeralcontainerfs.limit';
   /** For the pod's status. */
   readonly message: string;

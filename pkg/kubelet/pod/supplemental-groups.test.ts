@@ -17,7 +17,7 @@ describe('supplementalGroupsPolicy: Strict', () => {
     supplementalGroupsPolicy: 'Strict',
   } as const;
 
-  test('reaches a runtime that follows it, and the status tells the groups', async () => {
+  test('is passed to a runtime that supports it, and the status reports the groups', async () => {
     // An earlier kubelet found an older runtime.
     rig.startKubelet();
     await rig.until('the node is known', () => rig.server.get(nodes, 'w1') !== undefined);
@@ -38,7 +38,7 @@ describe('supplementalGroupsPolicy: Strict', () => {
     });
   });
 
-  test('is refused where the runtime does not follow it', async () => {
+  test('is rejected if the runtime does not support it', async () => {
     rig.startKubelet();
     rig.run('strict', { securityContext });
     await rig.until('it failed', () => rig.pod('strict')?.status?.phase === 'Failed');

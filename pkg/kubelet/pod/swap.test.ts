@@ -20,7 +20,7 @@ const podOf = (containers: readonly Container[], spec: Partial<Pod['spec']> = {}
 const share = (one: Container, spec?: Partial<Pod['spec']>, others: readonly Container[] = []): number =>
   swapShareBytes(podOf([one, ...others], spec), one, hostInfo);
 
-test('a container of a Burstable pod has as much of the swap as it requests of the memory, rounded down', () => {
+test("a Burstable container's share of swap is proportional to its memory request, rounded down", () => {
   expect(share(container('100Mi', '200Mi'))).toBe(34_952_533);
   expect(share(container('100Mi'))).toBe(34_952_533);
   expect(share(container('100Mi', '200Mi'), { resources: { limits: { memory: '1Gi' } } })).toBe(34_952_533);
@@ -33,7 +33,7 @@ test('all others have none', () => {
   expect(share(container('100Mi', '100Mi'), {}, [burstable])).toBe(0);
   expect(share(container('4Gi'))).toBe(0);
   expect(share(container('100Mi', '200Mi'), { priority: 2_000_000_000 })).toBe(0);
-  // What the pod requests beside its containers belongs to none of them.
+  // Pod-level requests beyond those of the containers count for no container.
   expect(share(container(), { resources: { requests: { memory: '1Gi' } } })).toBe(0);
   const guaranteed = { resources: { requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '1', memory: '1Gi' } } };
   expect(share(container('100Mi', '200Mi'), guaranteed)).toBe(0);
@@ -44,7 +44,7 @@ test('a sidecar has its share, too', () => {
   expect(swapShareBytes(podOf([container()], { initContainers: [sidecar] }), sidecar, hostInfo)).toBe(34_952_533);
 });
 
-test('a resize that would change the swap of a running container is refused', () => {
+test('rejects a resize that would change the swap of a running container', () => {
   const resize = (before: Container, after: Container): string | undefined =>
     swapRejection(podOf([after]), podOf([before]));
   const words = 'In-place resize of containers with swap is not supported.';

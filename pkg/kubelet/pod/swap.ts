@@ -12,7 +12,7 @@ export function isSwappable(pod: Pod, { resources }: Container): boolean {
   );
 }
 
-/** Returns the container's part of the machine's swap: as much as its request is of the memory. */
+/** Returns the container's share of the node's swap, in proportion to its memory request. */
 export function swapShareBytes(
   pod: Pod,
   container: Container,
@@ -24,8 +24,8 @@ export function swapShareBytes(
 }
 
 /**
- * Returns why the resize is impossible, in upstream's words, or undefined: the swap of a running container does not
- * follow its memory request. One that restarts for it gets its new part.
+ * Returns upstream's message if the resize would change the swap of a running container, which is not supported. A
+ * container that restarts for the resize gets its new share.
  */
 export function swapRejection(wanted: Pod, granted: Pod): string | undefined {
   const containers = ({ spec }: Pod): readonly Container[] => [...(spec.initContainers ?? []), ...spec.containers];

@@ -28,7 +28,7 @@ function dotted(name: string): string {
   return first === '/' ? name.replace(/[./]/g, (character) => (character === '/' ? '.' : '/')) : name;
 }
 
-/** Returns the kernel namespace of the sysctl, or undefined if it applies to the whole machine. */
+/** Returns the kernel namespace of the sysctl, or undefined if it applies to the whole host. */
 function namespaceOf(name: string): Namespace | undefined {
   if (name === 'kernel.sem' || ['kernel.shm', 'kernel.msg', 'fs.mqueue.'].some((start) => name.startsWith(start)))
     return 'IPC';

@@ -21,7 +21,7 @@ const exited = (exitCode: number): ContainerStatus['state'] => ({ terminated: { 
 const codes = (statuses: readonly ContainerStatus[]): unknown[] =>
   statuses.map(({ state }) => state?.terminated?.exitCode ?? Object.keys(state ?? {})[0]);
 
-test('an ended pod has no container that waits, unless its init containers did not finish', () => {
+test('a terminated pod has no waiting container, unless its init containers did not finish', () => {
   const found = endedStatuses(pod(['a', 'b']), { init: [], main: [one('a', waiting), one('b', exited(0))] });
   expect(found.main[0]?.state?.terminated).toMatchObject({ exitCode: 137, reason: 'ContainerStatusUnknown' });
   expect(codes(found.main)).toEqual([137, 0]);
@@ -36,7 +36,7 @@ test('an ended pod has no container that waits, unless its init containers did n
   expect(behind(exited(0), exited(0))).toEqual([0, 0, 137]);
 });
 
-test('termination messages share 12 KiB, and end with a whole character', () => {
+test('termination messages share 12 KiB and are truncated at a character boundary', () => {
   const message = 'é'.repeat(2048);
   const names = ['a', 'b', 'c', 'd', 'e'];
   const statuses = names.map((name) => one(name, { terminated: { exitCode: 1, message } }));

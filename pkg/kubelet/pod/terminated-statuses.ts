@@ -1,10 +1,10 @@
 import { isSidecar } from '../../api/pod.ts';
 import type { ContainerState, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 
-/** The messages of all containers together, so that no status outgrows the API server's store. */
+/** The limit for all termination messages of a pod, so that its status stays within etcd's size limit. */
 const messageBytesMax = 12 * 1024;
 
-/** Of a container whose end nobody saw: it may have failed. */
+/** The state of a container whose exit was not observed. It may have failed. */
 export const unknownEnd: ContainerState = {
   terminated: {
     exitCode: 137,
@@ -17,8 +17,8 @@ const hasRun = ({ state, lastState }: ContainerStatus): boolean =>
   state?.waiting === undefined || lastState?.terminated !== undefined;
 
 /**
- * Returns the statuses of an ended pod: no container waits any more. One that could have started counts as failed; those
- * behind an init container that did not finish could not, and stay as they are.
+ * Returns the container statuses of a terminated pod. A waiting container that could have started counts as failed.
+ * Those after an unfinished init container could not have started, and are unchanged.
  */
 export function endedStatuses(
   pod: Pod,
@@ -42,7 +42,7 @@ function isInitialized(pod: Pod, init: readonly ContainerStatus[], main: readonl
   return [last.state, last.lastState].some((state) => state?.terminated?.exitCode === 0);
 }
 
-/** Cuts the containers' termination messages, each to an equal share of what all may have. */
+/** Truncates each container's termination message to an equal share of the limit. */
 export function withBoundedMessages(pod: Pod, statuses: readonly ContainerStatus[]): readonly ContainerStatus[] {
   const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
   const bytesMax = Math.floor(
@@ -51,7 +51,7 @@ export function withBoundedMessages(pod: Pod, statuses: readonly ContainerStatus
   const bounded = (state: ContainerState | undefined): ContainerState | undefined => {
     const message = state?.terminated?.message;
     if (message === undefined || Buffer.byteLength(message) <= bytesMax) return state;
-    // Not within a character.
+    // Do not split a character.
     const start = new TextDecoder().decode(Buffer.from(message).subarray(0, bytesMax), { stream: true });
     return { terminated: { ...state?.terminated, message: start } } as ContainerState;
   };

@@ -1,10 +1,10 @@
 import type { PodRejection } from './admission.ts';
 
-/** Why the kubelet ends a running pod, which fails then. */
+/** Why the kubelet terminates a running pod, which then fails. */
 export interface PodTermination extends PodRejection {
-  /** Whether the node's state is the cause and not the pod: it gets the condition DisruptionTarget. */
+  /** Whether the node rather than the pod is the cause. If so, the pod gets the DisruptionTarget condition. */
   readonly isDisruption?: boolean;
-  /** What that condition says; the message unless set. */
+  /** The message of that condition. Defaults to `message`. */
   readonly disruption?: string;
   /** Shortens the pod's own grace period. */
   readonly graceSecondsMax?: number;

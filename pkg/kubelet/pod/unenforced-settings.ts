@@ -1,9 +1,9 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/** What a node in a user namespace may be unable to do. */
+/** Features that a node in a user namespace may lack. */
 export interface NodeAbilities {
   readonly enforcesLimits: boolean;
-  /** IDs from 0 up to this number, exclusive, exist on the node. Absent: all do. */
+  /** IDs from 0 up to this exclusive bound exist on the node. If absent, all IDs exist. */
   readonly mappedIds?: number | undefined;
 }
 

@@ -66,7 +66,7 @@ test.each([
   ['$(Z)$(EMPTY)$(Z)', 'EMPTY, Z'],
   ['$()', ''],
   ['$(POD_NAME$(EMPTY))', 'POD_NAME$(EMPTY'],
-])('subPathExpr %j is refused', (text, missing) => {
+])('rejects subPathExpr %j', (text, missing) => {
   const values = new Map([
     ['POD_NAME', 'bar'],
     ['EMPTY', ''],
@@ -119,7 +119,7 @@ test('downward values', () => {
   expect(resourceValue(pod(), { resource: 'limits.cpu', containerName: 'c' }, undefined, facts)).toBe('2');
 });
 
-test("a container without a limit is told the pod's, and without that the node's", () => {
+test("a container without a limit gets the pod's, or else node allocatable", () => {
   const limits = { cpu: '1250m', memory: '64Mi' };
   const reported = (more: Partial<Pod['spec']>, resource: string): string =>
     resourceValue(pod({ containers: [{ name: 'c' }], ...more }), { resource, containerName: 'c' }, undefined, facts);
@@ -130,7 +130,7 @@ test("a container without a limit is told the pod's, and without that the node's
   expect(reported(zero, 'limits.memory')).toBe(String(64 * 2 ** 20));
 });
 
-test('a container that did not ask for huge pages is told that it has none', () => {
+test('a container that requests no huge pages gets zero', () => {
   const node = { ...facts, allocatable: { ...facts.allocatable, 'hugepages-2Mi': '64Mi' } };
   const selector = { resource: 'limits.hugepages-2Mi', containerName: 'c' };
   expect(resourceValue(pod(), selector, undefined, node)).toBe('0');
@@ -173,7 +173,7 @@ test('quality of service and cgroup amounts', () => {
   ).toMatchObject({ cpu_shares: 256, cpu_quota: 0, memory_limit_in_bytes: 134_217_728, oom_score_adj: 985 });
 });
 
-test('a request of no processor time is one, whatever the limit is', () => {
+test('a CPU request of zero is honored regardless of the limit', () => {
   const shares = (requests: Record<string, string> | undefined): number | undefined => {
     const container = { name: 'c', resources: { ...(requests && { requests }), limits: { cpu: '4' } } };
     const rules = { memoryCapacityBytes: 2 ** 32, cpuQuota: true, oomGroup: false };
@@ -266,7 +266,7 @@ test('hostname and hosts file', () => {
     domain: 'sub.shop.svc.cluster.local',
     kernelName: 'web',
   });
-  // The hosts file is made of the first two: with the full name there, "hostname -f" would append the domain twice.
+  // The hosts file is built from the first two. With the full name there, "hostname -f" would append the domain twice.
   expect(podHostname(pod({ subdomain: 'sub', setHostnameAsFQDN: true }), 'cluster.local')).toEqual({
     hostname: 'web',
     domain: 'sub.shop.svc.cluster.local',

@@ -2,7 +2,7 @@ import { createServer, type Http2Server } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { grpcProbe } from './grpc-probe.ts';
 
-/** A minimal health service: SERVING for what it knows but "sick". */
+/** A minimal health service that returns SERVING for every known service except "sick". */
 const server: Http2Server = createServer();
 const known = new Set(['', 'sick']);
 const open = new Set<{ destroy(): void }>();

@@ -72,7 +72,7 @@ test.each([
   expect(result).toEqual({ outcome, output: expect.stringContaining(output) as string });
 });
 
-test('sends the path as written and every header, and drops defaults that are set to nothing', async () => {
+test('sends the path as written and every header, and drops default headers set to an empty value', async () => {
   const port = await serve(redirect('/next'), `${ok}\r\n`);
   const headers = ['x-a=1', 'X-A=zwölf', 'accept=', 'user-agent=', 'host=example.test'].map((row) => row.split('='));
   await probe({

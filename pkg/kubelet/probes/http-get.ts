@@ -35,7 +35,7 @@ interface Request {
   readonly headers: readonly HTTPHeader[];
 }
 
-/** Takes each connection of one call, to close it at the deadline or at the end. */
+/** Tracks each connection of a call, so that it is closed at the deadline or on completion. */
 type Own = <T extends { destroy(error?: Error): unknown }>(connection: T) => T;
 
 const redirects = new Set([301, 302, 303, 307, 308]);

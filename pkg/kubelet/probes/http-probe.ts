@@ -15,7 +15,10 @@ export function resolvePort(port: number | string, ports: readonly ContainerPort
   return ports?.find(({ name }) => name === port)?.containerPort;
 }
 
-/** Returns the host of a probe or hook. An empty one is the pod: manifests have it, the API leaves it out. */
+/**
+ * Returns the host of a probe or hook. An empty host means the pod IP; static pod manifests can contain one, while the
+ * API omits it.
+ */
 export function targetHost(host: string | undefined, podIp: string): string {
   return host === undefined || host === '' ? podIp : host;
 }
@@ -40,7 +43,7 @@ export async function httpProbe(
   try {
     const get = { url, headers: headers ?? [], userAgent: 'kube-probe/1.36', timeoutMs };
     const { status, body } = await httpGet(get, clock);
-    // Upstream discards the result of a probe whose body breaks off.
+    // Upstream discards the result of a probe whose body is truncated.
     if (typeof body !== 'string') return { outcome: 'unknown', output: body.message };
     if (status >= 200 && status < 300) return { outcome: 'success', output: body };
     if (status >= 300 && status < 400)

@@ -1,10 +1,10 @@
 import type { Readable } from 'node:stream';
 
-/** The beginning of an HTTP response. */
+/** The status and headers of an HTTP response. */
 export interface HttpResponse {
   readonly status: number;
   readonly location: string | undefined;
-  /** Reads up to 10 KiB of the body and does not wait for the rest: a page can be long, or stream forever. */
+  /** Reads up to 10 KiB of the body and does not wait for the rest, which can be large or endless. */
   readonly body: () => Promise<string>;
 }
 
@@ -63,9 +63,8 @@ export const utf8Of = (bytes: string): string => Buffer.from(bytes, 'latin1').to
 const quoted = (text: string): string => JSON.stringify(text.slice(0, 100));
 
 /**
- * Reads a response by the rules of Go's client, for which the world's probe handlers were written. Node's parser rejects
- * much that Go accepts: lines that end with LF alone, folded headers, large headers, Content-Length beside
- * Transfer-Encoding.
+ * Reads a response by the rules of Go's client, which probe handlers are written for. Node's parser rejects much that
+ * Go accepts: bare LF line endings, folded headers, large headers, and Content-Length together with Transfer-Encoding.
  */
 export async function readResponse(stream: Readable): Promise<HttpResponse> {
   const reader = new ByteReader(stream);

@@ -18,7 +18,7 @@ class Rig {
   /** How long a command takes. */
   seconds = 0;
   changes = 0;
-  /** What the last status says of the container. */
+  /** The container's state in the last status. */
   known: KnownContainer = {};
   #calls = new Map<string, number>();
   #state: PodRuntimeState = { uid: 'u', name: 'p', namespace: 'x', sandboxes: [], containers: [] };
@@ -116,7 +116,7 @@ test('ten minutes of three probes: each runs once in its period, and a change is
   expect(rig.clock.pendingTimers).toBe(0);
 });
 
-test('a container that had started stays so when the kubelet restarts, though it is not ready', async () => {
+test('a started container stays started across a kubelet restart, even if it is not ready', async () => {
   const rig = new Rig({ startupProbe: every(5, 'startup'), readinessProbe: every(5, 'readiness') });
   rig.known = { started: true, ready: false };
   rig.failing.add('startup').add('readiness');
@@ -130,7 +130,7 @@ test.each([
   // Begins at 0, 10 and 20.
   [10, 30],
   [3, 23],
-  // Each begins when the one before has ended: 0, 15, 30.
+  // Each probe starts when the previous one ends: 0, 15, 30.
   [15, 45],
 ])(
   'a container whose probe takes %i s to fail is restarted after %i s: the period counts from its start',

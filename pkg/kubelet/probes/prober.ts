@@ -32,7 +32,7 @@ export interface ProbeCount {
 
 const resultNames = { success: 'successful', warning: 'successful', failure: 'failed', unknown: 'unknown' } as const;
 
-/** Empty for a container that no status has named yet. */
+/** Empty for a container that is not in any status yet. */
 export type KnownContainer = Partial<Pick<ContainerStatus, 'ready' | 'started'>>;
 
 interface Watched {
@@ -47,17 +47,17 @@ interface Watched {
   timer: Timer | undefined;
   /** When the next probe is due; 0 before the first one. */
   tickMs: number;
-  /** How many attempts in a row ended like the last one. */
+  /** The number of consecutive attempts with the same result. */
   streak: number;
   readonly results: Record<ProbeCount['result'], number>;
-  /** How the last attempt ended; undefined before the first one. */
+  /** The result of the last attempt, or undefined before the first. */
   last: 'success' | 'failure' | undefined;
   /**
-   * What counts, after enough equal results in a row. Undefined: not decided, which lets a container live, and keeps one
-   * with a startup probe from counting as started.
+   * The result once the threshold is reached. While undefined, the container is not killed, and one with a startup
+   * probe does not count as started.
    */
   verdict: 'success' | 'failure' | undefined;
-  /** Its container no longer runs: an attempt that is under way counts for nothing. */
+  /** Set when the container has stopped. The result of a pending attempt is discarded. */
   stopped: boolean;
 }
 
@@ -110,7 +110,7 @@ export class Prober implements ProbeVerdicts {
     return readiness === undefined || readiness.verdict === 'success';
   }
 
-  /** Returns the results that occurred, of all probes. */
+  /** Returns the result counts of all probes. */
   counts(): readonly ProbeCount[] {
     return [...this.#watched.values()].flatMap(({ pod, container, kind, results }) =>
       (['successful', 'failed', 'unknown'] as const)
@@ -120,9 +120,9 @@ export class Prober implements ProbeVerdicts {
   }
 
   /**
-   * Starts probes for running containers and stops the others. `before` returns what the last status said of a container,
-   * by its reference: one that had started does not start again for this kubelet, and one that was ready stays so until
-   * its probe fails. Of a pod that is being ended, only its readiness matters.
+   * Starts probes for running containers and stops the others. `before` returns a container's state in the last status,
+   * so that after a kubelet restart a started container stays started, and a ready one stays ready until its probe
+   * fails. A terminating pod gets only readiness probes.
    */
   follow(pod: Pod, state: PodRuntimeState, before: (reference: string) => KnownContainer, isEnding = false): void {
     const uid = podUid(pod);
@@ -224,11 +224,13 @@ export class Prober implements ProbeVerdicts {
         `${kindNames[watched.kind]} probe errored and resulted in unknown state: ${result.output}`,
       );
     else this.#judge(watched, result.outcome === 'failure' ? 'failure' : 'success');
-    // A container that must be restarted for its probe is not asked again while it stops.
+    // A container that failed its probe is not probed again while it stops.
     if (watched.kind === 'readiness' || watched.verdict !== 'failure') this.#scheduleNext(watched, periodMs);
   }
 
-  /** A probe that took longer than the period is followed by the next one at once; after that the period's beat counts. */
+  /**
+   * If a probe took longer than the period, the next one runs immediately. After that, the regular schedule resumes.
+   */
   #scheduleNext(watched: Watched, periodMs: number): void {
     const nowMs = this.#clock.monotonicMs();
     const delayMs = Math.max(0, watched.tickMs - nowMs);

@@ -38,7 +38,7 @@ test.each([
 });
 
 test.each(['http', 'https'])(
-  '%s: a server that does not answer in time is told from one that hangs up',
+  '%s: distinguishes a timeout from a closed connection',
   async (scheme) => {
     const sockets: Socket[] = [];
     let hangsUp = false;
@@ -60,7 +60,7 @@ test.each(['http', 'https'])(
   },
 );
 
-test('a host that is empty is the pod, and one that cannot be gives an unknown result', async () => {
+test('an empty host means the pod IP, and an invalid host gives an unknown result', async () => {
   const server = createWebServer((_, response) => void response.end('well'));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.2', resolve));
   const { port } = server.address() as AddressInfo;
@@ -79,7 +79,7 @@ test('a host that is empty is the pod, and one that cannot be gives an unknown r
   }
 });
 
-test('a page that never ends is judged by its status and its first 10 KiB', async () => {
+test('an endless response is judged by its status and first 10 KiB', async () => {
   const server = createWebServer((_, response) => {
     response.writeHead(200);
     response.write('x'.repeat(20_000));

@@ -23,7 +23,7 @@ export interface ProbeTarget {
 
 const outputLengthMax = 10 * 1024;
 
-/** Runs one probe once, within its timeout. Never rejects: what cannot be asked gives an unknown result. */
+/** Runs one probe once, within its timeout. Never rejects: a probe that cannot be run has an unknown result. */
 export async function runProbe(deps: ProbeDeps, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
   try {
     return await request(deps, probe, target);
@@ -49,7 +49,7 @@ async function request(
     return tcpProbe(targetHost(action.host, podIp), port, timeoutSeconds * 1000);
   }
   if (probe.grpc !== undefined) {
-    // Its library takes 3 MB, and few pods have such probes.
+    // Loaded on demand: the library takes 3 MB, and few pods have gRPC probes.
     const { grpcProbe } = await import('./grpc-probe.ts');
     return grpcProbe(podIp, probe.grpc.port, probe.grpc.service ?? '', timeoutSeconds * 1000);
   }

@@ -29,7 +29,7 @@ export interface ContainerConfigInputs {
   readonly security: ContainerSecurityContext;
 }
 
-/** Returns the path of a container's log, relative to the pod's log folder. */
+/** Returns the path of a container's log, relative to the pod's log directory. */
 export function containerLogPath(name: string, restartCount: number): string {
   return `${name}/${restartCount}.log`;
 }

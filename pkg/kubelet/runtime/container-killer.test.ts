@@ -69,7 +69,9 @@ test("the runtime's default signal is used if the process is unknown", async () 
   expect(calls).toEqual(['stop 5']);
 });
 
-/** Ends a pod with a main container and two sidecars, whose commands take these seconds to stop and in their hooks. */
+/**
+ * Terminates a pod with a main container and two sidecars, whose hooks and shutdown take the given number of seconds.
+ */
 async function endPod(
   seconds: { readonly hook: number; readonly exit: number },
   { shortenAt }: { readonly shortenAt?: number } = {},

@@ -155,7 +155,7 @@ export class ContainerKiller {
       { cri: this.#cri, clock: this.#clock, stopping: this.#stopping },
       hook,
       { containerId: container.id, container: spec, podIp },
-      // A command that takes too long ends with its container, not before.
+      // A hook command that times out keeps running until its container is killed.
       hook.exec === undefined ? leftMs : leftMs + 2 * stopSecondsMin * 1000,
     ).catch((err: unknown) => {
       if (this.#stopping.aborted) return;
@@ -190,16 +190,16 @@ export class ContainerKiller {
       const [number, pid] = [signalNumber(name), await this.#cri.containerPid(container.id)];
       if (number === undefined || pid === undefined)
         throw new Error(
-          number === undefined ? `there is no signal ${name}` : 'the runtime does not report its process',
+          number === undefined ? `unknown signal ${name}` : "the runtime does not report the container's PID",
         );
       this.#sendSignal(pid, number);
       return true;
     } catch (err) {
       this.#stopping.throwIfAborted();
-      const message = `Stop signal ${name} could not be sent, the runtime's own is used: ${errorMessage(err)}`;
+      const message = `Failed to send stop signal ${name}, using the runtime's default: ${errorMessage(err)}`;
       this.#logger.warn(
         { container: container.id, signal: name, cause: errorMessage(err) },
-        'stop signal could not be sent',
+        'failed to send stop signal',
       );
       if (pod !== undefined) this.#events.container(pod, container.name, 'Warning', 'FailedStopSignal', message);
       return false;
@@ -230,7 +230,7 @@ export class ContainerKiller {
       this.#cri.stopContainer(ending.containerId, boundedGrace(graceSeconds)).catch((err: unknown) => {
         this.#logger.warn(
           { container: ending.containerId, cause: errorMessage(err) },
-          'container could not be stopped sooner',
+          "failed to shorten the container's grace period",
         );
       });
     }

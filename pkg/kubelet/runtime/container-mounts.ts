@@ -20,8 +20,8 @@ const propagations: Readonly<Record<string, MountPropagation>> = {
 };
 
 /**
- * Image volumes are overlays of layers, whose owners the kernel cannot map: in a user namespace their files belong to
- * nobody. With mappings the container would not start.
+ * Image volumes are overlay mounts, which the kernel cannot ID-map. With mappings the container would not start, so in
+ * a user namespace their files are owned by `nobody`.
  */
 const unmapped: Pick<Mount, 'uidMappings' | 'gidMappings'> = { uidMappings: [], gidMappings: [] };
 
@@ -49,10 +49,7 @@ function isReadOnly({ spec }: Pod, name: string): boolean {
   );
 }
 
-/**
- * Returns a copy of a mounted folder in which everything is read-only, also what is mounted below it. Runtimes that
- * could do this are new.
- */
+/** Returns a recursively read-only bind mount of a directory. Only recent runtimes can do this themselves. */
 async function readOnlyTree({ podDir, mounter }: MountInputs, source: string, name: string): Promise<string> {
   const target = path.join(podDir, 'volume-readonly', name);
   for (const point of await mounter.below(target)) await mounter.unmount(point);

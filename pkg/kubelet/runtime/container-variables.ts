@@ -112,7 +112,7 @@ async function variableValue(
   if (valueFrom.fileKeyRef !== undefined) return fileValue(valueFrom.fileKeyRef, context.readFile);
   throw new KubeletError(
     'unsupported',
-    `environment variable ${variable.name}: this source of a value is not supported by this kubelet`,
+    `environment variable ${variable.name}: this valueFrom source is not supported by this kubelet`,
   );
 }
 

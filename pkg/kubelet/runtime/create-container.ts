@@ -63,7 +63,7 @@ export interface ContainerInputs {
   readonly volumes: ReadonlyMap<string, string>;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
   readonly pullSecrets: (image: string) => Promise<readonly PullCredential[]>;
-  /** Aborts when the pod is to end: nothing waits for its images and hooks any more. */
+  /** Aborts when the pod must terminate, which stops waiting for image pulls and hooks. */
   readonly signal: AbortSignal;
 }
 

@@ -3,7 +3,7 @@ import { silentLogger } from '../../base/log.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { removeDeadContainers } from './dead-containers.ts';
 
-test('a container that cannot be removed keeps neither the others nor its pod', async () => {
+test('a container that cannot be removed does not block the others or its pod', async () => {
   const ended = ['3', '2', '1'].map((id) => ({
     id,
     name: 'a',

@@ -27,7 +27,7 @@ export function removableParts(state: PodRuntimeState): {
   return { containers, sandboxes };
 }
 
-/** Never rejects: what cannot be removed now must not keep the pod from anything else, and is tried again later. */
+/** Never rejects. A failed removal must not block the pod, and is retried later. */
 export async function removeDeadContainers(
   state: PodRuntimeState,
   {
@@ -44,9 +44,10 @@ export async function removeDeadContainers(
   const reported =
     (id: string) =>
     (err: unknown): void =>
-      logger.warn({ id, cause: errorMessage(err) }, 'an ended container or sandbox cannot be removed');
+      logger.warn({ id, cause: errorMessage(err) }, 'failed to remove dead container or sandbox');
   const remove = async ({ id, logPath, name }: RuntimeContainer): Promise<void> => {
-    // The log goes first: nothing finds it after the container. Earlier kubelets could give two instances one log.
+    // Remove the log first, because it cannot be found once the container is gone. Earlier kubelet versions could give
+    // two instances the same log.
     const isShared = state.containers.some(
       (other) => other.name === name && other.logPath === logPath && !containers.includes(other.id),
     );

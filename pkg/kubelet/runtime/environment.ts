@@ -8,8 +8,8 @@ import { containerVariables } from './container-variables.ts';
 const envFileBytesMax = 1024 * 1024;
 
 /**
- * Returns the environment of one container, whose files are read anew: an earlier one of the pod has written them.
- * `volumes`: the pod's volumes by name, with their paths on the node. Rejects like `containerVariables`.
+ * Returns the environment of one container. Env files are read on each call, because an earlier container of the pod
+ * writes them. `volumes` maps volume names to paths on the node. Rejects like `containerVariables`.
  */
 export function containerEnvironment(
   pod: Pod,

@@ -13,13 +13,13 @@ export interface IdRange {
 const user = 'kubelet';
 const command = 'getsubids';
 
-/** A namespace has all ids that a 16-bit number can name. */
+/** Each user namespace gets the full 16-bit ID range. */
 export const idsPerPodUnit = 65_536;
 
 /**
- * Returns the ids that the node's administrator gave to pods: those of the user `kubelet` in /etc/subuid and
- * /etc/subgid, or wherever `getsubids` finds them. Undefined if there is no such user or program. Rejects with
- * KubeletError `badConfig` if the user has no ids, or several ranges.
+ * Returns the subordinate IDs of the user `kubelet`, from /etc/subuid and /etc/subgid or wherever `getsubids` finds
+ * them. Returns undefined if the user or the command does not exist. Rejects with KubeletError `badConfig` unless there
+ * is exactly one range.
  */
 export async function subordinateIds(passwdFile = '/etc/passwd'): Promise<IdRange | undefined> {
   const passwd = await readFile(passwdFile, 'utf8').catch(() => '');
@@ -42,7 +42,7 @@ export async function subordinateIds(passwdFile = '/etc/passwd'): Promise<IdRang
   return parseSubordinateIds(uids);
 }
 
-/** Reads `0: kubelet 65536 7208960`: number, user, first id, how many. */
+/** Parses `0: kubelet 65536 7208960`: index, user, first ID and count. */
 export function parseSubordinateIds(output: string): IdRange {
   const lines = output.trim().split('\n');
   const [, first, count] = /^0: \S+ (\d+) (\d+)$/.exec(lines[0] ?? '') ?? [];
@@ -51,7 +51,9 @@ export function parseSubordinateIds(output: string): IdRange {
   return { first: Number(first), count: Number(count) };
 }
 
-/** Throws KubeletError `badConfig`, in upstream's words, if the ids cannot be given to this many pods in equal parts. */
+/**
+ * Throws KubeletError `badConfig` with upstream's message if the range cannot be divided evenly among this many pods.
+ */
 export function assertUsable({ first, count }: IdRange, idsPerPod: number, podsMax: number): void {
   const problem =
     first % idsPerPod !== 0

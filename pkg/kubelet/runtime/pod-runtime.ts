@@ -44,7 +44,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps {
     >;
   readonly probes: ProbeVerdicts;
   readonly logsDir: string;
-  /** The folder where log collectors expect links to the logs. */
+  /** The directory where log collectors expect symlinks to the logs. */
   readonly logLinksDir: string;
   readonly resizer: PodResizer;
   readonly restartDelayMsMax: number;
@@ -157,17 +157,18 @@ export class PodRuntime {
     await gate
       .run(pod, async () => cri.stopPodSandbox(last.id))
       .catch((err: unknown) =>
-        logger.warn({ pod: formatPod(pod), cause: errorMessage(err) }, 'cannot stop the previous sandbox'),
+        logger.warn({ pod: formatPod(pod), cause: errorMessage(err) }, 'failed to stop the previous sandbox'),
       );
   }
 
   /**
-   * Resizes running containers first, since starting containers may need the room. Returns false if it must be retried.
+   * Resizes running containers first, because starting containers may need the freed resources. Returns false if it
+   * must be retried.
    */
   async #resize(pod: Pod, { containersToResize, createSandbox, attempt }: PodActions): Promise<boolean> {
     const { resizer, allocations } = this.#deps;
     const uid = podUid(pod);
-    // Its cgroup was just made, with the limits of now.
+    // A new cgroup already has the current limits.
     const isNew = createSandbox && attempt === 0;
     try {
       if (!isNew)
@@ -184,8 +185,8 @@ export class PodRuntime {
   }
 
   /**
-   * Removes all containers except ephemeral ones, so that the next step finds an empty sandbox and starts with the
-   * first init container. Keeps the restart counts, and that no container has finished for good.
+   * Removes all non-ephemeral containers, so that the next sync finds an empty sandbox and starts with the first init
+   * container. Preserves the restart counts, and no container counts as finished.
    */
   async #restartAll(
     pod: Pod,
@@ -221,7 +222,7 @@ export class PodRuntime {
       });
     }
     this.#restarts.set(uid, counts);
-    // Without the cause, the next kubelet would not know that the others must go, too.
+    // Remove the triggering container last. Without it, a restarted kubelet would not know to remove the others.
     const isCause = ({ id }: RuntimeContainer): boolean => id === cause.id;
     const doomed = ended.containers.filter(({ name }) => counts.has(name));
     for (const some of [doomed.filter((each) => !isCause(each)), doomed.filter(isCause)])
@@ -293,7 +294,7 @@ export class PodRuntime {
     });
   }
 
-  /** Reports a failure of the work as one to create the pod's sandbox. */
+  /** Runs `work` and reports a failure as a sandbox creation error. */
   async #forSandbox<T>(pod: Pod, work: () => Promise<T>): Promise<T> {
     try {
       return await work();
@@ -306,15 +307,15 @@ export class PodRuntime {
   }
 
   /**
-   * Starts one container. On failure stores the reason and returns the delay before the next attempt. Rejects with the
-   * signal's reason if the pod is to end.
+   * Starts one container. On failure, stores the reason and returns the retry delay. Rejects with the signal's reason
+   * if the pod must terminate.
    */
   async #tryStart(
     inputs: SyncInputs,
     container: Container,
     where: { readonly sandboxId: string; readonly config: SandboxConfig; readonly state: PodRuntimeState },
   ): Promise<number | undefined> {
-    // Nothing starts in a pod that is to end.
+    // Start nothing in a terminating pod.
     inputs.signal.throwIfAborted();
     const uid = podUid(inputs.pod);
     const waiting = this.#waiting.get(uid) ?? new Map<string, WaitingReason>();
@@ -329,7 +330,7 @@ export class PodRuntime {
         waiting.set(container.name, { reason: err.code, message: err.message });
         this.#deps.logger.debug(
           { pod: formatPod(inputs.pod), container: container.name, reason: err.code, cause: err.message },
-          'container not started',
+          'failed to start container',
         );
         return err.retryAfterMs;
       }
@@ -412,7 +413,9 @@ export class PodRuntime {
   }
 }
 
-/** Returns the containers that are stopped only to be started again, all of them if they get another sandbox. */
+/**
+ * Returns the containers that are stopped in order to be restarted, which is all of them if the sandbox is replaced.
+ */
 function replacedBy(actions: PodActions, state: PodRuntimeState): readonly RuntimeContainer[] {
   if (actions.createSandbox) return runningContainers(state);
   const toStart = new Set([...actions.initToStart, ...actions.containersToStart].map(({ name }) => name));

@@ -1,4 +1,4 @@
-/** Why a container does not run, as its status says it, and when to try again. */
+/** The waiting reason of a container that failed to start, and the retry delay. */
 export class StartError extends Error {
   readonly code: string;
   readonly retryAfterMs: number;

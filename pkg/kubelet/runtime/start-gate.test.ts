@@ -63,7 +63,7 @@ test('a started pod is finished before another one starts', async () => {
   expect(done).toEqual(['a sandbox', 'b sandbox', 'a container', 'b container', 'c sandbox', 'c container']);
 });
 
-test('hanging calls block others only for a limited time, and release their place once', async () => {
+test('hanging calls block others only for a limited time, and release their slot once', async () => {
   const calls = new Calls();
   const all = ['stuck-1', 'stuck-2', 'web-1', 'web-2', 'web-3'].map((name) => calls.start(podOf(name)));
   await calls.clock.advanceAsync(9_999);
@@ -76,7 +76,7 @@ test('hanging calls block others only for a limited time, and release their plac
   await Promise.all(all);
 });
 
-test('a failed call releases its place, and its error is passed on', async () => {
+test('a failed call releases its slot and propagates its error', async () => {
   const gate = new StartGate(new VirtualClock(), 1);
   await expect(gate.run(podOf('a'), () => Promise.reject(new Error('no')))).rejects.toThrow('no');
   await expect(gate.run(podOf('b'), () => Promise.resolve(7))).resolves.toBe(7);

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/clock.ts';
 import { isCriticalPod } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/** A call that takes longer is assumed not to use a processor and no longer counts. */
+/** A call that takes longer is assumed not to be using the CPU, and releases its slot. */
 const heldMsMax = 10_000;
 
 interface Waiting {
@@ -13,12 +13,12 @@ interface Waiting {
 }
 
 /**
- * Limits parallel runtime calls that create processes, ordered by pod priority. With equal priority, pods that have
- * started are finished first, then first come, first served. Otherwise a hundred pods that arrive together would share
- * all processors, and all of them would be ready late.
+ * Limits parallel runtime calls that create processes, ordered by pod priority. At equal priority, pods that have
+ * already begun starting go first, then first come, first served. Otherwise a hundred pods that arrive together would
+ * compete for the CPUs, and all would be ready late.
  *
- *   2 at a time, asked in this order:  web-1(0) web-2(0) web-3(0) dns(2000000000)
- *   run in this order:                 web-1    web-2    dns      web-3
+ *   2 at a time, requested in this order:  web-1(0) web-2(0) web-3(0) dns(2000000000)
+ *   run in this order:                     web-1    web-2    dns      web-3
  */
 export class StartGate {
   readonly #clock: Clock;
@@ -31,7 +31,7 @@ export class StartGate {
     this.#atOnceMax = atOnceMax;
   }
 
-  /** Runs the first call for a pod in its turn. */
+  /** Queues the first call for a pod. */
   async begin<T>(pod: Pod, call: () => Promise<T>): Promise<T> {
     return this.#run({ rank: rankOf(pod), begins: true }, call);
   }

@@ -47,8 +47,8 @@ async function firstId(from: UserNamespaces, uid: string): Promise<number | unde
   return (await from.of(pod, async () => Promise.resolve(''))).uids?.[0]?.host_id;
 }
 
-describe('the ids of pods', () => {
-  test('no two pods share any, also after a restart, and those of a removed pod are given again', async () => {
+describe('pod ID ranges', () => {
+  test('never overlap, even after a restart, and are reused after a pod is removed', async () => {
     const first = await namespaces();
     expect([await firstId(first, 'a'), await firstId(first, 'b'), await firstId(first, 'a')]).toEqual([
       unit,
@@ -74,7 +74,7 @@ describe('the ids of pods', () => {
     [{ first: 0, count: 3 * unit }, `assigned ID 0 must be greater or equal to ${unit}`],
     [{ first: unit, count: 3 * unit + 1 }, `assigned IDs length ${3 * unit + 1} is not a multiple of ${unit}`],
     [{ first: unit, count: 2 * unit }, 'assigned IDs are not enough to support 3 pods'],
-  ])('of a range that the administrator chose: %j', async (ids, problem) => {
+  ])('come from a configured range: %j', async (ids, problem) => {
     if (problem === undefined) expect(await firstId(await namespaces(ids), 'a')).toBe(ids.first);
     else await expect(namespaces(ids)).rejects.toThrow(`create user namespace manager: kubelet user ${problem}`);
   });
@@ -89,7 +89,7 @@ describe('the ids of pods', () => {
       }),
       'invalid user namespace configuration of pod a',
     ],
-  ])('are never guessed from a file that is broken: %s', async (content, problem) => {
+  ])('are never guessed from a corrupt file: %s', async (content, problem) => {
     mkdirSync(path.join(podsDir, 'a'));
     writeFileSync(path.join(podsDir, 'a/userns'), content);
     await expect(namespaces()).rejects.toThrow(problem);
@@ -114,7 +114,7 @@ describe('a pod with hostUsers: false', () => {
   });
   afterEach(async () => rig.end());
 
-  test('runs in a namespace of its own, and so does everything that it mounts', async () => {
+  test('runs in its own user namespace, with ID-mapped mounts', async () => {
     rig.runtime.handlers = supporting;
     rig.startKubelet();
     rig.run('own', { hostUsers: false, volumes: [{ name: 'v', emptyDir: {} }] });
@@ -141,7 +141,7 @@ describe('a pod with hostUsers: false', () => {
     expect(rig.runtime.named('shared')[0]?.config.mounts[0]?.uidMappings).toBeUndefined();
   });
 
-  test('has its image volumes unmapped: the kernel refuses an overlay, and the container would not start', async () => {
+  test('has unmapped image volumes, because the kernel cannot ID-map an overlay', async () => {
     rig.runtime.handlers = supporting;
     rig.startKubelet();
     const volumeMounts = [{ name: 'i', mountPath: '/image' }];
@@ -157,7 +157,7 @@ describe('a pod with hostUsers: false', () => {
     ]);
   });
 
-  test('does not start on a runtime without the feature, and says why', async () => {
+  test('fails with a reason on a runtime without the feature', async () => {
     rig.runtime.handlers = [];
     rig.startKubelet();
     rig.run('own', { hostUsers: false });

@@ -9,11 +9,11 @@ import { readStateFile, writeStateFile } from '../contracts/state-file.ts';
 import { assertUsable, type IdRange } from './id-ranges.ts';
 
 export interface UserNamespacesDeps {
-  /** The folder with one folder for each pod. */
+  /** The directory that contains the pod directories. */
   readonly podsDir: string;
   readonly idsPerPod: number;
   readonly podsMax: number;
-  /** The ids that pods may have, if the node's administrator chose them. */
+  /** The ID range for pods, if the administrator has configured one. */
   readonly ids: () => Promise<IdRange | undefined>;
   /** What the runtime reports about its handlers; older runtimes report nothing. */
   readonly handlers: () => readonly RuntimeHandler[];
@@ -35,8 +35,8 @@ const fileName = 'userns';
 const hostUsers: UserNamespace = { mode: 'NODE' };
 
 /**
- * Gives each pod with `hostUsers: false` ids of the node that no other pod has: root in its containers is nobody on the
- * node. They are kept in the pod's folder, so that the next kubelet, ours or upstream's, does not give them away.
+ * Allocates a unique range of host IDs to each pod with `hostUsers: false`, so that root in the pod is unprivileged on
+ * the node. The range is stored in the pod's directory, where both this kubelet and upstream's find it after a restart.
  *
  *   idsPerPod 65536:   0 .. 65535        65536 .. 131071    131072 .. 196607
  *                      the node's own    first pod          second pod
@@ -59,7 +59,10 @@ export class UserNamespaces {
       if (entry.isDirectory()) await this.#read(entry.name);
   }
 
-  /** Returns the namespace for the pod's sandbox and containers. Rejects if its handler cannot make one. */
+  /**
+   * Returns the user namespace for the pod's sandbox and containers. Rejects if its runtime handler does not support
+   * one.
+   */
   async of(pod: Pod, handler: () => Promise<string>): Promise<UserNamespace> {
     if (pod.spec.hostUsers !== false) return hostUsers;
     const uid = podUid(pod);
@@ -72,7 +75,7 @@ export class UserNamespaces {
     return { mode: 'POD', uids: ids, gids: ids };
   }
 
-  /** Call when the pod's folder is gone and nothing of it runs. */
+  /** Call this when the pod's directory is gone and its containers have stopped. */
   release(uid: string): void {
     this.#firstIds.delete(uid);
   }

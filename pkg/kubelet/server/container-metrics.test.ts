@@ -5,10 +5,10 @@ import { parseNetDev } from '../host/network-counters.ts';
 import { containerMetrics, probeMetrics } from './container-metrics.ts';
 import { KubeletUsage } from '../kubelet-usage.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
-test('what a Prometheus reads of a running pod: its container, its cgroup, the node, and its probes', async () => {
+test('exposes container, pod cgroup, node and probe metrics for a running pod', async () => {
   const rig = new KubeletRig();
   await rig.start();
   const readinessProbe = { exec: { command: ['true'] }, periodSeconds: 10 };

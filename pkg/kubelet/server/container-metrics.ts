@@ -9,7 +9,7 @@ import { cpuPeriodUs } from '../pod/resources.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
 import { metric, type UsageInputs } from './stats-summary.ts';
 
-/** What a container may use, and what its processes hold. */
+/** A container's limits and process statistics. */
 export interface ContainerHoldings extends OpenFiles {
   readonly limits: ReadableLimits;
   readonly processes: number;
@@ -104,7 +104,7 @@ function rowsOf(
   ];
 }
 
-/** The periods of a cgroup without a processor limit are left out, as upstream does. */
+/** As upstream does, omit CFS periods for a cgroup without a CPU limit. */
 const limited =
   (value: (details: CgroupDetails) => number) =>
   (details: CgroupDetails): number | undefined =>
@@ -174,9 +174,7 @@ function sampleOf(row: Row, label: string, name: string, value: number): string 
   return `{${row.labels},${label}=${JSON.stringify(name)}} ${value} ${Math.round(row.atMs)}`;
 }
 
-/**
- * Returns /metrics/cadvisor: upstream's names for the figures of the cgroups, the runtime and the network interfaces.
- */
+/** Renders /metrics/cadvisor: cgroup, runtime and network statistics under upstream's names. */
 export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures): string {
   const { hostInfo } = figures;
   const rows = rowsOf(inputs, figures);

@@ -84,7 +84,7 @@ function request(port: number, path: string, options: RequestOptions = {}): Prom
   });
 }
 
-test('enableDebuggingHandlers: false leaves no way into containers, and the rest of the server as it is', async () => {
+test('enableDebuggingHandlers: false blocks all container access and leaves other endpoints working', async () => {
   await serving({ enableDebuggingHandlers: false }, async (port) => {
     for (const page of ['containerLogs/default/web/web', 'run/default/web/web', 'exec/default/web/web', 'runningpods/'])
       expect(await request(port, `/${page}`)).toBe('405 Debug endpoints are disabled.');
@@ -95,7 +95,7 @@ test('enableDebuggingHandlers: false leaves no way into containers, and the rest
   });
 });
 
-test('a container that has ended takes no command, and kubectl hears so in words that it shows', async () => {
+test('exec in an exited container fails with a message that kubectl can show', async () => {
   const view = {
     find: () => ({ metadata: { name: 'web', uid: 'u' } }),
     logsDir: '/var/log/pods',
@@ -113,7 +113,7 @@ test('a container that has ended takes no command, and kubectl hears so in words
   );
 });
 
-test("/logs shows the node's logs, and nothing else of the node", async () => {
+test("/logs serves the node's logs and no other files", async () => {
   mkdirSync(path.join(logs, 'pods/a b'), { recursive: true });
   writeFileSync(path.join(logs, 'boot.log'), 'started\n');
   symlinkSync('/etc/passwd', path.join(logs, 'link'));
@@ -144,7 +144,7 @@ test('/logs?query=SERVICE shows the log of a service, where that is allowed', as
   });
 });
 
-test('a command may be as long as upstream takes it', async () => {
+test('accepts a command as long as upstream does', async () => {
   await serving({}, async (port) => {
     expect(await request(port, `/containerLogs/default/web/web?x=${'a'.repeat(200_000)}`)).toContain('404 pod');
   });
@@ -173,7 +173,7 @@ test('a serving certificate that was replaced is used for new connections, witho
   );
 });
 
-test('tlsMinVersion refuses older clients', async () => {
+test('tlsMinVersion rejects older clients', async () => {
   await serving({ tlsMinVersion: 'VersionTLS13' }, async (port) => {
     await expect(request(port, '/pods', { maxVersion: 'TLSv1.2' })).rejects.toThrow(
       /protocol version|ECONNRESET|hang up/,

@@ -53,19 +53,19 @@ export interface KubeletServerOptions {
   readonly tlsLimits: TlsLimits;
   /** Whether to run commands in containers and show their logs. */
   readonly debuggingHandlers: boolean;
-  /** The folder whose files /logs shows; undefined for none. */
+  /** The directory served at /logs, or undefined to disable it. */
   readonly logDir: string | undefined;
   /** Whether /logs?query=SERVICE shows the logs of services. */
   readonly logQuery: boolean;
 }
 
-/** A command to run in a container is part of the request's address: as much as upstream's server takes. */
+/** An exec command is part of the URL, so allow as much as upstream's server does. */
 const headerBytesMax = 1024 * 1024;
 
-/** Interval between looks at the files of certificates. */
+/** The interval at which the certificate files are checked. */
 const filesEveryMs = 10_000;
 
-/** What `enableDebuggingHandlers: false` switches off. */
+/** The paths that `enableDebuggingHandlers: false` disables. */
 const debuggingPaths = [
   'run',
   'exec',
@@ -157,7 +157,10 @@ export class KubeletServer implements Runnable {
     return { ...pair(), ...tlsLimits, ...noResumption, ...(ca === undefined ? {} : { ca }) };
   }
 
-  /** New connections use the present files. A certificate without its key, as during a change, is tried again later. */
+  /**
+   * Reloads certificates for new connections. A certificate that does not match its key, as during rotation, is retried
+   * later.
+   */
   async #followFiles(server: Server, first: SecureContextOptions, signal: AbortSignal): Promise<void> {
     let used = first;
     while (!signal.aborted) {
@@ -169,9 +172,9 @@ export class KubeletServer implements Runnable {
         server.setSecureContext(found);
         used = found;
         this.#clientCa = found.ca;
-        this.#logger.info({}, 'certificates were read again');
+        this.#logger.info({}, 'reloaded certificates');
       } catch (err) {
-        this.#logger.warn({ cause: errorMessage(err) }, 'changed certificates cannot be used');
+        this.#logger.warn({ cause: errorMessage(err) }, 'failed to reload certificates');
       }
     }
   }
@@ -230,7 +233,7 @@ export class KubeletServer implements Runnable {
       case 'exec':
       case 'attach':
       case 'portForward':
-        throw new HttpError(400, `${page} needs an upgraded connection`);
+        throw new HttpError(400, `${page} requires a connection upgrade`);
       case 'checkpoint':
         throw new HttpError(404, 'checkpointing containers is not supported by this kubelet');
       default:
@@ -250,7 +253,7 @@ export class KubeletServer implements Runnable {
     const pod = this.#pod(parts[0], parts[1]);
     const name = parts[parts.length - 1] ?? '';
     const found = latestContainer(this.#view.cache.get(podUid(pod)), name);
-    // kubectl up to 1.28 shows nothing of a runtime's own words for one that has ended: it takes them for an object.
+    // kubectl up to 1.28 parses the runtime's error for an exited container as an object and shows nothing.
     if (found === undefined || found.state === 'CONTAINER_EXITED' || parts.length < 3)
       throw new HttpError(404, `container not found (${JSON.stringify(name)})`);
     return found.id;

@@ -15,7 +15,7 @@ export class BadRequest extends Error {
 function wholeNumber(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null || text === '') return undefined;
-  if (!/^\d+$/.test(text)) throw new BadRequest(`invalid ${name}: ${JSON.stringify(text)} is not a whole number`);
+  if (!/^\d+$/.test(text)) throw new BadRequest(`invalid ${name}: ${JSON.stringify(text)} is not a non-negative integer`);
   return Number(text);
 }
 
@@ -94,7 +94,7 @@ export async function sendLog(
   clock: Clock,
 ): Promise<void> {
   const gone = new AbortController();
-  response.on('close', () => gone.abort(new Error('the client left')));
+  response.on('close', () => gone.abort(new Error('the client disconnected')));
   response.setHeader('content-type', 'text/plain; charset=utf-8');
   if (options.follow) response.flushHeaders();
   try {

@@ -9,7 +9,7 @@ import { serveLogQuery, parseLogQuery } from './node-log-query.ts';
 const directory = mkdtempSync(path.join(tmpdir(), 'node-logs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 const journalctl = path.join(directory, 'journalctl');
-// Knows one service, and repeats what it was asked.
+// A fake journalctl that knows one service and echoes its arguments.
 writeFileSync(
   journalctl,
   '#!/bin/sh\nif [ "$1" = --field=_SYSTEMD_UNIT ]; then echo kubelet.service; else echo "$@"; echo trouble >&2; fi\n',
@@ -53,6 +53,6 @@ test.each([
   ['query=a&sinceTime=now', 'sinceTime: "now" is not a time'],
   ['query=a&sinceTime=2026-01-02T00:00:00Z&untilTime=2026-01-01T00:00:00Z', 'must not be before'],
   ['query=a&pattern=%00', 'NUL'],
-])('%s is refused', (query, why) => {
+])('rejects %s', (query, why) => {
   expect(() => parseLogQuery(new URLSearchParams(query))).toThrow(why);
 });

@@ -13,7 +13,7 @@ const serviceLengthMax = 256;
 const tailLinesMax = 100_000;
 const answerMs = 30_000;
 
-/** Either services, with the flags of journalctl that choose among their entries, or one file without any. */
+/** Either services with journalctl filter flags, or a single file without any. */
 export type NodeLogQuery =
   | { readonly kind: 'services'; readonly services: readonly string[]; readonly choice: readonly string[] }
   | { readonly kind: 'file'; readonly path: string };
@@ -22,7 +22,7 @@ function wholeNumber(query: URLSearchParams, name: string, least: number, most: 
   const text = query.get(name);
   if (text === null || text === '') return undefined;
   if (!/^-?\d+$/.test(text) || Number(text) < least || Number(text) > most)
-    throw new BadRequest(`${name}: ${JSON.stringify(text)} is not a whole number from ${least} to ${most}`);
+    throw new BadRequest(`${name}: ${JSON.stringify(text)} must be an integer from ${least} to ${most}`);
   return text;
 }
 
@@ -31,18 +31,18 @@ function seconds(query: URLSearchParams, name: string): number | undefined {
   if (text === null || text === '') return undefined;
   const ms = Date.parse(text);
   if (Number.isNaN(ms))
-    throw new BadRequest(`${name}: ${JSON.stringify(text)} is not a time like 2026-01-31T12:00:00Z`);
+    throw new BadRequest(`${name}: ${JSON.stringify(text)} must be an RFC 3339 time, such as 2026-01-31T12:00:00Z`);
   return Math.floor(ms / 1000);
 }
 
 function choiceOf(query: URLSearchParams): readonly string[] {
   const [since, until] = [seconds(query, 'sinceTime'), seconds(query, 'untilTime')];
   if (since !== undefined && until !== undefined && until < since)
-    throw new BadRequest('untilTime: it must not be before sinceTime');
+    throw new BadRequest('untilTime: must not be before sinceTime');
   const boot = wholeNumber(query, 'boot', -tailLinesMax, 0);
   const lines = wholeNumber(query, 'tailLines', 0, tailLinesMax);
   const pattern = query.get('pattern') ?? '';
-  if (pattern.includes('\0')) throw new BadRequest('pattern: a NUL character cannot be searched for');
+  if (pattern.includes('\0')) throw new BadRequest('pattern: must not contain a NUL character');
   return [
     ...(since === undefined ? [] : [`--since=@${since}`]),
     ...(until === undefined ? [] : [`--until=@${until}`]),
@@ -52,7 +52,7 @@ function choiceOf(query: URLSearchParams): readonly string[] {
   ];
 }
 
-/** Parses the query of /logs. Returns undefined if it asks for nothing; throws BadRequest. */
+/** Parses the query of /logs. Returns undefined if it is empty, and throws BadRequest if it is invalid. */
 export function parseLogQuery(query: URLSearchParams): NodeLogQuery | undefined {
   const names = query
     .getAll('query')
@@ -60,17 +60,17 @@ export function parseLogQuery(query: URLSearchParams): NodeLogQuery | undefined 
     .filter((name) => name !== '');
   const choice = choiceOf(query);
   if (names.length === 0) {
-    if (query.has('query') || choice.length > 0) throw new BadRequest('query: it names no service and no file');
+    if (query.has('query') || choice.length > 0) throw new BadRequest('query: must name a service or a file');
     return undefined;
   }
   const file = names.find((name) => /[/\\]/.test(name));
   if (file !== undefined) {
-    if (names.length > 1 || choice.length > 0) throw new BadRequest('query: a file comes alone and without options');
+    if (names.length > 1 || choice.length > 0) throw new BadRequest('query: a file cannot be combined with other queries or options');
     return { kind: 'file', path: file.replaceAll('\\', '/') };
   }
-  if (names.length > servicesMax) throw new BadRequest(`query: it names more than ${servicesMax} services`);
+  if (names.length > servicesMax) throw new BadRequest(`query: must not name more than ${servicesMax} services`);
   const strange = names.find((name) => name.length > serviceLengthMax || !/^[\w.:@-]+$/.test(name));
-  if (strange !== undefined) throw new BadRequest(`query: ${JSON.stringify(strange)} is not the name of a service`);
+  if (strange !== undefined) throw new BadRequest(`query: ${JSON.stringify(strange)} is not a valid service name`);
   return { kind: 'services', services: names, choice };
 }
 
@@ -84,7 +84,7 @@ async function journaled(services: readonly string[], journalctl: string): Promi
   return services.filter((service) => units.has(`${service}.service`) || units.has(service));
 }
 
-/** What went wrong, like a pattern that is no expression, comes after the entries. */
+/** Errors, such as an invalid pattern, are appended after the entries. */
 async function* outputOf({ stdout, stderr }: ChildProcessByStdio<null, Readable, Readable>): AsyncGenerator<Buffer> {
   yield* stdout as AsyncIterable<Buffer>;
   yield* stderr as AsyncIterable<Buffer>;
@@ -102,8 +102,8 @@ async function* filesOf(services: readonly string[], directory: string): AsyncGe
 }
 
 /**
- * Answers GET /logs?query=NAME with the entries of services in the node's journal, or with their files in the folder of
- * logs; NAME can also be the path of a file there. Returns false if the request has no query. Throws BadRequest.
+ * Serves GET /logs?query=NAME from the node's journal, or from the service's files in the log directory. NAME can also
+ * be a file path there. Returns false if the request has no query. Throws BadRequest.
  */
 export async function serveLogQuery(
   query: URLSearchParams,
@@ -115,7 +115,7 @@ export async function serveLogQuery(
   if (wanted === undefined) return false;
   if (wanted.kind === 'file') {
     if (!(await sendNodeLog(directory, wanted.path.split('/'), response)))
-      throw new BadRequest(`query: there is no ${JSON.stringify(wanted.path)} among the node's logs`);
+      throw new BadRequest(`query: ${JSON.stringify(wanted.path)} not found in the node's logs`);
     return true;
   }
   const { services, choice } = wanted;
@@ -123,7 +123,7 @@ export async function serveLogQuery(
   const others = services.filter((service) => !inJournal.includes(service));
   response.setHeader('content-type', 'text/plain; charset=utf-8');
   if (others.length > 0) {
-    // The same words as upstream's, and the same status.
+    // The same message and status as upstream.
     if (choice.length > 0)
       response.end(
         `\noptions present and query resolved to log files for [${others.join(' ')}]\ntry without specifying options\n`,

@@ -13,7 +13,7 @@ const escapes: Readonly<Record<string, string>> = {
 };
 const escaped = (text: string): string => text.replace(/[&<>"']/g, (character) => escapes[character] ?? character);
 
-/** Finds a file or folder below the node's folder of logs. Links that lead out of the folder are not followed. */
+/** Resolves a path under the node's log directory. Links that lead outside it are not followed. */
 export async function findNodeLog(
   directory: string,
   parts: readonly string[],
@@ -24,7 +24,7 @@ export async function findNodeLog(
   return { file, stats: await stat(file) };
 }
 
-/** Answers GET /logs/PATH with a file, or with the links to what is in a folder. Returns false if there is none. */
+/** Serves GET /logs/PATH with a file or a directory listing. Returns false if the path does not exist. */
 export async function sendNodeLog(
   directory: string,
   parts: readonly string[],
@@ -43,7 +43,7 @@ export async function sendNodeLog(
   }
   if (!stats.isFile()) return false;
   response.setHeader('content-type', 'text/plain; charset=utf-8');
-  // What is written meanwhile is left for the next request.
+  // Data appended after the stat is left for the next request.
   if (stats.size > 0) await pipeline(createReadStream(file, { end: stats.size - 1 }), response);
   else response.end();
   return true;

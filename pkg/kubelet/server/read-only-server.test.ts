@@ -2,7 +2,7 @@ import { freePort } from '../../base/testing/free-ports.ts';
 import { listening } from '../../base/testing/listening.ts';
 import { ReadOnlyServer } from './read-only-server.ts';
 
-test('readOnlyPort shows health, pods and usage to everybody, and nothing else', async () => {
+test('readOnlyPort serves only health, pods and usage, without authentication', async () => {
   const port = await freePort();
   const address = '127.0.0.1';
   let problem: string | undefined;

@@ -7,7 +7,7 @@ import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusVie
 
 const notFound: StatusResponse = { status: 404, type: 'text/plain; charset=utf-8', body: '404 page not found\n' };
 
-/** Serves the status pages of `readOnlyPort`: plain HTTP, to every client that reaches the port. */
+/** Serves the status endpoints on `readOnlyPort`, over plain HTTP and without authentication. */
 export class ReadOnlyServer implements Runnable {
   readonly name = 'read-only server';
   readonly #place: { readonly address: string; readonly port: number };

@@ -12,12 +12,12 @@ export interface ServingPair {
 
 const lifetimeMs = 365 * 24 * 3600 * 1000;
 
-/** The issuer of the certificates that a kubelet makes for itself, here and upstream. */
+/** The issuer of self-signed kubelet certificates, both here and upstream. */
 const ownIssuer = /^CN=.*-ca@\d+$/;
 
 /**
- * Returns the pair kubelet.crt and kubelet.key of the certificate folder. Creates a self-signed one if it is missing, and
- * another one if it is expired or for other names. A pair that somebody else has put there stays as it is.
+ * Returns kubelet.crt and kubelet.key from the certificate directory. Creates a self-signed pair if it is missing,
+ * expired or for other names. A user-provided pair is never replaced.
  */
 export async function selfSignedPair(
   certDir: string,
@@ -54,7 +54,7 @@ export async function selfSignedPair(
   return { cert, key: pair.keyPem };
 }
 
-/** A kubelet that was killed between the two files has left a new key beside the old certificate. */
+/** A kubelet that was killed between the two writes leaves a new key with the old certificate. */
 function isPair(cert: X509Certificate, key: string): boolean {
   return cert.checkPrivateKey(createPrivateKey(key));
 }

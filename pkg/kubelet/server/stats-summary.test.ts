@@ -138,7 +138,7 @@ test('/stats/summary has the swap of the node, its pods and its containers, also
   expect(of({ ...inputs(3e9), swap: new Map() })).toEqual([none, none, none]);
 });
 
-test('/stats/summary has the disks, the programs of the node, and how much tasks waited', () => {
+test('/stats/summary has file systems, system containers and pressure stall information', () => {
   const { node, pods } = statsSummary(inputs(3e9), new CpuRates(), new Map());
   const time = '2026-11-20T14:00:00Z';
   const images = { time, capacityBytes: 40, availableBytes: 8, inodes: 50, inodesFree: 45 };
@@ -170,7 +170,7 @@ test('/stats/summary has the disks, the programs of the node, and how much tasks
   ]);
 });
 
-test('/stats/summary has the rates of pods since the last one, and the space of their claims', () => {
+test('/stats/summary has pod usage rates and PVC usage', () => {
   const time = '2026-11-20T14:00:10Z';
   const rates = new CpuRates();
   const started = new Map([['c1', nowMs - 60_000]]);
@@ -193,7 +193,7 @@ test('/stats/summary has the rates of pods since the last one, and the space of 
         txErrors: 2,
         interfaces: [{ name: 'eth0', rxBytes: 500, rxErrors: 1, txBytes: 600, txErrors: 2 }],
       },
-      // The disk of the node; of its own volumes only those that are on it.
+      // The node's file system. Only the pod's volumes that are on it count.
       'ephemeral-storage': {
         time,
         capacityBytes: 10,

@@ -34,7 +34,7 @@ export interface NodeUsage {
   readonly processIds: { readonly available: number; readonly capacity: number };
 }
 
-/** What a pod's cgroup has used, including its sandbox and containers that have ended. */
+/** The usage of a pod's cgroup, including its sandbox and exited containers. */
 export interface PodUsage extends CgroupUsage {
   readonly uid: string;
   readonly namespace: string;
@@ -80,15 +80,15 @@ export function statsOfRunning(
 }
 
 export interface UsageInputs {
-  /** Of running containers. */
+  /** Stats of running containers. */
   readonly stats: readonly ContainerStats[];
   readonly pods: readonly PodUsage[];
   readonly node: NodeUsage;
-  /** By the uid of the pod, the container's id, or `node`; none on a machine without swap. */
+  /** Keyed by pod UID, container ID or `node`. Empty on a host without swap. */
   readonly swap: ReadonlyMap<string, SwapUsage>;
 }
 
-/** Where containers keep their files. */
+/** File system usage of containers. */
 export interface StorageUsage {
   /** The size of the logs, by the container's id. */
   readonly logs: ReadonlyMap<string, DiskAmount>;
@@ -98,7 +98,7 @@ export interface StorageUsage {
   readonly images: DiskAmount;
 }
 
-/** What the processes of the node itself have used, or those of all pods together. */
+/** The usage of a system container, or of all pods together. */
 export interface SystemUsage extends CgroupUsage {
   readonly name: 'kubelet' | 'runtime' | 'pods';
   readonly memoryLimitBytes?: number | undefined;
@@ -143,7 +143,7 @@ export function statsSummary(inputs: SummaryInputs, rates: CpuRates, startedMs: 
       startTime: iso(node.startMs),
       systemContainers: system.map(({ name, ...used }) => ({
         name,
-        // The kernel does not keep when a cgroup was made; it counts from then on.
+        // The kernel does not record when a cgroup was created, so use the node's start time.
         startTime: iso(node.startMs),
         ...withPressure(used.pressures, time, {
           cpu: cpu(name, node.nowMs * 1e6, used.cpuNs),
@@ -216,7 +216,7 @@ function podRow(
   };
 }
 
-/** Adds how much tasks waited, if the kernel measures it. */
+/** Adds pressure stall information, if the kernel provides it. */
 function withPressure<Row extends { readonly cpu: object; readonly memory: object }>(
   pressures: Pressures | undefined,
   time: string,
@@ -246,7 +246,7 @@ function memoryRow(used: MemoryUsage, time: string, limitBytes = 0): object {
   };
 }
 
-/** A runtime leaves out what it does not know, which clients do not expect. */
+/** Fills in fields that the runtime omits, because clients expect them. */
 function memoryOf(row: ContainerStats): MemoryUsage {
   return {
     memoryBytes: row.usageBytes ?? 0,
@@ -264,7 +264,7 @@ function swapRow({ usedBytes, limitBytes }: SwapUsage = noSwap, time: string): {
   return { swap: { time, ...available, swapUsageBytes: usedBytes } };
 }
 
-/** `used`: a part of the disk; otherwise all that is used of it. */
+/** `used` is the usage of part of the file system. It defaults to the total usage. */
 function fsRow(time: string, disk: DiskSpace, used?: DiskAmount): object {
   return {
     time,
@@ -289,7 +289,7 @@ function filesRow(row: ContainerStats, time: string, { logs, logDisk, imageDisk 
   };
 }
 
-/** The first interface, which CNI plugins name eth0, also stands for all. */
+/** The first interface, which CNI plugins name eth0, is also reported as the default. */
 function networkRow(networks: readonly NetworkCounters[], time: string): { readonly network?: object } {
   const interfaces = networks.map(({ name, rxBytes, rxErrors, txBytes, txErrors }) => ({
     name,
@@ -313,8 +313,8 @@ export function metric(name: string, type: 'counter' | 'gauge', samples: readonl
 }
 
 /**
- * Returns /metrics/resource, which metrics-server scrapes. `startedMs`: when each container started; with it the use of
- * a new one is known from its first sample.
+ * Renders /metrics/resource, which metrics-server scrapes. `startedMs` holds container start times, so that the usage
+ * of a new container is known from its first sample.
  */
 export function resourceMetrics(
   { stats, pods, node, swap }: UsageInputs,
@@ -379,7 +379,7 @@ export function resourceMetrics(
   ].join('\n');
 }
 
-/** The last metric of the page; with 1 the only one: the usage could not be read. */
+/** The final metric of the response. With value 1 it is the only one, and means that usage could not be read. */
 export function scrapeError(value: 0 | 1): readonly string[] {
   return [...metric('resource_scrape_error', 'gauge', [` ${value}`]), ''];
 }

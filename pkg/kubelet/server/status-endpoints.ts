@@ -3,10 +3,10 @@ import { endInChunks } from '../../base/http-limits.ts';
 import { jsonText } from '../../base/json-text.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/** What the pages show. */
+/** The data behind the status endpoints. */
 export interface StatusView {
   pods(): readonly Pod[];
-  /** The pages of /metrics by the rest of their path; '' is /metrics itself. */
+  /** Metrics endpoints by subpath. '' is /metrics itself. */
   readonly metrics: Readonly<Record<string, () => Promise<string>>>;
   summary(): Promise<object>;
   /** Returns the problem, or undefined if healthy. */
@@ -35,8 +35,8 @@ export const podList = (items: readonly Pod[]): StatusResponse =>
   jsonResponse({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items });
 
 /**
- * Returns the page of a path, given in its parts: the node's health, pods and usage. Undefined for any other path: these
- * pages run nothing, and show no log and no setting, so that they can also be served without authentication.
+ * Serves the health, pod and usage endpoints, and returns undefined for any other path. They run nothing and expose no
+ * logs or settings, so they can also be served without authentication.
  */
 export async function statusEndpoint(view: StatusView, parts: readonly string[]): Promise<StatusResponse | undefined> {
   const [page, ...rest] = parts;

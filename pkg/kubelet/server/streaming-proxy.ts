@@ -44,7 +44,7 @@ async function afterEmptyBody(client: Duplex, head: Buffer): Promise<Buffer> {
       client.once('close', () => resolve(undefined));
     });
     client.pause();
-    if (more === undefined) throw new KubeletError('timeout', 'the client left before its request was complete');
+    if (more === undefined) throw new KubeletError('timeout', 'the client disconnected before completing its request');
     bytes = Buffer.concat([bytes, more]);
   }
   if (!bytes.subarray(0, emptyChunkedBody.length).equals(emptyChunkedBody))
@@ -60,7 +60,7 @@ function dial(target: URL): Promise<Socket> {
       noDelay: true,
     });
     socket.setTimeout(connectMsMax, () =>
-      socket.destroy(new KubeletError('timeout', `the runtime's streaming server at ${target.host} does not answer`)),
+      socket.destroy(new KubeletError('timeout', `cannot connect to the runtime's streaming server at ${target.host}`)),
     );
     socket.once('connect', () => {
       socket.setTimeout(0);

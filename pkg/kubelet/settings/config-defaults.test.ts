@@ -2,12 +2,12 @@ import { configDefaults, withDefaults } from './config-defaults.ts';
 import { fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 
-test('the defaults are values that this kubelet takes without a word, and change nothing when they are written out', () => {
+test('the defaults are accepted without warnings and have no effect when set explicitly', () => {
   expect(fieldsWithoutEffect(configDefaults)).toEqual([]);
   expect(settingsFrom(configDefaults)).toEqual(settingsFrom({}));
 });
 
-test('/configz says what applies, not only what was set', () => {
+test('/configz shows effective values, including defaults', () => {
   const { source } = settingsFrom({
     fileCheckFrequency: '0s',
     maxPods: 20,
@@ -34,7 +34,7 @@ test.each([
   ],
 ])('%j gives %j', (fields, expected) => expect(withDefaults(fields)).toMatchObject(expected));
 
-test('a disk of its own for images and writable layers has thresholds, too', () => {
+test('the image file system has default thresholds too', () => {
   expect(withDefaults({})['evictionHard']).toEqual({
     'memory.available': '100Mi',
     'nodefs.available': '10%',
@@ -44,7 +44,7 @@ test('a disk of its own for images and writable layers has thresholds, too', () 
   });
 });
 
-test('the defaults of evictionHard are for all of it, unless they are to be merged', () => {
+test('evictionHard replaces all defaults unless merging is enabled', () => {
   const evictionHard = { 'pid.available': '10%' };
   expect(withDefaults({ evictionHard })['evictionHard']).toEqual(evictionHard);
   expect(withDefaults({ evictionHard, mergeDefaultEvictionSettings: true })['evictionHard']).toMatchObject({

@@ -3,7 +3,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { hardDefaults } from '../node/thresholds.ts';
 import { idsPerPodUnit } from '../runtime/id-ranges.ts';
 
-/** The values that fields of KubeletConfiguration have when nobody sets them. */
+/** The defaults of KubeletConfiguration. */
 export const configDefaults: JsonObject = {
   enableServer: true,
   podLogsDir: '/var/log/pods',
@@ -59,7 +59,8 @@ export const configDefaults: JsonObject = {
   makeIPTablesUtilChains: true,
   iptablesMasqueradeBit: 14,
   iptablesDropBit: 15,
-  // Upstream's is true. Nodes with swap have run without the field since the first release, and containers stay out of it.
+  // Upstream defaults to true. Nodes with swap have worked without this field since the first release, and containers
+  // do not use swap.
   failSwapOn: false,
   memorySwap: {},
   containerLogMaxSize: '10Mi',
@@ -87,7 +88,7 @@ export const configDefaults: JsonObject = {
   userNamespaces: { idsPerPod: idsPerPodUnit },
 };
 
-/** Numbers that mean "not set" when they are 0; in all other fields, 0 is a choice. */
+/** Numeric fields for which 0 means unset. In all other fields, 0 is an explicit value. */
 const unsetAtZero = new Set([
   'port',
   'registryBurst',
@@ -98,21 +99,18 @@ const unsetAtZero = new Set([
   'kubeAPIBurst',
 ]);
 
-/**
- * Returns the configuration with a value for every field that has a default: where none is given, and for the empty
- * texts and durations of 0 that kubeadm writes.
- */
+/** Applies defaults to missing fields, and to the empty strings and zero durations that kubeadm writes. */
 export function withDefaults(fields: JsonObject): JsonObject {
   const { nodeStatusUpdateFrequency, maxParallelImagePulls, evictionHard, mergeDefaultEvictionSettings } = fields;
   const complete = fill(fields, {
     ...configDefaults,
-    // As upstream: the report follows a frequency of updates that is set.
+    // As upstream, the report frequency follows an explicitly set update frequency.
     ...(isUnset('nodeStatusUpdateFrequency', nodeStatusUpdateFrequency)
       ? {}
       : { nodeStatusReportFrequency: nodeStatusUpdateFrequency }),
     serializeImagePulls: typeof maxParallelImagePulls !== 'number' || maxParallelImagePulls < 2,
   });
-  // A signal that is not in the given list is not watched, unless the defaults are wanted, too.
+  // Signals missing from the list are not monitored, unless the defaults are merged in.
   return isJsonObject(evictionHard) && mergeDefaultEvictionSettings !== true ? { ...complete, evictionHard } : complete;
 }
 

@@ -4,7 +4,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { fieldRules, fieldsWithoutEffect } from './config-fields.ts';
 import { settingsFrom } from './config.ts';
 
-test('the table says for every field what this kubelet does with it', () => {
+test('the table covers every field', () => {
   expect(Object.keys(fieldRules).sort()).toEqual(Object.keys(configFieldTypes).sort());
 });
 
@@ -14,14 +14,14 @@ const unusual = { string: 'unusual', number: 987_654, boolean: true, list: ['unu
 const names = (choose: 'only' | 'unneeded'): readonly string[] =>
   Object.entries(fieldRules).flatMap(([name, rule]) => (typeof rule === 'object' && choose in rule ? [name] : []));
 
-test.each(names('only'))('%s is refused by its name if it is set to something else', (name) => {
+test.each(names('only'))('rejects a non-default %s by name', (name) => {
   const rule = fieldRules[name];
   const isTrue = typeof rule === 'object' && 'only' in rule && rule.only.includes(true);
   const value = isTrue ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
   expect(() => settingsFrom({ [name]: value })).toThrow(new RegExp(`${name}.*(is not supported by|unknown field)`));
 });
 
-test.each(names('unneeded'))('%s is accepted, and told if it is set to something else', (name) => {
+test.each(names('unneeded'))('accepts a non-default %s with a warning', (name) => {
   const rule = fieldRules[name];
   const byDefault = typeof rule === 'object' && 'unneeded' in rule ? rule.unneeded : undefined;
   const value = byDefault === true ? false : unusual[configFieldTypes[name] as keyof typeof unusual];
@@ -31,7 +31,7 @@ test.each(names('unneeded'))('%s is accepted, and told if it is set to something
   expect(fieldsWithoutEffect({ [name]: byDefault as never })).toEqual([]);
 });
 
-test('a configuration that kubeadm writes, with an empty value for whatever was not set, is accepted without a word', () => {
+test('accepts a kubeadm-generated configuration with empty values, without warnings', () => {
   const source = parse(`
 apiVersion: kubelet.config.k8s.io/v1beta1
 authentication:
@@ -74,7 +74,7 @@ volumeStatsAggPeriod: 0s
   expect(fieldsWithoutEffect(source)).toEqual([]);
 });
 
-test('values that a default of upstream spells out are no change', () => {
+test('explicit upstream defaults do not count as changes', () => {
   expect(
     fieldsWithoutEffect({
       syncFrequency: '1m0s',

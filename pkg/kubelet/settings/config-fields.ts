@@ -2,11 +2,11 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { readDuration } from '../../base/duration.ts';
 
 /**
- * What this kubelet does with one field of KubeletConfiguration.
+ * How this kubelet handles one field of KubeletConfiguration.
  *
- * - `done`: it has its effect.
- * - `only`: any other value is refused at start, with these words.
- * - `unneeded`: it has no effect, and pods and users miss nothing. A value that is not the default is named in the log.
+ * - `done`: the field is supported.
+ * - `only`: any other value is rejected at startup with this message.
+ * - `unneeded`: the field has no effect, and nothing depends on it. A non-default value is logged.
  */
 export type FieldRule =
   | 'done'
@@ -16,9 +16,9 @@ export type FieldRule =
 const only = (instead: string, ...values: readonly JsonValue[]): FieldRule => ({ only: values, instead });
 const unneeded = (byDefault: JsonValue, why: string): FieldRule => ({ unneeded: byDefault, why });
 
-const noRate = 'this kubelet sends few requests and does not limit them';
+const noRate = 'this kubelet sends few requests and does not rate-limit them';
 const noUrl = 'static pods come from staticPodPath only';
-const noRules = 'kube-proxy has bits of its own';
+const noRules = 'kube-proxy uses its own mark bits';
 
 /** All fields of KubeletConfiguration v1beta1. An empty value (0, "", "0s", [], {}) is the default of any field. */
 export const fieldRules: Readonly<Record<string, FieldRule>> = {
@@ -36,7 +36,7 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   tlsCertFile: 'done',
   tlsPrivateKeyFile: 'done',
   tlsCipherSuites: 'done',
-  tlsCurvePreferences: only('leave it out: OpenSSL chooses the curve'),
+  tlsCurvePreferences: only('leave it unset: OpenSSL chooses the curve'),
   tlsMinVersion: 'done',
   rotateCertificates: 'done',
   serverTLSBootstrap: 'done',
@@ -49,13 +49,13 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   eventRecordQPS: unneeded(50, noRate),
   eventBurst: unneeded(100, noRate),
   enableDebuggingHandlers: 'done',
-  enableContentionProfiling: unneeded(false, 'there is no profiling over HTTP'),
+  enableContentionProfiling: unneeded(false, 'HTTP profiling is not supported'),
   healthzPort: 'done',
   healthzBindAddress: 'done',
-  oomScoreAdj: unneeded(-999, "the kubelet's supervisor sets it, as OOMScoreAdjust of its systemd unit"),
+  oomScoreAdj: unneeded(-999, "set OOMScoreAdjust in the kubelet's systemd unit instead"),
   clusterDomain: 'done',
   clusterDNS: 'done',
-  streamingConnectionIdleTimeout: unneeded('4h', "the runtime's streaming server ends idle connections"),
+  streamingConnectionIdleTimeout: unneeded('4h', "the runtime's streaming server closes idle connections"),
   nodeStatusUpdateFrequency: 'done',
   nodeStatusReportFrequency: 'done',
   nodeLeaseDurationSeconds: 'done',
@@ -66,7 +66,7 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   volumeStatsAggPeriod: 'done',
   kubeletCgroups: unneeded('', "the kubelet stays in its supervisor's cgroup"),
   systemCgroups: unneeded('', 'processes outside of pods stay in their cgroups'),
-  cgroupRoot: only('pods live below /kubepods', '/'),
+  cgroupRoot: only('pod cgroups are always under /kubepods', '/'),
   cgroupsPerQOS: 'done',
   cgroupDriver: only('use cgroupfs or systemd', 'cgroupfs', 'systemd'),
   cpuManagerPolicy: only('use none or static', 'none', 'static'),
@@ -83,19 +83,19 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   ),
   topologyManagerScope: only('use container or pod', 'container', 'pod'),
   topologyManagerPolicyOptions: 'done',
-  qosReserved: only('it needs the feature gate QOSReserved, which does not exist here'),
-  runtimeRequestTimeout: unneeded('2m', 'each call to the runtime has a limit of its own'),
+  qosReserved: only('it requires the QOSReserved feature gate, which is not supported'),
+  runtimeRequestTimeout: unneeded('2m', 'each runtime call has its own timeout'),
   hairpinMode: unneeded('promiscuous-bridge', 'the CNI plugin sets it'),
   maxPods: 'done',
-  podCIDR: unneeded('', 'the CNI plugin has the range of the pods'),
+  podCIDR: unneeded('', 'the CNI plugin manages the pod CIDR'),
   podPidsLimit: 'done',
   resolvConf: 'done',
   runOnce: only('leave it false', false),
   cpuCFSQuota: 'done',
-  cpuCFSQuotaPeriod: only('it needs the feature gate CustomCPUCFSQuotaPeriod, which does not exist here', '100ms'),
+  cpuCFSQuotaPeriod: only('it requires the CustomCPUCFSQuotaPeriod feature gate, which is not supported', '100ms'),
   nodeStatusMaxImages: 'done',
-  maxOpenFiles: unneeded(1_000_000, "the kubelet's supervisor sets it, as LimitNOFILE of its systemd unit"),
-  contentType: unneeded('application/vnd.kubernetes.protobuf', 'the API server is spoken to in JSON'),
+  maxOpenFiles: unneeded(1_000_000, "set LimitNOFILE in the kubelet's systemd unit instead"),
+  contentType: unneeded('application/vnd.kubernetes.protobuf', 'the kubelet always uses JSON'),
   kubeAPIQPS: unneeded(50, noRate),
   kubeAPIBurst: unneeded(100, noRate),
   serializeImagePulls: 'done',
@@ -113,12 +113,12 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   makeIPTablesUtilChains: 'done',
   iptablesMasqueradeBit: unneeded(14, noRules),
   iptablesDropBit: unneeded(15, noRules),
-  featureGates: unneeded({}, 'no feature gate but KubeletInUserNamespace has an effect'),
+  featureGates: unneeded({}, 'only the KubeletInUserNamespace feature gate has an effect'),
   failSwapOn: 'done',
   memorySwap: only('use NoSwap or LimitedSwap', { swapBehavior: 'NoSwap' }, { swapBehavior: 'LimitedSwap' }),
   containerLogMaxSize: 'done',
   containerLogMaxFiles: 'done',
-  containerLogMaxWorkers: unneeded(1, 'logs are rotated one after another'),
+  containerLogMaxWorkers: unneeded(1, 'logs are rotated sequentially'),
   containerLogMonitorInterval: 'done',
   configMapAndSecretChangeDetectionStrategy: unneeded('Watch', 'changed objects reach running pods within a second'),
   systemReserved: 'done',
@@ -127,15 +127,15 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   showHiddenMetricsForVersion: unneeded('', 'no metric is hidden'),
   systemReservedCgroup: unneeded('', 'enforceNodeAllocatable limits pods only'),
   kubeReservedCgroup: unneeded('', 'enforceNodeAllocatable limits pods only'),
-  enforceNodeAllocatable: only('only the limit of all pods can be enforced', ['pods'], ['none']),
+  enforceNodeAllocatable: only('only the pods limit can be enforced', ['pods'], ['none']),
   allowedUnsafeSysctls: 'done',
   volumePluginDir: unneeded(
     '/usr/libexec/kubernetes/kubelet-plugins/volume/exec/',
-    'flexVolumes are refused; use a CSI driver',
+    'flexVolumes are not supported; use a CSI driver',
   ),
   providerID: 'done',
   kernelMemcgNotification: unneeded(false, 'the memory is checked every 10 s'),
-  logging: unneeded({ format: 'text', flushFrequency: '5s' }, 'use the flag --v; logs are lines of JSON'),
+  logging: unneeded({ format: 'text', flushFrequency: '5s' }, 'use the --v flag; logs are always JSON lines'),
   enableSystemLogHandler: 'done',
   enableSystemLogQuery: 'done',
   shutdownGracePeriod: 'done',
@@ -143,14 +143,14 @@ export const fieldRules: Readonly<Record<string, FieldRule>> = {
   shutdownGracePeriodByPodPriority: 'done',
   crashLoopBackOff: 'done',
   reservedMemory: 'done',
-  enableProfilingHandler: unneeded(true, 'there is no profiling over HTTP'),
+  enableProfilingHandler: unneeded(true, 'HTTP profiling is not supported'),
   enableDebugFlagsHandler: unneeded(true, 'use the flag --v'),
   seccompDefault: 'done',
-  memoryThrottlingFactor: unneeded(0.9, 'it is for the feature gate MemoryQoS, which does not exist here'),
-  memoryReservationPolicy: only('it needs the feature gate MemoryQoS, which does not exist here', 'None'),
+  memoryThrottlingFactor: unneeded(0.9, 'it requires the MemoryQoS feature gate, which is not supported'),
+  memoryReservationPolicy: only('it requires the MemoryQoS feature gate, which is not supported', 'None'),
   registerWithTaints: 'done',
   registerNode: 'done',
-  tracing: unneeded({}, 'the kubelet sends no traces'),
+  tracing: unneeded({}, 'tracing is not supported'),
   localStorageCapacityIsolation: 'done',
   containerRuntimeEndpoint: 'done',
   imageServiceEndpoint: 'done',
@@ -167,7 +167,7 @@ function isEmpty(value: JsonValue | undefined): boolean {
   );
 }
 
-/** Compares by meaning: 1m and 1m0s are equal, and so are objects that differ in empty members only. */
+/** Compares semantically: 1m equals 1m0s, and objects that differ only in empty fields are equal. */
 function isSame(value: JsonValue | undefined, other: JsonValue | undefined): boolean {
   if (isEmpty(value)) return true;
   if (isJsonObject(value) && isJsonObject(other))
@@ -183,7 +183,7 @@ function meaningOf(value: JsonValue | undefined): unknown {
   return typeof read === 'bigint' ? read : value;
 }
 
-/** Returns why the value of a field is refused, or undefined. */
+/** Returns why a field's value is rejected, or undefined. */
 export function unsupportedFieldError(name: string, value: JsonValue | undefined): string | undefined {
   const rule = fieldRules[name];
   if (typeof rule !== 'object' || !('only' in rule)) return undefined;
@@ -191,7 +191,7 @@ export function unsupportedFieldError(name: string, value: JsonValue | undefined
   return `${JSON.stringify(value)} is not supported by this kubelet; ${rule.instead}`;
 }
 
-/** Returns the fields that have no effect though they are set to something else than their default. */
+/** Returns the fields that have a non-default value but no effect. */
 export function fieldsWithoutEffect(fields: JsonObject): readonly { readonly field: string; readonly why: string }[] {
   return Object.entries(fields).flatMap(([field, value]) => {
     const rule = fieldRules[field];

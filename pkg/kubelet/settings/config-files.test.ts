@@ -14,7 +14,7 @@ const write = (name: string, text: string): string => {
   return file;
 };
 
-test('files of --config-dir replace fields of --config in the order of their names', () => {
+test('files in --config-dir override --config in alphabetical order', () => {
   const main = write(
     'config.yaml',
     `${header}maxPods: 20\nsystemReserved: {cpu: 100m, memory: 1Gi}\nclusterDNS: [10.0.0.1]\n`,
@@ -37,7 +37,7 @@ test('files of --config-dir replace fields of --config in the order of their nam
   });
 });
 
-test('a drop-in file that does not say what it is, or is none, is refused by its name', () => {
+test('rejects an invalid drop-in file, or one without apiVersion and kind, by name', () => {
   write('unnamed/a.conf', 'maxPods: 3\n');
   expect(() => readConfigFiles('', path.join(directory, 'unnamed'))).toThrow(
     /dropin file, path: .*a\.conf.*needs apiVersion/,

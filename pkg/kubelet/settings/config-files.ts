@@ -11,16 +11,16 @@ const apiVersion = 'kubelet.config.k8s.io/v1beta1';
 const kind = 'KubeletConfiguration';
 
 export interface ConfigFiles {
-  /** The fields of all files, those of later files over those of earlier ones. */
+  /** The merged fields. Later files override earlier ones. */
   readonly fields: JsonObject;
-  /** Files of the drop-in folder that do not end in .conf. */
+  /** Files in the drop-in directory without the .conf suffix. */
   readonly skipped: readonly string[];
 }
 
 /**
- * Reads the configuration file, then the files of the drop-in folder and its folders in the order of their names, each as
- * a merge patch (RFC 7386): objects are merged, lists replaced. An empty path stands for nothing. Throws KubeletError
- * `badConfig` that names the file.
+ * Reads the configuration file, then applies the files under the drop-in directory in alphabetical order as merge
+ * patches (RFC 7386): objects are merged and lists are replaced. An empty path is skipped. Throws KubeletError
+ * `badConfig` with the file name.
  */
 export function readConfigFiles(file: string, dropInDir: string): ConfigFiles {
   let fields = file === '' ? {} : readObject('config', file);
@@ -29,7 +29,7 @@ export function readConfigFiles(file: string, dropInDir: string): ConfigFiles {
   for (const name of found.filter(isDropIn)) {
     const dropIn = readObject('dropin', name);
     if (dropIn['apiVersion'] !== apiVersion || dropIn['kind'] !== kind)
-      throw failure('dropin', name, `it needs apiVersion: ${apiVersion} and kind: ${kind}`);
+      throw failure('dropin', name, `expected apiVersion: ${apiVersion} and kind: ${kind}`);
     fields = applyMergePatch(fields, dropIn);
   }
   return { fields, skipped: found.filter((name) => !isDropIn(name)) };
@@ -45,7 +45,7 @@ function filesBelow(directory: string): readonly string[] {
       });
   } catch (cause) {
     if (cause instanceof KubeletError) throw cause;
-    throw new KubeletError('badConfig', `failed to read the drop-in folder ${directory}: ${errorMessage(cause)}`, {
+    throw new KubeletError('badConfig', `failed to read the drop-in directory ${directory}: ${errorMessage(cause)}`, {
       cause,
     });
   }

@@ -69,7 +69,7 @@ describe('KubeletConfiguration', () => {
     [{ cpuManagerPolicy: 'dynamic' }, 'not supported by this kubelet'],
     [{ fileCheckFrequency: '5 minutes' }, 'fileCheckFrequency'],
     [{ authorization: { mode: 'Maybe' } }, 'neither AlwaysAllow nor Webhook'],
-  ])('%j is refused', (source, text) => expect(() => settingsFrom(source as never)).toThrow(text));
+  ])('rejects %j', (source, text) => expect(() => settingsFrom(source as never)).toThrow(text));
   test('pulls are parallel without a limit once they are not serial', () => {
     expect(settingsFrom({}).parallelImagePulls).toBe(1);
     expect(settingsFrom({ serializeImagePulls: false }).parallelImagePulls).toBe(Infinity);
@@ -86,7 +86,7 @@ describe('KubeletConfiguration', () => {
   });
 });
 
-test('cgroup mounts of a v1, a hybrid and a v2 machine', () => {
+test('cgroup mounts of a v1, a hybrid and a v2 host', () => {
   const v1 =
     '30 29 0:26 / /sys/fs/cgroup/cpu,cpuacct rw - cgroup cgroup rw,cpu,cpuacct\n31 29 0:27 / /sys/fs/cgroup/systemd rw - cgroup cgroup rw,xattr,name=systemd\n32 29 0:28 / /sys/fs/cgroup/unified rw - cgroup2 cgroup2 rw\n';
   expect(parseCgroupMounts(v1)).toEqual([
@@ -181,7 +181,7 @@ describe('static pods', () => {
     ['a: [', ''],
     ['- 1', 'must be an object'],
     ['apiVersion: v1\nkind: Pod\nmetadata: {name: x}\nspec: {}', 'spec.containers: Required value'],
-  ])('%j is refused', (bad, why) => {
+  ])('rejects %j', (bad, why) => {
     expect(() => parseManifest(bad)).toThrow(why);
   });
 });

@@ -26,19 +26,19 @@ export interface KubeletSettings {
   readonly debuggingHandlers: boolean;
   /** Whether to serve the node's logs. */
   readonly logHandler: boolean;
-  /** Whether the node's logs can be asked for by the name of a service. */
+  /** Whether node logs can be queried by service name. */
   readonly logQuery: boolean;
   readonly tlsLimits: TlsLimits;
   readonly address: string;
   readonly port: number;
-  /** The port of the status pages without authentication; 0 for none. */
+  /** The unauthenticated read-only port, or 0 to disable it. */
   readonly readOnlyPort: number;
   readonly healthzPort: number;
   readonly healthzBindAddress: string;
   readonly tlsCertFile: string;
   readonly tlsPrivateKeyFile: string;
   readonly rotateCertificates: boolean;
-  /** The cluster signs the certificate of the kubelet's port. */
+  /** Whether to request the serving certificate from the cluster. */
   readonly serverTlsBootstrap: boolean;
   readonly clientCaFile: string;
   readonly anonymousAuth: boolean;
@@ -70,11 +70,11 @@ export interface KubeletSettings {
   readonly containerLogMaxBytes: number;
   readonly containerLogMaxFiles: number;
   readonly containerLogCheckMs: number;
-  /** What containers get for themselves. */
+  /** CPU, memory and topology manager settings. */
   readonly pinning: PinningSettings;
   readonly systemReserved: Readonly<Record<string, string>>;
   readonly kubeReserved: Readonly<Record<string, string>>;
-  /** Whether all pods together are limited to what is allocatable. */
+  /** Whether node allocatable is enforced on all pods together. */
   readonly limitPods: boolean;
   readonly podsPerCore: number;
   readonly hardThresholds: readonly Threshold[];
@@ -82,7 +82,7 @@ export interface KubeletSettings {
   /** The longest grace period of pods that are evicted for a soft threshold. Infinity: each pod has its own. */
   readonly evictionGraceSecondsMax: number;
   readonly pressureTransitionMs: number;
-  /** In which order pods end before the machine is switched off; empty if they are not ended. */
+  /** The stages of graceful node shutdown. Empty if it is disabled. */
   readonly shutdownSteps: readonly ShutdownStep[];
   readonly registerNode: boolean;
   readonly registerWithTaints: readonly Taint[];
@@ -99,9 +99,9 @@ export interface KubeletSettings {
   readonly cgroupsPerQos: boolean;
   /** The feature gate KubeletInUserNamespace. */
   readonly inUserNamespace: boolean;
-  /** Whether the kubelet refuses to start on a machine with swap. */
+  /** Whether the kubelet fails to start on a host with swap. */
   readonly failSwapOn: boolean;
-  /** Whether containers can have a part of the machine's swap. */
+  /** Whether containers can use swap. */
   readonly limitedSwap: boolean;
   /** How many user ids a pod with a user namespace has. */
   readonly idsPerPod: number;
@@ -134,7 +134,7 @@ export function settingsFrom(source: JsonObject): KubeletSettings {
 
 type Shape = 'string' | 'number' | 'boolean' | 'list' | 'object' | { readonly [field: string]: Shape };
 
-/** The members of fields that are objects of their own. */
+/** The nested fields of object-valued fields. */
 const shapes: Readonly<Record<string, Shape>> = {
   authentication: {
     x509: { clientCAFile: 'string' },
@@ -227,7 +227,7 @@ function reservation(read: Reader, field: string): Readonly<Record<string, strin
   return amounts;
 }
 
-/** Named processors count instead of the reserved amounts. */
+/** Explicitly reserved CPUs override the reserved amounts. */
 function reservations(read: Reader): Pick<KubeletSettings, 'pinning' | 'systemReserved' | 'kubeReserved'> {
   const reservedMemory = read.at('reservedMemory');
   const pinning = pinningSettings({
@@ -268,7 +268,7 @@ function pressureSettings(
   };
 }
 
-/** Pods must also keep the threshold within the memory that is for all of them together. */
+/** The threshold also applies to allocatable memory, which all pods share. */
 function forAllPods(hard: readonly Threshold[]): readonly Threshold[] {
   return hard
     .filter(({ signal }) => signal === 'memory.available')
@@ -323,12 +323,12 @@ function imageVerification(read: Reader): VerificationRules {
     );
   const allowed = read.list('preloadedImagesVerificationAllowlist');
   if (allowed.length > 0 && policy !== 'NeverVerifyAllowlistedImages')
-    throw invalidField('preloadedImagesVerificationAllowlist', 'only the policy NeverVerifyAllowlistedImages has one');
+    throw invalidField('preloadedImagesVerificationAllowlist', 'requires the NeverVerifyAllowlistedImages policy');
   for (const name of allowed)
     if (!/^[^\s*@]+(\/\*)?$/.test(name) || /:[^/]*$/.test(name))
       throw invalidField(
         'preloadedImagesVerificationAllowlist',
-        `${JSON.stringify(name)} is neither the name of an image without tag and digest nor a prefix that ends in /*`,
+        `${JSON.stringify(name)} must be an image name without tag or digest, or a prefix that ends in /*`,
       );
   return { policy, allowed };
 }
@@ -364,7 +364,7 @@ function idsPerPod(read: Reader): number {
   return ids;
 }
 
-/** What the kubelet serves, and to whom. */
+/** Returns the settings of the kubelet's server. */
 function serverSettings(
   read: Reader,
 ): Pick<

@@ -3,13 +3,13 @@ import { isJsonObject } from '../../base/json.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { invalidField } from '../contracts/kubelet-error.ts';
 
-/** How long pods from this priority on, up to that of the next step, may take when the machine is switched off. */
+/** The shutdown grace period for pods from this priority up to that of the next step. */
 export interface ShutdownStep {
   readonly priority: number;
   readonly graceSeconds: number;
 }
 
-/** Of the priority classes system-cluster-critical and system-node-critical. */
+/** The lowest priority of system-cluster-critical and system-node-critical pods. */
 const criticalPriority = 2_000_000_000;
 
 export interface ShutdownFields {
@@ -19,8 +19,8 @@ export interface ShutdownFields {
 }
 
 /**
- * Returns the steps of a shutdown, lowest priority first; none if pods are not ended before the machine is. Throws
- * KubeletError `badConfig`.
+ * Returns the shutdown steps, lowest priority first, or none if graceful shutdown is disabled. Throws KubeletError
+ * `badConfig`.
  */
 export function shutdownSteps(fields: ShutdownFields): readonly ShutdownStep[] {
   const { shutdownGracePeriodMs: allMs, shutdownGracePeriodCriticalPodsMs: criticalMs } = fields;
@@ -48,7 +48,7 @@ function stepsByPriority(rows: JsonValue | undefined): readonly ShutdownStep[] {
       if (!isWhole(priority) || !isWhole(graceSeconds) || graceSeconds < 0 || Object.keys(rest).length > 0)
         throw invalidField(
           'shutdownGracePeriodByPodPriority',
-          `expected {priority, shutdownGracePeriodSeconds} with whole numbers, got ${JSON.stringify(row)}`,
+          `expected {priority, shutdownGracePeriodSeconds} with integer values, got ${JSON.stringify(row)}`,
         );
       return { priority, graceSeconds };
     })

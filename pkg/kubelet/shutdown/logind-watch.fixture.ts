@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { SystemClock } from '../../base/clock.ts';
 import { LogindWatch } from './logind-watch.ts';
 
-/** Runs on the machine of `logind-watch.integration.test.ts`: switches it off twice, and writes down what happens in which order. */
+/** Runs in the sandbox of `logind-watch.integration.test.ts`. Powers it off twice and logs the order of events. */
 const log = process.argv[2] as string;
 const write = (line: string): void => appendFileSync(log, `${line}\n`);
 const manager = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freedesktop.login1.Manager'];
@@ -16,7 +16,7 @@ let shutdowns = 0;
 async function onChange(begins: boolean): Promise<void> {
   if (begins) {
     write(`begins, ${busctl('get-property', ...manager, 'DelayInhibited')}`);
-    // The time that pods take. Without the lock, the machine would be off meanwhile.
+    // Simulates pod termination. Without the inhibitor lock, the system would power off during this time.
     await new Promise<void>((resolve) => clock.after(500, resolve));
     write('pods have ended');
     return;

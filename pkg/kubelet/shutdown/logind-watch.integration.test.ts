@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 
 /**
- * A machine of its own: systemd, which starts only these units, with D-Bus and systemd-logind. Its bus has an address
- * that no real machine has, and its poweroff.target only writes a line.
+ * An isolated systemd that starts only these units, with D-Bus and systemd-logind. Its bus address differs from that of
+ * any real host, and its poweroff.target only writes a line.
  */
 const script = `set -e
 mount -t tmpfs t /run; mount -t tmpfs t /etc/systemd; mount -t tmpfs t /sys/fs/cgroup

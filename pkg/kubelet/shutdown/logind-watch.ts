@@ -13,8 +13,8 @@ const logind = ['org.freedesktop.login1', '/org/freedesktop/login1', 'org.freede
 const systemd = ['org.freedesktop.systemd1', '/org/freedesktop/systemd1', 'org.freedesktop.systemd1.Manager'] as const;
 const callMs = 10_000;
 /**
- * The last of all names counts: that of unattended-upgrades begins with a "u", and grants 30 s only. Upstream's name is
- * before it.
+ * The last file in alphabetical order wins. unattended-upgrades installs one that allows only 30 s and sorts after
+ * upstream's name.
  */
 const configName = 'zz-kubelet.conf';
 const formerName = '99-kubelet.conf';
@@ -23,8 +23,8 @@ const reloadMs = 5_000;
 const reloadCheckMs = 100;
 
 /**
- * Watches systemd-logind over D-Bus with systemd's own programs, `busctl` and `systemd-inhibit`. The shutdown waits as
- * long as a process holds the lock, which the kernel passes on only between processes, not to Node.
+ * Watches systemd-logind over D-Bus through `busctl` and `systemd-inhibit`. Shutdown is delayed while a process holds
+ * the inhibitor lock, a file descriptor that Node cannot receive itself.
  */
 export class LogindWatch implements ShutdownWatch {
   readonly #clock: Clock;
@@ -59,14 +59,14 @@ export class LogindWatch implements ShutdownWatch {
         await onChange(begins);
         if (begins) lock.kill();
       }
-      if (!signal.aborted) throw new KubeletError('unsupported', 'the D-Bus of the system was closed');
+      if (!signal.aborted) throw new KubeletError('unsupported', 'the system D-Bus connection was closed');
     } finally {
       signal.removeEventListener('abort', stop);
       stop();
     }
   }
 
-  /** Raises the longest delay that logind grants, as upstream's kubelet does. */
+  /** Raises logind's maximum inhibit delay, as the upstream kubelet does. */
   async #allowDelay(delayMs: number, signal: AbortSignal): Promise<void> {
     if ((await grantedDelayMs()) >= delayMs) return;
     if ((await this.#writeDelay(delayMs)) || !this.#hasReloaded)
@@ -76,7 +76,7 @@ export class LogindWatch implements ShutdownWatch {
       if (waitedMs >= reloadMs)
         throw new KubeletError(
           'unsupported',
-          `logind does not grant a delay of ${delayMs / 1000} s; see InhibitDelayMaxSec in logind.conf`,
+          `logind does not allow a delay of ${delayMs / 1000} s; see InhibitDelayMaxSec in logind.conf`,
         );
       await sleep(this.#clock, reloadCheckMs, { signal });
     }
@@ -107,7 +107,7 @@ async function monitorShutdowns(): Promise<ChildProcessByStdio<null, Readable, R
   const [sender, , manager] = logind;
   const match = `type='signal',sender='${sender}',interface='${manager}',member='PrepareForShutdown'`;
   const child = spawn('busctl', ['monitor', '--json=short', `--match=${match}`], { stdio: ['ignore', 'pipe', 'pipe'] });
-  // Its first line there means that it listens.
+  // Its first line of output means that it is listening.
   await firstOutput(child, child.stderr);
   return child;
 }
@@ -133,13 +133,13 @@ async function holdShutdown(): Promise<ChildProcess> {
   return child;
 }
 
-/** Resolves when the program wrote something. Rejects if it ends before. */
+/** Resolves when the process writes output. Rejects if it exits first. */
 async function firstOutput(child: ChildProcess, stream: Readable): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     stream.once('data', () => resolve());
     child.once('error', reject);
     child.once('exit', (code) =>
-      reject(new KubeletError('unsupported', `${child.spawnfile} ended with ${code ?? 'a signal'}`)),
+      reject(new KubeletError('unsupported', `${child.spawnfile} exited with ${code ?? 'a signal'}`)),
     );
   });
 }

@@ -13,10 +13,10 @@ import type { PodEvents } from '../contracts/events.ts';
 import { podsByStep, type ShutdownStep } from './grace-periods.ts';
 
 /**
- * Tells when the machine is going to be switched off, and makes it wait.
+ * Detects a host shutdown and delays it.
  *
- * `watch` calls `onChange(true)` when a shutdown begins, and holds it up until the returned promise resolves, at most
- * `delayMs`. It calls `onChange(false)` if the shutdown was cancelled. Rejects if it cannot watch, or no longer.
+ * `watch` calls `onChange(true)` when a shutdown begins, and delays it until the returned promise resolves, for at most
+ * `delayMs`. It calls `onChange(false)` if the shutdown is cancelled. Rejects if watching fails at any point.
  */
 export interface ShutdownWatch {
   watch(
@@ -30,18 +30,18 @@ const checkMs = 100;
 /** How long the API may take to store the last statuses. */
 const reportMs = 2_000;
 const retryMs = 10_000;
-/** Upstream's name; its metrics come from there, too. */
+/** The upstream file name. The shutdown metrics are read from it. */
 const stateFile = 'graceful_node_shutdown_state';
 const notYet = '0001-01-01T00:00:00Z';
 
 export interface ShutdownTimes {
-  /** In seconds since 1970; 0 if there was no shutdown, or it did not complete. */
+  /** Unix time in seconds, or 0 if there was no shutdown or it did not complete. */
   readonly start: number;
   readonly end: number;
 }
 
 export interface ShutdownState {
-  /** The machine is about to be switched off: the node is not ready, and takes no pods. */
+  /** While true, the node is not ready and rejects new pods. */
   isShuttingDown: boolean;
 }
 
@@ -61,25 +61,25 @@ export interface ShutdownManagerDeps {
   /** At least one. */
   readonly steps: readonly ShutdownStep[];
   readonly hostInfo: ShutdownWatch;
-  /** The pods that have not ended. */
+  /** The pods that have not terminated. */
   readonly pods: () => readonly Pod[];
   readonly end: (uid: string, ending: PodTermination) => void;
   readonly hasEnded: (uid: string) => boolean;
-  /** Whether the API has the last status of a pod that has ended. */
+  /** Whether a terminated pod's final status has been written. */
   readonly isReported: (uid: string) => boolean;
-  /** Changed by this manager alone. */
+  /** Only this manager modifies it. */
   readonly state: ShutdownState;
   /** Called after each change of `state`. */
   readonly onChange: () => void;
-  /** Called after a cancelled shutdown with the pods that were ended for it. */
+  /** Called after a cancelled shutdown with the pods that were terminated for it. */
   readonly onCancelled: (uids: readonly string[]) => void;
 }
 
-/** Ends the pods in the order of their priority before the machine is switched off. */
+/** Terminates pods in priority order before the node shuts down. */
 export class ShutdownManager implements Runnable {
   readonly name = 'node shutdown';
   readonly #deps: ShutdownManagerDeps;
-  /** The pods that were ended for the shutdown that is under way. */
+  /** The pods that were terminated for the current shutdown. */
   #ended: string[] = [];
   constructor(deps: ShutdownManagerDeps) {
     this.#deps = deps;
@@ -96,7 +96,7 @@ export class ShutdownManager implements Runnable {
         if (signal.aborted) return;
         const level = isTold ? 'debug' : 'warn';
         isTold = true;
-        logger[level]({ cause: errorMessage(err) }, 'pods would not be ended before the machine is switched off');
+        logger[level]({ cause: errorMessage(err) }, 'graceful node shutdown is unavailable');
       }
       await sleep(clock, retryMs, { signal }).catch(() => undefined);
     }
@@ -104,7 +104,7 @@ export class ShutdownManager implements Runnable {
 
   async #begin(signal: AbortSignal): Promise<void> {
     const { clock, events, nodeName, steps, pods, state, onChange, logger } = this.#deps;
-    logger.info({}, 'the machine is about to be switched off: ending all pods');
+    logger.info({}, 'node is shutting down; terminating all pods');
     events.node(nodeName, 'Normal', 'NodeShutdown', 'Shutdown manager detected shutdown event');
     state.isShuttingDown = true;
     onChange();
@@ -148,7 +148,7 @@ export class ShutdownManager implements Runnable {
     try {
       await replaceFile(path.join(rootDir, stateFile), JSON.stringify({ startTime, endTime }), { mode: 0o644 });
     } catch (err) {
-      logger.warn({ cause: errorMessage(err) }, 'the times of the shutdown could not be stored');
+      logger.warn({ cause: errorMessage(err) }, 'failed to save graceful shutdown state');
     }
   }
 }

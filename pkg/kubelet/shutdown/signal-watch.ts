@@ -4,8 +4,8 @@ import { aborted } from '../../base/signals.ts';
 import type { ShutdownWatch } from './shutdown-manager.ts';
 
 /**
- * For machines without systemd: as long as the file `kubelet` in the folder contains this process's id, a script that
- * switches the machine off sends it SIGPWR and waits until the file is gone or the process has ended.
+ * For hosts without systemd. While the file `kubelet` in the directory contains this process's PID, the shutdown script
+ * sends it SIGPWR and waits until the file is gone or the process has exited.
  */
 export class SignalWatch implements ShutdownWatch {
   readonly #file: string;

@@ -1,7 +1,7 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { podKey, podUid } from '../contracts/labels.ts';
 
-/** The static pods of the present manifests. Those of removed ones may still be ending. */
+/** The static pods of the current manifests. Pods of removed manifests may still be terminating. */
 export class ManifestPods {
   #byUid: ReadonlyMap<string, Pod> = new Map();
   #byKey: ReadonlyMap<string, Pod> = new Map();
@@ -10,7 +10,7 @@ export class ManifestPods {
     this.#areKnown = !hasFolder;
   }
 
-  /** Whether each manifest was read at least once: other static pods are not wanted then. */
+  /** Whether each manifest has been read at least once. Once true, other static pods are unwanted. */
   get areKnown(): boolean {
     return this.#areKnown;
   }

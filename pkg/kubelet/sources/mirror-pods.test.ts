@@ -3,7 +3,7 @@ import path from 'node:path';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -23,7 +23,7 @@ async function writeManifest(command: string): Promise<void> {
 
 const mirror = (): Pod | undefined => rig.pod('static-w1');
 
-test('after its manifest was edited, a static pod has a mirror of its own, without a failure on the way', async () => {
+test('an edited static pod gets a new mirror pod without errors', async () => {
   await writeManifest('first');
   rig.settings = { staticPodPath: path.join(rig.folder, 'manifests') };
   rig.startKubelet();

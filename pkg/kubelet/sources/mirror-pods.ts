@@ -15,7 +15,7 @@ import {
   podNamespace,
 } from '../contracts/labels.ts';
 
-/** Interval between looks at a static pod that is being ended. */
+/** The interval at which a terminating static pod is checked. */
 const endingCheckMs = 1000;
 
 export interface MirrorView {
@@ -80,7 +80,7 @@ export class MirrorPods implements Runnable {
     if (mirror !== undefined) {
       if (mirror.metadata.deletionTimestamp === undefined) {
         if (wanted !== undefined && isMirrorOf(mirror, wanted)) return {};
-        // Until its containers have stopped, others must know that the pod uses the node.
+        // Keep the mirror pod until its containers have stopped, so that the scheduler still counts it.
         if (this.#view.isRunning(mirror)) return { requeueAfterMs: endingCheckMs };
       }
       await this.#delete(mirror);

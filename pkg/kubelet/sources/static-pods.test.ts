@@ -48,7 +48,7 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
   return found;
 }
 
-test('the pods of a folder that cannot be read stay as they are, and go with the folder', async () => {
+test('pods are kept while the directory is unreadable, and removed when it is deleted', async () => {
   write('etcd');
   const directory = path.join(root, 'manifests');
   const found = await reports(
@@ -77,7 +77,7 @@ test('the pod of a file that cannot be read stays; at the start, others count as
   expect(await reports()).toEqual(['proxy-w1,and others']);
 });
 
-test('a link to a folder is no manifest', async () => {
+test('ignores a link to a directory', async () => {
   symlinkSync(root, file('more'));
   expect(await reports()).toEqual(['']);
 });
@@ -95,14 +95,14 @@ test.each([
   [', volumes: [{name: v, projected: {sources: [{serviceAccountToken: {path: token}}]}}]'],
   ['', ', env: [{name: KEY, valueFrom: {secretKeyRef: {name: key, key: k}}}]'],
   ['', ', envFrom: [{configMapRef: {name: settings}}]'],
-])('a static pod that refers to objects of the API is refused (%s%s)', async (spec, container = '') => {
+])('rejects a static pod that references API objects (%s%s)', async (spec, container = '') => {
   write('reader', spec, container);
   const own = 'volumes: [{name: v, hostPath: {path: /etc}}, {name: e, emptyDir: {}}, {name: n}]';
   write('etcd', `, ${own}`, ', env: [{name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}]');
   expect(await reports()).toEqual(['etcd-w1']);
 });
 
-test('a manifest that comes while the folder is read is read at once, not with the next check', async () => {
+test('a manifest added during a scan is read immediately, not at the next check', async () => {
   const clock = new VirtualClock(0);
   const found: string[] = [];
   const reader = new StaticPods(

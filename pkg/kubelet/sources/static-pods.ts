@@ -29,9 +29,9 @@ export interface StaticPodOptions {
 }
 
 /**
- * Reads pods from manifest files in a folder. Changes are detected immediately if the kernel can watch the folder, and
- * in any case every `checkMs`. An invalid file is reported and ignored; its pod, if there was one, keeps running until
- * the file is valid again. So do all pods while the folder or a file cannot be read.
+ * Reads pods from manifest files in a directory. Changes are detected immediately if the directory can be watched, and
+ * in any case every `checkMs`. An invalid file is reported and ignored, and its pod keeps running until the file is
+ * valid again. Pods also keep running while the directory or their file cannot be read.
  */
 export class StaticPods implements Runnable {
   readonly name = 'static pods';
@@ -57,7 +57,7 @@ export class StaticPods implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      // What changes while the folder is read is read next.
+      // Changes made during the scan trigger another scan.
       const changed = this.#wait(signal);
       await this.#readDirectory();
       await changed;
@@ -82,7 +82,7 @@ export class StaticPods implements Runnable {
         });
         watcher.on('error', () => watcher?.close());
       } catch {
-        // The folder does not exist yet, or the kernel's watches are exhausted: rely on the timer.
+        // The directory does not exist yet, or inotify watches are exhausted. Rely on the timer.
         watcher = undefined;
       }
       if (signal.aborted) done();
@@ -101,7 +101,7 @@ export class StaticPods implements Runnable {
     );
   }
 
-  /** Returns undefined if the folder cannot be read. */
+  /** Returns undefined if the directory cannot be read. */
   async #list(): Promise<readonly string[] | undefined> {
     try {
       const entries = await readdir(this.#options.folder, { withFileTypes: true });
@@ -113,7 +113,7 @@ export class StaticPods implements Runnable {
       if (isNotFound(err)) return [];
       this.#logger.warn(
         { folder: this.#options.folder, cause: errorMessage(err) },
-        'static pod folder cannot be read; its pods stay as they are',
+        'cannot read the static pod directory; keeping existing static pods',
       );
       return undefined;
     }
@@ -135,22 +135,22 @@ export class StaticPods implements Runnable {
       content = await readFile(file);
     } catch (err) {
       if (isNotFound(err)) this.#files.delete(name);
-      else this.#logger.error({ file, cause: errorMessage(err) }, 'static pod manifest cannot be read');
+      else this.#logger.error({ file, cause: errorMessage(err) }, 'cannot read static pod manifest');
       return isNotFound(err) || known !== undefined;
     }
     try {
-      // One character for each byte: the text only shows whether the file has changed.
+      // Decode as Latin-1, because the text is used only to detect changes.
       const text = content.toString('latin1');
       if (known?.text === text) return true;
       const pods = parseManifest(content).map((pod) => this.#complete(pod, file));
       this.#files.set(name, { text, pods });
     } catch (err) {
-      this.#logger.error({ file, cause: errorMessage(err) }, 'static pod manifest cannot be used');
+      this.#logger.error({ file, cause: errorMessage(err) }, 'invalid static pod manifest');
     }
     return true;
   }
 
-  /** Throws for a pod that refers to objects of the API: a manifest's author has no rights there. */
+  /** Throws if the pod references API objects, because the author of a manifest has no API permissions. */
   #complete(pod: JsonObject, file: string): Pod {
     const whole = this.#options.defaults(pod);
     const named = apiReference(whole);

@@ -1,8 +1,8 @@
 import type { LogicalCpu } from '../pinning/cpu.ts';
 
 /**
- * A machine with equal parts; one socket for each `nodesPerSocket` NUMA nodes, one cache for each node. The second
- * threads of all cores are counted after the first ones, as the kernel does on most machines.
+ * A uniform CPU topology with one socket per `nodesPerSocket` NUMA nodes and one cache per node. Second threads are
+ * numbered after all first threads, as on most hosts.
  */
 export function cpus({
   nodes = 1,

@@ -4,7 +4,7 @@ import type { Transport } from '../../client/transport.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 
-/** Timers that end with their process. */
+/** A clock whose timers stop when the process is killed. */
 export function faultyClock(clock: Clock, faultyRun: FaultyRun): Clock {
   return {
     nowMs: () => clock.nowMs(),
@@ -27,7 +27,7 @@ export function faultyRuntime(runtime: ContainerRuntime, faultyRun: FaultyRun): 
       return async (...args: unknown[]) => {
         if (changes.test(name)) return faultyRun.write() ? call(...args) : never;
         if (faultyRun.wasKilled) return never;
-        // Lists come every second, and `isAway` reports their failures.
+        // List calls happen every second, and their failures are simulated by `isAway`.
         if (!name.startsWith('list') && !faultyRun.read()) throw new CriError('unavailable', 'connection refused');
         return call(...args);
       };
@@ -35,7 +35,7 @@ export function faultyRuntime(runtime: ContainerRuntime, faultyRun: FaultyRun): 
   });
 }
 
-/** What others decide by: the rest is heartbeats, events and the node's own status. */
+/** Only pod requests affect other components. The rest are heartbeats, events and node status. */
 const ofPods = /\/pods\//;
 
 /** Requests about pods count as writes of the process that sends them. */

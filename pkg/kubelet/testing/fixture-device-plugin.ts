@@ -32,7 +32,7 @@ const { DevicePlugin, Registration } = loadPackageDefinition(fromJSON(kubeletDes
   'v1beta1'
 ] as unknown as Readonly<Record<'DevicePlugin' | 'Registration', ServiceClientConstructor>>;
 
-/** A device plugin as a vendor writes one: it serves its socket, registers, and lists its devices. */
+/** A realistic device plugin that serves its socket, registers and lists its devices. */
 export class FixtureDevicePlugin {
   readonly resource: string;
   readonly #directory: string;
@@ -40,7 +40,7 @@ export class FixtureDevicePlugin {
   readonly #readers = new Set<ServerWritableStream<object, object>>();
   #devices: readonly Device[];
   options: DevicePluginOptions = {};
-  /** What a container with these devices gets. */
+  /** Returns the Allocate response for these devices. */
   answer: (ids: readonly string[]) => ContainerAllocateResponse = (ids) => ({ envs: { DEVICES: ids.join() } });
   preferred: readonly string[] = [];
   /** The NUMA nodes of devices; the others have none. */
@@ -86,7 +86,7 @@ export class FixtureDevicePlugin {
     });
   }
 
-  /** Rejects with the kubelet's message if it refuses the plugin. */
+  /** Rejects with the kubelet's message if registration fails. */
   async register(version = 'v1beta1'): Promise<void> {
     const kubelet = new Registration(
       `unix://${path.join(this.#directory, 'kubelet.sock')}`,

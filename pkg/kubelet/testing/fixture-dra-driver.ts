@@ -27,13 +27,13 @@ function serviceOf(descriptor: object, name: string): ServiceClientConstructor {
   return found as ServiceClientConstructor;
 }
 
-/** A driver of dynamic resource allocation as a vendor writes one, on one socket in the kubelet's folder of plugins. */
+/** A realistic DRA driver, on one socket in the kubelet's plugin directory. */
 export class FixtureDraDriver {
   readonly name: string;
   readonly #socket: string;
   readonly #version: 'v1' | 'v1beta1';
   readonly #server = new Server();
-  /** The kubelet's answer to the registration. */
+  /** The registration status that the kubelet sent. */
   readonly told: RegistrationStatus[] = [];
   readonly prepared: string[] = [];
   readonly unprepared: string[] = [];
@@ -87,7 +87,7 @@ export class FixtureDraDriver {
     });
   }
 
-  /** Ends without removing its socket, like a program that is killed. */
+  /** Stops without removing its socket, like a killed process. */
   async crash(): Promise<void> {
     const left = createServer();
     await new Promise<void>((resolve) => left.listen(`${this.#socket}.left`, resolve));

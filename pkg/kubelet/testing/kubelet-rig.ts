@@ -46,8 +46,8 @@ const nothingMounted: Mounter = {
 };
 
 /**
- * A node, w1: the complete kubelet with an API server, a container runtime and cgroups that are all in memory. Time
- * advances only in `until` and `play`; files are in a temporary folder.
+ * A node, w1: the complete kubelet with an in-memory API server, container runtime and cgroups. Time advances only in
+ * `until` and `advanceSeconds`. Files are in a temporary directory.
  */
 export class KubeletRig {
   readonly clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
@@ -58,20 +58,20 @@ export class KubeletRig {
   slices: SliceUnits | undefined;
   /** Additional kubelet configuration; read when a kubelet starts. */
   settings: JsonObject = {};
-  /** The machine's processors, and how many the kubelet thinks it has. */
+  /** The host's CPUs, and the capacity that the kubelet reports. */
   cpuMilli = 2000;
-  /** The machine's swap. */
+  /** The host's swap. */
   swapBytes = 0;
   cpus: readonly LogicalCpu[] = [0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 }));
-  /** The user ids that the node's administrator gave to pods. */
+  /** The subordinate IDs for pods. */
   subordinateIds: IdRange | undefined;
-  /** What is left of the machine's resources. */
-  /** What processes see of their network, by process id. */
+  /** The host's available resources. */
+  /** Network counters by PID. */
   readonly networks = new Map<number | 'self', readonly NetworkCounters[]>();
   systemCgroups: SystemCgroupNames = {};
   readonly free = { memoryBytes: 2 ** 31, diskBytes: 2 ** 35, processIds: 30_000 };
-  /** Announces that the machine will be switched off, or (false) that it will not. Resolves when the kubelet is done. */
-  switchOff: (begins: boolean) => Promise<void> = async () => Promise.reject(new Error('nobody waits for it'));
+  /** Signals a node shutdown, or its cancellation (false). Resolves when the kubelet is done. */
+  switchOff: (begins: boolean) => Promise<void> = async () => Promise.reject(new Error('no shutdown watch is active'));
   folder = '';
   kubelet!: Kubelet;
   /** The transport of the current kubelet. */
@@ -105,8 +105,8 @@ export class KubeletRig {
   };
 
   /**
-   * Starts a kubelet on the same node, with the state in the API, the runtime and on disk. With a life, it may be killed at
-   * its calls.
+   * Starts a kubelet on the same node, with the existing API, runtime and disk state. With `faultyRun`, it may be
+   * killed at any call.
    */
   startKubelet(faultyRun?: FaultyRun): void {
     const clock = faultyRun === undefined ? this.clock : faultyClock(this.clock, faultyRun);
@@ -191,13 +191,13 @@ export class KubeletRig {
       connect: async () => Promise.resolve(client),
       podDefaults,
     });
-    // One that was killed has left nothing open.
+    // A killed kubelet leaves nothing open.
     this.#stop.abort(new Error('killed'));
     this.#stop = new AbortController();
     this.#running = this.kubelet.run(this.#stop.signal);
   }
   async stopKubelet(): Promise<void> {
-    this.#stop.abort(new Error('the kubelet ends'));
+    this.#stop.abort(new Error('the kubelet is stopping'));
     await this.#running;
   }
 

@@ -49,12 +49,12 @@ export class MemoryRuntime implements ContainerRuntime {
   readonly exitCodes = new Map<string, number>();
   /** The process ids that the runtime reports, by container name. */
   readonly pids = new Map<string, number>();
-  /** Names of containers that run on after they were asked to stop, until `exit` is called. */
+  /** Names of containers that ignore a stop request until `exit` is called. */
   readonly busy = new Set<string>();
-  /** Names of containers that end with 0 when they are asked to stop. */
+  /** Names of containers that exit with 0 when stopped. */
   readonly polite = new Set<string>();
   readonly #stopping = new Map<string, () => void>();
-  /** How long running containers were given when they were stopped, in the order of the calls. */
+  /** The grace periods of stop calls, in call order. */
   readonly graceSeconds: number[] = [];
   /** Images whose pulls do not end until they are cancelled. */
   readonly endless = new Set<string>();
@@ -63,9 +63,7 @@ export class MemoryRuntime implements ContainerRuntime {
   systemdCgroups: boolean | undefined;
   /** The handlers that the runtime reports. */
   handlers: readonly RuntimeHandler[] = [];
-  /**
-   * Whether the runtime reports that it follows the policy of supplemental groups; one that does reports users, too.
-   */
+  /** Whether the runtime reports support for supplementalGroupsPolicy. If so, it also reports container users. */
   supplementalGroupsPolicy: boolean | undefined;
   /** The configurations of all sandboxes, in the order of their creation. */
   readonly sandboxConfigs: SandboxConfig[] = [];
@@ -74,7 +72,7 @@ export class MemoryRuntime implements ContainerRuntime {
   /** Simulates an unreachable runtime. */
   isAway = false;
   #serial = 0;
-  /** Asked at each call: whether it fails without any effect. */
+  /** Called for each call to decide whether it fails without effect. */
   fails: (name: keyof ContainerRuntime) => boolean = () => false;
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -355,10 +353,10 @@ export class MemoryRuntime implements ContainerRuntime {
   }
 }
 
-/** As it is before a test watches what a kubelet writes: the logs are the runtime's. */
+/** Captured before a test intercepts file writes, because logs are written by the runtime, not the kubelet. */
 const append = fs.appendFileSync;
 
-/** Makes the log if its folder is there, which the kubelet makes. */
+/** Creates the log file if the kubelet has created its directory. */
 function openLog({ logPath }: ContainerStatus): void {
   if (existsSync(path.dirname(logPath))) append(logPath, '');
 }

@@ -29,7 +29,7 @@ export type Payload = ReadonlyMap<string, ProjectedFile>;
 
 export interface AtomicWriteOptions {
   readonly nowMs: number;
-  /** Makes the name of the new folder unique. */
+  /** Makes the name of the new directory unique. */
   readonly suffix: string;
   readonly group?: number | undefined;
 }
@@ -70,12 +70,12 @@ export async function writeAtomically(
   return true;
 }
 
-/** Whether the folder contains a complete set of files written by `writeAtomically`. */
+/** Whether the directory contains a complete set of files written by `writeAtomically`. */
 export async function isWritten(directory: string): Promise<boolean> {
   const current = await currentDirectory(directory);
   const names = current === undefined ? undefined : await readdir(path.join(directory, current)).catch(() => undefined);
   if (names === undefined) return false;
-  // Containers find the files through links, which are made last.
+  // Containers reach the files through the links, which are created last.
   const linked = new Set(await readdir(directory));
   return names.every((name) => linked.has(name));
 }
@@ -100,8 +100,8 @@ async function currentDirectory(directory: string): Promise<string | undefined> 
 }
 
 /**
- * Whether a volume on a file system of its own in memory has exactly these files. Synchronous: nothing waits for a disk,
- * and to hand each of a dozen calls to a thread costs ten times as much. Every pod has such a volume.
+ * Whether a tmpfs volume has exactly these files. Synchronous, because no disk is involved and the thread pool would
+ * cost ten times as much for each of a dozen calls. Every pod has such a volume.
  */
 export function holdsInMemory(directory: string, payload: Payload): boolean {
   try {
@@ -151,18 +151,18 @@ async function writeFiles(directory: string, payload: Payload, group: number | u
   }
 }
 
-/** Returns what containers see in the volume: the first part of each path. */
+/** Returns the top-level names that containers see in the volume. */
 function topNames(payload: Payload): ReadonlySet<string> {
   return new Set([...payload.keys()].map((name) => name.split('/')[0] as string));
 }
 
-/** Whether these are all entries of a volume whose files are in the folder `current`, and no others. */
+/** Whether these are exactly the entries of a volume whose files are in the directory `current`. */
 function isComplete(entries: readonly string[], current: string, payload: Payload): boolean {
   const wanted = new Set([dataLink, current, ...topNames(payload)]);
   return entries.length === wanted.size && entries.every((name) => wanted.has(name));
 }
 
-/** Removes former and unfinished folders of files: hidden ones can be read in containers, too. */
+/** Removes old and unfinished data directories, because containers can read hidden directories too. */
 async function removeOthers(directory: string, current: string): Promise<void> {
   for (const name of await readdir(directory))
     if (name.startsWith('..') && name !== dataLink && name !== current) await removeTree(path.join(directory, name));

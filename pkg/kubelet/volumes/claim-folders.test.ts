@@ -19,7 +19,9 @@ beforeEach(async () => {
 });
 afterEach(async () => rm(root, { recursive: true, force: true }));
 
-/** Returns the annotations of the Node when it has answered each of these. `first` was asked a moment earlier. */
+/**
+ * Returns the Node's annotations once the kubelet has responded to each request. `first` is requested slightly earlier.
+ */
 async function answersTo(
   requested: Readonly<Record<string, string>>,
   { first }: { readonly first?: Readonly<Record<string, string>> } = {},
@@ -44,7 +46,7 @@ async function answersTo(
   return annotations();
 }
 
-/** Returns what the node answers to these requests for removal. */
+/** Returns the node's responses to these removal requests. */
 async function request(...names: readonly string[]): Promise<readonly (string | undefined)[]> {
   const responses = await answersTo(Object.fromEntries(names.map((name) => [removalAnnotation(name), 'requested'])));
   return names.map((name) => responses[removalAnnotation(name)]);
@@ -54,7 +56,7 @@ async function copy(source: string, target: string): Promise<FolderCopy | undefi
   return copiesOf(await answersTo({ [copyAnnotation(target)]: `${source} requested` })).get(target);
 }
 
-test('the folder of a deleted claim is removed with its content, and nothing else', async () => {
+test('removes the directory of a deleted claim and nothing else', async () => {
   await mkdir(path.join(root, 'pvc-1/deep'), { recursive: true });
   await writeFile(path.join(root, 'pvc-1/deep/file'), 'x');
   await mkdir(path.join(root, 'pvc-2'));
@@ -62,7 +64,7 @@ test('the folder of a deleted claim is removed with its content, and nothing els
   expect([existsSync(path.join(root, 'pvc-1')), existsSync(path.join(root, 'pvc-2'))]).toEqual([false, true]);
 });
 
-test('a name that leaves the folder of claims is refused', async () => {
+test('rejects a name that escapes the claims directory', async () => {
   await mkdir(path.join(root, 'kept'));
   expect(await request('..', 'kept')).toEqual([
     'failed: ".." is not the name of a claim\'s folder',
@@ -83,7 +85,7 @@ test('a snapshot is a copy with modes and links, which later changes of the clai
     await readFile(path.join(root, 'snapshot-1/link'), 'utf8'),
     (await stat(file('snapshot-1'))).mode & 0o777,
   ]).toEqual(['first', 0o640]);
-  // Asked again, as after a restart before the answer arrived.
+  // Repeat the request, as after a restart before the response arrived.
   await copy('pvc-1', 'snapshot-1');
   expect(await readFile(file('snapshot-1'), 'utf8')).toBe('first');
   await copy('snapshot-1', 'pvc-2');
@@ -100,7 +102,7 @@ test('the volume of a claim that no pod has used yet is empty, and so is its cop
   ]).toEqual([[], 0o777]);
 });
 
-test('a copy that fails leaves nothing, and says why', async () => {
+test('a failed copy leaves nothing behind and reports the reason', async () => {
   expect(await copy('snapshot-gone', 'pvc-1')).toMatchObject({
     state: { kind: 'failed', message: expect.stringMatching(/snapshot-gone.*No such file or directory/) },
   });
@@ -110,7 +112,7 @@ test('a copy that fails leaves nothing, and says why', async () => {
   expect(await readdir(root)).toEqual([]);
 });
 
-test('a removal ends the copy that is being made', async () => {
+test('a removal cancels a copy in progress', async () => {
   await mkdir(path.join(root, 'pvc-1'));
   const responses = await answersTo(
     { [removalAnnotation('snapshot-1')]: 'requested' },

@@ -25,8 +25,8 @@ interface RunningCopy {
 const isFolderName = (name: string): boolean => isFolderVolumeName(name) || isSnapshotFolderName(name);
 
 /**
- * Copies and removes the folders of claims and snapshots when an annotation of this node's Node asks for it, and answers
- * in the same annotation. What failed is tried again with each update of the Node. One folder is copied at a time.
+ * Copies and removes the directories of PVCs and snapshots when a Node annotation requests it, and responds in the same
+ * annotation. Failures are retried on each Node update. One directory is copied at a time.
  */
 export class ClaimFolders {
   readonly #logger: Logger;
@@ -44,7 +44,7 @@ export class ClaimFolders {
     const response = async (annotation: string, text: string): Promise<void> => {
       const body = { metadata: { annotations: { [annotation]: text } } };
       await client.patch(nodes, { name: node.metadata.name ?? '' }, { type: 'merge', body }).catch((err: unknown) => {
-        this.#logger.debug({ annotation, cause: errorMessage(err) }, 'cannot report what became of a claim folder');
+        this.#logger.debug({ annotation, cause: errorMessage(err) }, 'failed to report the result of a claim directory request');
       });
     };
     for (const [name, state] of removals)
@@ -61,14 +61,14 @@ export class ClaimFolders {
   async #remove(name: string, response: (text: Removal) => Promise<void>): Promise<void> {
     this.#removing.add(name);
     const copying = this.#copying.get(name);
-    copying?.stop.abort(new Error('the folder is not needed any more'));
+    copying?.stop.abort(new Error('the directory is no longer needed'));
     await copying?.done;
     await response(await this.#tryRemove(name));
     this.#removing.delete(name);
   }
 
   async #tryRemove(name: string): Promise<Removal> {
-    if (!isFolderName(name)) return `failed: "${name}" is not the name of a claim's folder`;
+    if (!isFolderName(name)) return `failed: "${name}" is not a valid claim directory name`;
     try {
       const directory = path.join(this.#root, name);
       for (const each of [partOf(directory), directory]) await removeTree(each);
@@ -91,12 +91,12 @@ export class ClaimFolders {
 
   async #tryCopy(source: string, name: string, signal: AbortSignal): Promise<CopyState> {
     const wrong = [source, name].find((each) => !isFolderName(each));
-    if (wrong !== undefined) return { kind: 'failed', message: `"${wrong}" is not the name of a claim's folder` };
+    if (wrong !== undefined) return { kind: 'failed', message: `"${wrong}" is not a valid claim directory name` };
     const [from, to] = [path.join(this.#root, source), path.join(this.#root, name)];
     try {
       const found = await stat(to).catch(ifMissing);
       if (found !== undefined) return { kind: 'done', atMs: found.ctimeMs };
-      // The folder of a claim is made by its first pod: before that, the volume is empty.
+      // A claim's directory is created by its first pod. Before that, the volume is empty.
       if (isFolderVolumeName(source)) await makeClaimFolder(from);
       await copyDirectory(from, to, signal);
       return { kind: 'done', atMs: (await stat(to)).ctimeMs };

@@ -52,7 +52,7 @@ export class NodeAffinityError extends Error {}
 
 const localPlugin = 'kubernetes.io/local-volume';
 
-/** Volumes behind claims: folders and devices of this node, NFS exports, and those of storage drivers. */
+/** Volumes behind PVCs: local directories and devices, NFS exports, and CSI volumes. */
 export class ClaimVolumes {
   readonly #deps: ClaimVolumesDeps;
   readonly #turns = new KeyedMutex();
@@ -62,7 +62,7 @@ export class ClaimVolumes {
     this.#singles = new SinglePodVolumes(deps.rootDir);
   }
 
-  /** Returns the path of the folder, or of the device for a block volume. */
+  /** Returns the path of the directory, or of the device for a block volume. */
   async setUp(pod: Pod, use: ClaimUse): Promise<string> {
     const claim = await this.#claim(pod, use);
     const name = claim.spec.volumeName ?? '';
@@ -85,7 +85,7 @@ export class ClaimVolumes {
     if (local !== undefined) {
       const found = await this.#local(pod, volume, local, use);
       const hasFileSystem = volumeMode === 'Filesystem' && (await stat(local.path)).isBlockDevice();
-      // Folders of the cluster's own class are in the hands of their controller.
+      // Directories of the built-in storage class are managed by their provisioner.
       if (!use.readOnly && !isFolderVolume(volume))
         await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
       return found;
@@ -134,7 +134,7 @@ export class ClaimVolumes {
       return device;
     }
     if (!found.isDirectory() && !found.isBlockDevice())
-      throw new KubeletError('volume', `path "${source}" is neither a folder nor a block device`);
+      throw new KubeletError('volume', `path "${source}" is neither a directory nor a block device`);
     if (found.isDirectory() && options.length === 0) {
       if (!isSetUp) await this.#own(pod, name, source);
       return source;
@@ -150,7 +150,9 @@ export class ClaimVolumes {
     return directory;
   }
 
-  /** Gives the volume to the first pod that has it on this node. Later ones find what the first has made of it. */
+  /**
+   * Applies ownership only for the first pod that uses the volume on this node. Later pods see it as that pod left it.
+   */
   async #own(pod: Pod, name: string, directory: string): Promise<void> {
     if (pod.spec.securityContext?.fsGroup === undefined) return;
     const pods = path.join(this.#deps.rootDir, 'pods');

@@ -10,7 +10,7 @@ import { exists } from '../contracts/directory-entries.ts';
 
 const execute = promisify(execFile);
 
-/** Rejects with the first line that the program wrote about its failure: `cp` may write one for each file. */
+/** Rejects with the first line of error output, because `cp` may print one per file. */
 async function run(command: string, args: readonly string[], signal: AbortSignal): Promise<void> {
   await execute(command, args, { signal, env: tarEnvironment() }).catch((err: unknown) => {
     const { stderr = '' } = err as { readonly stderr?: string };
@@ -19,8 +19,8 @@ async function run(command: string, args: readonly string[], signal: AbortSignal
 }
 
 /**
- * The folder of a claim is made for its first pod; any user can write to it, as to an emptyDir. It exists only with this
- * mode: later ones are its users' own. Call it once at a time for each folder.
+ * Creates a claim's directory for its first pod, world-writable like an emptyDir. It appears atomically with this mode,
+ * and later mode changes are preserved. Calls for one directory must not overlap.
  */
 export async function makeClaimFolder(directory: string): Promise<void> {
   if (await exists(directory)) return;
@@ -30,13 +30,13 @@ export async function makeClaimFolder(directory: string): Promise<void> {
   await rename(fresh, directory);
 }
 
-/** Returns where a copy lies until it is complete. */
+/** Returns the temporary path of an incomplete copy. */
 export const partOf = (target: string): string => path.join(path.dirname(target), `.${path.basename(target)}.part`);
 
 /**
- * Copies a folder with owners, modes, times and links. The target exists only once everything in it is on the disk. File
- * systems that can share blocks do (btrfs, XFS), which takes no time and no space. What is written to the source
- * meanwhile may be in the copy or not.
+ * Copies a directory with owners, modes, times and links. The target appears only once it is fully on disk. File
+ * systems with reflinks (btrfs, XFS) share blocks, which takes no time or space. Concurrent writes to the source may or
+ * may not be included.
  */
 export async function copyDirectory(source: string, target: string, signal: AbortSignal): Promise<void> {
   const part = partOf(target);

@@ -9,10 +9,10 @@ beforeEach(async () => {
 });
 afterEach(async () => rm(rootDir, { recursive: true, force: true }));
 
-test('the links to a local device are where upstream has them, and go with their pod', async () => {
+test("local device links use upstream's paths and are removed with their pod", async () => {
   const ofVolume = path.join(rootDir, 'plugins/kubernetes.io/local-volume/volumeDevices/disk');
   const ofA = path.join(rootDir, 'pods/a/volumeDevices/kubernetes.io~local-volume/disk');
-  // What an earlier kubelet left is replaced.
+  // Leftovers from a previous kubelet are replaced.
   await mkdir(ofA, { recursive: true });
   await writeFile(path.join(ofA, 'vol_data.json'), '{}');
   for (const uid of ['a', 'b', 'a'])

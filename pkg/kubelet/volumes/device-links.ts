@@ -8,21 +8,21 @@ export interface PodDevice {
   readonly rootDir: string;
   readonly uid: string;
   readonly plugin: 'csi' | 'local-volume';
-  /** Of the persistent volume. */
+  /** The PersistentVolume name. */
   readonly name: string;
 }
 
-/** Returns the folder that upstream's kubelet has for a block volume of a driver, beside those of its pods. */
+/** Returns upstream's node-wide directory for a CSI block volume. */
 function driverDeviceDirectory(rootDir: string, name: string): string {
   return path.join(rootDir, 'plugins/kubernetes.io/csi/volumeDevices', name);
 }
 
-/** Returns the file that says which driver has the volume. */
+/** Returns the file that records the volume's driver. */
 export function driverDeviceRecord(rootDir: string, name: string): string {
   return path.join(driverDeviceDirectory(rootDir, name), 'data/vol_data.json');
 }
 
-/** Returns the link in the pod's folder. */
+/** Returns the link in the pod's directory. */
 export function podDeviceLink({ rootDir, uid, plugin, name }: PodDevice): string {
   return path.join(rootDir, 'pods', uid, 'volumeDevices', `kubernetes.io~${plugin}`, name);
 }
@@ -34,8 +34,8 @@ function volumeLink({ rootDir, uid, plugin, name }: PodDevice): string {
 }
 
 /**
- * Links to the device, which need not exist yet, where upstream's kubelet has it. Replaces what an earlier kubelet left
- * there:
+ * Creates links to the device, which need not exist yet, at upstream's paths. Replaces leftovers from a previous
+ * kubelet:
  *
  *   pods/UID/volumeDevices/kubernetes.io~local-volume/NAME
  *   plugins/kubernetes.io/local-volume/volumeDevices/NAME/UID
@@ -54,7 +54,7 @@ export async function linkDevice(volume: PodDevice, device: string): Promise<voi
   }
 }
 
-/** `isLast`: no other pod has this volume of a driver, so its record goes too. */
+/** `isLast` means that no other pod uses this CSI volume, so its record is removed too. */
 export async function unlinkDevice(volume: PodDevice, isLast = false): Promise<void> {
   const link = volumeLink(volume);
   await rm(link, { force: true });
@@ -69,7 +69,7 @@ export function isMountedDevice(rootDir: string, uid: string, point: string): bo
   return plugin !== '..' && directory === 'volumeDevices' && rest[0] !== 'publish' && rest.at(-1) === uid;
 }
 
-/** Removes what is left of a driver's block volume that no pod has any more. */
+/** Removes the leftovers of a CSI block volume that no pod uses. */
 async function forgetDriverDevice(rootDir: string, name: string): Promise<void> {
   const directory = driverDeviceDirectory(rootDir, name);
   await rm(driverDeviceRecord(rootDir, name), { force: true });

@@ -18,7 +18,7 @@ test.each([
   expect(memoryVolumeBytes(user, { sizeLimit }, { allocatable })).toBe(expected * mi);
 });
 
-test('huge pages have the size that the pod asks for', () => {
+test('huge pages have the size that the pod requests', () => {
   const one = pod({ 'hugepages-2Mi': '4Mi' });
   expect([pageBytes(one, 'HugePages'), pageBytes(one, 'HugePages-2Mi')]).toEqual([2 * mi, 2 * mi]);
   expect(() => pageBytes(one, 'HugePages-1Gi')).toThrow('needs a request for hugepages-1Gi');

@@ -16,15 +16,15 @@ export interface EmptyDirInputs {
   readonly source: EmptyDirVolumeSource;
   readonly facts: NodeFacts;
   readonly mounter: Mounter;
-  /** It was set up completely for the same pod before: its owners and modes are what containers made of them. */
+  /** Whether it was already set up for this pod. If so, its owners and modes are left as the containers set them. */
   readonly isSetUp: boolean;
 }
 
-/** Makes a folder that lives as long as the pod, on disk, in memory or in huge pages. Any user can write to it. */
+/** Creates a world-writable directory with the pod's lifetime, on disk, in memory or in huge pages. */
 export async function setUpEmptyDir(directory: string, inputs: EmptyDirInputs): Promise<void> {
   const { pod, source, facts, mounter, isSetUp } = inputs;
   const medium = source.medium ?? '';
-  // Memory is gone after a restart of the machine, and a folder can be deleted by hand.
+  // tmpfs is lost on reboot, and a directory can be deleted manually.
   const isThere = async (): Promise<boolean> =>
     medium === '' ? exists(directory) : (await mounter.below(directory)).includes(directory);
   if (isSetUp && (await isThere())) return;
@@ -39,7 +39,7 @@ export async function setUpEmptyDir(directory: string, inputs: EmptyDirInputs): 
   await ownVolume(pod, directory);
 }
 
-/** A volume in memory is as large as the least of its own limit, the pod's memory limit and what the node can give. */
+/** A memory volume's size is the minimum of its own limit, the pod's memory limit and node allocatable. */
 export function memoryVolumeBytes(
   pod: Pod,
   { sizeLimit }: EmptyDirVolumeSource,
@@ -53,18 +53,18 @@ export function memoryVolumeBytes(
   return limits.length === 0 ? undefined : Math.min(...limits);
 }
 
-/** `HugePages-2Mi` names the size of the pages; `HugePages` means the only one that the pod asks for. */
+/** `HugePages-2Mi` names the page size. `HugePages` means the only size that the pod requests. */
 export function pageBytes(pod: Pod, medium: string): number {
   const sizes = Object.keys(podRequests(pod))
     .filter((name) => name.startsWith(hugePages))
     .map((name) => name.slice(hugePages.length));
   const named = medium.slice('HugePages-'.length);
   if (named !== '' && !sizes.includes(named))
-    throw new KubeletError('volume', `medium ${medium} needs a request for hugepages-${named} in the pod`);
+    throw new KubeletError('volume', `medium ${medium} requires a request for hugepages-${named} in the pod`);
   if (named === '' && sizes.length !== 1)
     throw new KubeletError(
       'volume',
-      `medium HugePages needs requests for one size of huge pages in the pod, and it has ${sizes.length}`,
+      `medium HugePages requires the pod to request exactly one huge page size, but it requests ${sizes.length}`,
     );
   return Number(quantityToInteger(named === '' ? (sizes[0] as string) : named));
 }

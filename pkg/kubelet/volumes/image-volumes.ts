@@ -32,7 +32,7 @@ export function mountsImages(runtimeName: string, runtimeVersion: string): boole
 
 /**
  * For each mounted image volume: the image that the runtime mounts, or undefined if the kubelet has mounted it in the
- * volume's folder.
+ * volume's directory.
  */
 export type ImageMounts = ReadonlyMap<string, ImageSpec | undefined>;
 
@@ -125,7 +125,7 @@ export class ImageVolumes {
     const { cri, snapshots, mounter } = this.#deps;
     const chainId = await cri.imageChainId(ref);
     if (chainId === undefined) throw new Error('the runtime does not report its layers');
-    // Create the folder first: by it, `release` sees that there is a view.
+    // Create the directory first, because `release` uses it to detect the view.
     await mkdir(folder, { recursive: true });
     const [layers, ...more] = await snapshots.view(await this.#snapshotterName(), snapshotKey(uid, name), chainId);
     if (layers === undefined || more.length > 0)
@@ -139,8 +139,8 @@ export class ImageVolumes {
   }
 
   /**
-   * Removes the views of the pod's unmounted volumes. The volumes' folders show which exist, also those of an earlier
-   * kubelet.
+   * Removes the snapshot views of the pod's unmounted volumes. They are found by their directories, so this includes
+   * those of a previous kubelet.
    */
   async release(uid: string, podDir: string): Promise<void> {
     const names = await readdir(path.join(podDir, 'volumes', pluginDirectory)).catch((err: unknown) => {
@@ -151,7 +151,10 @@ export class ImageVolumes {
   }
 }
 
-/** Returns the full names of the images that pods use as volumes. As runtimes do, a digest goes without the tag. */
+/**
+ * Returns the full names of the images that pods use as volumes. As in runtimes, the tag is dropped if there is a
+ * digest.
+ */
 export function volumeImages(pods: readonly Pod[]): readonly string[] {
   return pods.flatMap((pod) =>
     (pod.spec.volumes ?? [])

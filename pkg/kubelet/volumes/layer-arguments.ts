@@ -2,8 +2,8 @@ import path from 'node:path';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 
 /**
- * Returns the arguments of mount(8) for a view of layers. Paths are relative to their common folder, because the kernel
- * limits the options to one page.
+ * Returns the mount(8) arguments for a view of layers. Paths are relative to their common directory, because the kernel
+ * limits mount options to one page.
  */
 export function layerArguments({ type, source, options }: LayerMount): {
   readonly cwd: string;

@@ -48,7 +48,7 @@ test('the file system of a local device grows while the pod runs, once the volum
   expect(events).toEqual(['Normal FileSystemResizeSuccessful']);
 });
 
-test('a folder that has grown gives its claim the new size', async () => {
+test("a grown directory volume updates its claim's size", async () => {
   const clock = new VirtualClock();
   const sizes = new LocalSizes({
     nodeName: 'w1',
@@ -62,7 +62,7 @@ test('a folder that has grown gives its claim the new size', async () => {
   expect(claim.status.capacity).toEqual({ storage: '2Gi' });
 });
 
-test('each file system is grown by its own program; others are refused', () => {
+test('each file system is grown with its own tool, and others are rejected', () => {
   expect(growCommand('ext4', '/dev/sdb', '/mnt')).toEqual(['resize2fs', '/dev/sdb']);
   expect(growCommand('xfs', '/dev/sdb', '/mnt')).toEqual(['xfs_growfs', '-d', '/mnt']);
   expect(() => growCommand('vfat', '/dev/sdb', '/mnt')).toThrow('resize of format vfat is not supported');

@@ -15,18 +15,18 @@ export interface LocalSizesDeps {
   readonly events: Pick<PodEvents, 'pod'>;
 }
 
-/** A local volume as one pod has it. */
+/** A local volume as used by one pod. */
 export interface LocalVolume {
   readonly claim: PersistentVolumeClaim;
   /** Where the pod's containers find it on the node. */
   readonly path: string;
-  /** The device whose file system is mounted there. Folders, and devices without a file system, have their size already. */
+  /** The device whose file system is mounted there. Directories and raw devices need no resizing. */
   readonly device?: string;
 }
 
 /**
- * Follows local volumes that an administrator has made larger: grows the file system of a device, and writes the new size
- * into the claim.
+ * Handles local volumes that an administrator has enlarged: grows the device's file system and writes the new size to
+ * the PVC.
  */
 export class LocalSizes {
   readonly #deps: LocalSizesDeps;
@@ -57,7 +57,7 @@ export class LocalSizes {
 
   async #expand(pod: Pod, volume: LocalVolume): Promise<void> {
     const { objects, mounter, clock, events, nodeName } = this.#deps;
-    // No other node has it.
+    // No other node uses this volume.
     const before = { nowMs: clock.nowMs(), size: undefined };
     const { isDone } = await expandClaim(objects, volume.claim, before, async () => {
       if (volume.device !== undefined) await mounter.grow(volume.device, volume.path);

@@ -13,7 +13,7 @@ test('mountinfo is read with escapes, flags and propagation', () => {
   ]);
 });
 
-test('a folder with a file system of its own is told from an ordinary one', async () => {
+test('distinguishes a mount point from an ordinary directory', async () => {
   const mounter = new SystemMounter();
   expect(await mounter.hasOwnFileSystem('/proc')).toBe(true);
   expect(await mounter.hasOwnFileSystem(__dirname)).toBe(false);
@@ -22,7 +22,7 @@ test('a folder with a file system of its own is told from an ordinary one', asyn
 test.each([
   [true, 'size=4096,noswap'],
   [false, 'size=4096'],
-])('volumes in memory stay out of the swap if the kernel can do that: %s', async (canKeep, options) => {
+])('memory volumes use noswap if the kernel supports it: %s', async (canKeep, options) => {
   const mounted: string[] = [];
   const mounter = new SystemMounter({
     run: async (command, args) => {
@@ -39,7 +39,7 @@ test.each([
   expect(mounted.filter((line) => line.includes('-o noswap'))).toHaveLength(1);
 });
 
-test('pods get all of a formatted disk', () => {
+test('a formatted disk reserves no blocks for root', () => {
   expect(formatArguments('ext4')).toContain('-m0');
   expect(formatArguments('btrfs')).toEqual([]);
 });

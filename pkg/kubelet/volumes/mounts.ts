@@ -10,22 +10,22 @@ import { layerArguments } from './layer-arguments.ts';
 
 const execute = promisify(execFile);
 
-/** Mounts and unmounts file systems on the node with the standard Linux programs. */
+/** Mounts and unmounts file systems on the node with the standard Linux tools. */
 export interface Mounter {
-  /** Returns the mount points at `folder` or below it, deepest first. */
+  /** Returns the mount points at or under `directory`, deepest first. */
   below(directory: string): Promise<readonly string[]>;
-  /** Whether something other than a part of the same file system is mounted at the folder. Much cheaper than `below`. */
+  /** Whether a different file system is mounted at the directory. Much cheaper than `below`. */
   hasOwnFileSystem(directory: string): Promise<boolean>;
-  /** Mounts memory that stays out of the swap, if `keepsMemory`. */
+  /** Mounts a tmpfs, with noswap if `keepsMemory`. */
   tmpfs(target: string, sizeBytes?: number): Promise<void>;
-  /** Whether the kernel can keep the memory of a `tmpfs` out of the swap. */
+  /** Whether the kernel supports the noswap option for tmpfs. */
   keepsMemory(): Promise<boolean>;
-  /** Mounts memory of huge pages of this size. */
+  /** Mounts a hugetlbfs with this page size. */
   hugePages(target: string, pageBytes: number): Promise<void>;
   bind(source: string, target: string, options?: readonly string[]): Promise<void>;
-  /** Binds a folder with everything that is mounted below it, all of it read-only. */
+  /** Bind-mounts a directory and its submounts, all read-only. */
   bindReadOnly(source: string, target: string): Promise<void>;
-  /** Makes mounts below the folder visible to containers that ask for it, and theirs to the node. */
+  /** Makes the directory a shared mount, for mount propagation between containers and the node. */
   share(directory: string): Promise<void>;
   nfs(source: string, target: string, options: readonly string[]): Promise<void>;
   /** Mounts a block device; a blank one gets a file system first. */
@@ -76,13 +76,13 @@ async function mounts(): Promise<readonly MountPoint[]> {
 const withOptions = (options: readonly string[]): readonly string[] =>
   options.length === 0 ? [] : ['-o', options.join(',')];
 
-/** Returns how a device becomes a volume. The share that ext reserves for root, 5 %, would be lost to its pods. */
+/** Returns the mkfs arguments. ext's default 5% reservation for root is disabled, because pods could not use it. */
 export function formatArguments(fsType: string): readonly string[] {
   if (fsType === 'ext3' || fsType === 'ext4') return ['-F', '-m0'];
   return fsType === 'xfs' ? ['-f'] : [];
 }
 
-/** Returns the program, with its arguments, that grows a mounted file system of this type. */
+/** Returns the command that grows a mounted file system of this type. */
 export function growCommand(type: string, device: string, target: string): readonly [string, ...string[]] {
   switch (type) {
     case 'ext2':
@@ -169,7 +169,7 @@ export class SystemMounter implements Mounter {
     await execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });
   }
   async device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void> {
-    // Ends with 2 if the device has neither a file system nor partitions.
+    // Exits with 2 if the device has neither a file system nor partitions.
     const isBlank = await execute('blkid', ['-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'export', device]).then(
       () => false,
       (err: unknown) => {

@@ -15,7 +15,7 @@ afterEach(async () => removeTree(work));
 const modeOf = async (file: string): Promise<string> => ((await lstat(file)).mode & 0o7777).toString(8);
 
 test.each(['folder', 'link'])(
-  'the group gets all of a volume that is a %s, and nothing outside of it',
+  'applies fsGroup to a whole volume that is a %s, and to nothing outside it',
   async (name) => {
     const at = (...parts: readonly string[]): string => path.join(work, ...parts);
     await mkdir(at('folder'), { mode: 0o700 });
@@ -34,7 +34,7 @@ test.each(['folder', 'link'])(
   },
 );
 
-test('the group gets files whose names are not UTF-8 or lie beyond PATH_MAX', async () => {
+test('applies fsGroup to files with non-UTF-8 names or paths beyond PATH_MAX', async () => {
   await writeFile(latin1File(work), '', { mode: 0o600 });
   makeDeepTree(work);
   await giveToGroup(work, group, false);

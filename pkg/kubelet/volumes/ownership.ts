@@ -5,15 +5,15 @@ import { type TreeEntry, walkTree } from '../../base/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ProjectedFile } from './atomic-writer.ts';
 
-/** Gives the volume to the pod's fsGroup, if it has one. */
+/** Applies the pod's fsGroup, if any, to the volume. */
 export async function ownVolume({ spec }: Pod, directory: string): Promise<void> {
   const { fsGroup, fsGroupChangePolicy } = spec.securityContext ?? {};
   if (fsGroup !== undefined) await giveToGroup(directory, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
 }
 
 /**
- * Makes the pod's fsGroup the owner of a volume: the group can read and write, and new files inherit it. The volume may be
- * a link to its folder; links in it are not followed.
+ * Makes fsGroup the group of a volume, with read and write access, and makes new files inherit it. The volume itself
+ * may be a link; links inside it are not followed.
  */
 export async function giveToGroup(volume: string, group: number, onlyOnMismatch: boolean): Promise<void> {
   const directory = await realpath(volume);

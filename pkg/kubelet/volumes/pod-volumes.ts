@@ -28,7 +28,7 @@ export interface PodVolumesDeps extends ClaimVolumesDeps {
   readonly images: ImageVolumes;
   readonly clock: Clock;
   readonly random: Random;
-  /** Called when nothing is left of a pod's folder. */
+  /** Called when a pod's directory has been removed. */
   readonly onRemoved: (uid: string) => void;
 }
 
@@ -62,7 +62,7 @@ function isTheirs({ emptyDir, persistentVolumeClaim, ephemeral, csi }: Volume): 
   return [emptyDir, persistentVolumeClaim, ephemeral, csi].some((source) => source !== undefined);
 }
 
-/** Manages the pods' folders below the root folder and the volumes in them. */
+/** Manages the pod directories under the kubelet's root directory, and the volumes in them. */
 export class PodVolumes {
   readonly #deps: PodVolumesDeps;
   readonly #claims: ClaimVolumes;
@@ -107,8 +107,8 @@ export class PodVolumes {
   }
 
   /**
-   * Updates live volumes from their objects, and those of storage drivers and local ones from their claims. A volume that
-   * cannot be updated keeps its content; returns the errors.
+   * Updates live volumes from their objects, and CSI and local volumes from their claims. A volume that cannot be
+   * updated keeps its contents. Returns the errors.
    */
   async refresh(pod: Pod, facts: NodeFacts): Promise<readonly string[]> {
     const problems = await this.#forEachVolume(pod, usedVolumes(pod).filter(isLive), async (volume) => {
@@ -136,7 +136,7 @@ export class PodVolumes {
     return outcomes.filter((outcome) => outcome !== undefined);
   }
 
-  /** What administrators look for: behind a claim that is the PersistentVolume. */
+  /** Returns the name to show in events. For a PVC, it is the name of the PersistentVolume. */
   async #nameOf(pod: Pod, volume: Volume): Promise<string> {
     const claimName = claimNameOf(pod, volume);
     if (claimName === undefined) return volume.name;
@@ -145,8 +145,8 @@ export class PodVolumes {
   }
 
   /**
-   * Returns the folder of a live volume written by an earlier kubelet: it remains usable if its objects are gone or the
-   * API is unreachable.
+   * Returns the directory of a live volume that a previous kubelet wrote. It remains usable if its objects are gone or
+   * the API server is unreachable.
    */
   async #reuseWritten(pod: Pod, volume: Volume, err: unknown): Promise<string> {
     const plugin =
@@ -319,7 +319,7 @@ export class PodVolumes {
     );
   }
 
-  /** Returns the claims that the pod has mounted as folders. */
+  /** Returns the PVCs that the pod has mounted as file systems. */
   mountedClaims(pod: Pod): readonly MountedClaim[] {
     const uid = podUid(pod);
     const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
@@ -333,7 +333,7 @@ export class PodVolumes {
     });
   }
 
-  /** Returns the pod's volumes that are neither claims nor folders of the node. */
+  /** Returns the pod's volumes other than PVCs and hostPaths. */
   ownVolumes(pod: Pod): readonly OwnVolume[] {
     const uid = podUid(pod);
     return (pod.spec.volumes ?? []).flatMap((volume) => {
@@ -349,7 +349,8 @@ export class PodVolumes {
   async tearDown(uid: string): Promise<void> {
     const { mounter, csi } = this.#deps;
     const folder = this.podDir(uid);
-    // Parts of volumes are mounted elsewhere in the folder; a driver can unmount only what nothing else uses.
+    // subPath mounts are elsewhere in the directory. Remove them first, because a driver cannot unmount a volume in
+    // use.
     const ofDrivers = path.join(folder, 'volumes', 'kubernetes.io~csi');
     for (const point of await mounter.below(folder))
       if (!point.startsWith(`${ofDrivers}/`)) await mounter.unmount(point);
@@ -367,7 +368,7 @@ export class PodVolumes {
     this.#deps.onRemoved(uid);
   }
 
-  /** Returns the uids of pods that have a folder on this node. */
+  /** Returns the UIDs of pods that have a directory on this node. */
   async uids(): Promise<readonly string[]> {
     try {
       return await readdir(path.join(this.#deps.rootDir, 'pods'));

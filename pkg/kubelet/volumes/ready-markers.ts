@@ -3,8 +3,8 @@ import path from 'node:path';
 import { entriesIn, exists } from '../contracts/directory-entries.ts';
 
 /**
- * A volume that was set up completely has an empty file in its pod's folder, where upstream's kubelet has the one of an
- * emptyDir. From then on modes, owners and content are the containers' own, also for a later kubelet:
+ * A fully set up volume has an empty marker file, at upstream's path for an emptyDir. From then on its modes, owners
+ * and contents are left to the containers, even after a kubelet restart:
  *
  *   pods/UID/plugins/kubernetes.io~empty-dir/NAME/ready
  */
@@ -23,8 +23,8 @@ export async function isSetUp(podDir: string, plugin: string, name: string): Pro
 }
 
 /**
- * Whether containers of the pod were made by a kubelet that wrote no marks: they started when all their volumes had been
- * set up.
+ * Whether the pod's containers were created by a kubelet version without markers. They started only after all their
+ * volumes were set up.
  */
 export async function isOlderThanMarks(podDir: string): Promise<boolean> {
   return !(await exists(path.join(podDir, 'plugins'))) && (await exists(path.join(podDir, 'etc-hosts')));

@@ -30,7 +30,7 @@ async function world(): Promise<World> {
   return { rootDir, mounts: new Set(), folder: '' };
 }
 
-/** Mounts are folders that differ from others only by the list of mounts, as on a node. */
+/** As on a node, a mount differs from other directories only by being in the mount table. */
 function mounterOf({ mounts }: World, faultyRun: FaultyRun): Mounter {
   const mount = async (target: string): Promise<void> => {
     faultyRun.call('mount');
@@ -66,7 +66,7 @@ const driverOf = ({ mounts }: World, { bind, unmount }: Mounter): CsiDriver =>
     publish: async ({ target_path: target = '' }) => (mounts.has(target) ? undefined : bind('', target)),
     unpublish: async (_: string, target: string) => {
       await unmount(target);
-      // What was mounted is no longer seen. Drivers do not mind a second call.
+      // The mounted contents disappear. Drivers tolerate a repeated call.
       for (const name of existsSync(target) ? await readdir(target) : [])
         await rm(path.join(target, name), { recursive: true });
     },
@@ -145,7 +145,7 @@ async function setUp(world: World, faultyRun: FaultyRun, volume: object): Promis
 
 const mode = (file: string): string => (statSync(file).mode & 0o7777).toString(8);
 
-/** What a volume contains and who may do what with it. Names of hidden folders differ from one writing to the next. */
+/** Returns a volume's contents and permissions. Hidden directory names differ between writes. */
 function picture({ folder, mounts }: World): unknown {
   const entries = existsSync(folder) ? readdirSync(folder, { recursive: true, withFileTypes: true }) : [];
   const names = entries.map((entry) => path.join(path.relative(folder, entry.parentPath), entry.name));
@@ -155,7 +155,7 @@ function picture({ folder, mounts }: World): unknown {
       const file = path.join(folder, name);
       return [name, mode(file), statSync(file).isFile() ? readFileSync(file, 'utf8') : ''];
     }),
-    // Former files are not left where containers could read them.
+    // Old files must not remain where containers could read them.
     hidden: names.filter((name) => /^\.\.[^/]*$/.test(name)).length,
     mounts: mounts.size,
   };
@@ -182,11 +182,11 @@ const written: readonly (readonly [string, Partial<Volume>])[] = [
   ['projected', { projected: { sources: [{ configMap: { name: 'c', items: [] } }] } }],
 ];
 
-/** Places that depend on the folder of the test. */
+/** Paths that depend on the test's directory. */
 const placed = ({ rootDir }: World, volume: Partial<Volume>): Partial<Volume> =>
   volume.hostPath === undefined ? volume : { hostPath: { ...volume.hostPath, path: path.join(rootDir, 'on-host') } };
 
-/** What a database and a client of ssh do, which refuse to work with other modes. */
+/** Sets modes as a database or an SSH client would. They do not work with other modes. */
 function useAsContainer({ folder }: World): void {
   writeFileSync(path.join(folder, 'id_ed25519'), 'secret', { mode: 0o600 });
   mkdirSync(path.join(folder, 'pgdata'), { mode: 0o700 });
@@ -218,7 +218,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
     run: async (node, faultyRun) => start(node, faultyRun, source).volumes.tearDown('u'),
     outcome: ({ rootDir, mounts }) => ({
       pods: readdirSync(path.join(rootDir, 'pods')),
-      // What outlives the pod.
+      // Files that outlive the pod.
       others: readdirSync(rootDir, { recursive: true }).filter((name) => /^(data|on-host)/.test(String(name))),
       records: readdirSync(rootDir, { recursive: true }).filter((name) => String(name).endsWith('vol_data.json')),
       mounts: [...mounts],
@@ -228,7 +228,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
   });
 });
 
-test('a pod of a kubelet that wrote no marks keeps its volumes, too', async () => {
+test('a pod from a kubelet version without markers keeps its volumes too', async () => {
   const node = await world();
   const setUpAgain = async (): Promise<void> => setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
   await setUpAgain();
@@ -253,7 +253,7 @@ testIdempotence<World>('the folder of a claim of the default class', {
   end,
 });
 
-test('a pod is removed whatever names and depths its containers wrote', async () => {
+test('a pod is removed regardless of the file names and depths that its containers wrote', async () => {
   const node = await world();
   await setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
   writeFileSync(latin1File(node.folder), '');

@@ -34,7 +34,7 @@ test('one of two pods that start together gets the volume', async () => {
   expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected']);
 });
 
-test('a pod that already runs, started by a kubelet that wrote nothing down, keeps its volume', async () => {
+test('a running pod from a kubelet version without records keeps its volume', async () => {
   const volumes = new SinglePodVolumes(rootDir);
   await volumes.take(pod('a'), volume('ReadWriteOncePod'));
   await expect(volumes.take(pod('b', { running: {} }), volume('ReadWriteOncePod'))).resolves.toBeUndefined();

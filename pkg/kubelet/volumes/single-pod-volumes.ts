@@ -7,8 +7,8 @@ import { podUid } from '../contracts/labels.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 /**
- * Keeps volumes with the access mode ReadWriteOncePod to one pod of this node. The scheduler does so too, but not for pods
- * that come with a `nodeName`. Which pod has a volume is written into the pod's folder, and so ends with it.
+ * Enforces ReadWriteOncePod on this node. The scheduler does too, but not for pods created with a `nodeName`. The
+ * holder is recorded in the pod's directory, so the record is removed with the pod.
  */
 export class SinglePodVolumes {
   readonly #pods: string;
@@ -17,9 +17,9 @@ export class SinglePodVolumes {
     this.#pods = path.join(rootDir, 'pods');
   }
 
-  /** Gives the volume to the pod. Throws KubeletError `volume` while another pod has it. */
+  /** Acquires the volume for the pod. Throws KubeletError `volume` while another pod holds it. */
   async take(pod: Pod, { metadata, spec }: PersistentVolume): Promise<void> {
-    // With further modes, nobody knows which one the pod means.
+    // With several access modes, it is unclear which one the pod uses.
     if (spec.accessModes?.length !== 1 || spec.accessModes[0] !== 'ReadWriteOncePod') return;
     const name = metadata.name ?? '';
     await this.#turns.take(name, async () => {

@@ -32,7 +32,7 @@ beforeEach(async () => {
 });
 afterEach(async () => rm(root, { recursive: true, force: true }));
 
-test('created folders get the mode of the volume, so that the same users can write', async () => {
+test('created directories get the mode of the volume, so that the same users can write', async () => {
   await chmod(volume, 0o2777);
   await bindSubPath(volume, 'a/b', path.join(root, 'target'), mounter);
   for (const directory of ['a', 'a/b']) expect((await stat(path.join(volume, directory))).mode & 0o7777).toBe(0o2777);
@@ -49,7 +49,7 @@ test('a replaced file is mounted again when its container restarts', async () =>
   expect(await readFile(target, 'utf8')).toBe('two');
 });
 
-test('a link that leads nowhere is refused by the name of the subPath', async () => {
+test('a dangling link is rejected with the name of the subPath', async () => {
   await symlink('/nowhere', path.join(volume, 'link'));
   const problem = await bindSubPath(volume, 'link', path.join(root, 'target'), mounter).catch(errorMessage);
   expect(problem).toMatch(/^failed to prepare subPath "link": .*ENOENT/);

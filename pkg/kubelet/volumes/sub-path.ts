@@ -65,7 +65,7 @@ async function bindInside(volume: string, subPath: string, target: string, mount
   }
 }
 
-/** Creates the file or folder to mount on, replacing an old one of the wrong type. */
+/** Creates the file or directory to mount on, replacing an old one of the wrong type. */
 async function makeTarget(target: string, directory: boolean): Promise<void> {
   const found = await stat(target).catch(ifMissing);
   if (found !== undefined && found.isDirectory() !== directory)
@@ -75,8 +75,9 @@ async function makeTarget(target: string, directory: boolean): Promise<void> {
 }
 
 /**
- * Creates missing folders inside the volume. They get the volume's mode, so that the same users can write there. A folder
- * is made through the descriptor of its parent: containers of the same volume may replace any part of the path by a link.
+ * Creates missing directories inside the volume, with the volume's mode so that the same users can write there. Each is
+ * created through its parent's descriptor, because a container that shares the volume may replace any path component
+ * with a link.
  */
 async function makeMissing(base: string, wanted: string, mode: number): Promise<void> {
   try {
@@ -123,7 +124,7 @@ export async function readVolumeFile(volume: string, name: string, bytesMax: num
 }
 
 async function openInside(base: string, relative: string): Promise<FileHandle> {
-  // O_PATH on Linux: opens files, folders and devices without reading or blocking.
+  // O_PATH on Linux: opens files, directories and devices without reading or blocking.
   const pathOnly = 0o10000000;
   let handle = await open(base, constants.O_DIRECTORY | pathOnly);
   for (const part of relative.split('/').filter((each) => each !== '')) {

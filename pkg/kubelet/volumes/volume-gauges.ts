@@ -10,7 +10,10 @@ const fields = [
   ['inodes_used', 'Number of used inodes in the volume', 'inodesUsed'],
 ] as const;
 
-/** What claims use, with upstream's names. A claim that several pods have mounted counts once: a page names no series twice. */
+/**
+ * PVC usage metrics with upstream's names. A claim mounted by several pods is reported once, because series must be
+ * unique.
+ */
 export function volumeGauges(claims: () => Promise<readonly ClaimUsage[]>): readonly Instrument[] {
   return fields.map(([name, help, field]) =>
     reading('gauge', `kubelet_volume_stats_${name}`, help, async () => {

@@ -18,7 +18,7 @@ const claim = (name: string, folder = `/${name}`): MountedClaim => ({
   folder,
 });
 
-test('a file system is measured once per period, and one that hangs delays the answer once by a second', async () => {
+test('a file system is measured once per period, and a hanging one delays the response once by a second', async () => {
   const clock = new VirtualClock();
   const measured: string[] = [];
   const usage = new VolumeUsage(clock, 60_000, async (folder) => {
@@ -40,7 +40,7 @@ test('a file system is measured once per period, and one that hangs delays the a
   expect(measured).toEqual(['/data', '/data', '/away']);
 });
 
-test('the figures of a real folder; one that is gone has none', async () => {
+test('measures a real directory, and returns nothing for a missing one', async () => {
   const usage = new VolumeUsage(new VirtualClock(), 60_000);
   const [row, ...others] = await usage.of([claim('data', tmpdir()), claim('gone')]);
   expect(others).toEqual([]);

@@ -3,14 +3,14 @@ import type { Clock } from '../../base/clock.ts';
 import { diskAmount } from '../observed/pod-meter.ts';
 
 export interface MountedVolume {
-  /** Of the pod. */
+  /** The pod's UID. */
   readonly uid: string;
   /** The volume's name in the pod. */
   readonly volume: string;
   readonly folder: string;
 }
 
-/** A claim that a pod has mounted as a folder. */
+/** A PVC that a pod has mounted as a file system. */
 export interface MountedClaim extends MountedVolume {
   readonly namespace: string;
   readonly claim: string;
@@ -34,7 +34,7 @@ export interface FileSystemUsage {
 export type ClaimUsage = MountedClaim & FileSystemUsage;
 export type OwnVolumeUsage = OwnVolume & FileSystemUsage;
 
-/** How long the first answer waits for file systems; those of a server that is away may not answer for hours. */
+/** How long the first response waits for measurements. A file system on an unreachable server may hang for hours. */
 const timeoutMs = 1_000;
 
 async function measureDirectory(folder: string): Promise<FileSystemUsage> {
@@ -49,15 +49,15 @@ async function measureDirectory(folder: string): Promise<FileSystemUsage> {
   };
 }
 
-/** Measures what is in a folder, which shares its file system with others. */
+/** Measures the contents of a directory that shares its file system with others. */
 export async function measureContents(folder: string): Promise<FileSystemUsage> {
   const { bytes, inodes } = await diskAmount(folder);
   return { ...(await measureDirectory(folder)), usedBytes: bytes, inodesUsed: inodes };
 }
 
 /**
- * Measures volumes, each at most once per period and one after another: a call to a server that is
- * away occupies one thread, and the volumes behind it keep their last figures.
+ * Measures volumes sequentially, each at most once per period. A call to an unreachable server then blocks only one
+ * thread, and the remaining volumes keep their last values.
  */
 export class VolumeUsage {
   readonly #clock: Clock;
@@ -73,7 +73,7 @@ export class VolumeUsage {
     this.#measure = measure;
   }
 
-  /** Returns the volumes whose figures are known. Never rejects. */
+  /** Returns the volumes whose usage is known. Never rejects. */
   async of<Volume extends MountedVolume>(volumes: readonly Volume[]): Promise<readonly (Volume & FileSystemUsage)[]> {
     const isDue = this.#clock.monotonicMs() - this.#measuredAtMs >= this.#periodMs;
     if (this.#running === undefined && (isDue || volumes.some(({ folder }) => !this.#known.has(folder))))

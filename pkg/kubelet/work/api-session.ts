@@ -132,7 +132,7 @@ export class ApiSession implements Runnable {
     );
   }
 
-  /** Follows this node's own object. */
+  /** Watches this node's Node object. */
   #ownNode(client: ApiClient): Runnable {
     const { nodeName, agent, claimDirectories } = this.#deps;
     const informer = new Informer(

@@ -2,7 +2,7 @@ import { appendFileSync, readFileSync } from 'node:fs';
 import { pods } from '../../client/resources.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 const minute = 60;
@@ -41,7 +41,7 @@ test('a kubelet that starts on a full disk removes unused images before any pod'
   await rig.end();
 });
 
-test('a pod without an object that cannot be stopped does not keep others from being removed', async () => {
+test('an orphaned pod that cannot be stopped does not block the removal of others', async () => {
   const rig = new KubeletRig();
   await rig.start();
   for (const name of ['stuck', 'gone']) {
@@ -60,7 +60,7 @@ test('a pod without an object that cannot be stopped does not keep others from b
   await rig.end();
 });
 
-test('a pod without an object that takes long to stop does not keep others, nor logs from being rotated', async () => {
+test('an orphaned pod that stops slowly does not block other removals or log rotation', async () => {
   const rig = new KubeletRig();
   rig.settings = { containerLogMaxSize: '10' };
   await rig.start();

@@ -19,11 +19,11 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import type { PodVolumes } from '../volumes/pod-volumes.ts';
 
 const everyMs = 10_000;
-/** While pods without a source are being removed, or the sources have not all been read. */
+/** The interval while orphaned pods are being removed, or not all sources have synced. */
 const busyEveryMs = 2_000;
-/** Timers may be early by a part of a millisecond, and would skip what is due in each pass. */
+/** Timers may fire a fraction of a millisecond early, which would skip due work on every pass. */
 const earlyMaxMs = 1;
-/** What pods leave in folders is rare: a kubelet that was killed, or a volume that was busy. */
+/** Leftover pod directories are rare. They come from a killed kubelet or a busy volume. */
 const leftoversEveryMs = 20_000;
 const imagesEveryMs = 300_000;
 
@@ -67,13 +67,13 @@ export class Housekeeping implements Runnable {
   }
 
   async #work(signal: AbortSignal): Promise<void> {
-    await this.#guarded('list of images', async () => this.#deps.images.begin());
+    await this.#guarded('image list', async () => this.#deps.images.begin());
     while (!signal.aborted) {
       await sleep(relaxed(this.#deps.clock), this.#pauseMs, { signal }).catch(() => undefined);
       if (signal.aborted) return;
       this.#removeOrphans();
       if (this.#knowsPods())
-        await this.#guarded('allocations for another kubelet', async () => this.#deps.allocationFiles.write());
+        await this.#guarded('allocation checkpoint', async () => this.#deps.allocationFiles.write());
       const nowMs = this.#deps.clock.monotonicMs() + earlyMaxMs;
       if (nowMs - this.#logsAtMs >= this.#deps.settings.containerLogCheckMs) {
         this.#logsAtMs = nowMs;
@@ -85,9 +85,9 @@ export class Housekeeping implements Runnable {
       if (nowMs - this.#leftoversAtMs >= leftoversEveryMs && this.#knowsPods()) {
         const { cache, logLinksDir } = this.#deps;
         if (this.#leftoversAtMs === -Infinity)
-          await this.#guarded('missing links to logs', async () => linkRunning(logLinksDir, cache.all()));
+          await this.#guarded('missing log links', async () => linkRunning(logLinksDir, cache.all()));
         this.#leftoversAtMs = nowMs;
-        await this.#guarded('folders of removed pods', async () => this.#leftovers());
+        await this.#guarded('orphaned pod directories', async () => this.#leftovers());
         await this.#guarded('links to logs', async () => removeDeadLinks(logLinksDir));
       }
       if (nowMs - this.#imagesAtMs >= imagesEveryMs) {
@@ -141,7 +141,7 @@ export class Housekeeping implements Runnable {
     const { cache, volumes, cgroups, known } = this.#deps;
     const isLeft = (uid: string): boolean => !known(uid) && cache.lacks(uid);
     for (const uid of (await volumes.uids()).filter(isLeft))
-      await this.#guarded(`folder of pod ${uid}`, async () => volumes.tearDown(uid));
+      await this.#guarded(`directory of pod ${uid}`, async () => volumes.tearDown(uid));
     for (const uid of (await cgroups.uids()).filter(isLeft))
       await this.#guarded(`cgroup of pod ${uid}`, async () => void (await cgroups.remove(uid)));
     const { podLogsDir } = this.#deps.settings;

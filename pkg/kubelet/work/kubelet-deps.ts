@@ -23,24 +23,24 @@ import type { HostImages } from '../images/host-images.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 
 export interface KubeletDeps {
-  /** Absent: pages do not show the steps of this kubelet. */
+  /** If unset, the dashboard does not show the steps of this kubelet. */
   readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
   readonly hostInfo: HostInfo;
   readonly usage: HostUsage;
-  /** Returns the processors that are online. */
+  /** Returns the online CPUs. */
   readonly cpus: () => readonly LogicalCpu[];
   readonly numaNodes: () => readonly NumaNode[];
   readonly identity: NodeIdentity;
   readonly addresses: readonly string[];
   readonly rootDir: string;
-  /** The folder where log collectors expect links to the logs. */
+  /** The directory where log collectors expect symlinks to the logs. */
   readonly logLinksDir: string;
   readonly cgroups: ManagedCgroups;
-  /** Undefined if systemd does not run on this machine. */
+  /** Undefined if the host does not run systemd. */
   readonly slices: SliceUnits | undefined;
   readonly sendSignal: (pid: number, signal: number) => void;
-  /** The user ids for pods with user namespaces, if the node's administrator chose them. */
+  /** The subordinate IDs for pods with user namespaces, if the administrator has configured them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
   /** In a user namespace: how many user IDs, from 0 on, exist there. */
   readonly mappedIds?: number | undefined;
@@ -48,14 +48,14 @@ export interface KubeletDeps {
   readonly snapshots: Pick<SnapshotClient, 'view' | 'remove' | 'close'>;
   /** Without it, the runtime's state is listed every second. */
   readonly runtimeEvents?: Pick<EventClient, 'follow' | 'close'>;
-  /** Without it, no events have the progress of a pull. */
+  /** Without it, pull progress events are not recorded. */
   readonly pulls?: Pick<PullClient, 'progress'>;
-  /** What the node itself has for a registry; absent for none. */
+  /** Returns the node's own registry credentials, if it has any. */
   readonly nodeCredentials?: (image: string) => Promise<readonly AuthConfig[]>;
-  /** Tells which images a local cluster has built in. */
+  /** Identifies the built-in images of a local cluster. */
   readonly hostImages?: Pick<HostImages, 'builtIn'>;
   readonly mounter: Mounter;
-  /** Used if the configuration gives pods time to end before the machine does. */
+  /** Used if graceful node shutdown is configured. */
   readonly shutdowns: ShutdownWatch;
   /** Whether the kernel can enforce AppArmor profiles. */
   readonly appArmor: boolean;

@@ -15,7 +15,7 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 export interface PodFit {
   /** Returns why the pod must not run on this node as far as it is known, or undefined. */
   readonly admit: (pod: Pod, others: readonly Pod[]) => PodRejection | undefined;
-  /** Returns what the node lacks for the pod beside the others. */
+  /** Returns the resources that the node lacks to run the pod alongside the others. */
   readonly shortages: (pod: Pod, others: readonly Pod[]) => readonly Shortage[];
   /** Refreshes the Node object. Rejects if that fails. */
   readonly refreshNode: () => Promise<void>;
@@ -31,7 +31,7 @@ export interface NodeCapacityDeps {
   readonly node: PodFit;
 }
 
-/** Gives the node's resources to its pods: to new ones, and to those that are resized. */
+/** Allocates node resources to new and resized pods. */
 export class NodeCapacity {
   readonly #deps: NodeCapacityDeps;
   readonly #records: PodRecords;
@@ -59,16 +59,18 @@ export class NodeCapacity {
     });
   }
 
-  /** Whether the pod waits for others to make room. */
+  /** Whether the pod is waiting for preempted pods to terminate. */
   isWaiting(uid: string): boolean {
     return this.#preemption.isWaiting(uid);
   }
-  /** Call when the pod ends. */
+  /** Call this when the pod terminates. */
   forget(uid: string): void {
     this.#preemption.forget(uid);
   }
 
-  /** Returns why a new pod must not run here. It counts on the node while it gets its processors and devices, or waits. */
+  /**
+   * Returns why a new pod is rejected. The pod counts against the node while it waits or is assigned CPUs and devices.
+   */
   async admit(record: WorkRecord): Promise<PodRejection | undefined> {
     const { node, allocations, placement } = this.#deps;
     const pod = allocations.granted(record.pod);
@@ -84,8 +86,8 @@ export class NodeCapacity {
   }
 
   /**
-   * Returns the other pods that use resources of the node, including pods that an earlier kubelet admitted and this one
-   * has not processed yet. Those without an object do not count: the scheduler has given their room away.
+   * Returns the other pods that hold node resources, including those that a previous kubelet admitted and this one has
+   * not processed yet. Deleted pods do not count, because the scheduler has already reused their capacity.
    */
   #others(record: WorkRecord): readonly Pod[] {
     const holds = ({ uid, admitted, stage, removed }: WorkRecord): boolean =>
@@ -101,7 +103,7 @@ export class NodeCapacity {
   /** Decides the pending resizes of all pods, after a spec changed or a pod released resources. */
   decideResizes(): void {
     const { allocations } = this.#deps;
-    // A pod that was refused has no resources. One that ends keeps what it has until it is gone, and gets no more.
+    // A rejected pod holds no resources. A terminating pod keeps its allocation until it is gone, but gets no more.
     const counting = this.#records
       .all()
       .filter(({ stage, verdict, admitted }) => stage !== 'terminated' && (verdict === undefined || admitted))

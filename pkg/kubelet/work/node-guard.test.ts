@@ -6,7 +6,7 @@ import { kubeletMetrics } from '../kubelet-metrics.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { noUsage } from '../testing/memory-cgroups.ts';
 
-// Time is virtual, but files are real, and slow on a busy machine.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 const mebibyte = 2 ** 20;
@@ -32,7 +32,7 @@ function uses(name: string, bytes: number, qos = 'burstable'): void {
   rig.cgroups.used.set(`/kubepods/${qos}/pod${uid(name)}`, { ...noUsage, memoryBytes: bytes, workingSetBytes: bytes });
 }
 
-test('short of memory: the pod furthest above its request goes, one at a time, and the next one has to wait outside', async () => {
+test('memory pressure: evicts the pod furthest above its request, one at a time, and rejects new pods', async () => {
   await rig.start();
   await run('small', '64Mi');
   await run('large', '64Mi', { terminationGracePeriodSeconds: 600 });
@@ -75,7 +75,7 @@ test('short of memory: the pod furthest above its request goes, one at a time, a
   expect([hasFailed('small'), hasFailed('critical')]).toEqual([false, false]);
 });
 
-test('short of disk space: ended containers and unused images go first, and pods only if that is not enough', async () => {
+test('disk pressure: removes dead containers and unused images before evicting pods', async () => {
   rig.settings = { evictionPressureTransitionPeriod: '1s' };
   await rig.start();
   await run('web', undefined);
@@ -83,7 +83,7 @@ test('short of disk space: ended containers and unused images go first, and pods
   rig.runtime.exit('done', 0);
   await rig.until('done has ended', () => rig.pod('done')?.status?.phase === 'Succeeded');
   await rig.advanceSeconds(600);
-  // The removal of the ended container is what makes room.
+  // Removing the dead container frees the space.
   Object.defineProperty(rig.free, 'diskBytes', {
     configurable: true,
     get: () => (rig.runtime.named('done').length > 0 ? 2 ** 30 : 2 ** 35),
@@ -111,7 +111,7 @@ test('an image that cannot be removed does not keep pods from being evicted', as
   await rig.until('the pod is evicted', () => hasFailed('web'));
 });
 
-test('short of process ids after the grace period: the pod with the most, within evictionMaxPodGracePeriod', async () => {
+test('PID pressure: after the grace period, evicts the pod with the most processes within evictionMaxPodGracePeriod', async () => {
   rig.settings = {
     evictionSoft: { 'pid.available': '1k' },
     evictionSoftGracePeriod: { 'pid.available': '1m' },
@@ -134,7 +134,7 @@ test('short of process ids after the grace period: the pod with the most, within
   expect(hasFailed('few')).toBe(false);
 });
 
-test('all pods together over what is allocatable: one is evicted though the machine has memory left', async () => {
+test('evicts a pod when all pods exceed allocatable memory, although the host has memory left', async () => {
   await rig.start();
   await run('web', '64Mi');
   uses('web', 3900 * mebibyte);
@@ -157,7 +157,7 @@ test('a pod whose volume exceeds its size limit is evicted; that is no disruptio
   expect(condition('web', 'DisruptionTarget')).toBeUndefined();
 });
 
-test('a shutdown ends the pods in the order of their priority, refuses new ones, and says so', async () => {
+test('a shutdown terminates pods in priority order, rejects new ones and records events', async () => {
   rig.settings = { shutdownGracePeriod: '30s', shutdownGracePeriodCriticalPods: '10s' };
   await rig.start();
   await run('web', undefined);

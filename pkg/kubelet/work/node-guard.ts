@@ -34,11 +34,11 @@ export interface NodeGuardDeps {
   readonly images: Pick<ImageCollector, 'removeUnused'>;
   /** Called when a condition of the node changed. */
   readonly onChange: () => void;
-  /** Called after a cancelled shutdown with the pods that were ended for it. */
+  /** Called after a cancelled shutdown with the pods that were terminated for it. */
   readonly onShutdownCancelled: (uids: readonly string[]) => void;
 }
 
-/** Ends pods because the node is short of something or is switched off. New ones are refused in `node-view.ts`. */
+/** Terminates pods under node pressure or at shutdown. New pods are rejected in `node-view.ts`. */
 export class NodeGuard {
   readonly evictions: EvictionManager;
   readonly shutdown: ShutdownManager | undefined;

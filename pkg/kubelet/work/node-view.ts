@@ -15,7 +15,7 @@ export interface NodeViewDeps {
   readonly appArmor: boolean;
   readonly allocatable: Readonly<Record<string, string>>;
   readonly agent: NodeAgent;
-  /** Whether devices of this resource come from a plugin: those are counted when they are given. */
+  /** Whether this resource comes from a device plugin. Such resources are checked at allocation. */
   readonly isPluginResource: (name: string) => boolean;
   readonly pressures: Pick<PressureWatch, 'pressure'>;
   readonly shutdownState: Readonly<ShutdownState>;

@@ -34,9 +34,9 @@ export interface PodCleanupDeps {
 }
 
 /**
- * Ends pods, and removes what is left of them. Each step is repeated until it succeeds:
+ * Terminates pods and cleans up after them. Each step is retried until it succeeds:
  *
- *   containers -> processors and devices -> volumes and cgroup -> last status -> object in the API -> containers' remains
+ *   containers -> CPUs and devices -> volumes and cgroup -> final status -> API object -> dead containers
  */
 export class PodCleanup {
   readonly #deps: PodCleanupDeps;
@@ -46,13 +46,13 @@ export class PodCleanup {
     this.#publish = publish;
   }
 
-  /** Ends all containers. `onDrain` is called when others may have the pod's resources. */
+  /** Stops all containers. The callback runs when the pod's resources can be reused. */
   async terminate(record: WorkRecord, onDrain: () => void): Promise<void> {
     const { uid } = record;
     const { cache, runtime, prober } = this.#deps;
     let state = await cache.refresh(uid);
-    // Do not overwrite the status of a pod that ended before this kubelet started: the runtime may no longer know its
-    // containers.
+    // Do not overwrite the status of a pod that terminated before this kubelet started: the runtime may no longer know
+    // its containers.
     const ended = isPodTerminal(record.pod) && runningContainers(state).length === 0;
     if (!ended) this.#publish(record, state);
     const ownGrace =
@@ -63,8 +63,8 @@ export class PodCleanup {
     const grace = graceMax === undefined ? ownGrace : Math.min(graceMax, ownGrace ?? wantedGrace(record.pod));
     await runtime.stop(uid, state, record.pod, undefined, grace);
     state = await cache.refresh(uid);
-    if (runningContainers(state).length > 0) throw new Error(`containers of ${formatPod(record.pod)} still run`);
-    // Before the end is in the API: from then on others get its processors and devices.
+    if (runningContainers(state).length > 0) throw new Error(`containers of ${formatPod(record.pod)} are still running`);
+    // Release these before the final status is written, because new pods may arrive right after it.
     await this.#releasePlace(record);
     record.stage = 'terminated';
     onDrain();
@@ -72,7 +72,7 @@ export class PodCleanup {
     if (!ended) this.#publish(record, state);
   }
 
-  /** A pod whose devices the driver cannot release stays, with an event that has the reason. */
+  /** If a driver cannot release the pod's devices, the pod stays and gets an event with the reason. */
   async #releasePlace({ uid, pod }: WorkRecord): Promise<void> {
     await this.#deps.placement.release(uid).catch((err: unknown) => {
       const message = `Failed to unprepare dynamic resources: ${errorMessage(err)}`;
@@ -82,8 +82,8 @@ export class PodCleanup {
   }
 
   /**
-   * Called after all containers exited: releases all resources and updates the API. Returns whether the pod is gone from
-   * its source, and nothing of it is left.
+   * Called after all containers have exited. Releases all resources and updates the API server. Returns whether the pod
+   * is gone from its source and fully cleaned up.
    */
   async finish(record: WorkRecord): Promise<boolean> {
     const { uid, pod } = record;
@@ -108,7 +108,7 @@ export class PodCleanup {
     return true;
   }
 
-  /** Removes the ended containers of a pod, and their logs. */
+  /** Removes a pod's exited containers and their logs. */
   async removeContainers({ uid, pod }: WorkRecord): Promise<void> {
     const { cache, runtime } = this.#deps;
     await runtime.remove(await cache.refresh(uid), podLogDirectory(pod));

@@ -5,29 +5,29 @@ import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
 import { ContainerHistory } from '../pod/container-history.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
 
-/** What the kubelet knows about a pod of one of its sources, or about one that it still removes. */
+/** The kubelet's state for a pod from one of its sources, or for one that it is still removing. */
 export interface WorkRecord extends PodProgress {
   pod: Pod;
   stage: PodStage;
-  /** The pod no longer exists in its source: nothing of it may be left. */
+  /** The pod no longer exists in its source and must be fully cleaned up. */
   removed: boolean;
-  /** The pod has its share of the node, from this kubelet or an earlier one. False: it waits, or is refused (`verdict`). */
+  /** The pod was admitted by this kubelet or a previous one. If false, it is waiting or was rejected (`verdict`). */
   admitted: boolean;
-  /** The pod has ended, and its volumes and its cgroup are gone. Its containers remain, for their logs. */
+  /** The pod has terminated, and its volumes and cgroup are gone. Its containers remain for their logs. */
   cleaned: boolean;
-  /** The API has the last status of a pod that is `cleaned`. */
+  /** The final status of a `cleaned` pod has been written. */
   reported: boolean;
-  /** Why this kubelet refuses or ends the pod. Undefined: it does not, though the user may delete it. */
+  /** Why the kubelet rejects or terminates the pod, if it does. Deletion by a user does not set it. */
   verdict: PodTermination | undefined;
-  /** The last status that was made; undefined before the first one. */
+  /** The last computed status, or undefined before the first one. */
   status: PodStatus | undefined;
-  /** Aborted when the pod is to end: its step does not wait for images and hooks any more. */
+  /** Aborted when the pod must terminate, so that its sync stops waiting for image pulls and hooks. */
   readonly ending: AbortController;
-  /** When the pod is synced again and its live volumes are written, though nothing has changed. */
+  /** When the next periodic sync and live volume refresh is due. */
   volumesDueMs: number;
 }
 
-/** Whether the pod is to end, though its containers may still run. */
+/** Whether the pod must terminate. Its containers may still be running. */
 export function isEnding({ pod, verdict }: WorkRecord): boolean {
   return verdict !== undefined || pod.metadata.deletionTimestamp !== undefined;
 }
@@ -37,7 +37,7 @@ export function hasEnded({ status }: WorkRecord): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
-/** The pods of this node by uid, in the order in which they came. */
+/** The pods of this node by UID, in arrival order. */
 export class PodRecords {
   readonly #records = new Map<string, WorkRecord>();
 
@@ -47,7 +47,7 @@ export class PodRecords {
   all(): readonly WorkRecord[] {
     return [...this.#records.values()];
   }
-  /** Returns the pods that have not ended. */
+  /** Returns the pods that have not terminated. */
   active(): readonly Pod[] {
     return this.all()
       .filter(({ stage }) => stage !== 'terminated')
@@ -75,13 +75,13 @@ export class PodRecords {
     this.#records.delete(uid);
   }
 
-  /** Returns the pods with the newest status that the kubelet has made. */
+  /** Returns the pods with their latest computed status. */
   pods(): readonly Pod[] {
     return this.all().map(({ pod, status }) =>
       status === undefined ? pod : { ...pod, status: { ...pod.status, ...status } },
     );
   }
-  /** Returns the newest pod of this name: one that was deleted by force may still be ending beside it. */
+  /** Returns the newest pod with this name. A force-deleted predecessor may still be terminating. */
   find(namespace: string, name: string): Pod | undefined {
     return this.pods().findLast((pod) => podNamespace(pod) === namespace && pod.metadata.name === name);
   }
@@ -90,8 +90,8 @@ export class PodRecords {
   }
 
   /**
-   * Whether the pod must wait for another one with the same name: a static pod with a changed manifest replaces its
-   * predecessor, which must be gone first. The API sends the successor of a pod that was deleted by force at once.
+   * Whether the pod must wait for another with the same name. A static pod with a changed manifest starts only after
+   * its predecessor is gone. The successor of a force-deleted pod arrives from the API server immediately.
    */
   waitsForPredecessor({ uid, pod }: WorkRecord): boolean {
     return isStaticPod(pod) && this.namesakes(pod)[0]?.uid !== uid;

@@ -15,21 +15,21 @@ import type { ApiPods } from '../cluster/api-pods.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
 
 /**
- * How far the kubelet is with a pod; not its phase, which is for users.
+ * The kubelet's internal lifecycle stage of a pod, as distinct from its phase.
  *
- *   syncing ──deletionTimestamp, removed, finished, refused──> terminating ──all containers ended──> terminated
+ *   syncing ──deletionTimestamp, removed, finished, rejected──> terminating ──all containers exited──> terminated
  *   ──removed──> (forgotten)
  */
 export type PodStage = 'syncing' | 'terminating' | 'terminated';
 
-/** What a status needs to know beside the runtime's state. */
+/** The inputs to a status, other than the runtime state. */
 export interface PodProgress {
   readonly uid: string;
   readonly pod: Pod;
   readonly stage: PodStage;
   readonly admitted: boolean;
   readonly verdict: PodTermination | undefined;
-  /** The last status that was made. */
+  /** The last computed status. */
   readonly status: PodStatus | undefined;
   readonly history: ContainerHistory;
 }
@@ -45,7 +45,7 @@ export interface PodReporterDeps {
   readonly api: Pick<ApiPods, 'statusOf'>;
 }
 
-/** Makes the status of a pod from what runs, and has it written to the API. */
+/** Computes pod statuses from the runtime state and queues them for writing. */
 export class PodReporter {
   readonly #deps: PodReporterDeps;
   constructor(deps: PodReporterDeps) {
@@ -64,8 +64,8 @@ export class PodReporter {
   }
 
   /**
-   * Returns the status as the kubelet sees it; the API may get it later that the pod has ended. Starts and stops the pod's
-   * probes before, since the status shows their results.
+   * Returns the kubelet's view of the status. The API server may learn of termination only later. Starts and stops the
+   * pod's probes first, since the status includes their results.
    */
   report(record: PodProgress, state: PodRuntimeState): PodStatus {
     const { prober, statuses, node, runtime, clock, allocations } = this.#deps;
@@ -108,7 +108,10 @@ export class PodReporter {
     return status;
   }
 
-  /** A pod has ended for others when its containers have stopped: its devices and its room are given away then. */
+  /**
+   * A terminal phase is reported only after the containers have stopped, because the pod's devices and capacity are
+   * reused from then on.
+   */
   #reported({ uid, stage, admitted, verdict }: PodProgress, status: PodStatus, known: PodStatus['phase']): PodStatus {
     const isRefused = !admitted && verdict !== undefined;
     if (stage === 'terminated' || isRefused || (status.phase !== 'Succeeded' && status.phase !== 'Failed'))

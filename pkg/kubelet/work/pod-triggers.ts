@@ -1,26 +1,26 @@
 import { assert } from '../../base/assert.ts';
 import type { PodTermination } from '../pod/termination.ts';
 
-/** What PodWorkers does with a trigger. */
+/** The triggers that PodWorkers handles. */
 export interface TriggerReceiver {
-  /** Looks at the pod again: what runs of it, or its devices have changed. */
+  /** Syncs the pod, because its containers or devices have changed. */
   readonly syncSoon: (uid: string) => void;
-  /** The same for the result of a probe, which goes to the API even while a step of the pod is under way. */
+  /** Reports a probe result, even while a sync of the pod is in progress. */
   readonly probeChanged: (uid: string) => void;
-  /** Looks at all pods again: they may have waited for the runtime or the network. */
+  /** Syncs all pods, which may have been waiting for the runtime or the network. */
   readonly syncAllSoon: () => void;
-  /** Ends a pod that cannot go on with what this node has. */
+  /** Fails a pod that cannot continue on this node. */
   readonly end: (uid: string, ending: PodTermination) => unknown;
 }
 
 /**
- * Carries triggers up to PodWorkers, which is made last because it uses all parts that have some. Each call is passed
- * on at once.
+ * Forwards triggers to PodWorkers, which is created last because it depends on all modules that raise them. Calls are
+ * forwarded synchronously.
  */
 export class PodTriggers implements TriggerReceiver {
   #reader: TriggerReceiver | undefined;
 
-  /** Call once, before any part runs. */
+  /** Call this once, before any module runs. */
   connect(reader: TriggerReceiver): void {
     this.#reader = reader;
   }

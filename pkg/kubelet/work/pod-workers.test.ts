@@ -50,7 +50,7 @@ test.each([
   expect(rig.problems).toEqual([]);
 });
 
-test('a pod that becomes unready says so at once, though the image of a container for debugging takes long', async () => {
+test("a pod reports unreadiness immediately while an ephemeral container's image is still being pulled", async () => {
   const readinessProbe = { exec: { command: ['ready'] }, periodSeconds: 1, failureThreshold: 1 };
   rig.run('web', { containers: [{ name: 'web', image: 'web:1', readinessProbe }] });
   await rig.until('it is ready', () => rig.isReady('web'));
@@ -66,7 +66,7 @@ test('a pod that becomes unready says so at once, though the image of a containe
   expect(rig.isReady('web')).toBe(false);
 });
 
-test('a pod is deleted in time, though its container was given long to end for its liveness probe', async () => {
+test('a pod is deleted on time although its liveness probe has a long grace period', async () => {
   const livenessProbe = { exec: { command: ['live'] }, periodSeconds: 1, failureThreshold: 1 };
   rig.run('web', { containers: [{ name: 'web', image: 'web:1', livenessProbe }], terminationGracePeriodSeconds: 600 });
   await rig.until('it is ready', () => rig.isReady('web'));
@@ -81,7 +81,7 @@ test('a pod is deleted in time, though its container was given long to end for i
   expect(rig.runtime.starts).toEqual(['web']);
 });
 
-test('a pod that is evicted twice ends for the first reason, within the shorter time', async () => {
+test('a pod evicted twice keeps the first reason and the shorter grace period', async () => {
   rig.run('web', { terminationGracePeriodSeconds: 600 });
   await rig.until('it is ready', () => rig.isReady('web'));
   const uid = rig.pod('web')?.metadata.uid ?? '';
@@ -92,7 +92,7 @@ test('a pod that is evicted twice ends for the first reason, within the shorter 
   expect([rig.runtime.graceSeconds, rig.pod('web')?.status?.message]).toEqual([[1], 'soft']);
 });
 
-test('a running pod gets the files of a changed ConfigMap within a second, and again after the API was away', async () => {
+test('a running pod sees a changed ConfigMap within a second, also after an API server outage', async () => {
   rig.server.seed(configMaps, {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -198,14 +198,14 @@ test('a container that fails its liveness probe again and again is restarted, th
     rig.runtime.exit('web', 0);
     await rig.until(`it runs again, ${times}`, () => {
       const { phase, containerStatuses: [web] = [] } = rig.pod('web')?.status ?? {};
-      // The API refuses every later status once a container has ended for good.
+      // The API server rejects any later status once a container has terminated for good.
       expect([phase, web?.state?.terminated]).toEqual(['Running', undefined]);
       return web?.restartCount === times && web.state?.running !== undefined;
     });
   }
 });
 
-test('a pod that is being deleted becomes unready when its probe says so, and its liveness does not matter', async () => {
+test('a terminating pod still runs its readiness probe, but not its liveness probe', async () => {
   const probe = { exec: { command: ['true'] }, periodSeconds: 1, failureThreshold: 1 };
   rig.run('web', { containers: [{ name: 'web', image: 'busybox:1', readinessProbe: probe, livenessProbe: probe }] });
   await rig.until('it is ready', () => rig.isReady('web'));
@@ -241,7 +241,7 @@ describe('admission', () => {
     expect(rig.runtime.named('second')).toEqual([]);
   });
 
-  test('the successor of a pod that was deleted by force does not wait for its end', async () => {
+  test('the successor of a force-deleted pod does not wait for it to terminate', async () => {
     const spec = { terminationGracePeriodSeconds: 600, containers: [{ name: 'web', image: 'busybox:1', ports }] };
     rig.run('web', spec);
     await rig.until('it is ready', () => rig.isReady('web'));

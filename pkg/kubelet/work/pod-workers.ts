@@ -30,11 +30,11 @@ import { referencesObject } from '../volumes/referenced-objects.ts';
 
 /** Interval between syncs of an unchanged pod, with jitter. */
 const resyncMs = 60_000;
-/** From a pod's start until its live volumes are written again, and their objects are followed. */
+/** The delay from pod start until its live volumes are refreshed and their objects are watched. */
 const volumesFollowMs = 20_000;
 const workersMax = 1000;
 const networkRetryMs = 500;
-const endingError = new Error('the pod is to end');
+const endingError = new Error('the pod is terminating');
 
 /** The node's state as needed by pod workers. */
 export interface NodeView extends PodFit {
@@ -47,9 +47,9 @@ export interface NodeView extends PodFit {
 export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCleanupDeps {
   readonly random: Random;
   readonly logger: Logger;
-  /** Absent: pages do not show the steps of this kubelet. */
+  /** If unset, the dashboard does not show the steps of this kubelet. */
   readonly steps?: StepRecorder | undefined;
-  /** If the node was restored from a saved cluster: when that was saved. */
+  /** The time of the snapshot, if the node was restored from one. */
   readonly savedAtMs?: number | undefined;
   readonly runtime: PodRuntime;
   readonly killer: ContainerKiller;
@@ -59,9 +59,9 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly node: NodeView;
   /** Absent: the node applies every setting of a pod. */
   readonly abilities?: NodeAbilities;
-  /** The pods of the present manifests: one may be back before its last containers were gone. */
+  /** The pods of the current manifests. A manifest may return before its old containers are gone. */
   readonly manifests: Pick<ManifestPods, 'withUid'>;
-  /** Filled by this class alone; others read it. */
+  /** Written only by this class. */
   readonly records: PodRecords;
   readonly api: Pick<ApiPods, 'statusOf' | 'deleteNow'>;
 }
@@ -106,7 +106,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     } else {
       record.pod = pod;
       const grace = pod.metadata.deletionGracePeriodSeconds;
-      // Its container may be ending for a probe, with more time than the pod has now.
+      // A container may already be stopping after a failed probe, with a longer grace period than the pod now has.
       if (grace !== undefined) this.#deps.killer.shortenGracePeriod(uid, grace);
       if (pod.metadata.deletionTimestamp !== undefined) record.ending.abort(endingError);
     }
@@ -129,8 +129,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   /**
-   * Ends a pod that the node cannot keep: it fails with this reason, even if it is being deleted. Returns false if it has
-   * ended or the kubelet ends it already; the first reason stays then, and the shortest grace period counts.
+   * Fails a pod that the node cannot keep, even if it is being deleted. Returns false if it has terminated or the
+   * kubelet is already terminating it; in that case the first reason and the shortest grace period apply.
    */
   end(uid: string, ending: PodTermination): boolean {
     const record = this.#records.get(uid);
@@ -148,19 +148,19 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     this.#queue.add(uid);
     return true;
   }
-  /** Whether the pod's containers have ended, and its volumes and its cgroup are gone. */
+  /** Whether the pod's containers have exited, and its volumes and cgroup are gone. */
   hasEnded(uid: string): boolean {
     return this.#records.get(uid)?.cleaned !== false;
   }
-  /** Whether the API has the last status of a pod that has ended. */
+  /** Whether a terminated pod's final status has been written. */
   isReported(uid: string): boolean {
     return this.#records.get(uid)?.reported !== false;
   }
-  /** Returns the pods that have not ended, with the resources allocated to them. */
+  /** Returns the pods that have not terminated, with their allocated resources. */
   active(): readonly Pod[] {
     return this.#records.active().map((pod) => this.#deps.allocations.granted(pod));
   }
-  /** Removes the containers and logs of pods that have ended. Their objects in the API stay. */
+  /** Removes the containers and logs of terminated pods. Their API objects remain. */
   async removeEnded(): Promise<void> {
     for (const record of this.#records.all().filter(({ cleaned }) => cleaned))
       await this.#clearance.removeContainers(record);
@@ -169,12 +169,12 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   syncSoon(uid: string): void {
     const record = this.#records.get(uid);
     if (record === undefined) return;
-    // Its worker waits for the containers to end. Until then they may become unready, and Services must not send them
-    // requests.
+    // Its worker is waiting for the containers to exit. Until then they may become unready, and Services must stop
+    // sending them traffic.
     if (record.stage === 'terminating' && record.status !== undefined) this.#publish(record, this.#deps.cache.get(uid));
     this.#queue.add(uid);
   }
-  /** Call when a ConfigMap or Secret changed: the pods that show it as files get the new ones. */
+  /** Call this when a ConfigMap or Secret has changed, to update the pods that mount it. */
   objectChanged(kind: WatchedKind, namespace: string, name: string): void {
     for (const record of this.#records.all()) {
       if (podNamespace(record.pod) !== namespace || !referencesObject(record.pod, kind, name)) continue;
@@ -184,7 +184,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
   probeChanged(uid: string): void {
     const record = this.#records.get(uid);
-    // Its step may wait for an image, or for the end of another container.
+    // Its sync may be blocked on an image pull or on another container's exit.
     if (record?.stage === 'syncing' && record.status !== undefined) this.#publish(record, this.#deps.cache.get(uid));
     this.syncSoon(uid);
   }
@@ -197,7 +197,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   pods(): readonly Pod[] {
     return this.#records.pods();
   }
-  /** Returns the newest pod of this name: one that was deleted by force may still be ending beside it. */
+  /** Returns the newest pod with this name. A force-deleted predecessor may still be terminating. */
   find(namespace: string, name: string): Pod | undefined {
     return this.#records.find(namespace, name);
   }
@@ -215,7 +215,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
           () => traceSync(this.#deps, record.pod, () => this.#sync(record)),
         )
         .catch((err: unknown): ReconcileResult => {
-          // The pod is in the queue already, and ends in its next step.
+          // The pod is already queued and terminates in its next sync.
           if (err === endingError) return {};
           throw err;
         });
@@ -250,7 +250,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     )
       return this.#end(record);
     if (this.#records.waitsForPredecessor(record)) return { requeueAfterMs: networkRetryMs };
-    // Nobody else makes sandboxes for a pod: the runtime is not asked about a new one.
+    // Only the kubelet creates sandboxes, so there is no need to query the runtime for a new pod.
     const state = !record.admitted && cache.lacks(uid) ? cache.get(uid) : await cache.refresh(uid);
     allocations.load(pod);
     record.history.findLost(pod, state, { nowMs: this.#deps.clock.nowMs(), savedAtMs: this.#deps.savedAtMs });
@@ -326,7 +326,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         throw err;
       }),
     ] as const;
-    // Both end before the next try begins.
+    // Wait for both to settle before the next attempt.
     await Promise.allSettled(settingUp);
     const [cgroupParent, ready] = await Promise.all(settingUp);
     const outcome = await runtime.sync(

@@ -4,10 +4,7 @@ import { traceWork } from '../../base/step-scope.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/**
- * Syncs a pod, and records for a page that follows the cluster how long it took and which calls of the runtime it
- * needed.
- */
+/** Syncs a pod and records its duration and runtime calls for a connected dashboard. */
 export function traceSync<T>(
   { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   pod: Pod,

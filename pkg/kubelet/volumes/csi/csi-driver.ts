@@ -41,7 +41,7 @@ export class SocketCsiDriver implements CsiDriver {
   async info(options?: CallOptions): Promise<NodeGetInfoResponse> {
     return this.#call('NodeGetInfo', {}, options);
   }
-  /** Asked once: a driver that changes registers again. */
+  /** Cached, because a driver that changes registers again. */
   async capabilities(): Promise<ReadonlySet<Capability>> {
     this.#capabilities ??= this.#call<NodeGetCapabilitiesResponse>('NodeGetCapabilities', {}).then(
       ({ capabilities }) => new Set((capabilities ?? []).map(({ rpc }) => rpc?.type ?? 'UNKNOWN')),

@@ -20,8 +20,8 @@ export interface CsiDriversDeps {
 }
 
 /**
- * The storage drivers on this node. What they report about the node is in its CSINode, for the scheduler and for the
- * driver's own controller; their topology is in the labels of the Node.
+ * The CSI drivers on this node. Their node info is published in the CSINode, for the scheduler and the driver's
+ * controller. Their topology is published as Node labels.
  */
 export class CsiDrivers implements PluginHandler {
   readonly #deps: CsiDriversDeps;
@@ -44,12 +44,12 @@ export class CsiDrivers implements PluginHandler {
   async register({ name, endpoint, versions }: RegisteredPlugin, signal: AbortSignal): Promise<void> {
     if (!versions.some((version) => /^v?1\./.test(version)))
       throw new Error(
-        `validation failed for CSI Driver ${name}: supported versions are ${versions.join(', ')}, this kubelet speaks 1.x`,
+        `validation failed for CSI Driver ${name}: supported versions are ${versions.join(', ')}, this kubelet requires 1.x`,
       );
     const driver = this.#deps.connect(endpoint);
     try {
       const info = await driver.info({ signal });
-      if ((info.node_id ?? '') === '') throw new Error(`driver ${name} gave no node id`);
+      if ((info.node_id ?? '') === '') throw new Error(`driver ${name} returned no node ID`);
       await this.#announce(name, info, signal);
     } catch (err) {
       driver.close();
@@ -59,7 +59,7 @@ export class CsiDrivers implements PluginHandler {
     this.#drivers.set(name, driver);
   }
 
-  /** Asks the driver again how many volumes this node can have. Does nothing while the driver is away. */
+  /** Refreshes the driver's volume limit for this node. Does nothing while the driver is unregistered. */
   async updateLimit(name: string, signal?: AbortSignal): Promise<void> {
     const info = await this.#drivers.get(name)?.info(signal === undefined ? {} : { signal });
     if (info === undefined) return;
@@ -163,7 +163,7 @@ function limitOf({ max_volumes_per_node: volumesMax = 0 }: NodeGetInfoResponse):
   return Number(volumesMax) > 0 ? { allocatable: { count: Number(volumesMax) } } : {};
 }
 
-/** An API server writes an empty list that is required as null. */
+/** The API server writes a required empty list as null. */
 function driversOf({
   spec,
 }: {

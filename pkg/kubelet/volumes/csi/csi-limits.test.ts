@@ -11,7 +11,7 @@ import type { CsiDriver } from './csi-driver.ts';
 import { CsiDrivers } from './csi-drivers.ts';
 import { csiLimits } from './csi-limits.ts';
 
-test('the limit of volumes follows the driver once its CSIDriver asks for that', async () => {
+test('refreshes the volume limit when the CSIDriver requests it', async () => {
   const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
   const server = new FakeApiServer(deps);
   await server.start();

@@ -6,8 +6,8 @@ import { csiDrivers } from '../../../client/resources.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 
 /**
- * Asks drivers again how many volumes this node can have, as often as `nodeAllocatableUpdatePeriodSeconds` of their
- * CSIDriver says. Without this field, the number is that of the driver's registration.
+ * Refreshes each driver's volume limit at the `nodeAllocatableUpdatePeriodSeconds` of its CSIDriver. Without that
+ * field, the limit from registration stays.
  */
 export function csiLimits(
   client: ApiClient,
@@ -26,7 +26,7 @@ export function csiLimits(
     return { requeueAfterMs: seconds * 1000 };
   };
   return {
-    name: 'limits of storage drivers',
+    name: 'CSI volume limits',
     run: async (signal) =>
       runServices([informer, { name: 'csi-limits', run: async (stop) => queue.run(reconcile, stop) }], signal),
   };

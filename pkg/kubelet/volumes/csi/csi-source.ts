@@ -17,7 +17,7 @@ import { sha256Hex } from './hash.ts';
 
 /** One volume of a driver as one pod uses it, from a PersistentVolume or from the pod itself. */
 export interface CsiSource {
-  /** Names the volume's folder in the pod: that of the PersistentVolume, or the pod's own name for an inline volume. */
+  /** The volume's directory name: the PersistentVolume name, or the pod's volume name for an inline volume. */
   readonly name: string;
   readonly driver: string;
   readonly handle: string;
@@ -59,7 +59,7 @@ export function persistentSource(
   };
 }
 
-/** The driver makes an inline volume when it is mounted, under an id that the pod and the volume's name determine. */
+/** The driver creates an inline volume at mount time, with an ID derived from the pod and the volume name. */
 export function inlineSource(pod: Pod, name: string, csi: CSIVolumeSource): CsiSource {
   const secret = csi.nodePublishSecretRef;
   return {
@@ -77,7 +77,10 @@ export function inlineSource(pod: Pod, name: string, csi: CSIVolumeSource): CsiS
   };
 }
 
-/** Throws `volume` if the driver does not offer volumes of this kind: inline ones need its word, others are usual. */
+/**
+ * Throws `volume` if the driver does not support this lifecycle mode. Inline volumes must be declared in the CSIDriver;
+ * persistent ones are the default.
+ */
 export function assertLifecycle({ isInline, driver }: CsiSource, known: CSIDriver | undefined): void {
   const wanted = isInline ? 'Ephemeral' : 'Persistent';
   const modes = known?.spec.volumeLifecycleModes ?? ['Persistent'];
@@ -126,7 +129,7 @@ export function volumeCapability(
   };
 }
 
-/** What drivers with `podInfoOnMount` learn about the pod. */
+/** Returns the pod information for drivers with `podInfoOnMount`. */
 export function podContext(pod: Pod, { isInline }: CsiSource): Readonly<Record<string, string>> {
   const prefix = 'csi.storage.k8s.io';
   return {
@@ -138,7 +141,7 @@ export function podContext(pod: Pod, { isInline }: CsiSource): Readonly<Record<s
   };
 }
 
-/** Whether the kubelet gives the mounted volume to the pod's fsGroup. */
+/** Whether the kubelet applies the pod's fsGroup to the mounted volume. */
 export function givesToGroup(
   source: CsiSource,
   known: CSIDriver | undefined,

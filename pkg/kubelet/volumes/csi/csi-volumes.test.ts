@@ -55,7 +55,7 @@ const volume = (spec: object = {}): PersistentVolume =>
 const pod = (uid: string, spec: object = {}): Pod =>
   ({ metadata: { namespace: 'ns', name: uid, uid }, spec: { containers: [], ...spec } }) as unknown as Pod;
 
-/** A driver whose mounts are folders. */
+/** A driver whose mounts are plain directories. */
 const driver: CsiDriver = {
   info: async () => Promise.resolve({ node_id: 'w1' }),
   capabilities: async () => Promise.resolve(capabilities),
@@ -122,7 +122,7 @@ function volumes(
     clock,
     drivers: new Drivers({ nodeName: 'w1', connect: () => driver, client: () => undefined }),
     objects,
-    // Folders of the driver count as mounted.
+    // The driver's directories count as mounted.
     mounter: { below: async (directory) => Promise.resolve(existsSync(directory) ? [directory] : []) },
     onChange: () => undefined,
     events: { pod: (_, type, reason, message) => void events.push(`${type} ${reason}: ${message}`) },
@@ -180,7 +180,7 @@ test('a volume is staged until the last pod on the node is gone, also by a later
   expect(existsSync(target)).toBe(false);
 });
 
-test('a block volume is linked in the folder of its pod, and released also if an earlier kubelet had a folder there', async () => {
+test('a block volume is linked in the pod directory, and released even if an earlier kubelet put a directory there', async () => {
   const all = volumes();
   const link = (uid: string): string => path.join(rootDir, 'pods', uid, 'volumeDevices/kubernetes.io~csi/v');
   const devices = path.join(rootDir, 'plugins/kubernetes.io/csi/volumeDevices');
@@ -203,7 +203,7 @@ test('a block volume is linked in the folder of its pod, and released also if an
 test.each([
   ['invalidArgument', []],
   ['deadline', ['unstage']],
-] as const)('after the answer %s to staging the driver is asked to unstage: %j', async (code, requested) => {
+] as const)('after NodeStageVolume returns %s, the volume is unstaged: %j', async (code, requested) => {
   stageProblem = new CriError(code, 'no');
   const all = volumes();
   await expect(all.setUp(pod('a'), source())).rejects.toThrow('no');
@@ -212,7 +212,7 @@ test.each([
   expect(calls).toEqual(['stage', 'stage', 'unpublish', ...requested]);
 });
 
-test('a volume that is staged for one pod is unstaged after it, although the driver refused it to another', async () => {
+test('a volume staged for one pod is unstaged after it, even if staging failed for another pod', async () => {
   const all = volumes();
   await all.setUp(pod('a'), source());
   stageProblem = new CriError('invalidArgument', 'no');
@@ -222,7 +222,7 @@ test('a volume that is staged for one pod is unstaged after it, although the dri
   expect(calls.at(-1)).toBe('unstage');
 });
 
-test('a volume that has grown is expanded, and its claim says so', async () => {
+test('expands a grown volume and updates its PVC', async () => {
   const all = volumes();
   await all.setUp(pod('a'), source());
   expect(written).toBeUndefined();
@@ -253,7 +253,7 @@ const pending = (wanted: string): PersistentVolumeClaim => ({
 });
 const stage = (): unknown => claim.status.allocatedResourceStatuses?.['storage'];
 
-test('a size that the driver calls impossible is not tried again, and the pod runs', async () => {
+test('an infeasible size is not retried, and the pod runs', async () => {
   capacity = '2Gi';
   claim = pending('2Gi');
   expandProblem = new CriError('outOfRange', 'rpc error: code = OutOfRange desc = too large');
@@ -268,7 +268,7 @@ test('a size that the driver calls impossible is not tried again, and the pod ru
   expect(calls).toEqual(['stage', 'publish']);
 });
 
-test('after another error of the driver it is tried again, until the user asks for another size', async () => {
+test('other driver errors are retried until the user requests another size', async () => {
   capacity = '2Gi';
   claim = pending('2Gi');
   expandProblem = new CriError('failed', 'rpc error: code = Internal desc = no');
@@ -298,7 +298,7 @@ test.each([
   expect((await stat(target)).gid).toBe(group);
 });
 
-test('an inline volume needs the word of its driver, and is never staged', async () => {
+test('an inline volume requires driver support, and is never staged', async () => {
   const inline = inlineSource(pod('a'), 'v', { driver: 'd' });
   await expect(volumes().setUp(pod('a'), inline)).rejects.toThrow(
     'volume mode "Ephemeral" not supported by driver d (no CSIDriver object)',
@@ -314,7 +314,7 @@ test('an inline volume needs the word of its driver, and is never staged', async
   expect(calls).toEqual(['publish', 'unpublish']);
 });
 
-test('a pod that starts gets what the CSIDriver says now', async () => {
+test('a starting pod uses the current CSIDriver', async () => {
   const clock = new VirtualClock();
   const objects = new Objects(clock);
   objects.csiDriver = (...inputs) => ClusterObjects.prototype.csiDriver.apply(objects, inputs);
@@ -362,13 +362,13 @@ test('a volume with several access modes is used in the first one', async () => 
   expect(published[0]?.volume_capability?.access_mode).toEqual({ mode: 'SINGLE_NODE_WRITER' });
 });
 
-test('a driver that is not there is named', async () => {
+test('the error names a missing driver', async () => {
   await expect(volumes().setUp(pod('a'), { ...source(), driver: 'x' })).rejects.toThrow(
     'driver name x not found in the list of registered CSI drivers',
   );
 });
 
-test('a running pod keeps its volume while the driver is away', async () => {
+test('a running pod keeps its volume while the driver is down', async () => {
   const target = await volumes().setUp(pod('a'), source());
   isRegistered = false;
   const later = volumes();
@@ -377,7 +377,7 @@ test('a running pod keeps its volume while the driver is away', async () => {
   await expect(later.tearDown('a')).rejects.toThrow('driver name d not found');
 });
 
-test('a volume that cannot be released does not keep the others of its pod', async () => {
+test("a volume that cannot be released does not block the pod's other volumes", async () => {
   const all = volumes();
   const other: CsiSource = { ...source(), name: 'z', handle: 'other' };
   for (const each of [source(), other]) await all.setUp(pod('a'), each);
@@ -390,7 +390,7 @@ test('a volume that cannot be released does not keep the others of its pod', asy
   expect(await readdir(path.join(rootDir, 'pods/a/volumes/kubernetes.io~csi'))).toEqual([]);
 });
 
-test('a volume is not unstaged while it cannot be read which pods have it', async () => {
+test('a volume is not unstaged while its users cannot be determined', async () => {
   capabilities.add('STAGE_UNSTAGE_VOLUME');
   const all = volumes();
   for (const uid of ['a', 'b']) await all.setUp(pod(uid), source());

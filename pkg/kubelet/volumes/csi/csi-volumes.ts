@@ -31,7 +31,7 @@ const tokenSecondsDefault = 3600;
 const attachWaitMs = 20_000;
 const attachPollMs = 250;
 const reportPollMs = 50;
-/** The code of gRPC for a node that has no room for another volume. */
+/** The gRPC code for a node that has reached its volume limit. */
 const resourceExhausted = 8;
 const limitReason = 'VolumeAttachmentLimitExceeded';
 
@@ -49,17 +49,17 @@ export interface CsiVolumesDeps {
   readonly clock: Clock;
   /** Called with `inUse()` when it changed, for the Node's status. */
   readonly onChange: (inUse: readonly string[]) => void;
-  /** Whether the API server has this name of `inUse()`. Absent: nothing detaches volumes. */
+  /** Whether the API server has this entry of `inUse()`. If absent, nothing detaches volumes. */
   readonly isReported?: (name: string) => boolean;
   readonly logger?: Pick<Logger, 'warn'>;
   readonly events: Pick<PodEvents, 'pod'>;
-  /** Ends a pod whose volume this node cannot have, so that its owner makes another one. */
+  /** Fails a pod whose volume cannot be attached to this node, so that its controller replaces it. */
   readonly reject: (pod: Pod, rejection: PodRejection) => void;
 }
 
 /**
- * Volumes of storage drivers: attached by the cluster, then staged once for the node, then published for each pod.
- * What a pod has is read from its folder, so that it is also unmounted after a restart of the kubelet.
+ * CSI volumes: attached by the cluster, staged once per node, then published for each pod. A pod's volumes are read
+ * from its directory, so they are also unmounted after a kubelet restart.
  */
 export class CsiVolumes {
   readonly #deps: CsiVolumesDeps;
@@ -72,12 +72,12 @@ export class CsiVolumes {
     this.#deps = deps;
   }
 
-  /** Finds what an earlier kubelet mounted. */
+  /** Reconstructs the volumes that a previous kubelet mounted. */
   async start(): Promise<void> {
     const { rootDir, logger } = this.#deps;
     for (const uid of await podUids(rootDir))
       for (const { record, file } of await readVolumes(rootDir, uid)) {
-        if (record === undefined) logger?.warn({ file }, 'skipping a CSI volume whose record is damaged');
+        if (record === undefined) logger?.warn({ file }, 'skipping CSI volume with a corrupt record');
         else if (record.volumeLifecycleMode === 'Persistent')
           this.#use(uid, uniqueName(record.driverName, record.volumeHandle));
       }
@@ -104,7 +104,7 @@ export class CsiVolumes {
     const { drivers, objects, mounter, rootDir } = this.#deps;
     const folder = this.#directoryOf(podUid(pod), source);
     const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(folder, 'mount');
-    // A running pod keeps its volume while the driver is away, or has not registered with this kubelet yet.
+    // A running pod keeps its volume while the driver is down or has not registered yet.
     const isMounted = (await mounter.below(target)).includes(target);
     if (drivers.get(source.driver) === undefined && isMounted) {
       this.#remember(pod, { source, target });
@@ -134,7 +134,7 @@ export class CsiVolumes {
     return target;
   }
 
-  /** Expands volumes whose claims have grown; publishes those again whose driver asks for it. Returns the errors. */
+  /** Expands volumes whose claims have grown, and republishes those whose driver requires it. Returns the errors. */
   async refresh(pod: Pod): Promise<readonly string[]> {
     const outcomes = await Promise.all(
       [...(this.#mounted.get(podUid(pod))?.values() ?? [])].map(async (mounted) =>
@@ -166,8 +166,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Unpublishes all volumes of the pod; those that no other pod on the node has are unstaged. One that cannot be released
-   * does not keep the others: another node may wait for them. Rejects at the end with the first failure.
+   * Unpublishes all volumes of the pod, and unstages those that no other pod on the node uses. One failure does not
+   * block the other volumes, since another node may be waiting for them. Rejects at the end with the first failure.
    */
   async tearDown(uid: string): Promise<void> {
     const problems: unknown[] = [];
@@ -188,10 +188,10 @@ export class CsiVolumes {
     const staging = this.#stagingOf(driverName, volumeHandle);
     await this.#turns.take(staging, async () => {
       const isMounted = (await mounter.below(target)).length > 0 || (await mounter.below(staging)).length > 0;
-      // After a reboot nothing is mounted: a driver that does not come back must not keep the pod.
+      // Nothing is mounted after a reboot, so a driver that never comes back must not block the pod.
       const driver = isMounted ? drivers.need(driverName) : drivers.get(driverName);
       await driver?.unpublish(volumeHandle, target);
-      // A device is a file in a folder of its volume.
+      // A block device is a file in the volume's directory.
       await rm(target, { force: true }).catch(async () => removeEmptyDirectory(target));
       if (path.dirname(target) !== folder) await removeIfEmpty(path.dirname(target));
       const isLast = record.volumeLifecycleMode !== 'Ephemeral' && !(await this.#isUsedElsewhere(record, folder));
@@ -206,8 +206,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Rebuilds a damaged record from the PersistentVolume. Returns undefined if that is gone and nothing is mounted, as
-   * after the power loss that damaged the record.
+   * Rebuilds a corrupt record from the PersistentVolume. Returns undefined if that is gone and nothing is mounted, as
+   * after the power loss that corrupted the record.
    */
   async #recover({ folder, target, file }: FoundVolume): Promise<DriverVolume | undefined> {
     const { objects, mounter } = this.#deps;
@@ -218,7 +218,7 @@ export class CsiVolumes {
     if (csi !== undefined)
       return { driverName: csi.driver, volumeHandle: csi.volumeHandle, volumeLifecycleMode: 'Persistent' };
     if (!isMounted) return undefined;
-    throw new KubeletError('volume', `${file} is damaged, so the volume's driver is unknown; unmount ${target}`);
+    throw new KubeletError('volume', `${file} is corrupt, so the volume's driver is unknown; unmount ${target}`);
   }
 
   async #isUsedElsewhere({ driverName, volumeHandle }: DriverVolume, privateDirectory: string): Promise<boolean> {
@@ -252,7 +252,7 @@ export class CsiVolumes {
     if (!isInline && this.#use(uid, uniqueName(driver, handle))) this.#deps.onChange(this.inUse());
   }
 
-  /** Written before the volume is mounted: a kubelet that ends in between can unmount it. */
+  /** Written before mounting, so that the volume can be unmounted if the kubelet exits in between. */
   async #record(source: CsiSource, file: string): Promise<void> {
     const record: VolumeRecord = {
       specVolID: source.name,
@@ -293,7 +293,7 @@ export class CsiVolumes {
     }
     for (;;) {
       const attachment = await objects.attachment(name);
-      // It may still be `attached` while the driver takes the volume away from an earlier pod.
+      // It may still be `attached` while the driver detaches it from an earlier pod.
       const isGoing = attachment?.metadata.deletionTimestamp !== undefined;
       const status = isGoing ? undefined : attachment?.status;
       if (status?.attached === true) return status.attachmentMetadata ?? {};
@@ -368,7 +368,7 @@ export class CsiVolumes {
     });
   }
 
-  /** Returns the tokens that the driver wants, to act as the pod. */
+  /** Returns the service account tokens that the driver requests. */
   async #tokens(pod: Pod, known: CSIDriver | undefined): Promise<Readonly<Record<string, string>>> {
     const requests = known?.spec.tokenRequests ?? [];
     if (requests.length === 0) return {};

@@ -7,7 +7,7 @@ import type { ClusterObjects } from '../../cluster/cluster-objects.ts';
 
 const resizeConditions = ['Resizing', 'FileSystemResizePending', 'ControllerResizeError', 'NodeResizeError'];
 
-/** What became of an expansion. */
+/** The result of an expansion. */
 export interface Expansion {
   readonly isDone: boolean;
   /** How large the volume is on this node, as a quantity. */
@@ -15,10 +15,10 @@ export interface Expansion {
 }
 
 /**
- * Expands the file system of a claim whose volume was made larger than the claim's status says, then corrects the
- * status. Several nodes can have a volume: the others find the status correct, and the volume larger than the size that
- * they know. A refusal of the driver is written into the status: when it says that the size is
- * impossible, nothing is tried again until the volume's controller has taken the claim back to a smaller one.
+ * Expands the file system of a volume that is larger than its PVC's status shows, then updates the status. If several
+ * nodes use the volume, the others find the status up to date and the volume larger than the size that they know.
+ * Driver errors are written to the status. If the size is infeasible, nothing is retried until the resize controller
+ * has rolled the claim back to a smaller size.
  */
 export async function expandClaim(
   objects: ClusterObjects,
@@ -43,7 +43,7 @@ export async function expandClaim(
     return { isDone: true, size: storage };
   }
   const stage = claim.status.allocatedResourceStatuses?.['storage'];
-  // Otherwise the controller is not done, or has to choose another size. Older ones do not record it.
+  // Otherwise the controller has not finished, or must choose another size. Older controllers do not record this.
   if (stage !== undefined && stage !== 'NodeResizePending' && stage !== 'NodeResizeInProgress') return unchanged;
   if (stage === 'NodeResizePending') claim = await objects.setClaimStatus(withStage(claim, 'NodeResizeInProgress'));
   try {
@@ -74,7 +74,7 @@ export async function expandClaim(
   return { isDone: true, size: storage };
 }
 
-/** The driver's final refusals. After other errors the call may still have an effect. */
+/** Classifies final driver errors. After any other error, the call may still take effect. */
 function rejectionOf(err: unknown): 'infeasible' | 'in use' | 'failed' | undefined {
   if (!(err instanceof CriError)) return undefined;
   switch (err.code) {

@@ -9,17 +9,14 @@ import type { CsiDriver } from './csi-driver.ts';
 
 export const recordFile = 'vol_data.json';
 
-/**
- * Upstream's file beside the folder of a staged volume, with upstream's keys and whether the driver has answered with
- * success.
- */
+/** Upstream's record file next to a staging directory, with upstream's keys plus whether staging succeeded. */
 interface StagingRecord {
   readonly driverName: string;
   readonly volumeHandle: string;
   readonly isStaged?: 'true';
 }
 
-/** A driver that gives another code may be at work still, or may have finished. */
+/** After any other code, the operation may still be running or may have succeeded. */
 const finalCodes: ReadonlySet<string> = new Set<CriError['code']>([
   'notFound',
   'unimplemented',
@@ -30,8 +27,8 @@ const finalCodes: ReadonlySet<string> = new Set<CriError['code']>([
 ]);
 
 /**
- * Has the driver stage a volume for this node. By the record, `unstageVolume` of this or a later kubelet sees that the
- * driver may have it. After a refusal it has nothing, unless it had staged the volume for another pod before.
+ * Stages a volume on this node. The record tells `unstageVolume`, even after a restart, that the volume may be staged.
+ * After a final error it is not, unless it was already staged for another pod.
  */
 export async function stageVolume(
   driverName: string,
@@ -54,7 +51,7 @@ export async function stageVolume(
   if (known?.isStaged === undefined) await replaceFile(file, JSON.stringify(record));
 }
 
-/** Has the driver give back what it may have staged. Without a driver, after a reboot, only the folders go. */
+/** Unstages a volume that may be staged. Without a driver, as after a reboot, only removes the directories. */
 export async function unstageVolume(driver: CsiDriver | undefined, handle: string, directory: string): Promise<void> {
   const file = path.join(path.dirname(directory), recordFile);
   if (driver !== undefined && (await readRecord(file)) !== undefined) await driver.unstage(handle, directory);
@@ -74,12 +71,12 @@ async function readRecord(file: string): Promise<Pick<StagingRecord, 'isStaged'>
   try {
     return (JSON.parse(text) as StagingRecord | null) ?? {};
   } catch {
-    // Earlier kubelets wrote it in place. The driver may have the volume.
+    // Earlier versions did not write the record atomically, so assume that the volume is staged.
     return { isStaged: 'true' };
   }
 }
 
-/** Never removes content: what is still in the folder may be mounted. */
+/** Never removes contents, which may still be mounted. */
 export async function removeEmptyDirectory(directory: string): Promise<void> {
   await rmdir(directory).catch((err: unknown) => {
     if (!isNotFound(err)) throw err;

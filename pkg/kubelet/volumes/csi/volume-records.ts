@@ -7,7 +7,7 @@ import { recordFile } from './staging.ts';
 
 export const csiPlugin = 'kubernetes.io~csi';
 
-/** What is needed to unmount a volume later, also by another kubelet: upstream's file, with upstream's keys. */
+/** The data needed to unmount a volume later, in upstream's file format. */
 export interface VolumeRecord {
   readonly specVolID: string;
   readonly volumeHandle: string;
@@ -20,7 +20,7 @@ export interface VolumeRecord {
 /** A CSI volume in a pod's directory. */
 export interface FoundVolume {
   readonly file: string;
-  /** Undefined if the file is damaged. */
+  /** Undefined if the file is corrupt. */
   readonly record: VolumeRecord | undefined;
   /** The pod's directory for the volume; a link for a block volume. */
   readonly folder: string;
@@ -50,7 +50,7 @@ export async function readVolumes(rootDir: string, uid: string): Promise<readonl
     for (const name of await entriesIn(parent)) {
       const folder = path.join(parent, name);
       const device = kind === 'volumes' ? undefined : ({ rootDir, uid, plugin: 'csi', name } as const);
-      // Earlier versions of this kubelet had a directory with the record in the place of a block volume's link.
+      // Earlier versions had a directory with the record instead of a block volume's link.
       const files = [
         ...(device === undefined ? [] : [driverDeviceRecord(rootDir, name)]),
         path.join(folder, recordFile),
