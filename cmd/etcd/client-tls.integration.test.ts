@@ -163,7 +163,7 @@ const key = Buffer.from('k');
     rmSync(ca.directory, { recursive: true });
   });
 
-  test('refuses revoked certificates, those for another name, and old versions of TLS', async () => {
+  test('rejects revoked certificates, certificates for another name, and old TLS versions', async () => {
     await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
     await expect(callOnce(server, ca, 'revoked', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
     await expect(callOnce(server, ca, 'stranger', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();

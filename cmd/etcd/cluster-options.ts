@@ -25,27 +25,27 @@ export const clusterOptions: readonly OptionRow[] = [
     name: 'initial-cluster-token',
     type: 'string',
     default: 'etcd-cluster',
-    prose: 'Part of the ids, so that clusters with equal URLs do not mix.',
+    prose: 'Initial cluster token. It is part of the IDs, so that clusters with the same URLs do not mix.',
   },
   {
     name: 'restored-bump-revision',
     type: 'int',
     default: '0',
     prose:
-      "Unless 0, a restored store continues after every revision that clients can have seen, also when the same snapshot is restored repeatedly: at least this number is added, and more as time goes by. Earlier revisions are compacted, as with etcdutl's --bump-revision and --mark-compacted. Must be the same for all members. Not in upstream's etcd.",
+      "Coxswain only: if nonzero, a restored cluster continues after every revision that clients may have seen, even if the same snapshot is restored repeatedly. At least this number is added, and more as time passes. Earlier revisions are compacted, as with etcdutl's --bump-revision and --mark-compacted. Must be the same on all members.",
   },
   {
     name: 'strict-reconfig-check',
     type: 'bool',
     default: 'true',
-    prose: 'Refuse membership changes that could lose the quorum.',
+    prose: 'Reject membership changes that could cause quorum loss.',
   },
   { name: 'max-learners', type: 'int', prose: 'Maximum number of learners.' },
   {
     name: 'experimental-max-learners',
     type: 'int',
     default: '1',
-    prose: 'Former name of the flag without "experimental-".',
+    prose: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'force-new-cluster',
@@ -69,7 +69,7 @@ export const clusterOptions: readonly OptionRow[] = [
     name: 'experimental-corrupt-check-time',
     type: 'duration',
     default: '0s',
-    prose: 'Former name of the flag without "experimental-".',
+    prose: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'experimental-compact-hash-check-enabled',
@@ -83,7 +83,7 @@ export const clusterOptions: readonly OptionRow[] = [
     name: 'experimental-compact-hash-check-time',
     type: 'duration',
     default: '1m',
-    prose: 'Former name of the flag without "experimental-".',
+    prose: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'peer-cert-allowed-cn',

@@ -39,19 +39,19 @@ describe('flags', () => {
       preVote: false,
     });
   });
-  test('without effect are reported, and unsupported ones that matter are refused', () => {
+  test('without effect are reported, and unsupported ones that matter are rejected', () => {
     expect(configOf(['--max-wals=9', '--experimental-enable-lease-checkpoint']).warnings).toEqual([
-      '--max-wals is ignored: the log is kept as far as the oldest snapshot needs it',
+      '--max-wals is ignored: the WAL is kept back to the oldest snapshot',
       '--experimental-enable-lease-checkpoint is ignored: leases longer than five minutes are always checkpointed',
     ]);
     expect(() => configOf(['--auto-tls'])).toThrow('--auto-tls=true is not supported: give --cert-file and --key-file');
-    expect(() => configOf(['--enable-v2'])).toThrow('--enable-v2=true is not supported: there is no v2 store');
+    expect(() => configOf(['--enable-v2'])).toThrow('--enable-v2=true is not supported: the v2 store is not supported');
   });
   test.each([
     [[], { tickMs: 100, heartbeatTicks: 1, electionTicks: 10 }],
     [['--heartbeat-interval=600', '--election-timeout=3000'], { tickMs: 300, heartbeatTicks: 2, electionTicks: 10 }],
     [['--heartbeat-interval=700', '--election-timeout=4200'], { heartbeatTicks: 3, electionTicks: 18 }],
-  ])('%j leave short ticks, since the first election waits for a few', (argv, times) => {
+  ])('%j keep ticks short, since the first election waits for a few', (argv, times) => {
     expect(configOf(argv).config).toMatchObject(times);
   });
   test.each([
@@ -65,7 +65,7 @@ describe('flags', () => {
     [['--auto-compaction-retention=-5h'], '--auto-compaction-retention must not be negative'],
     [['--auto-compaction-mode=revision', '--auto-compaction-retention=-5'], 'must not be negative'],
     [['--election-timeout=300'], '--election-timeout must be at least 5 times'],
-  ])('%j are refused with the reason', (argv, message) => {
+  ])('%j are rejected with the reason', (argv, message) => {
     expect(() => configOf(argv)).toThrow(message);
   });
 });
@@ -124,10 +124,10 @@ describe('a configuration file', () => {
       clientTls: { certFile: '/c', clientCertAuth: true },
       client: { keepaliveIntervalMs: 5000 },
     });
-    expect(warnings).toEqual(['flags besides --config-file are ignored: max-txn-ops']);
+    expect(warnings).toEqual(['flags other than --config-file are ignored: max-txn-ops']);
   });
   test('reports errors', () => {
-    expect(() => configOf([write('nope: 1')])).toThrow('has "nope", which is no setting');
+    expect(() => configOf([write('nope: 1')])).toThrow('has the unknown setting "nope"');
     expect(() => configOf([write('a: [')])).toThrow('cannot be read as YAML');
     expect(() => configOf(['--config-file=/none/at/all'])).toThrow('cannot be read');
   });

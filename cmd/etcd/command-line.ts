@@ -63,7 +63,7 @@ export function gatherFlags(
       warnings:
         given.size > 1
           ? [
-              `flags besides --config-file are ignored: ${[...given].filter((name) => name !== 'config-file').join(', ')}`,
+              `flags other than --config-file are ignored: ${[...given].filter((name) => name !== 'config-file').join(', ')}`,
             ]
           : [],
     };
@@ -94,7 +94,7 @@ function flagsOfFile(file: string, names: ReadonlyMap<string, OptionRow>): strin
     throw new OptionError(`--config-file: ${file} cannot be read as YAML (${(cause as Error).message})`, { cause });
   }
   if (typeof content !== 'object' || content === null || Array.isArray(content))
-    throw new OptionError(`--config-file: ${file} holds no settings`);
+    throw new OptionError(`--config-file: ${file} contains no settings`);
   return Object.entries(content as Record<string, unknown>).flatMap(([key, value]) => {
     const section = sections[key];
     if (section === undefined) return flagOf(file, key, value, names);
@@ -106,7 +106,7 @@ function flagsOfFile(file: string, names: ReadonlyMap<string, OptionRow>): strin
 
 function flagOf(file: string, name: string, value: unknown, names: ReadonlyMap<string, OptionRow>): string[] {
   const row = names.get(name);
-  if (row === undefined) throw new OptionError(`--config-file: ${file} has "${name}", which is no setting`);
+  if (row === undefined) throw new OptionError(`--config-file: ${file} has the unknown setting "${name}"`);
   if (value === null || value === undefined) return [];
   if (Array.isArray(value)) return [`--${name}=${value.join(',')}`];
   if (typeof value === 'object')

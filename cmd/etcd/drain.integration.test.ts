@@ -1,10 +1,10 @@
 import { eventually, TestClient, TestCluster } from './test-cluster.ts';
 
 /**
- * A rolling restart under load: each accepted request gets a response, and refused ones get an error that makes clients
- * use another member.
+ * A rolling restart under load. Each accepted request gets a response, and rejected ones get an error that makes
+ * clients use another member.
  */
-test('a member completes its present requests before it stops', async () => {
+test('a member completes its pending requests before it stops', async () => {
   const cluster = await TestCluster.create();
   const clients: TestClient[] = [];
   try {

@@ -115,7 +115,7 @@ for (const tools of [tools34, tools35])
               env: environment,
               stdio: ['ignore', 'pipe', 'ignore'],
             });
-            // Interrupted before it knows that it leads, it would leave its key to the end of the lease.
+            // If it is interrupted before it learns that it leads, its key stays until the lease expires.
             const knows = new Promise((resolve) => {
               leader.stdout.once('data', resolve);
             });

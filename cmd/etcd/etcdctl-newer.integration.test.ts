@@ -101,7 +101,7 @@ import { tools35 } from './test-tools.ts';
     ],
     ['a range', ['watch', 'w1', 'w3', '--rev=FROM'], '', ['DELETE'], 1],
   ] as const)('watch: %s', async (_, args, input, marks, linesMin) => {
-    // etcdctl writes an event in several pieces: only when both outputs agree is it known that both are whole.
+    // etcdctl writes an event in several pieces, so the outputs are known to be complete only when they agree.
     const watches = await both(async (server) => {
       const started = await runEtcdctl(tools35, server, ['put', 'w0', 'begin', '-w', 'json']);
       const from =

@@ -166,7 +166,7 @@ export const httpRequests: readonly HttpStep[] = [
 export const absentMetrics: readonly (readonly [names: RegExp, why: string])[] = [
   [
     /^go_|^promhttp_|^process_network_|^process_virtual_memory_max_bytes$/,
-    "figures of the Go runtime and its metrics library; Node's are nodejs_* and process_*",
+    "metrics of the Go runtime and its client library; Node's are nodejs_* and process_*",
   ],
   [/^etcd_grpc_proxy_/, 'there is no proxy'],
   [/^etcd_debugging_store_/, 'there is no v2 store'],
@@ -180,7 +180,7 @@ export const absentMetrics: readonly (readonly [names: RegExp, why: string])[] =
   ],
   [
     /^etcd_debugging_mvcc_pending_events_total$/,
-    'events wait nowhere: a watcher that is behind reads them from the store, and slow_watcher_total counts such watchers',
+    'events are never queued: a lagging watcher reads them from the store, and slow_watcher_total counts such watchers',
   ],
   [/^etcd_debugging_lease_ttl_total$/, 'lease_granted_total counts leases; their lengths are not kept'],
   [
@@ -190,7 +190,7 @@ export const absentMetrics: readonly (readonly [names: RegExp, why: string])[] =
   [/^etcd_disk_wal_write_/, 'a batch of the log is written and synced in one step: wal_fsync_duration_seconds'],
   [
     /^etcd_server_(apply_duration_seconds|slow_apply_total)$/,
-    'applying an entry takes microseconds, and a clock around it would take as long',
+    'applying an entry takes microseconds, and timing it would take as long',
   ],
   [
     /^etcd_server_heartbeat_send_failures_total$/,
@@ -198,6 +198,6 @@ export const absentMetrics: readonly (readonly [names: RegExp, why: string])[] =
   ],
   [
     /^etcd_network_(peer_received_failures|known_peers|active_peers|disconnected_peers|snapshot)/,
-    'connections between members are of another kind; peer_* count what goes over them',
+    'peer connections use a different protocol; the peer_* metrics count their traffic',
   ],
 ];

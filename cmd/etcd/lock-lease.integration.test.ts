@@ -15,15 +15,12 @@ async function post(route: string, body: object): Promise<Readonly<Record<string
 }
 const grant = async (seconds: number): Promise<string> => (await post('lease/grant', { TTL: seconds }))['ID'] ?? '';
 
-test.each(['lock/lock', 'election/campaign'])(
-  '%s: who waits and lets its lease end has lost its place',
-  async (route) => {
-    const name = Buffer.from(route).toString('base64');
-    const [first, second] = [await grant(600), await grant(1)];
-    await post(route, { name, lease: first });
-    const waiting = post(route, { name, lease: second });
-    while ((await post('lease/timetolive', { ID: second }))['TTL'] !== '-1');
-    await post('lease/revoke', { ID: first });
-    expect(await waiting).toMatchObject({ message: expect.stringContaining('session is expired') });
-  },
-);
+test.each(['lock/lock', 'election/campaign'])('%s: a waiter whose lease expires loses its place', async (route) => {
+  const name = Buffer.from(route).toString('base64');
+  const [first, second] = [await grant(600), await grant(1)];
+  await post(route, { name, lease: first });
+  const waiting = post(route, { name, lease: second });
+  while ((await post('lease/timetolive', { ID: second }))['TTL'] !== '-1');
+  await post('lease/revoke', { ID: first });
+  expect(await waiting).toMatchObject({ message: expect.stringContaining('session is expired') });
+});

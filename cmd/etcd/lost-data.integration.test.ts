@@ -5,8 +5,8 @@ import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34 } from './test-tools.ts';
 
 /**
- * A member whose data is damaged, missing or not mounted must fail with the reason, and never begin anew or vote as if
- * it had it.
+ * A member whose data is corrupt, missing or not mounted must fail with the reason. It must never start empty, or vote
+ * as if it had its data.
  */
 const testMaxMs = 240_000;
 let cluster: TestCluster;
@@ -26,7 +26,7 @@ function ctl(members: readonly TestMember[], ...args: readonly string[]): string
   if (status !== 0) throw new Error(`etcdctl ${args.join(' ')}: ${stderr}`);
   return stdout;
 }
-/** Waits until the member has ended, and returns the last line of its log. */
+/** Waits until the member has exited, and returns the last line of its log. */
 async function rejection(member: TestMember): Promise<string> {
   const child = member.process;
   if (child !== undefined && child.exitCode === null && child.signalCode === null)
@@ -62,7 +62,7 @@ describeReal('a single member', () => {
   );
 
   test(
-    'which began from a restored directory above its own, and whose log is damaged or gone',
+    'which started from a restored parent directory, and whose log is corrupt or gone',
     async () => {
       const [e1] = cluster.members.splice(0, 3) as [TestMember];
       cluster.members.push(e1);
@@ -96,7 +96,7 @@ describeReal('a single member', () => {
 
 describeReal('a voter that lost its disk', () => {
   test(
-    'is not taken back under its old id, neither by a minority nor by a majority, and is replaced as it says',
+    'is not readmitted under its old ID by a minority or a majority, and can be replaced as its error describes',
     async () => {
       const [e1, e2, e3] = cluster.members as [TestMember, TestMember, TestMember];
       cluster.startAll();
@@ -109,7 +109,7 @@ describeReal('a voter that lost its disk', () => {
       await Promise.all([e1, e2].map((member) => cluster.end(member, 'SIGKILL')));
       rmSync(path.join(cluster.directory, 'e2'), { recursive: true });
 
-      // Only e3 answers, and it does not know the key. It may have been killed before it listened.
+      // Only e3 responds, and it does not have the key. It may have been killed before it started listening.
       const listened = (): number => cluster.log(e3).split('listening for clients').length;
       const before = listened();
       cluster.start(e3);
@@ -145,7 +145,7 @@ describeReal('a voter that lost its disk', () => {
 
 describeReal('a directory that another process uses', () => {
   test(
-    'a replacement that starts before its predecessor has ended waits for it, and has all of its writes',
+    'a replacement that starts before its predecessor has exited waits for it, and has all of its writes',
     async () => {
       const [e1, successor] = cluster.members.splice(0, 3) as [TestMember, TestMember];
       cluster.members.push(e1);
@@ -196,7 +196,7 @@ describeReal('a directory that another process uses', () => {
         await gone;
       }
       await eventually(() => {
-        expect(cluster.log(e1)).toContain('converted the data directory of another etcd');
+        expect(cluster.log(e1)).toContain('converted an upstream etcd data directory');
         return Promise.resolve();
       });
       expect(await eventually(() => Promise.resolve(ctl([e1], 'get', 'k')))).toContain('meanwhile');

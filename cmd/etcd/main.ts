@@ -26,7 +26,7 @@ function settingsOf(argv: readonly string[]): Settings {
       name: 'etcd',
       version: etcdVersion,
       prose:
-        'One member of the store: keys with history, watches and leases, replicated by Raft. Every flag has a variable ETCD_NAME_OF_FLAG.',
+        'Run one etcd member: a Raft-replicated key-value store with history, watches and leases. Every flag can also be set as ETCD_NAME_OF_FLAG.',
       rows: etcdOptions,
     },
     line.argv,
@@ -54,7 +54,7 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
   const { options, config, warnings } = settings;
   const logger = createLogger('etcd', options.string('log-level') as LogLevel);
-  for (const warning of warnings) logger.warn({ warning }, 'a setting has no effect');
+  for (const warning of warnings) logger.warn({ warning }, 'ignoring a setting that has no effect');
   // Opening the data directory may also throw an OptionError, when the flags contradict it.
   await runMain(logger, (signal) =>
     new EtcdMember(config, { clock: new SystemClock(), random: new SystemRandom(), logger }).run(signal),

@@ -63,7 +63,7 @@ describe('membership changes', () => {
   });
   afterAll(() => cluster.destroy());
 
-  test('refuses a new member while another is down', async () => {
+  test('rejects a new member while another is down', async () => {
     await cluster.end(e3, 'SIGKILL');
     await expect(call(e1, 'Cluster', 'MemberAdd', { peerURLs: ['http://127.0.0.1:1'] })).rejects.toThrow(
       '14 UNAVAILABLE: etcdserver: unhealthy cluster',
@@ -183,7 +183,7 @@ describe('membership changes', () => {
 
 describe('flags that the data directory contradicts', () => {
   test.each([
-    [['--force-new-cluster'], "--force-new-cluster makes a cluster from this member's data"],
+    [['--force-new-cluster'], '--force-new-cluster requires existing data'],
     [['--initial-cluster', 'other=http://127.0.0.1:1'], '--initial-cluster has no member "e1"'],
     [['--initial-cluster', 'e1=http://127.0.0.1:1'], '--initial-cluster gives http://127.0.0.1:1 for "e1"'],
     [['--peer-cert-allowed-cn', 'm'], '--peer-cert-allowed-cn needs --peer-client-cert-auth'],

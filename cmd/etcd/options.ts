@@ -16,7 +16,7 @@ export const etcdOptions: readonly OptionRow[] = [
     name: 'config-file',
     group: 'Member',
     type: 'string',
-    prose: 'YAML file with all settings; flags and variables besides it are ignored.',
+    prose: 'YAML file with all settings. If it is set, other flags and environment variables are ignored.',
   },
   ...grouped('Member', [
     {
@@ -25,35 +25,35 @@ export const etcdOptions: readonly OptionRow[] = [
       default: 'default',
       prose: 'Name of this member; one of the names in --initial-cluster.',
     },
-    { name: 'data-dir', type: 'string', prose: 'Directory of the log and the snapshots; NAME.etcd when not given.' },
+    { name: 'data-dir', type: 'string', prose: 'Directory for the WAL and snapshots. Defaults to NAME.etcd.' },
     {
       name: 'wal-dir',
       type: 'string',
-      prose: 'Directory of the log alone, such as on a faster disk; in the data directory when not given.',
+      prose: 'Dedicated directory for the WAL, for example on a faster disk. Defaults to the data directory.',
     },
     {
       name: 'unsafe-no-fsync',
       type: 'bool',
       default: 'false',
-      prose: 'Do not wait for the disk. For tests: a loss of power can lose or corrupt the data.',
+      prose: 'Disable fsync. For tests only: a power loss can lose or corrupt data.',
     },
     {
       name: 'listen-client-urls',
       type: 'list',
       default: 'http://localhost:2379',
-      prose: 'URLs to serve clients at, with gRPC and HTTP.',
+      prose: 'URLs to listen on for gRPC and HTTP clients.',
     },
     {
       name: 'advertise-client-urls',
       type: 'list',
       default: 'http://localhost:2379',
-      prose: 'Client URLs that the member list shows.',
+      prose: 'Client URLs to advertise in the member list.',
     },
     {
       name: 'listen-peer-urls',
       type: 'list',
       default: 'http://localhost:2380',
-      prose: 'URLs to serve the other members at.',
+      prose: 'URLs to listen on for peer traffic.',
     },
     {
       name: 'listen-metrics-urls',
@@ -68,14 +68,14 @@ export const etcdOptions: readonly OptionRow[] = [
       group: 'Security',
       type: 'bool',
       default: 'false',
-      prose: 'Serve only clients with a certificate of --trusted-ca-file.',
+      prose: 'Require client certificates signed by --trusted-ca-file.',
     },
-    { name: 'trusted-ca-file', group: 'Security', type: 'string', prose: 'Authority of client certificates.' },
+    { name: 'trusted-ca-file', group: 'Security', type: 'string', prose: 'CA file for verifying client certificates.' },
     {
       name: 'peer-cert-file',
       group: 'Security',
       type: 'string',
-      prose: 'Certificate for connections with other members, as server and as client.',
+      prose: 'Certificate for peer connections, used for both server and client.',
     },
     { name: 'peer-key-file', group: 'Security', type: 'string', prose: 'Its key.' },
     {
@@ -83,19 +83,20 @@ export const etcdOptions: readonly OptionRow[] = [
       group: 'Security',
       type: 'bool',
       default: 'false',
-      prose: 'Accept only members with a certificate of --peer-trusted-ca-file.',
+      prose: 'Require peer certificates signed by --peer-trusted-ca-file.',
     },
     {
       name: 'peer-trusted-ca-file',
       group: 'Security',
       type: 'string',
-      prose: "Authority of the members' certificates.",
+      prose: 'CA file for verifying peer certificates.',
     },
     {
       name: 'snapshot-count',
       type: 'int',
       default: '10000',
-      prose: 'Least number of log entries between two snapshots; a start replays those since the last one.',
+      prose:
+        'Minimum number of log entries between snapshots. Entries since the last snapshot are replayed at startup.',
     },
     {
       name: 'experimental-snapshot-catchup-entries',
@@ -115,15 +116,20 @@ export const etcdOptions: readonly OptionRow[] = [
       default: '1000',
       prose: 'Milliseconds without a leader before an election.',
     },
-    { name: 'pre-vote', type: 'bool', default: 'true', prose: 'Ask before an election whether it could be won.' },
-    { name: 'max-txn-ops', type: 'int', default: '128', prose: 'Operations in one transaction.' },
-    { name: 'max-request-bytes', type: 'int', default: '1572864', prose: 'Bytes of one request.' },
+    {
+      name: 'pre-vote',
+      type: 'bool',
+      default: 'true',
+      prose: 'Run a pre-vote before each election, to avoid disrupting the cluster.',
+    },
+    { name: 'max-txn-ops', type: 'int', default: '128', prose: 'Maximum number of operations in one transaction.' },
+    { name: 'max-request-bytes', type: 'int', default: '1572864', prose: 'Maximum size of one request in bytes.' },
     {
       name: 'quota-backend-bytes',
       type: 'int',
       default: '0',
       prose:
-        'Limit for the estimated size of a snapshot in bytes, past versions included, beyond which puts are refused; 0 is 2 GiB, a negative value disables it.',
+        'Reject puts when the estimated snapshot size, including history, exceeds this many bytes. 0 means 2 GiB, and a negative value disables the quota.',
     },
     {
       name: 'auto-compaction-mode',
@@ -148,12 +154,12 @@ export const etcdOptions: readonly OptionRow[] = [
     {
       name: 'snapshot-catchup-entries',
       type: 'int',
-      prose: 'Present name of --experimental-snapshot-catchup-entries.',
+      prose: 'Current name of --experimental-snapshot-catchup-entries.',
     },
     {
       name: 'watch-progress-notify-interval',
       type: 'duration',
-      prose: 'Present name of --experimental-watch-progress-notify-interval.',
+      prose: 'Current name of --experimental-watch-progress-notify-interval.',
     },
     { name: 'log-level', group: 'Logging', type: 'string', default: 'info', prose: 'debug, info, warn or error.' },
   ]),

@@ -16,7 +16,7 @@ import type { TestServer } from './test-servers.ts';
 type Request = Pick<PermissionStep, 'service' | 'method' | 'request'>;
 type Ask = (server: TestServer, request: Request, token: string) => Promise<string>;
 
-/** A request without a response counts as neither served nor refused. */
+/** A request without a response counts as neither served nor rejected. */
 const timeoutMs = 5000;
 
 /** Resolves with the text of the first response or of the error. */

@@ -1,6 +1,6 @@
 /**
- * What etcd does with a request while auth is enabled: serves it, or refuses it because there is no user or because the
- * user lacks a permission. Errors that have nothing to do with permissions count as served.
+ * How etcd handles a request while auth is enabled: it serves it, or rejects it because there is no user or the user
+ * lacks a permission. Errors unrelated to permissions count as served.
  */
 export type PermissionOutcome = 'served' | 'no user' | 'denied' | 'unknown';
 

@@ -7,7 +7,10 @@ import type { RangeResponse } from '../../pkg/generated/grpc/etcd.ts';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
 import { eventually, TestClient, TestCluster, type TestMember } from './test-cluster.ts';
 
-/** What released versions stored opens whole in this one: their snapshots, and the data of a member that lost its power. */
+/**
+ * This version must open everything that released versions stored: their snapshots, and the data of a member after a
+ * power loss.
+ */
 const testMaxMs = 120_000;
 const stores = path.resolve(__dirname, '../../test/recorded/stores');
 let cluster: TestCluster;

@@ -11,8 +11,8 @@ import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34 } from './test-tools.ts';
 
 /**
- * The same snapshot is restored again and again while an API server's storage runs on. It must never keep a state that it
- * had seen in between, so every restore has to begin after all revisions of the one before.
+ * Restores the same snapshot repeatedly under a running API server storage layer. It must never keep state from in
+ * between, so every restore must start after all revisions of the previous one.
  */
 const testMaxMs = 300_000;
 const bump = ['--restored-bump-revision', '1000000000'];
@@ -117,7 +117,7 @@ async function endOfWatch(storage: Storage, revision: number): Promise<unknown> 
       expect(await watching).toBe('compacted');
       expect(() => ctl([first], 'get', 'k', `--rev=${seen}`)).toThrow('has been compacted');
 
-      // A member that begins later comes to the same revisions.
+      // A member that starts later reaches the same revisions.
       start(directory, [third]);
       const held = await eventually(() => {
         const hashes = ctl(members, 'endpoint', 'hashkv', `--rev=${next}`).trim().split('\n');

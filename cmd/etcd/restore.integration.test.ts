@@ -6,8 +6,8 @@ import { eventually, TestCluster, type TestMember } from './test-cluster.ts';
 import { tools34, tools35 } from './test-tools.ts';
 
 /**
- * The usual procedure of courses: `etcdctl snapshot restore --data-dir=NEW`, then members whose directories are below
- * NEW. Our members must all start with the restored data or report an error, but never start empty.
+ * The procedure that tutorials teach: `etcdctl snapshot restore --data-dir=NEW`, then members whose directories are
+ * under NEW. Members must start with the restored data or report an error, but never start empty.
  */
 /** Long, because many processes start at once. */
 const leaderTimeoutMs = 90_000;
@@ -84,7 +84,7 @@ beforeAll(async () => {
   mkdirSync(path.dirname(snapshot));
   start(path.join(cluster.directory, 'first'));
   await eventually(() => Promise.resolve(ctl(cluster.members, 'put', 'k1', 'one')), leaderTimeoutMs);
-  // A member whose name the others do not have has not run, as far as they know.
+  // Until a member has published its name, the others assume that it has not run.
   await eventually(() => {
     expect(ctl(cluster.members, 'member', 'list').match(/, started, /g)).toHaveLength(3);
     return Promise.resolve();
@@ -106,7 +106,7 @@ const restorers: readonly (readonly [string, () => readonly string[]])[] = [
 const describeReal = tools34.present ? describe : describe.skip;
 describeReal('restored as it is taught', () => {
   test.each(restorers)(
-    'restored once by %s into the parent folder: all three members start with the data',
+    'restored once by %s into the parent directory: all three members start with the data',
     async (name, command) => {
       const directory = path.join(cluster.directory, `above-${name.replace(/\W/g, '-')}`);
       const [executable = '', ...first] = command();
@@ -205,11 +205,11 @@ describeReal('never empty where there was data', () => {
       );
       start(directory, [e2()]);
       expect(await rejection(e2())).toMatch(
-        /e2 is empty, but \S+\/e1 holds data that was restored from a snapshot: restore the same snapshot for "e2" too, or only once, into \S+, from which all members begin$/,
+        /e2 is empty, but \S+\/e1 contains data that was restored from a snapshot: restore the same snapshot for "e2" too, or restore it once into \S+ for all members$/,
       );
       start(directory, [e1()]);
       await eventually(() => {
-        expect(cluster.log(e1())).toContain('converted the data directory of another etcd');
+        expect(cluster.log(e1())).toContain('converted an upstream etcd data directory');
         return Promise.resolve();
       }, leaderTimeoutMs);
       start(directory, [e2()]);
@@ -224,7 +224,7 @@ describeReal('never empty where there was data', () => {
       run(tools34.etcdctl, 'snapshot', 'restore', snapshot, `--data-dir=${path.join(directory, 'e1')}`);
       start(directory, [e1()]);
       expect(await rejection(e1())).toMatch(
-        /was restored for a member named "default", and this one is "e1": restore it with --name=e1 .*, or restore once into \S+, from which all members begin$/,
+        /was restored for a member named "default", and this one is "e1": restore it with --name=e1 .*, or restore once into \S+ for all members$/,
       );
     },
     testMaxMs,
@@ -237,7 +237,7 @@ describeReal('never empty where there was data', () => {
       const cases: readonly (readonly [change: (member: string) => void, printed: RegExp])[] = [
         [
           (member) => rmSync(path.join(member, 'wal'), { recursive: true }),
-          /without its log, member\/wal: an incomplete restore/,
+          /without its log, member\/wal, because of an incomplete restore/,
         ],
         [
           (member) => rmSync(path.join(member, 'snap', 'db')),
@@ -249,7 +249,7 @@ describeReal('never empty where there was data', () => {
             for (const name of ['snap', 'wal']) renameSync(path.join(member, name), path.join(member, '..', name));
             rmSync(member, { recursive: true });
           },
-          /is the inside of a data directory/,
+          /is inside a data directory/,
         ],
       ];
       for (const [i, [change, printed]] of cases.entries()) {
@@ -264,7 +264,7 @@ describeReal('never empty where there was data', () => {
       cpSync(snapshot, path.join(directory, 'e1', 'snap.db'));
       start(directory, [e1()]);
       expect(await rejection(e1())).toMatch(
-        /holds snap.db, from which no member can start: a snapshot is restored first/,
+        /contains snap.db, which a member cannot start from: restore the snapshot into a new directory first/,
       );
     },
     testMaxMs,

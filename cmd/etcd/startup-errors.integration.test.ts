@@ -80,7 +80,7 @@ describe('limits for clients', () => {
     ).toBeUndefined();
     expect((await get(server.clientPort, '/v3/kv/range', { origin: 'http://good.example' }, 'OPTIONS')).code).toBe(200);
   });
-  test('refuses DNS rebinding', async () => {
+  test('rejects DNS rebinding', async () => {
     expect((await get(server.clientPort, '/version', { host: 'evil.example' })).code).toBe(421);
     expect((await get(server.clientPort, '/version', { host: 'etcd.example:1234' })).code).toBe(200);
   });
@@ -166,7 +166,7 @@ describe('an exceeded quota', () => {
     await server?.destroy();
   });
 
-  test('refuses writes until compaction, defragmentation and disarming of the alarm', async () => {
+  test('rejects writes until compaction, defragmentation and disarming of the alarm', async () => {
     const { clientPort: port } = server;
     const value = Buffer.alloc(64 * 1024, 1);
     let printed = 'taken';
@@ -198,7 +198,7 @@ describe('an exceeded quota', () => {
     expect((await get(port, '/health', {})).code).toBe(200);
   });
 
-  test('a CORRUPT alarm refuses nearly all requests', async () => {
+  test('a CORRUPT alarm rejects nearly all requests', async () => {
     const { clientPort: port } = server;
     const memberID = (await call<StatusResponse>(port, 'Maintenance', 'Status', {})).header?.member_id;
     await call(port, 'Maintenance', 'Alarm', { action: 'ACTIVATE', alarm: 'CORRUPT', memberID });

@@ -8,11 +8,11 @@ import type {
 import { eventually, TestClient, TestCluster, type TestMember } from './test-cluster.ts';
 
 /**
- * Processes without processor time, as on an overloaded machine, simulated by SIGSTOP for longer than any timeout.
- * Members must not count this time as silence of the others.
+ * Simulates CPU starvation with SIGSTOP for longer than any timeout. Members must not count this time as silence from
+ * the others.
  */
 const stoppedMs = 7000;
-/** Longer than the usual scheduling delays of this machine, and shorter than the stop. */
+/** Longer than normal scheduling delays, and shorter than the pause. */
 const patient = ['--heartbeat-interval', '100', '--election-timeout', '3000'];
 
 interface View {

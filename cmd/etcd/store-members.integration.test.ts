@@ -6,7 +6,7 @@ import { eventually, TestCluster } from './test-cluster.ts';
 
 jest.setTimeout(120_000);
 
-describe('what the members of a store tell', () => {
+describe('member status reports', () => {
   let cluster: TestCluster;
   let members: StoreMembers;
 
@@ -14,7 +14,7 @@ describe('what the members of a store tell', () => {
     cluster = await TestCluster.create();
     cluster.startAll();
     await cluster.waitUntilServing();
-    // One address is enough: kubeadm gives each API server the one of its own machine.
+    // One address is enough: kubeadm gives each API server that of its own node.
     const [first] = cluster.members;
     members = new StoreMembers({
       endpoints: [cluster.url(must(first, 'a member').clientPort)],
@@ -53,7 +53,7 @@ describe('what the members of a store tell', () => {
     expect(raft?.entries.some(([, , bytes]) => bytes === 0)).toBe(true);
   });
 
-  test('a member that is left alone still tells that it has no leader', async () => {
+  test('an isolated member still reports that it has no leader', async () => {
     const [, second, third] = cluster.members;
     await cluster.end(must(second, 'a member'), 'SIGKILL');
     await cluster.end(must(third, 'a member'), 'SIGKILL');

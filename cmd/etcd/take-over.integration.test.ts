@@ -54,7 +54,7 @@ interface KeyValue {
   readonly mod_revision: number;
 }
 
-/** The keys and their revisions, from one member without asking the others, once it has a leader. */
+/** The keys and their revisions, from a serializable read on one member once it has a leader. */
 function heldBy(member: TestMember): Promise<string> {
   return eventually(() => {
     ctl([member], ['get', 'ready']);
@@ -77,7 +77,7 @@ function hashes(members: readonly TestMember[]): Set<string | undefined> {
 
 describe.each([tools34, tools35].filter((tools) => tools.present))("upstream's etcd $release", (tools) => {
   test(
-    'three members that are killed under load go on as ours, with all that was acknowledged',
+    'three members killed under load continue as Coxswain members with every acknowledged write',
     async () => {
       const { members } = cluster;
       for (const member of members) startReal(tools, member, members, []);
@@ -100,7 +100,7 @@ describe.each([tools34, tools35].filter((tools) => tools.present))("upstream's e
   );
 
   test(
-    'a log without its beginning, as after months: the members are those of the snapshot',
+    'with a purged log, the membership comes from the snapshot',
     async () => {
       const alone = [cluster.members[0] as TestMember];
       const [member] = alone as [TestMember];

@@ -87,7 +87,7 @@ export class TestCluster {
   startAll(): void {
     for (const member of this.members) this.start(member);
   }
-  /** Resolves when every member answers. Two serve writes while the third is still starting. */
+  /** Resolves when every member responds. Two members serve writes while the third is still starting. */
   async waitUntilServing(): Promise<void> {
     for (const { clientPort } of this.members) {
       const client = new TestClient(clientPort, 'etcdserverpb.Maintenance');

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 
-/** For tests: upstream's programs, the reference for comparisons. */
+/** For tests: upstream's binaries, the reference for comparisons. */
 export interface RealTools {
   /** '3.4' from the installed Debian packages, '3.5' from Debian's newer release. */
   readonly release: '3.4' | '3.5';

@@ -19,31 +19,29 @@ interface UtilityCommand {
   readonly run: (options: Options) => Promise<void> | void;
 }
 
-/**
- * The commands by name. Commands of upstream's tool for files that do not exist here are refused with an alternative.
- */
+/** The commands by name. Upstream commands for files that do not exist here are rejected with an alternative. */
 const commands: Readonly<Record<string, UtilityCommand>> = {
   'snapshot restore': {
     usage: 'FILE --data-dir DIR [flags]',
-    prose: 'Creates the data directory for a member of a new cluster from a snapshot of any etcd 3.x.',
+    prose: 'Create the data directory for a member of a new cluster from a snapshot of any etcd 3.x.',
     rows: restoreOptions,
     run: restoreSnapshot,
   },
   'snapshot status': {
     usage: 'FILE [flags]',
-    prose: 'Checks the structure of a snapshot and prints its status.',
+    prose: 'Check the structure of a snapshot and print its status.',
     rows: statusOptions,
     run: printStatus,
   },
   hashkv: {
     usage: 'FILE [flags]',
-    prose: 'Prints the hash of the history in a snapshot, the same as HashKV of a running member.',
+    prose: "Print the hash of a snapshot's history, as HashKV does for a running member.",
     rows: hashOptions,
     run: printHash,
   },
   version: {
     usage: '',
-    prose: 'Prints the version of etcd whose files this tool reads and writes.',
+    prose: 'Print the etcd version whose files this tool reads and writes.',
     rows: [],
     run: () => {
       process.stdout.write(`etcdutl version: ${version}\nAPI version: ${apiVersion}\n`);
@@ -51,27 +49,27 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
   },
   defrag: {
     usage: '',
-    prose: 'Refused: there is nothing to defragment.',
+    prose: 'Not supported: there is nothing to defragment.',
     rows: [],
     run: () =>
       refuse(
-        "defrag: a data directory of ours has no database with holes in it: snapshots are written whole and the log is purged; for another etcd's directory use its own etcdutl",
+        "defrag: Coxswain data directories never need defragmentation, because snapshots are written whole and the log is purged; for an upstream data directory, use upstream's etcdutl",
       ),
   },
   migrate: {
     usage: '',
-    prose: 'Refused: there is one version of our files.',
+    prose: 'Not supported: there is only one storage version.',
     rows: [],
     run: () =>
       refuse(
-        'migrate: there is one version of our files; to move data to or from another etcd use snapshot save and snapshot restore, which need no migration',
+        'migrate: there is only one storage version; to move data to or from upstream etcd, use snapshot save and snapshot restore, which need no migration',
       ),
   },
   backup: {
     usage: '',
-    prose: 'Refused: that is for stores of etcd 2.',
+    prose: 'Not supported: this command is for etcd v2.',
     rows: [],
-    run: () => refuse('backup: it copies stores of etcd 2, which we never had; use etcdctl snapshot save'),
+    run: () => refuse('backup: this command is for etcd v2, which is not supported; use etcdctl snapshot save'),
   },
 };
 
@@ -124,7 +122,7 @@ function findCommand(argv: readonly string[]): { readonly name: string; readonly
 
 function usage(): string {
   const lines = Object.entries(commands).map(([name, { prose }]) => `  ${name.padEnd(18)}${prose}`);
-  return `usage: etcdutl COMMAND [flags]\n\nWorks on files while no member runs on them.\n\n${lines.join('\n')}\n\netcdutl COMMAND --help lists its flags.\n`;
+  return `usage: etcdutl COMMAND [flags]\n\nOperates on etcd data files while no member is using them.\n\n${lines.join('\n')}\n\nRun "etcdutl COMMAND --help" to list a command's flags.\n`;
 }
 
 function outputFormat(options: Options): OutputFormat {

@@ -14,7 +14,7 @@ export const restoreOptions: readonly OptionRow[] = [
   {
     name: 'wal-dir',
     type: 'string',
-    prose: 'Directory of the log, if not in the data directory; the member needs the same --wal-dir.',
+    prose: 'Directory for the WAL, if not in the data directory. The member needs the same --wal-dir.',
   },
   { name: 'name', type: 'string', default: 'default', prose: 'Name of the member that starts from the directory.' },
   {
@@ -28,7 +28,7 @@ export const restoreOptions: readonly OptionRow[] = [
     name: 'initial-cluster-token',
     type: 'string',
     default: 'etcd-cluster',
-    prose: 'Part of the new ids; the member needs the same.',
+    prose: 'Initial cluster token. The member must use the same one.',
   },
   {
     name: 'initial-advertise-peer-urls',

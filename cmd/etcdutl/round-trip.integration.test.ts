@@ -180,7 +180,7 @@ describe('etcdutl', () => {
     await expect(dump(target.clientPort, revision + 999)).rejects.toThrow('required revision has been compacted');
   });
 
-  test('refuses a damaged snapshot with an error that names it', () => {
+  test('rejects a corrupt snapshot with an error that names it', () => {
     const file = path.join(directory, 'damaged.db');
     writeFileSync(file, Buffer.alloc(12_288 + 32));
     const restore = (...flags: readonly string[]): string =>
@@ -190,7 +190,7 @@ describe('etcdutl', () => {
     truncateSync(file, 5000);
     expect(() => utl('snapshot', 'status', file)).toThrow('not a bbolt database');
     expect(() => utl('snapshot', 'status', `${file}.none`)).toThrow('no such file');
-    expect(() => utl('defrag', '--data-dir', 'x')).toThrow('no database with holes');
+    expect(() => utl('defrag', '--data-dir', 'x')).toThrow('never need defragmentation');
     expect(() => utl('migrate')).toThrow('no migration');
     expect(() => utl('snapshot', 'status', file, '-w', 'xml')).toThrow('unsupported output format');
     expect(utl('version')).toMatch(/^etcdutl version: 3\.\d+\.\d+\nAPI version: 3\.\d+\n$/);

@@ -63,7 +63,7 @@ export function loadUsers(etcdctl: string, endpoint: string): void {
   }
 }
 
-/** Runs a program and returns its output; throws an Error with the output when it fails. */
+/** Runs a command and returns its output. Throws an Error with the output if it fails. */
 export function runLoad(command: string, args: readonly string[]): string {
   const result = spawnSync(command, args, {
     encoding: 'utf8',
@@ -73,7 +73,7 @@ export function runLoad(command: string, args: readonly string[]): string {
   });
   if (result.status !== 0)
     throw new Error(
-      `${command} ${args.join(' ')} ended with ${result.status ?? result.signal}: ${result.stdout}${result.stderr}`,
+      `${command} ${args.join(' ')} exited with ${result.status ?? result.signal}: ${result.stdout}${result.stderr}`,
     );
   return result.stdout;
 }

@@ -2,7 +2,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs';
 import path from 'node:path';
 
-/** For tests: upstream's programs, installed or in .cache/etcd-tools (fetched by node test/support/fetch-etcd.mjs). */
+/** For tests: upstream's binaries, installed or in .cache/etcd-tools (fetched by node test/support/fetch-etcd.mjs). */
 export interface RealTools {
   readonly version: string;
   readonly etcd: string;

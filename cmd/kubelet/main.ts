@@ -107,7 +107,9 @@ function registryCredentials(
 ): (image: string) => Promise<readonly AuthConfig[]> {
   const [config, binDir] = ['config', 'bin-dir'].map((name) => options.string(`image-credential-provider-${name}`));
   if ((config === '') !== (binDir === ''))
-    throw new OptionError('--image-credential-provider-config and --image-credential-provider-bin-dir must be set together');
+    throw new OptionError(
+      '--image-credential-provider-config and --image-credential-provider-bin-dir must be set together',
+    );
   const providers = new CredentialProviders(config === '' ? [] : readProviderConfig(config ?? '', binDir ?? ''), deps);
   const directories = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
   const host = new HostImages(deps);

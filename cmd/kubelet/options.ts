@@ -59,9 +59,17 @@ export const kubeletOptions: CommandOptions = {
       default: '',
       prose: 'Name of the node. Defaults to the hostname.',
     },
-    { name: 'node-ip', type: 'list', prose: 'IP address of the node, optionally followed by one of the other IP family.' },
+    {
+      name: 'node-ip',
+      type: 'list',
+      prose: 'IP address of the node, optionally followed by one of the other IP family.',
+    },
     { name: 'node-labels', type: 'map', prose: 'Labels to add when registering the node.' },
-    { name: 'register-with-taints', type: 'list', prose: 'Taints to add when registering a new node, as key=value:Effect.' },
+    {
+      name: 'register-with-taints',
+      type: 'list',
+      prose: 'Taints to add when registering a new node, as key=value:Effect.',
+    },
     { name: 'register-node', type: 'bool', default: 'true', prose: 'Register the node with the API server.' },
     { name: 'pod-manifest-path', type: 'string', default: '', prose: 'Directory of static pod manifests.' },
     {

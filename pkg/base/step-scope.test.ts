@@ -12,8 +12,7 @@ class Notes implements StepRecorder {
   note(step: Step): void {
     this.steps.push(step);
   }
-  onWanted(): void {
-  }
+  onWanted(): void {}
 }
 
 beforeAll(enableWorkTracking);

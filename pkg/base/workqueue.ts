@@ -28,10 +28,20 @@ const retries = published(
   new Counter('workqueue_retries_total', 'Total number of retries handled by the workqueue.', labels),
 );
 const waited = published(
-  new Histogram('workqueue_queue_duration_seconds', 'Time in seconds that an item stays in the workqueue before it is processed.', labels, bounds),
+  new Histogram(
+    'workqueue_queue_duration_seconds',
+    'Time in seconds that an item stays in the workqueue before it is processed.',
+    labels,
+    bounds,
+  ),
 );
 const worked = published(
-  new Histogram('workqueue_work_duration_seconds', 'Time in seconds that processing an item from the workqueue takes.', labels, bounds),
+  new Histogram(
+    'workqueue_work_duration_seconds',
+    'Time in seconds that processing an item from the workqueue takes.',
+    labels,
+    bounds,
+  ),
 );
 
 const defaultBackoff: BackoffOptions = { baseMs: 5, factor: 2, maxMs: 60_000, jitter: 0 };

@@ -126,7 +126,7 @@ describe('requests', () => {
     const next = watch.next();
     stop.abort(new Error('enough'));
     await expect(next).rejects.toThrow('enough');
-    await expect(client.get(nodes, { name: '' })).rejects.toThrow('a name is needed');
+    await expect(client.get(nodes, { name: '' })).rejects.toThrow('a name is required');
   });
 
   test('an unreachable server gives `unavailable` without a status', async () => {

@@ -35,5 +35,5 @@ test('reports why a file cannot be read', () => {
   } catch (err) {
     reported = errorMessage(err);
   }
-  expect(reported).toContain('save it with UTF-8 encoding');
+  expect(reported).toContain('save it with the encoding UTF-8');
 });

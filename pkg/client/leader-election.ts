@@ -170,10 +170,7 @@ class Candidate {
     } catch (err) {
       this.#held = undefined;
       if (!signal.aborted)
-        this.#deps.logger.debug(
-          { lease: key.name, cause: errorMessage(err) },
-          'failed to acquire or renew lease',
-        );
+        this.#deps.logger.debug({ lease: key.name, cause: errorMessage(err) }, 'failed to acquire or renew lease');
       return false;
     }
   }

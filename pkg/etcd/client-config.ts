@@ -27,7 +27,7 @@ export interface ClientApiConfig {
   readonly keepaliveTimeoutMs: number;
 }
 
-/** The costs that bcrypt knows. */
+/** The range of bcrypt costs. */
 const [costMin, costMax] = [4, 31];
 
 const versions = { 'TLS1.2': 'TLSv1.2', 'TLS1.3': 'TLSv1.3' } as const;

@@ -19,9 +19,7 @@ const grpcOverheadBytes = 512 * 1024;
 
 /** The ports for clients, health probes and metrics collectors. */
 export interface ClientListeners {
-  /**
-   * Accepts no new connections or calls, sends GOAWAY to clients, and resolves when pending calls have been answered.
-   */
+  /** Stops accepting connections and calls, sends GOAWAY to clients, and resolves when pending calls have completed. */
   drain(): Promise<void>;
   close(): Promise<void>;
 }

@@ -4,7 +4,10 @@ import { OptionError, type Options } from '../base/options.ts';
 export interface ClusterConfig {
   /** The peer URLs of each initial member, by name. */
   readonly initialCluster: ReadonlyMap<string, readonly string[]>;
-  /** `new`: the members of `initialCluster` found the cluster together. `existing`: this member joins one that runs. */
+  /**
+   * `new`: the members of `initialCluster` bootstrap the cluster together. `existing`: this member joins a running
+   * cluster.
+   */
   readonly initialState: 'new' | 'existing';
   readonly token: string;
   /** Peer URLs of this member. */
@@ -32,7 +35,7 @@ export interface PeerCertRule {
 export function clusterConfig(options: Options, name: string): ClusterConfig {
   const state = options.string('initial-cluster-state');
   if (state !== 'new' && state !== 'existing')
-    throw new OptionError(`--initial-cluster-state: "${state}" is neither new nor existing`);
+    throw new OptionError(`--initial-cluster-state: "${state}" must be new or existing`);
   const advertisePeerUrls = options.list('initial-advertise-peer-urls');
   const gates = featureGates(options);
   const learnersMax = currentOrFormer(options, 'max-learners', 'experimental-max-learners', (flag) =>
@@ -60,7 +63,7 @@ export function clusterConfig(options: Options, name: string): ClusterConfig {
   };
 }
 
-/** Reads a flag by its present name, or by its former one when only that is set. */
+/** Reads a flag by its current name, or by its deprecated name if only that is set. */
 function currentOrFormer<T>(options: Options, name: string, earlier: string, read: (flag: string) => T): T {
   return read(options.has(name) ? name : earlier);
 }
@@ -120,7 +123,7 @@ export function peerCertRule(
   const hostnames = options.list('peer-cert-allowed-hostname');
   if (commonNames.length + hostnames.length === 0) return undefined;
   if (commonNames.length > 0 && hostnames.length > 0)
-    throw new OptionError('--peer-cert-allowed-cn and --peer-cert-allowed-hostname exclude each other');
+    throw new OptionError('--peer-cert-allowed-cn and --peer-cert-allowed-hostname are mutually exclusive');
   const flag = commonNames.length > 0 ? '--peer-cert-allowed-cn' : '--peer-cert-allowed-hostname';
   if (!peerTls.clientCertAuth) throw new OptionError(`${flag} needs --peer-client-cert-auth`);
   const plain = listen.find((url) => url.protocol !== 'https:');

@@ -145,7 +145,7 @@ function autoCompaction(options: Options): AutoCompaction {
   const mode = options.string('auto-compaction-mode');
   const retention = options.string('auto-compaction-retention');
   if (mode === 'revision') return { mode, retention: notNegative(options, 'auto-compaction-retention') };
-  if (mode !== 'periodic') throw new OptionError(`--auto-compaction-mode: "${mode}" is neither periodic nor revision`);
+  if (mode !== 'periodic') throw new OptionError(`--auto-compaction-mode: "${mode}" must be periodic or revision`);
   // A number without a unit is in hours.
   const retentionMs = /^\d+$/.test(retention)
     ? Number(retention) * 3_600_000

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { httpLimits } from '../base/http-limits.ts';
 
-/** Options of the servers behind a member's ports. The end of a dead client frees its watches and locks. */
+/** Options for a member's servers. Closing a dead client's connection frees its watches and locks. */
 export const connectionLimits = {
   handshakeTimeout: httpLimits.handshakeTimeout,
   keepAlive: true,
@@ -11,7 +11,7 @@ export const connectionLimits = {
 /** How long a new connection may send nothing. */
 const silenceMaxMs = 10_000;
 
-/** Ends a new connection that sends nothing. Call the result when its first bytes have arrived. */
+/** Closes a new connection that sends nothing. Call the returned function when its first bytes arrive. */
 export function endIfSilent(socket: Socket): () => void {
   const onTimeout = (): void => {
     socket.destroy();

@@ -19,7 +19,8 @@ function optionsWith(warn: (message: string) => void = () => undefined, signal?:
   };
 }
 /**
- * Takes a lock that another has. Resolves with the promise of the lock, in an array, when it has logged that it waits.
+ * Requests a lock that is held. Resolves with the pending lock, wrapped in an array, once it has logged that it is
+ * waiting.
  */
 async function waitFor(
   take: (options: LockOptions) => Promise<unknown>,
@@ -37,7 +38,7 @@ async function waitFor(
 }
 
 (process.platform === 'linux' ? describe : describe.skip)('on Linux', () => {
-  test("a directory is one process's, under whatever name; the next one says that it waits, and gets it", async () => {
+  test('one process holds a directory, under any path; the next logs that it is waiting, and then acquires it', async () => {
     const data = path.join(root, 'new', 'data');
     const first = await lockDirectory('data-dir', data, optionsWith());
     const [second] = await waitFor((options) => lockDirectory('data-dir', path.join(data, '..', 'data'), options));
@@ -46,7 +47,7 @@ async function waitFor(
     expect(readdirSync(data)).toEqual([]);
   });
 
-  test('who is stopped while it waits gets nothing and leaves nothing', async () => {
+  test('a waiter that is stopped acquires nothing and leaves nothing behind', async () => {
     const data = path.join(root, 'stopped');
     const first = await lockDirectory('data-dir', data, optionsWith());
     const stop = new AbortController();
@@ -70,7 +71,7 @@ async function waitFor(
     await ((await second) as { release(): Promise<void> }).release();
   });
 
-  test('of many that announce themselves at once, from whatever network namespaces, at most one has the lock', async () => {
+  test('at most one of many concurrent contenders gets the lock, across network namespaces', async () => {
     const data = path.join(root, 'announced');
     mkdirSync(data);
     for (let round = 0; round < 20; round++) {
@@ -118,7 +119,7 @@ test.each([
     optionsWith((message) => printed.push(message)),
   );
   await lock?.release();
-  expect(printed.filter((message) => message.startsWith('other users have permissions'))).toHaveLength(warnings);
+  expect(printed.filter((message) => message.startsWith('the data directory is accessible'))).toHaveLength(warnings);
 });
 
 test('reports an unusable directory', async () => {

@@ -9,24 +9,24 @@ import { randomInt, type Random } from '../base/random.ts';
 import { isUsedByUpstream } from './upstream-locks.ts';
 
 /**
- * Two processes must never write one log, also when they run in different containers that share a volume. Node cannot
- * lock files, so a member listens on a Unix socket in the directory: another member that sees the file can ask whether
- * its process lives, in whatever network, process or mount namespace.
+ * Two processes must never write the same log, even from different containers that share a volume. Node cannot lock
+ * files, so a member listens on a Unix socket in the directory. Another member that sees the file can check whether its
+ * process is alive, from any network, PID or mount namespace.
  *
  *   announce: listen at new-ID, rename it to lock-ID
- *   check:    connect to every other lock-*      refused: its process has ended, remove the file
+ *   check:    connect to every other lock-*      refused: its process has exited, remove the file
  *                                                accepted: withdraw, wait until the connection ends, announce again
  *
- * Each process announces itself before checking, so of two processes at least one sees the other. The kernel ends the
- * connections of a killed process, and the next one removes its file.
+ * Each process announces itself before checking, so of two processes at least one sees the other. The kernel closes the
+ * connections of a killed process, and the next process removes its file.
  *
- * Not covered: machines, also virtual ones, that share a directory over a network, since a socket is answered by one
- * kernel only; file systems that take no sockets, where a warning says so; and members of a release without this socket
- * in another network namespace.
+ * Not covered: hosts or VMs that share a directory over a network, since a socket belongs to one kernel; file systems
+ * without socket support, for which a warning is logged; and members of a release without this socket in another
+ * network namespace.
  */
 const announced = 'lock-';
 const unannounced = 'new-';
-/** Two that announce at the same time withdraw both, and try again after different times. */
+/** Two processes that announce simultaneously both withdraw, and retry after different delays. */
 const retryMsMin = 20;
 const retryMsMax = 200;
 
@@ -69,9 +69,9 @@ export async function lockMember(
 }
 
 /**
- * Creates the directory and locks it against other processes on this machine; while there is one, it waits. `release` or
- * any end of this process unlocks it. Resolves to undefined when the signal aborts first. Throws OptionError when the
- * directory cannot be used. Only Linux has what this needs; on other systems nothing is locked.
+ * Creates the directory and locks it against other processes on this host, waiting while it is held. `release` or
+ * process exit unlocks it. Resolves to undefined if the signal aborts first. Throws OptionError if the directory is
+ * unusable. Locking works only on Linux.
  */
 export async function lockDirectory(
   flag: 'data-dir' | 'wal-dir',
@@ -80,10 +80,7 @@ export async function lockDirectory(
 ): Promise<DirectoryLock | undefined> {
   const identity = identityOf(flag, directory);
   if ((statSync(directory).mode & othersMode) !== 0)
-    options.logger.warn(
-      { directory },
-      'other users have permissions for the directory, which contains all data of the cluster; chmod 700 removes them',
-    );
+    options.logger.warn({ directory }, 'the data directory is accessible to other users; run chmod 700 on it');
   if (process.platform !== 'linux') return noLock;
   // Releases that do not know the socket in the directory have only this one, which exists once per network namespace.
   const named = await holdWhenFree(directory, options, () => listen(`\0coxswain-etcd-${identity}`));
@@ -91,7 +88,7 @@ export async function lockDirectory(
   return withSecond(named, () => announceWhenFree(directory, options));
 }
 
-/** Announces this process in the directory as soon as no other one lives. */
+/** Announces this process in the directory as soon as no other one is alive. */
 export function announceWhenFree(
   directory: string,
   options: LockOptions,
@@ -139,7 +136,7 @@ export interface DirectorySockets {
   remove(name: string): void;
   /** Listens until `release`. Rejects when the file system takes no sockets. */
   listen(name: string): Promise<DirectoryLock | InUse>;
-  /** Returns undefined when nobody listens any more. */
+  /** Returns undefined if no process is listening. */
   reach(name: string): Promise<InUse | undefined>;
 }
 
@@ -153,10 +150,7 @@ async function holdWhenFree(
     const result = await hold();
     if ('release' in result) return result;
     if (!isReported)
-      logger.warn(
-        { directory },
-        'the directory is in use by another etcd process; this member starts when that one has ended',
-      );
+      logger.warn({ directory }, 'the directory is in use by another etcd process; waiting for it to exit');
     isReported = true;
     await result.holder?.ended(signal);
     await sleep(clock, randomInt(random, retryMsMin, retryMsMax), { signal }).catch(() => undefined);
@@ -164,7 +158,7 @@ async function holdWhenFree(
   return undefined;
 }
 
-/** Announces this process in the directory. Withdraws when another one lives. */
+/** Announces this process in the directory. Withdraws if another one is alive. */
 export async function announce(
   directory: string,
   { logger, random }: LockOptions,
@@ -176,7 +170,7 @@ export async function announce(
   const server = await sockets.listen(fresh).catch((cause: unknown) => {
     logger.warn(
       { directory, err: errorMessage(cause) },
-      'this file system takes no sockets: only processes in the same network namespace are kept from using the directory at the same time',
+      'this file system does not support sockets, so the directory is locked only against processes in the same network namespace',
     );
     return undefined;
   });
@@ -214,7 +208,7 @@ function socketsIn(directory: string): DirectorySockets {
   };
 }
 
-/** Listens at an address until `release`. Those who connect keep their connection until then. */
+/** Listens at an address until `release`. Client connections stay open until then. */
 function listen(address: string): Promise<DirectoryLock | InUse> {
   const waiting = new Set<Socket>();
   const server = createServer((socket) => {
@@ -239,12 +233,12 @@ function listen(address: string): Promise<DirectoryLock | InUse> {
   });
 }
 
-/** Returns undefined when nobody listens at the address any more. */
+/** Returns undefined if no process is listening at the address. */
 function reach(address: string): Promise<InUse | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ path: address });
     socket.once('connect', () => resolve({ holder: { ended: (signal) => ended(socket, signal) } }));
-    // Any other error, such as a full queue of connections, comes from a process that lives.
+    // Any other error, such as a full accept queue, means that the process is alive.
     socket.on('error', ({ code }: NodeJS.ErrnoException) =>
       resolve(code === 'ECONNREFUSED' || code === 'ENOENT' ? undefined : { holder: undefined }),
     );
@@ -275,7 +269,7 @@ function identityOf(flag: string, directory: string): string {
 }
 
 /**
- * Creates a directory with its parents. Node's recursive mkdir never returns where the system refuses a name inside an
+ * Creates a directory with its parents. Node's recursive mkdir never returns if the system rejects a name inside an
  * existing directory, as /proc does.
  */
 function makeDirectory(directory: string): void {

@@ -67,7 +67,7 @@ export async function resolveIdentity(options: IdentityOptions): Promise<MemberI
     };
   }
   if (cluster.forceNewCluster)
-    throw new OptionError(`--force-new-cluster makes a cluster from this member's data, and ${dataDirectory} has none`);
+    throw new OptionError(`--force-new-cluster requires existing data, but ${dataDirectory} has none`);
   requireOwnEntry(cluster, config.name);
   return cluster.initialState === 'existing' ? join(options) : bootstrap(options, initialMembers);
 }
@@ -80,7 +80,7 @@ function urlsOfOthers({ cluster, name }: MemberConfig): string[] {
   return [...cluster.initialCluster].flatMap(([other, urls]) => (other === name ? [] : urls));
 }
 
-/** Returns undefined when no member answers, or none that is in contact with a majority. */
+/** Returns undefined if no member responds, or none that is in contact with a majority. */
 async function request(
   { config, credentialsFor, clock }: IdentityOptions,
   responseMaxMs: number,
@@ -102,7 +102,7 @@ async function join(options: IdentityOptions): Promise<MemberIdentity> {
   if (urls.length === 0)
     throw new JoinError(
       'unreachable',
-      '--initial-cluster-state=existing needs the other members in --initial-cluster; "member add" prints what to give',
+      '--initial-cluster-state=existing requires the other members in --initial-cluster; "member add" prints the value',
     );
   const first = await fetchRemoteCluster({ urls, credentialsFor, clock, responseMaxMs: joinLookupMs });
   // The first member of a cluster has no majority without the second, and knows all that was ever acknowledged.

@@ -330,8 +330,8 @@ async function transferBeforeStop(server: EtcdServer, clock: Clock): Promise<voi
 }
 
 /**
- * Records the removal in the data directory, so that the member refuses to start again even when no other member can
- * tell it.
+ * Records the removal in the data directory, so that the member does not start again even if no other member is
+ * reachable.
  */
 async function markRemoved(files: FileSystem, dataDirectory: string, reason: string): Promise<void> {
   const marker = removedMarker(dataDirectory);

@@ -7,7 +7,7 @@ import type { ReplicatedRules } from './server/access-rules.ts';
 import { userMethods } from './users/methods.ts';
 import { ReplicatedUsers } from './users/replicated-users.ts';
 
-/** All methods of the client port: those of the store, of users, and of locks and elections. */
+/** All methods of the client port: key-value, auth, locks and elections. */
 export const clientMethods: ClientMethods = {
   unary: { ...storeMethods, ...userMethods, ...lockMethods },
   streaming: { ...storeStreams, ...electionStreams },
@@ -18,7 +18,7 @@ export function createGateway(member: RpcMember): JsonGateway {
   return new JsonGateway(member, clientMethods.unary);
 }
 
-/** Users and roles, of which a new cluster has none. */
+/** Creates the empty user and role state of a new cluster. */
 export function createRules(): ReplicatedRules {
   return new ReplicatedUsers();
 }

@@ -77,7 +77,7 @@ describe('a clock that only advances while the process runs', () => {
   });
 });
 
-describe('a clock that seldom wakes its process', () => {
+describe('a clock that rarely wakes its process', () => {
   let real: StoppableClock;
   let clock: RunningClock;
   /** Counts the instants at which timers fire. */
@@ -105,7 +105,7 @@ describe('a clock that seldom wakes its process', () => {
     await turn();
   });
 
-  test('periodic work shares its wakes, also with other timers', () => {
+  test('periodic work shares its wakeups with other timers', () => {
     const runs = { a: 0, b: 0, tick: 0 };
     const timers: Partial<Record<keyof typeof runs, Timer>> = {};
     const repeat = (on: Clock, everyMs: number, name: keyof typeof runs): void => {

@@ -2,25 +2,30 @@ import type { Clock, Timer } from '../base/clock.ts';
 
 /** How late a timer of a running process may be. */
 const lateMaxMs = 100;
-/** The least that counts between two readings, also when a timer is overdue: the event loop may be busy. */
+/**
+ * The minimum time that counts between two readings, even if a timer is overdue, because the event loop may be busy.
+ */
 const stepMinMs = 200;
-/** Timers may be early by a part of a millisecond. */
+/** Timers may fire a fraction of a millisecond early. */
 const earlyMaxMs = 1;
-/** What is due this soon after a beat runs in it: work that repeats after exactly one beat would miss every other one. */
+/**
+ * Timers due this soon after a tick run in it. Otherwise work with a period of exactly one tick would miss every other
+ * one.
+ */
 const beatSlackMs = 10;
 
 /**
- * Monotonic time that stops while the process gets no processor time, because it is stopped, starved or swapped out.
- * Election timeouts, deadlines and leases use it: after a pause, others must get the time to respond, and this process
- * the time to receive it.
+ * Monotonic time that stops while the process gets no CPU time, because it is stopped, starved or swapped out. Election
+ * timeouts, deadlines and leases use it: after a pause, peers need time to respond, and this process needs time to read
+ * their responses.
  *
  *   real     0 100 200 300 -------- stopped -------- 5300 5400
  *   running  0 100 200 300                            500  600
  *
- * A process that waits for its next timer does not run either, so a pause shows only in a timer that fires late. There
- * is always one, the beat: a pause counts for at most the time until the next timer and `lateMaxMs`.
+ * A process that waits for its next timer does not run either, so a pause shows only as a late timer. A periodic tick
+ * ensures that there always is one: a pause counts for at most the time until the next timer plus `lateMaxMs`.
  *
- * A timer that falls due when the process resumes waits until the sockets have been read. `nowMs` is wall time.
+ * A timer that is due when the process resumes waits until the sockets have been read. `nowMs` is wall time.
  */
 export class RunningClock implements Clock {
   readonly #clock: Clock;
@@ -33,7 +38,7 @@ export class RunningClock implements Clock {
   #isBehind = false;
   /** Total time without processor, for metrics. */
   lostMs = 0;
-  /** For periodic work: its timers fire in a beat, up to one beat late, so that they do not wake an idle process. */
+  /** For periodic work. Its timers fire on a tick, up to one tick late, so that they do not wake an idle process. */
   readonly relaxed: BeatTimers;
   /** `pauseMaxMs` is the most that a pause counts, at least 200. */
   constructor(clock: Clock, pauseMaxMs = stepMinMs) {
@@ -77,7 +82,7 @@ export class RunningClock implements Clock {
       },
     };
   }
-  /** Stops the beat; the clock must not be used afterwards. */
+  /** Stops the tick. The clock must not be used afterwards. */
   stop(): void {
     this.#beat?.cancel();
     this.#beat = undefined;
@@ -112,7 +117,7 @@ export class RunningClock implements Clock {
     if (this.#isBehind) setImmediate(() => this.relaxed.fire());
     else this.relaxed.fire();
   }
-  /** Beats with another timer when half of the time has passed, so that the next beat does not wake the process again. */
+  /** Piggybacks the tick on another timer once half of the interval has passed, to save a wakeup. */
   #beatEarly(): void {
     if (this.#beat === undefined || this.#beatDueMs - this.#seenMs > this.#beatMs / 2) return;
     this.#beat.cancel();

@@ -17,7 +17,7 @@ test('reports a port in use with its flag and a remedy', async () => {
       }),
   );
   await expect(attempt).rejects.toThrow(
-    `--listen-peer-urls=http://127.0.0.1:${port}: another process listens there; stop it, or choose another port`,
+    `--listen-peer-urls=http://127.0.0.1:${port}: the port is in use; stop the other process, or choose another port`,
   );
   await new Promise((resolve) => {
     first.close(resolve);
@@ -27,7 +27,7 @@ test('reports a port in use with its flag and a remedy', async () => {
 test('reports files that cannot be read with their path and a remedy, and no other error', async () => {
   const denied = Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', path: '/data/member/wal' });
   await expect(openMemberFiles('/data', () => Promise.reject(denied))).rejects.toThrow(
-    '--data-dir=/data: /data/member/wal: this user may not use it; change its owner or mode, or start the member as its owner',
+    '--data-dir=/data: /data/member/wal: permission denied; change its owner or mode, or start the member as its owner',
   );
   const other = new Error('a bug');
   await expect(openMemberFiles('/data', () => Promise.reject(other))).rejects.toBe(other);

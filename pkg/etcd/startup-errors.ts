@@ -3,24 +3,24 @@ import { OptionError } from '../base/options.ts';
 /** Turns errors of the operating system into messages that name the flag to change. */
 
 const portReasons: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'another process listens there; stop it, or choose another port',
-  EACCES: 'this user may not listen there; ports below 1024 need more rights',
-  EADDRNOTAVAIL: 'no interface of this machine has that address',
-  ENOTFOUND: 'that host name has no address',
+  EADDRINUSE: 'the port is in use; stop the other process, or choose another port',
+  EACCES: 'permission denied; ports below 1024 require privileges',
+  EADDRNOTAVAIL: 'no interface on this host has that address',
+  ENOTFOUND: 'the host name does not resolve',
 };
 
 const fileReasons: Readonly<Record<string, string>> = {
-  EACCES: 'this user may not use it; change its owner or mode, or start the member as its owner',
-  EPERM: 'the system does not allow it to this user',
-  ENOTDIR: 'a file is where a directory should be; move it away',
-  ELOOP: 'its symbolic links lead in a circle',
-  EROFS: 'its file system is mounted read-only; mount it for writing',
-  EIO: 'the disk cannot read or write it; check the disk, or replace this member',
+  EACCES: 'permission denied; change its owner or mode, or start the member as its owner',
+  EPERM: 'the operation is not permitted for this user',
+  ENOTDIR: 'a file exists where a directory is expected; move it away',
+  ELOOP: 'its symbolic links form a loop',
+  EROFS: 'its file system is read-only; remount it read-write',
+  EIO: 'I/O error; check the disk, or replace this member',
 };
 
 /**
- * Runs `open`, which reads the files of a member. Throws OptionError with the path and the reason when the system does not
- * let it: files that cannot be read are never taken for absent.
+ * Runs `open`, which reads a member's files. Throws OptionError with the path and reason on a system error, so that
+ * unreadable files are never mistaken for missing ones.
  */
 export async function openMemberFiles<T>(dataDirectory: string, open: () => Promise<T>): Promise<T> {
   try {

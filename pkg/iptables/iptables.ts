@@ -29,8 +29,7 @@ const notThere = 2;
 
 export const runSystemCommand: CommandRunner = async (command, args, input) => {
   const result = await shell.run(command, args, input);
-  if (result.code === 127)
-    throw new IptablesError('missing-program', `cannot run ${command}; is iptables installed?`);
+  if (result.code === 127) throw new IptablesError('missing-program', `cannot run ${command}; is iptables installed?`);
   return result;
 };
 

@@ -38,14 +38,11 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
       tally(plugins(), (plugin) => ({ plugin_name: plugin, state: 'desired_state_of_world' })),
     ),
     gauge('kubelet_node_name', 'Name of this node.', one({ node: kubelet.deps.identity.name })),
-    gauge(
-      'kubelet_evictions',
-      'Cumulative number of pod evictions, by eviction signal or exceeded limit.',
-      () =>
-        [...kubelet.parts.guard.evictions.counts].map(([signal, value]) => ({
-          labels: { eviction_signal: signal },
-          value,
-        })),
+    gauge('kubelet_evictions', 'Cumulative number of pod evictions, by eviction signal or exceeded limit.', () =>
+      [...kubelet.parts.guard.evictions.counts].map(([signal, value]) => ({
+        labels: { eviction_signal: signal },
+        value,
+      })),
     ),
     ...(['start', 'end'] as const).map((which) =>
       gauge(

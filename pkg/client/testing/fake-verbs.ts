@@ -157,7 +157,8 @@ export function patchObject(store: FakeStore, target: Target, contentType: strin
       : contentType.startsWith('application/strategic-merge-patch')
         ? strategicPatch(typeOfKind(group, version, kind), old, body)
         : undefined;
-  if (next === undefined) throw new Refusal(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
+  if (next === undefined)
+    throw new Refusal(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
   const object = next as StoredObject;
   if (object.metadata.uid !== old.metadata.uid)
     throw new Refusal(

@@ -97,7 +97,7 @@ describe('users and roles', () => {
     expect(auth.requireUser('u').roles).toEqual([]);
     expect(() => auth.checkAccess(as('u'), 'READ', 'a', '')).toThrow('permissionDenied');
   });
-  test('a refused change does not increment the revision', () => {
+  test('a rejected change does not increment the revision', () => {
     const { auth } = withUser();
     const { revision } = auth;
     for (const change of [

@@ -9,8 +9,8 @@ export interface BlockSource extends PageSource {
 }
 
 /**
- * Reads whole blocks and caches the last few, so that many adjacent pages need only one read. With `reuse`, what a read
- * returns is overwritten after some later ones: new memory for every block takes longer than reading it.
+ * Reads whole blocks and caches the last few, so that adjacent pages need only one read. With `reuse`, returned buffers
+ * are overwritten by later reads, because allocating a buffer per block takes longer than reading it.
  */
 export function cachedSource(source: BlockSource, reuse = false): PageSource {
   const blocks = new Map<number, Buffer>();

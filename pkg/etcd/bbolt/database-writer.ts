@@ -142,7 +142,7 @@ class WritingSink implements PageSink {
     this.#full = [];
     return full;
   }
-  /** Takes back the memory of a chunk that nobody uses any more. */
+  /** Reuses the memory of a chunk that is no longer in use. */
   reuse(chunk: Buffer): void {
     if (chunk.buffer.byteLength === chunkBytes) this.#free = Buffer.from(chunk.buffer);
   }

@@ -93,7 +93,7 @@ describe('bbolt database', () => {
 
   test('reports damage', () => {
     const bytes = write({ a: numbered(2000, 3) });
-    expect(() => read(bytes.subarray(0, bytes.length - 4096))).toThrow('its end is missing');
+    expect(() => read(bytes.subarray(0, bytes.length - 4096))).toThrow('the file is truncated');
     const swapped = Buffer.from(bytes);
     bytes.copy(swapped, 4 * 4096, 5 * 4096, 6 * 4096);
     expect(() => read(swapped)).toThrow('page 4 has the id 5');

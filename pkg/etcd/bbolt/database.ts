@@ -74,7 +74,7 @@ export class Database {
     if (meta.pageCount * meta.pageSize > source.size)
       throw new BboltError(
         'corrupt',
-        `the file has ${source.size} bytes, but its ${meta.pageCount} pages need ${meta.pageCount * meta.pageSize}: its end is missing`,
+        `the file is truncated: it has ${source.size} bytes, but its ${meta.pageCount} pages need ${meta.pageCount * meta.pageSize}`,
       );
     return new Database(source, meta);
   }

@@ -59,9 +59,9 @@ export class TreeBuilder {
   /** Throws BboltError tooLarge. Keys must ascend. */
   add(item: TreeItem): void {
     if (item.key.length === 0 || item.key.length > keyBytesMax)
-      throw new BboltError('tooLarge', `a key of ${item.key.length} bytes; 1 to ${keyBytesMax} fit`);
+      throw new BboltError('tooLarge', `a key has ${item.key.length} bytes; it must have 1 to ${keyBytesMax}`);
     if (item.valueBytes > valueBytesMax)
-      throw new BboltError('tooLarge', `a value of ${item.valueBytes} bytes; ${valueBytesMax} fit`);
+      throw new BboltError('tooLarge', `a value has ${item.valueBytes} bytes; the maximum is ${valueBytesMax}`);
     if (this.#last !== undefined && Buffer.compare(this.#last, item.key) >= 0)
       throw new BboltError('corrupt', `key ${item.key.toString('hex')} does not follow ${this.#last.toString('hex')}`);
     this.#last = item.key;

@@ -91,12 +91,12 @@ export class Endpoints {
     state.failures++;
     state.avoidUntilMs = this.#clock.monotonicMs() + backoffMs(rest, state.failures);
     const fields = { endpoint: state.url, failures: state.failures, cause };
-    if (state.failures === 3) this.#logger.warn(fields, 'an etcd member keeps failing');
-    else this.#logger.debug(fields, 'an etcd member failed');
+    if (state.failures === 3) this.#logger.warn(fields, 'etcd member keeps failing');
+    else this.#logger.debug(fields, 'etcd member failed');
   }
   answered(endpoint: Endpoint): void {
     const state = endpoint as State;
-    if (state.failures >= 3) this.#logger.info({ endpoint: state.url }, 'an etcd member responds again');
+    if (state.failures >= 3) this.#logger.info({ endpoint: state.url }, 'etcd member has recovered');
     state.failures = 0;
     state.avoidUntilMs = 0;
   }
@@ -138,7 +138,7 @@ export class Endpoints {
   }
 }
 
-/** Returns the port of an endpoint. A URL forgets 80 and 443. */
+/** Returns the port of an endpoint. The URL class drops 80 and 443. */
 export function endpointPort(text: string): number {
   return Number(/:(\d+)\/?$/.exec(text)?.[1] ?? 2379);
 }

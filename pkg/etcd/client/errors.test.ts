@@ -17,7 +17,7 @@ describe('gRPC errors', () => {
     [status.UNAVAILABLE, 'etcdserver: request timed out', 'unavailable', true],
     [status.UNAVAILABLE, 'Connection dropped', 'unavailable', true],
     [status.DEADLINE_EXCEEDED, 'Deadline exceeded', 'timeout', true],
-  ] as const)('%s %s is %s, in doubt: %s', (code, details, expected, ambiguous) => {
+  ] as const)('%s %s is %s, ambiguous: %s', (code, details, expected, ambiguous) => {
     const err = etcdErrorOfCall(grpcError(code, details));
     expect([err.code, err.ambiguous]).toEqual([expected, ambiguous]);
   });

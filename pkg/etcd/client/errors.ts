@@ -1,8 +1,8 @@
 import { Metadata, status, type ServiceError } from '@grpc/grpc-js';
 
 /**
- * unavailable: no member answered, or the one that did cannot now; timeout: the deadline passed; cancelled: the
- * caller's signal aborted; noSpace: the store's quota is used up; tooLarge: the request is over the store's limit.
+ * unavailable: no member responded, or it cannot serve now; timeout: the deadline passed; cancelled: the caller's
+ * signal aborted; noSpace: the quota is exceeded; tooLarge: the request exceeds the size limit.
  */
 export type EtcdErrorCode =
   | 'unavailable'
@@ -21,8 +21,8 @@ export class EtcdError extends Error {
   override readonly name = 'EtcdError';
   readonly code: EtcdErrorCode;
   /**
-   * The request may have been executed in spite of the error. Irrelevant for reads, and never set when the server
-   * refused the request.
+   * The request may have been executed despite the error. Irrelevant for reads, and never set when the server rejected
+   * the request.
    */
   readonly ambiguous: boolean;
   constructor(code: EtcdErrorCode, message: string, ambiguous: boolean, options?: ErrorOptions) {
@@ -48,7 +48,7 @@ const byText: readonly (readonly [text: string, code: EtcdErrorCode])[] = [
   ['requested lease not found', 'leaseNotFound'],
   ['too many requests', 'unavailable'],
 ];
-/** Errors of requests that were refused before they were proposed, or never sent. */
+/** Errors of requests that were rejected before they were proposed, or never sent. */
 const notCarriedOut = [
   'too many requests',
   'No connection established',
@@ -97,8 +97,8 @@ function codeOf(code: status): EtcdErrorCode {
 }
 
 /**
- * Returns the metadata that makes a member without a leader refuse the call or end the stream, so that the client uses
- * another member.
+ * Returns metadata that makes a member without a leader reject the call or end the stream, so that the client fails
+ * over.
  */
 export function leaderRequired(): Metadata {
   const metadata = new Metadata();

@@ -121,7 +121,7 @@ const clock = new SystemClock();
 });
 
 (etcdAvailable ? describe : describe.skip)('EtcdClient over TLS', () => {
-  test('a client certificate is required, and verified against the authority', async () => {
+  test('a client certificate is required and verified against the CA', async () => {
     const validity = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
     const ca = await createCa('etcd-ca', validity.notBeforeMs, validity.notAfterMs);
     const pair = await createCertificate(ca, {

@@ -201,8 +201,8 @@ export class EtcdClient {
   }
 
   /**
-   * Lets a lease live for its whole time again, which writes nothing. Returns false if it has expired. A stream of one
-   * request is a call like any other.
+   * Renews a lease, which writes nothing. Returns false if it has expired. The single-request stream is sent like a
+   * unary call.
    */
   async leaseKeepAlive(id: bigint, options: EtcdCallOptions = {}): Promise<boolean> {
     const reply = await this.#call(wire.leaseKeepAlive(), { ID: id.toString() }, { ...options, read: true });

@@ -9,7 +9,7 @@ import type { TlsOptions } from './member-calls.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 
-/** Debian's etcd; or what COXSWAIN_TEST_ETCD names: a program and its first arguments, with etcd's flags after them. */
+/** Debian's etcd, or the command in COXSWAIN_TEST_ETCD, to which etcd's flags are appended. */
 const command = (process.env['COXSWAIN_TEST_ETCD'] ?? '/usr/bin/etcd').split(' ');
 
 export const etcdAvailable = existsSync(must(command[0], 'a program'));
@@ -31,7 +31,7 @@ export class EtcdCluster {
     this.#members = members;
     this.#tls = tls;
   }
-  /** With `tls`, members serve clients with that certificate and want one that its authority signed. */
+  /** With `tls`, members serve that certificate and require client certificates from the same CA. */
   static async start(count: number, tls?: Required<TlsOptions>): Promise<EtcdCluster> {
     const ports = await freePorts(count * 2);
     const scheme = tls === undefined ? 'http' : 'https';

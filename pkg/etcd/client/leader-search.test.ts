@@ -7,7 +7,7 @@ import { method } from './wire.ts';
 
 const { responseSerialize } = method<StatusRequest, StatusResponse>('Maintenance', 'Status', { ids: true });
 
-/** Three members: the first is away, the second follows the third. */
+/** Three members: the first is down, and the second follows the third. */
 function members(): { readonly endpoints: Endpoints; readonly asked: number[]; leader: string } {
   const asked: number[] = [];
   const all = ['1', '2', '3'].map((id, index) => ({
@@ -31,7 +31,7 @@ function members(): { readonly endpoints: Endpoints; readonly asked: number[]; l
   return state;
 }
 
-test('the leader is found behind members that are away or follow, and asked again after a minute of calls', async () => {
+test('finds the leader past unreachable members and followers, and checks again after a minute of calls', async () => {
   const state = members();
   const clock = new VirtualClock();
   const search = new LeaderSearch(state.endpoints, clock);
@@ -46,7 +46,7 @@ test('the leader is found behind members that are away or follow, and asked agai
   expect([state.endpoints.pick().url, state.asked.slice(3)]).toEqual(['2', [2, 0, 1]]);
 });
 
-test('without a leader the member in use stays', async () => {
+test('keeps the current member if there is no leader', async () => {
   const state = members();
   state.leader = '0';
   await new LeaderSearch(state.endpoints, new VirtualClock()).look();

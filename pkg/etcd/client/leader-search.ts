@@ -3,17 +3,17 @@ import type { Endpoints } from './endpoints.ts';
 import { memberStatus } from './member-status.ts';
 
 const periodMs = 60_000;
-/** How long one member may take to answer. */
+/** The timeout for one member. */
 const responseTimeoutMs = 500;
 
 /**
- * Makes the leader the member that is used: through another one each write and each read takes two more messages, and a
- * process more has to wake for it.
+ * Directs requests to the leader. Going through a follower adds two messages to each read and write, and wakes one more
+ * process.
  */
 export class LeaderSearch {
   readonly #endpoints: Endpoints;
   readonly #clock: Clock;
-  /** -Infinity: look at the next occasion. */
+  /** -Infinity forces a search at the next opportunity. */
   #dueMs = -Infinity;
   #looking: Promise<void> | undefined;
   constructor(endpoints: Endpoints, clock: Clock) {
@@ -21,7 +21,7 @@ export class LeaderSearch {
     this.#clock = clock;
   }
 
-  /** Called after calls, so that an idle client needs no timer. Looks once a minute. */
+  /** Called after each call, so that an idle client needs no timer. Searches at most once a minute. */
   remind(): void {
     if (this.#clock.monotonicMs() >= this.#dueMs) void this.look();
   }

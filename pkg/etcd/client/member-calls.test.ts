@@ -10,7 +10,7 @@ const sessions: ServerHttp2Session[] = [];
 const held: ServerHttp2Stream[] = [];
 let pings = 0;
 
-/** Answers calls of /x/answer, and none of /x/hold. */
+/** Responds to /x/answer, and never to /x/hold. */
 beforeAll(async () => {
   server = createServer();
   server.on('session', (session) => {
@@ -37,7 +37,7 @@ afterAll(async () => {
   await new Promise((resolve) => server.close(resolve));
 });
 
-test('calls that time out together ask once for a sign of life, and leave a connection that answers', async () => {
+test('calls that time out together send one ping, and keep a connection that responds', async () => {
   const { port } = server.address() as AddressInfo;
   const clock = new VirtualClock();
   const member = new MemberCalls(new URL(`http://127.0.0.1:${port}`), port, undefined, clock);

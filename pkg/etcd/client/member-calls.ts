@@ -6,7 +6,7 @@ import type { CallOutcome } from '../../transport/grpc/client-call.ts';
 import { EtcdError, fromStatus } from './errors.ts';
 
 export interface TlsOptions {
-  /** PEM of the authorities that sign the members' certificates. */
+  /** The PEM CA bundle for the members' certificates. */
   readonly ca: Buffer;
   /** PEM of the client certificate and its key; absent when there is none. */
   readonly cert?: Buffer;
@@ -22,16 +22,18 @@ export interface MemberCall {
 
 /** How long a member may take to accept a connection. */
 const connectTimeoutMs = 2_000;
-/** How long its TLS handshake may take, which both ends compute: later calls find the connection then. */
+/**
+ * The TLS handshake timeout. It is generous because the handshake is CPU-bound, and later calls can use the connection.
+ */
 const handshakeTimeoutMs = 60_000;
 /** The pause after a failed attempt to connect, in which calls fail at once. */
 const reconnectPauseMs = 100;
-/** How long a member whose connection was silent for a whole call may take to answer a ping. */
+/** The ping timeout for a connection that was silent for a whole call. */
 const pingTimeoutMs = 5_000;
 
 /**
- * Calls with one request and one response to one member, on one connection, which is opened with the first call. Not
- * grpc-js, whose layers took 15 % of the processor time that kube-apiserver spent on reading an object.
+ * Unary calls to one member over one lazily opened connection. It avoids grpc-js, whose layers took 15% of the CPU time
+ * that kube-apiserver spent on reading an object.
  */
 export class MemberCalls {
   readonly #url: URL;
@@ -45,11 +47,11 @@ export class MemberCalls {
   #failedAtMs = -Infinity;
   #answeredAtMs = 0;
   #closed = false;
-  /** The connection that was asked for a sign of life. */
+  /** The connection that was last pinged. */
   #probed: GrpcConnection | undefined;
   #probeTimer: Timer | undefined;
   readonly #metadata: Readonly<Record<string, string>>;
-  /** By default a member that is cut off from the others refuses; one that is asked about itself should not. */
+  /** By default, a partitioned member rejects calls. Status calls must work on it anyway. */
   constructor(
     url: URL,
     port: number,
@@ -88,7 +90,7 @@ export class MemberCalls {
         if (outcome.kind === 'message') {
           this.#answeredAtMs = sentAtMs;
           resolve(outcome.message);
-        } else if (late) reject(new EtcdError('timeout', `no answer within ${Math.round(timeoutMs)} ms`, true));
+        } else if (late) reject(new EtcdError('timeout', `no response within ${Math.round(timeoutMs)} ms`, true));
         else if (signal?.aborted === true)
           reject(new EtcdError('cancelled', 'the call was cancelled', true, { cause: signal.reason }));
         else reject(errorOf(outcome));
@@ -101,7 +103,7 @@ export class MemberCalls {
       signal?.addEventListener('abort', cancel, { once: true });
     });
   }
-  /** Closes a connection whose other end is gone without a word. */
+  /** Closes the connection if the peer has silently disappeared. */
   #probe(connection: GrpcConnection): void {
     // Calls time out together, and etcd closes connections that ping often.
     if (this.#probed === connection) return;

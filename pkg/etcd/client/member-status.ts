@@ -2,7 +2,7 @@ import type { StatusRequest, StatusResponse } from '../../generated/grpc/etcd.ts
 import type { Endpoint } from './endpoints.ts';
 import { method } from './wire.ts';
 
-/** Asks one member for its version, its id and the leader's. */
+/** Returns one member's version, its ID and the leader's ID. */
 export async function memberStatus(
   { calls }: Pick<Endpoint, 'calls'>,
   timeoutMs: number,

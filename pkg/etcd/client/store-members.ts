@@ -6,13 +6,13 @@ import { MemberCalls, type TlsOptions } from './member-calls.ts';
 import { memberStatus } from './member-status.ts';
 import { method } from './wire.ts';
 
-/** How long one member may take to answer: one that is cut off does not. */
+/** The timeout for one member. A partitioned member never responds. */
 const responseTimeoutMs = 1000;
-/** Those who ask within this time get the same answer. */
+/** Callers within this time share one result. */
 const sameAnswerMs = 200;
 
 export interface StoreMembersOptions {
-  /** http:// or https:// addresses of members: at least one of them must answer for the others to be found. */
+  /** http:// or https:// addresses of members. At least one must respond for the others to be discovered. */
   readonly endpoints: readonly string[];
   readonly tls?: TlsOptions;
   readonly clock: Clock;
@@ -30,10 +30,7 @@ const hexadecimal = (id: unknown): string => {
   return number === 0n ? '' : number.toString(16);
 };
 
-/**
- * Asks every member of the store how it sees the cluster, also one without a leader. Asks only when a caller wants to
- * know: between two questions it does nothing.
- */
+/** Collects every etcd member's view of the cluster, including members without a leader. It polls only on demand. */
 export class StoreMembers {
   readonly #options: StoreMembersOptions;
   /** By address. */
@@ -72,7 +69,7 @@ export class StoreMembers {
     return calls;
   }
 
-  /** From the first member that answers. Undefined if none does. */
+  /** Uses the first member that responds. Undefined if none does. */
   async #list(): Promise<readonly KnownMember[] | undefined> {
     const { path, requestSerialize, responseDeserialize } = method<MemberListRequest, MemberListResponse>(
       'Cluster',
@@ -100,7 +97,7 @@ export class StoreMembers {
   }
 
   async #request({ id, name, isLearner, url }: KnownMember): Promise<StoreMember> {
-    // One that has never started has no address yet.
+    // A member that has never started has no client URL yet.
     if (url === '') return { id, name, isLearner };
     const calls = this.#callsOf(url);
     const [status, raft] = await Promise.all([

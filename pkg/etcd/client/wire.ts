@@ -10,9 +10,9 @@ let exact: ReturnType<typeof fromJSON> | undefined;
 let fast: ReturnType<typeof fromJSON> | undefined;
 
 /**
- * Returns a method of an etcd service. `ids: true` decodes 64-bit fields as strings, exactly; `ids: false` as numbers,
- * which is 2.7 times cheaper, right for revisions and counts, and wrong for member, cluster and lease ids: those fields
- * of such an answer must not be read.
+ * Returns a method of an etcd service. `ids: true` decodes 64-bit fields exactly, as strings. `ids: false` decodes them
+ * as numbers, which is 2.7 times cheaper and correct for revisions and counts, but not for member, cluster and lease
+ * IDs, so those fields must not be read.
  */
 export function method<Q, A>(
   service: 'KV' | 'Watch' | 'Lease' | 'Maintenance' | 'Cluster',

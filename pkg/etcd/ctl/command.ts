@@ -3,7 +3,7 @@ import { badArguments } from './errors.ts';
 import type { Flags, FlagTable } from './flags.ts';
 import type { Printer } from './printer.ts';
 
-/** What a command uses of its process. */
+/** The process environment of a command. */
 export interface EtcdctlHost {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly stdout: (chunk: string | Uint8Array) => void;

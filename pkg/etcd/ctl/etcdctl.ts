@@ -47,7 +47,7 @@ function help(name: string): string {
   return `Usage: etcdctl COMMAND [flags]\n\nCommands:\n${lines.join('')}${global}`;
 }
 
-/** Returns the name of a command, of a group of commands such as "member", or '' for no words. */
+/** Returns the name of a command or of a command group such as "member", or '' if there are no arguments. */
 function commandName([first = '', second]: readonly string[]): string {
   if (first === '' || Object.hasOwn(commands, first)) return first;
   if (unsupportedCommands.includes(first))

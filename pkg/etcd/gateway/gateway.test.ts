@@ -50,7 +50,7 @@ describe('the JSON form', () => {
     ['{"key":"a b"}', 'key: "a b" is not base64'],
     ['{"lease":"9223372036854775808"}', 'lease: "9223372036854775808" is not a valid int64'],
     ['{"lease":1e30}', 'lease: 1e+30 is not a valid int64'],
-  ])('refuses %s', (text, message) => {
+  ])('rejects %s', (text, message) => {
     expect(() => decodeJson('etcdserverpb.PutRequest', parseGatewayJson(text))).toThrow(message);
   });
   test.each([
@@ -59,11 +59,11 @@ describe('the JSON form', () => {
     ['TxnRequest', '{"success":[{"request_range":{},"request_put":{}}]}', 'another field of request is set'],
     ['TxnRequest', '{"success":[null]}', 'success[0] must not be null'],
     ['TxnRequest', `${'{"success":[{"request_txn":'.repeat(90)}{}${'}]}'.repeat(90)}`, 'max depth exceeded'],
-  ])('refuses a %s that the log could not contain as it was sent: %.60s', (type, text, message) => {
+  ])('rejects a %s that could not be logged as it was sent: %.60s', (type, text, message) => {
     expect(() => decodeJson(`etcdserverpb.${type}`, parseGatewayJson(text))).toThrow(message);
     expect(() => decodeJson(`etcdserverpb.${type}`, parseGatewayJson(text))).toThrow(JsonFormError);
   });
-  test('names that all objects of JavaScript have are unknown fields', () => {
+  test('Object.prototype property names are unknown fields', () => {
     expect(
       decodeJson('etcdserverpb.PutRequest', parseGatewayJson('{"constructor":1,"__proto__":{"key":"YQ=="}}')),
     ).toEqual({});

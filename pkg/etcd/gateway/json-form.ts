@@ -58,7 +58,7 @@ function messageFrom(type: protobuf.Type, fields: Record<string, unknown>): prot
   try {
     return type.fromObject(fields);
   } catch (cause) {
-    throw new JsonFormError(`the body is no ${type.name}: ${(cause as Error).message}`, { cause });
+    throw new JsonFormError(`the body is not a valid ${type.name}: ${(cause as Error).message}`, { cause });
   }
 }
 
@@ -134,7 +134,7 @@ function readValue(field: protobuf.Field, value: unknown, at: string): unknown {
   );
 }
 
-/** Half of a surrogate pair, which JSON can escape, is no text: no member could read it in the log. */
+/** JSON can escape a lone surrogate, but it is not valid UTF-8, so no member could read it from the log. */
 function isWellFormed(text: string): boolean {
   return !/\p{Surrogate}/u.test(text);
 }
@@ -153,5 +153,5 @@ function fits(number: bigint, type: string): boolean {
 function readEnum(type: protobuf.Enum, value: unknown, at: string): unknown {
   if (typeof value === 'number' && Number.isInteger(value) && fits(BigInt(value), 'int32')) return value;
   if (typeof value === 'string' && type.values[value] !== undefined) return value;
-  throw new JsonFormError(`${at}: ${JSON.stringify(value)} is none of ${Object.keys(type.values).join(', ')}`);
+  throw new JsonFormError(`${at}: ${JSON.stringify(value)} is not one of ${Object.keys(type.values).join(', ')}`);
 }

@@ -8,8 +8,8 @@ import { campaign, electionLeader, proclaim, resign } from './election.ts';
 import { lock, unlock } from './lock.ts';
 
 /**
- * Converts refusals to errors without a specific status code. Upstream's locks and elections are clients of the store
- * and return only the text of its errors.
+ * Converts errors to ones without a specific status code. Upstream's locks and elections are clients of the store and
+ * return only its error text.
  */
 function textOnly<Request, Response>(rpc: UnaryRpc<Request, Response>): UnaryRpc<Request, Response> {
   return async (member, request, caller, context) => {

@@ -38,7 +38,7 @@ export class StoredVersion implements Version {
   readonly version: number;
   readonly lease: bigint;
   readonly valueBytes: number;
-  /** The store has removed the version; those who still refer to it can read it. */
+  /** Set when the store has removed the version. Existing references can still read it. */
   isDropped = false;
   /** The version that this one replaced; undefined when there is none or it is compacted. */
   older: StoredVersion | undefined = undefined;

@@ -21,7 +21,7 @@ export interface WatchSink {
    * in `catchUp`.
    */
   deliver(revision: number, events: readonly WatchEvent[]): boolean;
-  /** Returns false when `deliver` would refuse, which saves the search for events. Absent means true. */
+  /** Returns false when `deliver` would reject, which saves the search for events. Absent means true. */
   ready?(): boolean;
   /** Called when revisions that the watcher still needed are compacted. The watcher has been removed. */
   compacted(compactRevision: number): void;
@@ -143,8 +143,8 @@ export class WatchHub {
     for (const watcher of synced) this.#fallBehind(watcher, Math.max(watcher.next, revision + 1));
   }
   /**
-   * Delivers missed events to one watcher whose sink has room again. Returns true when it should be called again at
-   * once.
+   * Delivers missed events to one watcher whose sink has capacity again. Returns true when it should be called again
+   * immediately.
    */
   resume(watcher: Watcher): boolean {
     return watcher.state === 'behind' && this.#advance(watcher) >= catchUpScanMax;

@@ -57,10 +57,10 @@ export function readUpstreamData(files: FileSystem, dataDirectory: string): Foun
   const database = databaseOf(dataDirectory);
   const walDirectory = walOf(dataDirectory);
   if (!files.exists(database))
-    throw new OptionError(`it holds the log of another etcd without its database, member/snap/db: ${restoreAgain}`);
+    throw new OptionError(`it contains an upstream etcd log without its database, member/snap/db: ${restoreAgain}`);
   if (!isUpstreamLog(files, walDirectory))
     throw new OptionError(
-      `it holds the database of another etcd without its log, member/wal: an incomplete restore, or one with a --wal-dir; ${restoreAgain}, without --wal-dir`,
+      `it contains an upstream etcd database without its log, member/wal, because of an incomplete restore or one with --wal-dir; ${restoreAgain}, without --wal-dir`,
     );
   const state = decodeDatabase(snapshotSource(files, database));
   const log = readUpstreamLog(files, walDirectory, state.mark.index);
@@ -68,7 +68,7 @@ export function readUpstreamData(files: FileSystem, dataDirectory: string): Foun
     throw new OptionError(
       `its log ends at entry ${log.last}, before its database (${state.mark.index}): the end of the log is lost; restore a snapshot of another member into a new directory`,
     );
-  // Nobody has written to a log that only adds members.
+  // A log that only adds members has had no client writes.
   const isFresh = log.entries[0]?.index === 1 && log.entries.every((entry) => entry.change !== undefined);
   const initial = log.entries[0]?.index === 1 ? log.entries.findIndex((entry) => entry.change === undefined) : 0;
   const index = isFresh ? log.last : Math.max(initial, state.mark.index);
@@ -102,7 +102,7 @@ export function readOwnData(files: FileSystem, dataDirectory: string): FoundData
   const walDirectory = walOf(dataDirectory);
   const identity = identityInLog(files, walDirectory);
   if (identity === undefined)
-    throw new OptionError(`it holds snapshots without a log: an incomplete restore; ${restoreAgain}`);
+    throw new OptionError(`it contains snapshots without a log, because of an incomplete restore; ${restoreAgain}`);
   const { hardState, entries, snapshots } = replay(readSegments(files, walDirectory), identity);
   const newest = snapshots.at(-1);
   if (newest === undefined || (entries.at(-1)?.index ?? 0) > newest.index) {

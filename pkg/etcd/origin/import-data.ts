@@ -13,7 +13,7 @@ import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData 
 import { finishInstallation, installMember, type DirectoryFileSystem } from './install.ts';
 import { placeOf, readSibling, type Sibling } from './sibling-directories.ts';
 
-/** Attempts to read a neighbour's files, which it may be writing at the same time. */
+/** Attempts to read a sibling's files, which it may be writing at the same time. */
 const readAttempts = 5;
 const readRetryMs = 100;
 
@@ -45,14 +45,14 @@ export async function takeOverDirectory({ config, files, logger, pause }: Import
   if (formatIn(files, dataDirectory, walDirectory) !== 'upstream') return;
   if (walDirectory !== walOf(dataDirectory))
     throw new OptionError(
-      `--wal-dir=${walDirectory}: the data of another etcd is converted only when its log is in the data directory; restore the snapshot without --wal-dir`,
+      `--wal-dir=${walDirectory}: upstream etcd data can be converted only if its log is in the data directory; restore the snapshot without --wal-dir`,
     );
   const found = await refusing(dataDirectory, () => readUpstreamData(files, dataDirectory));
   const owner = nameIn(found);
   if (owner !== '' && owner !== name) {
     throw new OptionError(
       `--data-dir=${dataDirectory} was restored for a member named "${owner}", and this one is "${name}": restore it with --name=${name} and the --initial-cluster and --initial-advertise-peer-urls of this member` +
-        `${config.cluster.initialCluster.size > 1 ? `, or restore once into ${placeOf(dataDirectory, name)?.parent ?? 'the directory above'}, from which all members begin` : ''}`,
+        `${config.cluster.initialCluster.size > 1 ? `, or restore once into ${placeOf(dataDirectory, name)?.parent ?? 'the directory above'} for all members` : ''}`,
     );
   }
   const { identity, hardState, state, entries, isFresh } = found;
@@ -78,15 +78,15 @@ export async function takeOverDirectory({ config, files, logger, pause }: Import
       revision: store.revision,
       kept,
     },
-    'converted the data directory of another etcd; its kept files can be removed',
+    'converted an upstream etcd data directory; the backup files can be removed',
   );
 }
 
 /**
- * Looks for data beside and above an empty data directory, before the member bootstraps a new cluster. A restored
- * directory above those of all members is the common source of their data; returns true after copying it. Returns false
- * when there is no other data. Throws OptionError when other members have data: this one would silently join empty, and
- * two empty members would outvote the one with the data.
+ * Looks for data in the sibling and parent directories of an empty data directory, before the member bootstraps a new
+ * cluster. A restored parent directory is the common source for all members; returns true after copying it. Returns
+ * false if there is no other data. Throws OptionError if other members have data, because this one would silently join
+ * empty, and two empty members would outvote the one with the data.
  */
 export async function importFromSiblings(
   options: ImportOptions,
@@ -121,37 +121,40 @@ export async function importFromSiblings(
     rejectSecondImport(files, dataDirectory, place.parent);
     if (foreign !== undefined)
       throw new OptionError(
-        `--data-dir=${dataDirectory} is empty, ${place.parent}/member holds data to begin from, and ${foreign.dataDirectory} data of another cluster: remove the one that should not be used`,
+        `--data-dir=${dataDirectory} is empty, ${place.parent}/member contains restored data, and ${foreign.dataDirectory} contains data of another cluster: remove the one that should not be used`,
       );
     if (walDirectory !== walOf(dataDirectory))
       throw new OptionError(
-        `--wal-dir=${walDirectory}: ${place.parent} holds data to begin from, which needs the log in the data directory`,
+        `--wal-dir=${walDirectory}: ${place.parent} contains restored data, which requires the log to be in the data directory`,
       );
     const found = await refusing(place.parent, () =>
       source === 'ours' ? readOwnData(files, place.parent) : readUpstreamData(files, place.parent),
     );
     if (found.isBehind)
       throw new OptionError(
-        `--data-dir=${place.parent} is of another etcd, whose log is ahead of its database: start and stop that etcd once more, or restore a snapshot of it into a new directory`,
+        `--data-dir=${place.parent} belongs to an upstream etcd whose log is ahead of its database: start and stop that etcd once more, or restore a snapshot of it into a new directory`,
       );
     await seed(options, found, place.parent, memberId, initialMembers);
     return true;
   }
   if (restored !== undefined || (foreign !== undefined && foreign.clusterId !== initialMembers.clusterId)) {
     throw new OptionError(
-      `--data-dir=${dataDirectory} is empty, but ${(restored ?? foreign)?.dataDirectory} holds data ${restored === undefined ? 'of another cluster' : 'that was restored from a snapshot'}: ` +
-        `restore the same snapshot for "${name}" too, or only once, into ${place.parent}, from which all members begin`,
+      `--data-dir=${dataDirectory} is empty, but ${(restored ?? foreign)?.dataDirectory} contains data ${restored === undefined ? 'of another cluster' : 'that was restored from a snapshot'}: ` +
+        `restore the same snapshot for "${name}" too, or restore it once into ${place.parent} for all members`,
     );
   }
   return false;
 }
 
-/** Beside the directory of a member that began from restored data above it, as that data is old from then on. */
+/**
+ * A marker next to the directory of a member that started from restored data in its parent. That data is stale from
+ * then on.
+ */
 function importMarkerFile(dataDirectory: string): string {
   return `${path.resolve(dataDirectory)}.begun`;
 }
 
-/** Records that a member has begun from the data above its directory, if there is any. */
+/** Records that a member has started from the data in its parent directory, if there is any. */
 export async function recordImport(
   { config: { dataDirectory, name, walDirectory }, files }: Pick<ImportOptions, 'config' | 'files'>,
   identity: WalIdentity,
@@ -165,14 +168,14 @@ function rejectSecondImport(files: FileSystem, dataDirectory: string, parent: st
   const file = importMarkerFile(dataDirectory);
   if (files.exists(file))
     throw new OptionError(
-      `--data-dir=${dataDirectory} is empty, but ${file} shows that this member began from the data in ${parent} before and has run since: ` +
-        'if its disk is not mounted, mount it; to give up all later changes and begin from the restored data again, remove that file',
+      `--data-dir=${dataDirectory} is empty, but ${file} shows that this member already started from the data in ${parent} and has run since: ` +
+        'if its disk is not mounted, mount it; to discard all later changes and start from the restored data again, remove that file',
     );
 }
 
 /**
- * Refuses a directory that contains snapshots or logs but no member's data: they were probably put there to be
- * restored, and an empty member would ignore them.
+ * Rejects a directory that contains snapshots or logs but no member data. They were probably put there to be restored,
+ * and an empty member would ignore them.
  */
 function rejectUnknownFiles(files: FileSystem, dataDirectory: string): void {
   rejectMemberFiles(files, dataDirectory);
@@ -187,7 +190,7 @@ function rejectUnknownFiles(files: FileSystem, dataDirectory: string): void {
   ][0];
   if (odd !== undefined)
     throw new OptionError(
-      `--data-dir=${dataDirectory} holds ${odd}, from which no member can start: a snapshot is restored first (etcdctl snapshot restore FILE --data-dir=NEW), into a directory of its own`,
+      `--data-dir=${dataDirectory} contains ${odd}, which a member cannot start from: restore the snapshot into a new directory first (etcdctl snapshot restore FILE --data-dir=NEW)`,
     );
 }
 function rejectMemberFiles(files: FileSystem, directory: string): void {
@@ -197,7 +200,7 @@ function rejectMemberFiles(files: FileSystem, directory: string): void {
   )
     return;
   throw new OptionError(
-    `${directory} is the inside of a data directory (it holds snap and wal): give ${path.dirname(directory)} in its place`,
+    `${directory} is inside a data directory (it contains snap and wal): use ${path.dirname(directory)} instead`,
   );
 }
 
@@ -242,6 +245,6 @@ async function seed(
       revision: state.store.revision,
       members: initialMembers.members.map(({ name }) => name),
     },
-    'started from the data that was restored above this directory',
+    'started from the data restored in the parent directory',
   );
 }

@@ -32,8 +32,8 @@ export interface Installation {
 }
 
 /**
- * Creates the files of a member that starts from `state`. Existing files of another etcd are kept beside them; returns
- * their path.
+ * Creates the files of a member that starts from `state`. Existing upstream etcd files are kept as a backup, whose path
+ * is returned.
  */
 export async function installMember(
   files: DirectoryFileSystem,

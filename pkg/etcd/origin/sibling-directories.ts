@@ -10,7 +10,7 @@ import { replay } from '../wal/wal-replay.ts';
 import { formatIn, readUpstreamData, walOf } from './existing-data.ts';
 import { isBeingInstalled } from './install.ts';
 
-/** The data of another member of the same cluster, on the same machine. */
+/** The data of another member of the same cluster, on the same host. */
 export interface Sibling {
   readonly name: string;
   readonly dataDirectory: string;

@@ -42,7 +42,7 @@ export interface UpstreamEntry {
   readonly term: number;
   /** A raftpb.ConfChange or ConfChangeV2. */
   readonly change: Buffer | undefined;
-  /** What was asked for (see upstream-requests.ts); only for entries after `requestsAfter`. */
+  /** The raw request (see upstream-requests.ts). Set only for entries after `requestsAfter`. */
   readonly request: Buffer | undefined;
 }
 
@@ -95,8 +95,8 @@ interface UpstreamRecord {
 }
 
 /**
- * The records of all segments. A last one of which a part is missing was being written when the machine failed, and
- * it was never acknowledged: the log ends before it.
+ * Yields the records of all segments. A partial last record was being written when the host failed and was never
+ * acknowledged, so the log ends before it.
  */
 function* recordsOf(files: FileSystem, directory: string): Generator<UpstreamRecord> {
   const segments = segmentsIn(files, directory);

@@ -20,7 +20,7 @@ interface Attributes {
   readonly isLearner?: boolean;
 }
 
-/** What a member's log continues from. */
+/** The state that a member's log continues from. */
 interface Base {
   readonly index: number;
   readonly term: number;
@@ -56,7 +56,7 @@ export function membersAt(
       return { membership, term: passed.at(-1)?.term ?? base.term };
   }
   throw new OptionError(
-    'it is of another etcd whose files do not have the members of its cluster: restore a snapshot of it (etcdctl snapshot save) into a new directory',
+    'it belongs to an upstream etcd whose files lack the cluster membership: restore a snapshot of it (etcdctl snapshot save) into a new directory',
   );
 }
 

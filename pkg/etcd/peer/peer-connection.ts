@@ -5,13 +5,13 @@ import { peerGreeting, peerMessageBytesMax, type PeerRejection } from '../wire/d
 import { decodeReply, encodePeerFrame, type PeerFrame, type PeerReply } from '../wire/raft-codec.ts';
 
 /**
- * A reachable machine's kernel responds at once, even under load. After a partition our kernel may retry the connection
- * only after 15 seconds, so a new connection is faster.
+ * A reachable host's kernel responds immediately, even under load. After a partition our kernel may wait 15 seconds to
+ * retry, so a new connection is faster.
  */
 const connectTimeoutMs = 2000;
 /**
- * Once connected, the peer's process must respond, which may get little processor time. Another attempt would cost it
- * another TLS handshake.
+ * Once connected, the peer's process must respond, and it may be starved of CPU. Another attempt would cost it another
+ * TLS handshake.
  */
 const welcomeTimeoutMs = 30_000;
 
@@ -48,7 +48,7 @@ export class PeerConnection {
     this.#socket = socket;
     options.onSocket(socket);
     this.#timer = clock.after(connectTimeoutMs, () =>
-      this.#end('unreachable', new Error(`no answer from ${url} within ${connectTimeoutMs} ms`)),
+      this.#end('unreachable', new Error(`no response from ${url} within ${connectTimeoutMs} ms`)),
     );
     const reader = new MessageReader(peerMessageBytesMax);
     socket.setNoDelay(true);

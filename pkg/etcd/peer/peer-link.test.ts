@@ -47,10 +47,7 @@ function recorder(): { readonly lines: string[]; readonly logger: Logger } {
   return { lines, logger };
 }
 
-/**
- * A proxy between a link and a member that can hold back data, as when one of them gets no processor time or the
- * network fails.
- */
+/** A proxy between a link and a member that can hold back data, to simulate CPU starvation or a network failure. */
 class Wire {
   readonly connections: { readonly near: Socket; readonly far: Socket }[] = [];
   isStopped = false;
@@ -76,8 +73,8 @@ class Wire {
     return (this.#server.address() as { readonly port: number }).port;
   }
   /**
-   * Resolves when nothing is on its way. Both ends are in this process: data moves at least one step in each turn of the
-   * event loop, however slow the machine is.
+   * Resolves when no data is in flight. Both ends are in this process, so data advances at least one step per event
+   * loop turn, however slow the host is.
    */
   async quiet(): Promise<void> {
     for (let still = 0, seen = -1; still < 20; ) {
@@ -237,7 +234,7 @@ describe('PeerLink', () => {
     ]);
     expect(pair.link.connectedSinceMs).toBeUndefined();
   });
-  test('counts what goes to a peer, what does not, and how long its answers take', async () => {
+  test('counts sent and dropped messages, and measures round-trip time', async () => {
     const value = async (name: string): Promise<number | undefined> =>
       (await pair.traffic.instruments.find((one) => one.name === `etcd_network_peer_${name}`)?.rows())?.find(
         ({ suffix, labels }) => ['', '_count'].includes(suffix) && (labels['To'] ?? labels['From']) === '2',
@@ -267,7 +264,7 @@ describe('PeerLink', () => {
     [
       'another major version',
       { ...us, memberId: 2n, version: '4.0.0' },
-      'incompatible version: this member speaks 4.0.0, the other 3.6.8',
+      'incompatible protocol version: this member uses 4.0.0, the peer uses 3.6.8',
     ],
   ])('%s is named on both sides', async (_, identity, text) => {
     await pair.listen(identity);
@@ -300,7 +297,7 @@ test('a ping goes along with other traffic when the next one is due soon, and no
   pair.link.send([heartbeat]);
   await until('the message is there', () => pair.received.length === 1);
   expect(pair.pings).toBe(1);
-  // The next beat is at 2000.
+  // The next tick is at 2000.
   virtual.advance(200);
   await until('a ping along', () => {
     pair.link.send([heartbeat]);
@@ -340,7 +337,7 @@ describe('PeerLink to a peer that stops responding', () => {
     await pair.listen({ ...us, memberId: 2n });
     pair.link.connect();
     await until('connected', () => pair.link.connected);
-    // A response that comes late would end the rival.
+    // A late response would close the second connection.
     await wire.quiet();
     wire.stop();
     // The first ping has been answered, the second one is not.
@@ -353,7 +350,7 @@ describe('PeerLink to a peer that stops responding', () => {
     expect(linkClock.pendingTimers).toBe(0);
   });
 
-  test('keeps the connection to a peer that only lacked processor time, with the messages sent on it', async () => {
+  test('keeps the connection, and its messages, to a peer that was only starved of CPU', async () => {
     pair.link.send([heartbeat]);
     linkClock.advance(15_000);
     expect(pair.link.connected).toBe(true);

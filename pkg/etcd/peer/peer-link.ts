@@ -23,9 +23,9 @@ const unsentBytesMax = 1024 * 1024;
 const frameEntryBytesMax = 256 * 1024;
 /** When a ping has no response after this time, a second connection is attempted. */
 const pingMs = 2000;
-/** From this time on, the next ping goes along with other traffic, because one of its own wakes both members. */
+/** From this time on, the next ping is piggybacked on other traffic, because a separate ping wakes both members. */
 const pingAlongMs = 1600;
-/** Between pings on a connection that carries nothing else, as between followers. Its next message takes a ping along. */
+/** The ping interval on an otherwise idle connection, such as between followers. Its next message carries a ping. */
 const quietPingMs = 10_000;
 /** The minimum delay before retrying a peer that refused the connection. */
 const refusedPauseMs = 2000;
@@ -57,12 +57,11 @@ export interface PeerLinkOptions {
 }
 
 /**
- * Sends messages to one member over a connection that is always kept open; messages from it arrive on its own
- * connection.
+ * Sends messages to one member over a persistent connection. Messages from that member arrive on its own connection.
  *
- * When the peer stops responding, either the network is partitioned or the peer gets no processor time, which cannot be
- * distinguished. So a second connection is opened, and the first one to respond is kept: an overloaded member keeps its
- * connection, and after a partition there is no wait for TCP's retransmission timeout.
+ * When the peer stops responding, either the network is partitioned or the peer is starved of CPU, and the two cannot
+ * be distinguished. So a second connection is opened, and whichever responds first is kept. An overloaded member keeps
+ * its connection, and after a partition there is no wait for TCP's retransmission timeout.
  */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
@@ -173,7 +172,7 @@ export class PeerLink {
     this.#backlog.push(...rest.filter((message) => message.entries.length > 0));
   }
 
-  /** Sends the next ping already now, if it is due soon: call it when both members are awake. */
+  /** Sends the next ping early if it is due soon. Call this when both members are awake. */
   pingAlong(): void {
     if (this.#connection === undefined || !this.#mayPing) return;
     this.#pingTimer?.cancel();
@@ -310,10 +309,7 @@ export class PeerLink {
       onSnapshotSent(peerId, true);
     } catch (err) {
       this.#counts.failures++;
-      logger.warn(
-        { err, peer: peerId.toString(16) },
-        'sending a snapshot failed; it is sent again when the member responds',
-      );
+      logger.warn({ err, peer: peerId.toString(16) }, 'failed to send snapshot; retrying when the member responds');
       onSnapshotSent(peerId, false);
     }
   }

@@ -95,7 +95,7 @@ describe('PeerPort over TLS', () => {
   afterAll(() => rmSync(directory, { recursive: true, force: true }));
   afterEach(() => port.close());
 
-  test('accepts members of its authority, refuses others, and logs each refusal once', async () => {
+  test('accepts peers from its CA, rejects others, and logs each rejection once', async () => {
     await open(undefined);
     expect((await call(await leaf('member'))).end).toBe('taken');
     expect((await call(undefined)).end).toBe('closed');
@@ -127,14 +127,14 @@ describe('PeerPort over TLS', () => {
     writeFileSync(file('tls.crt'), 'half');
     clock.advance(5000);
     expect((await call(client)).server).toBe('first');
-    expect(lines.at(-1)).toContain('the earlier one stays');
+    expect(lines.at(-1)).toContain('keeping the previous one');
     writeOwn(await leaf('second'));
     clock.advance(5000);
     expect(await call(client)).toEqual({ end: 'taken', server: 'second' });
   });
 });
 
-test('a connection that says nothing is ended after 10 seconds', async () => {
+test('closes a silent connection after 10 seconds', async () => {
   const number = await freePort();
   const port = new PeerPort({
     url: new URL(`http://127.0.0.1:${number}`),

@@ -27,7 +27,7 @@ import { clientCertificateError, connectVerified, noResumption } from '../../pki
  * continue.
  */
 const renewalCheckMs = 5000;
-/** Limit of logged refusals; further ones are not logged. */
+/** The limit on logged rejections. */
 const refusedMax = 64;
 
 export interface PeerPortOptions {
@@ -78,7 +78,7 @@ export class PeerPort {
         ...context,
         ...connectionLimits,
         requestCert: tls.clientCertAuth,
-        // With a CA file, #refusal verifies the peer.
+        // With a CA file, #rejection verifies the peer.
         rejectUnauthorized: tls.clientCertAuth && tls.trustedCaFile === undefined,
         ALPNProtocols: ['h2'],
       },
@@ -128,7 +128,7 @@ export class PeerPort {
     const once = `${socket.remoteAddress}/${reason}`;
     if (!this.#rejected.has(once) && this.#rejected.size < refusedMax) {
       this.#rejected.add(once);
-      this.#options.logger.warn({ address: socket.remoteAddress, reason }, 'refused a connection to the peer port');
+      this.#options.logger.warn({ address: socket.remoteAddress, reason }, 'rejected peer connection');
     }
     socket.destroy();
   }
@@ -147,12 +147,12 @@ export class PeerPort {
       server.setSecureContext(context);
       this.#ca = context.ca;
       this.#stamp = stamp;
-      logger.info({ certificate: tls.certFile }, 'the peer certificate has been renewed');
+      logger.info({ certificate: tls.certFile }, 'reloaded the peer certificate');
     } catch (cause) {
       // The file may be incomplete; the next check reads it again.
       logger.warn(
         { certificate: tls.certFile, err: errorMessage(cause) },
-        'the peer certificate has changed and cannot be read; the earlier one stays in use',
+        'failed to reload the peer certificate; keeping the previous one',
       );
     }
   }
@@ -222,7 +222,7 @@ export function dialPeer(url: string, files: TlsFiles): Socket {
   return connectVerified({ ...address, secureContext: dialContext(files), ca: secureContext(files).ca });
 }
 
-/** Made from these files: TLS settings cost as much as the rest of a connection. */
+/** Cached, because a secure context costs as much as the rest of a connection. */
 const lastContext: { stamp?: string; context?: SecureContext } = {};
 
 function dialContext(files: TlsFiles): SecureContext {

@@ -45,7 +45,7 @@ test('a malformed frame closes the connection, after the frames before it', () =
   expect(socket.destroy).toHaveBeenCalledTimes(1);
 });
 
-test('an error of this member is not taken for a fault of the peer', () => {
+test('a local error is not attributed to the peer', () => {
   const socket = connection(() => {
     throw new Error('a bug of ours');
   });

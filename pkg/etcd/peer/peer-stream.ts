@@ -17,7 +17,7 @@ export interface PeerStreamOptions {
   readonly logger: Logger;
 }
 
-/** Limit of logged refusals. A peer that retries is logged only once. */
+/** The limit on logged rejections. A peer that retries is logged only once. */
 const refusedMax = 64;
 
 /**
@@ -36,7 +36,7 @@ export class PeerStreams {
     const reader = new MessageReader(peerMessageBytesMax);
     const peer = new Sender();
     socket.on('data', (chunk: Buffer) => {
-      // Only what the peer sent is its fault: an error of `receive` is a bug of ours, and passes.
+      // Only decoding errors are the peer's fault. An error from `receive` is a local bug and propagates.
       for (const frame of this.#framesIn(socket, reader, chunk)) this.#handleFrame(socket, peer, frame);
     });
   }
@@ -84,7 +84,7 @@ export class PeerStreams {
       this.#rejected.add(once);
       this.#options.logger.warn(
         { peer: from.toString(16), address: socket.remoteAddress, reason, message: text },
-        'refused a peer',
+        'rejected peer',
       );
     }
     reply(socket, { kind: 'refusal', reason, text });
@@ -92,7 +92,7 @@ export class PeerStreams {
   }
 }
 
-/** The identity of a connection's peer; undefined before a valid hello and after a refusal. */
+/** The identity of a connection's peer. Undefined before a valid hello and after a rejection. */
 class Sender {
   id: bigint | undefined;
 }
@@ -129,7 +129,7 @@ function rejectHello(hello: PeerFrame & { readonly kind: 'hello' }, options: Pee
   if (majorOf(hello.version) !== majorOf(version))
     return {
       reason: 'version',
-      text: `incompatible version: this member speaks ${version}, the other ${hello.version}`,
+      text: `incompatible protocol version: this member uses ${version}, the peer uses ${hello.version}`,
     };
   return options.isRemoved(hello.from) ? removedRefusal(hello.from) : undefined;
 }

@@ -9,10 +9,10 @@ import {
 
 type Counted = Pick<Socket, 'bytesRead' | 'bytesWritten' | 'once'>;
 
-/** What has gone between this member and another one since the start. */
+/** Traffic counters for one peer since startup. */
 export interface PeerCounts {
   readonly roundTrips: HistogramSeries;
-  /** Of closed connections and of snapshots. */
+  /** Bytes on closed connections and in snapshots. */
   sentBytes: number;
   receivedBytes: number;
   /** Messages that were dropped because the peer could not take them. */
@@ -20,17 +20,17 @@ export interface PeerCounts {
   readonly sockets: Set<Counted>;
 }
 
-/** Counts for the metrics of the network between members. Sockets count their bytes themselves, and are asked for them. */
+/** Peer network metrics. Sockets count their own bytes and are read at scrape time. */
 export class PeerTraffic {
   readonly #peers = new Map<bigint, PeerCounts>();
   readonly #roundTrips = new Histogram(
     'etcd_network_peer_round_trip_time_seconds',
-    'Time until a peer has answered a ping, in seconds.',
+    'Round-trip time of pings to a peer, in seconds.',
     ['To'],
     exponentialBounds(0.0001, 2, 16),
   );
 
-  /** Begins to count for a peer: one that this member sends to. */
+  /** Starts counting for a peer that this member sends to. */
   of(peer: bigint): PeerCounts {
     let counts = this.#peers.get(peer);
     if (counts === undefined) {
@@ -41,7 +41,7 @@ export class PeerTraffic {
     return counts;
   }
 
-  /** Counts what goes over a connection. Members that this one does not send to are not counted. */
+  /** Counts the traffic of a connection. Members that this one does not send to are not counted. */
   follow(peer: bigint, socket: Counted): void {
     const counts = this.#peers.get(peer);
     if (counts === undefined || counts.sockets.has(socket)) return;
@@ -53,7 +53,7 @@ export class PeerTraffic {
     });
   }
 
-  /** Adds what has come from a peer over a connection that nobody follows. */
+  /** Adds bytes received from a peer over an untracked connection. */
   received(peer: bigint, bytes: number): void {
     const counts = this.#peers.get(peer);
     if (counts !== undefined) counts.receivedBytes += bytes;

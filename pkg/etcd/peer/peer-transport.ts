@@ -52,7 +52,7 @@ export class PeerTransport implements MessageTransport {
   connectedSinceMs(peer: bigint): number | undefined {
     return this.#links.get(peer)?.connectedSinceMs;
   }
-  /** Sends the next ping to this peer already now, if it is due soon. */
+  /** Sends the next ping to this peer early, if it is due soon. */
   pingAlong(peer: bigint): void {
     this.#links.get(peer)?.pingAlong();
   }

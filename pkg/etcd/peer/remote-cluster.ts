@@ -17,7 +17,7 @@ export interface RemoteClusterOptions {
   readonly credentialsFor: (url: string) => ChannelCredentials;
   readonly clock: Clock;
   readonly responseMaxMs: number;
-  /** Asks for what a majority has agreed on; a member that is cut off can lack the latest changes, and does not answer. */
+  /** Requests a linearizable read. A partitioned member may lack the latest changes, and does not respond. */
   readonly isAgreed?: boolean;
 }
 

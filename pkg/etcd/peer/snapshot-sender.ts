@@ -21,10 +21,7 @@ export interface SnapshotStream {
   readonly logger: Logger;
 }
 
-/**
- * Sends a snapshot and resolves when the receiver has stored it. A chunk is produced only when the stream has room for
- * it.
- */
+/** Sends a snapshot and resolves when the receiver has stored it. Chunks are produced with backpressure. */
 export function streamSnapshot({
   client,
   identity,

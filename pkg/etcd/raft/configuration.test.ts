@@ -28,7 +28,7 @@ describe('a change', () => {
     });
     expect(after(three, 'auto addVoter 4 remove 1', '')).toEqual(plainConf([2n, 3n, 4n]));
   });
-  test('of one member is joint when that is asked for', () => {
+  test('of one member is joint on request', () => {
     expect(after(three, 'implicit addLearner 4')).toEqual({
       ...plainConf(three.voters, [4n]),
       votersOutgoing: three.voters,
@@ -51,7 +51,7 @@ describe('a change', () => {
     expect(after(three, 'update 2')).toEqual(three);
     expect(after(plainConf([1n], [2n]), 'addLearner 2')).toEqual(plainConf([1n], [2n]));
   });
-  test('is refused while another is in progress, when there is nothing to leave, and when no voter would remain', () => {
+  test('is rejected while another is in progress, when there is nothing to leave, and when no voter would remain', () => {
     expect(after(three, 'explicit addVoter 4', 'addVoter 5')).toBe('alreadyJoint');
     expect(after(three, 'explicit addVoter 4', 'auto addVoter 5 addVoter 6')).toBe('alreadyJoint');
     expect(after(three, '')).toBe('notJoint');

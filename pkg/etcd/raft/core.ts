@@ -93,8 +93,8 @@ export class RaftCore {
   /** The commit index has advanced since it was last sent to the followers. */
   commitUnannounced = false;
   /**
-   * A leader that was removed from the cluster keeps leading, without a vote, until a majority knows that this index
-   * (its removal) is committed. Otherwise the others might need its vote to elect a leader, and have none for ever.
+   * A removed leader keeps leading, without a vote, until a majority knows that this index (its removal) is committed.
+   * Otherwise the others might need its vote to elect a leader, and never get one.
    */
   retireAt = 0;
   /** A snapshot from the leader that is not on the disk yet. */
@@ -410,8 +410,8 @@ export class RaftCore {
   }
 
   /**
-   * True while no other leader can be elected. A majority has responded to heartbeats that we sent at tick `renewed` or
-   * later, and votes for nobody else for electionTicks of its own ticks, the first of which may be short. The lease
+   * True while no other leader can be elected. A majority has responded to heartbeats sent at tick `renewed` or later,
+   * and will not vote for another member for electionTicks of its own ticks, the first of which may be short. The lease
    * ends one tick earlier still, in case our clock is slower.
    */
   get holdsLease(): boolean {

@@ -40,7 +40,7 @@ describe('inflights', () => {
     );
   });
 
-  test('a full window refuses more, and an empty window accepts one large append', () => {
+  test('a full window rejects appends, and an empty window accepts one large append', () => {
     const inflights = new Inflights(2, 10);
     inflights.add(1, 1000);
     expect(inflights.full).toBe(true);

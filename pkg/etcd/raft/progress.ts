@@ -92,8 +92,8 @@ export class Progress {
     return true;
   }
   /**
-   * Records that the member refused an append after `refused`; the logs may match at `hint`. Returns false for a stale
-   * response.
+   * Records that the member rejected an append after `rejected`; the logs may match at `hint`. Returns false for a
+   * stale response.
    */
   refused(rejected: number, hint: number): boolean {
     if (this.state === 'replicate') {

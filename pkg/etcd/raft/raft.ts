@@ -48,7 +48,7 @@ export class Raft {
   readonly #core: RaftCore;
   #handedHardState: HardState;
   #handedApply: number;
-  /** What was handed out to be written and is not confirmed yet: nothing more is handed out before. */
+  /** The write that was handed out and is not confirmed yet. No further write is handed out until it is. */
   #outstanding: Persist | undefined;
 
   constructor(options: RaftOptions, restored: RestoredState) {
@@ -194,8 +194,8 @@ export class Raft {
   }
 
   /**
-   * Call it when a committed confChange entry is applied, with the decoded data, or with `leaveJoint` for an entry
-   * without data. The application may refuse an entry, for example because of `refusal`, by not calling this; every
+   * Call this when a committed confChange entry is applied, with the decoded data, or with `leaveJoint` for an entry
+   * without data. The application may reject an entry, for example because of `refusal`, by not calling this; every
    * member must decide alike. Returns the new configuration.
    */
   applyConfChange(change: ConfChange | ConfChangeSet): ConfState {

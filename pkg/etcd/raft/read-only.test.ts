@@ -23,7 +23,7 @@ describe('pending reads', () => {
     expect(reads.newest((acks) => acks.has(1n))).toBe('a');
     expect(reads.newest((acks) => acks.has(2n))).toBeUndefined();
   });
-  test('reads beyond the limit are refused', () => {
+  test('rejects reads beyond the limit', () => {
     const reads = new ReadOnlyQueue();
     for (let i = 0; i < reads.limit; i++) expect(reads.add(`r${i}`, 1, 1n, 1n)).toBe(true);
     expect(reads.add('one more', 1, 1n, 1n)).toBe(false);

@@ -71,7 +71,7 @@ function answerVote(core: RaftCore, message: Message): void {
     });
     return;
   }
-  // A granted pre-vote carries the requested term, a refusal our own.
+  // A granted pre-vote carries the requested term, and a rejection carries our own.
   core.send({ type, to: message.from, term: message.term });
   if (message.type === 'vote') {
     core.electionElapsed = 0;
@@ -106,9 +106,9 @@ function countVote(core: RaftCore, message: Message): void {
 }
 
 /**
- * Learns the commit index from a refused vote. A member that was removed or demoted may have a longer log and refuse
- * this candidate for ever, while the candidate needs that vote only because it does not know that the change is
- * committed. Returns true when a configuration change must be applied before campaigning again.
+ * Learns the commit index from a rejected vote. A removed or demoted member may have a longer log and reject this
+ * candidate forever, while the candidate needs that vote only because it does not know that the change is committed.
+ * Returns true when a configuration change must be applied before campaigning again.
  */
 function learnCommit(core: RaftCore, message: Message): boolean {
   if (!core.log.matches(message.commit, message.logTerm) || !core.log.commitTo(message.commit)) return false;

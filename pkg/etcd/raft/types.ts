@@ -42,8 +42,8 @@ export interface HardState {
 }
 
 /**
- * Identifies a state of the application, which includes everything up to `index`. The state itself is transferred
- * outside this room.
+ * Identifies an application state that includes everything up to `index`. The state itself is transferred outside this
+ * package.
  */
 export interface SnapshotMark {
   readonly index: number;
@@ -143,8 +143,8 @@ export interface RaftOptions {
   readonly checkQuorum: boolean;
   /**
    * Consecutive election timeouts without responses from a majority after which a leader steps down; 1 by default. A
-   * higher value keeps a leader whose followers get no processor time, because no other could lead them either. Safety
-   * does not depend on it.
+   * higher value keeps a leader whose followers are starved of CPU, since no other member could lead them either.
+   * Safety does not depend on it.
    */
   readonly quorumPatience?: number;
   /**

@@ -103,7 +103,7 @@ it.each([
   const closed = new Promise((resolve) => {
     client.on('close', resolve);
   });
-  // What Node does when the time is over.
+  // This is how Node reports the timeout.
   const socket = await limited;
   setImmediate(() => socket.emit('timeout'));
   await closed;

@@ -67,7 +67,7 @@ export class ClientPort {
       (socket) => this.#negotiated(socket, tls),
     );
     server.on('tlsClientError', (err: Error & { readonly code?: string }, socket) => {
-      options.logger.debug({ address: socket.remoteAddress, err: err.message }, 'a client failed its TLS handshake');
+      options.logger.debug({ address: socket.remoteAddress, err: err.message }, 'client TLS handshake failed');
       // Node leaves this one open.
       if (err.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
@@ -118,12 +118,9 @@ export class ClientPort {
         const context = tls.renewed();
         if (context === undefined) return;
         server.setSecureContext(context);
-        logger.info({ port: this.#options.address.port }, 'the certificate for clients has been renewed');
+        logger.info({ port: this.#options.address.port }, 'reloaded the server certificate');
       } catch (cause) {
-        logger.warn(
-          { err: errorMessage(cause) },
-          'the certificate for clients has changed and cannot be read; the earlier one stays in use',
-        );
+        logger.warn({ err: errorMessage(cause) }, 'failed to reload the server certificate; keeping the previous one');
       }
     });
   }
@@ -131,7 +128,7 @@ export class ClientPort {
     this.#track(socket);
     const wrong = tls.refusal(socket);
     if (wrong !== undefined) {
-      this.#options.logger.warn({ address: socket.remoteAddress, reason: wrong }, 'refused a client');
+      this.#options.logger.warn({ address: socket.remoteAddress, reason: wrong }, 'rejected client connection');
       socket.destroy();
       return;
     }

@@ -3,8 +3,8 @@ import { EtcdError } from '../wire/errors.ts';
 import type { RpcMember } from './member.ts';
 
 /**
- * Validates a downgrade by one minor version, as upstream does. Enabling it is refused, because no earlier version of
- * this server exists that could use the data.
+ * Validates a downgrade by one minor version, as upstream does. Enabling it is rejected, because no earlier version of
+ * this server could use the data.
  */
 export async function downgrade({ server, version }: RpcMember, request: DowngradeRequest): Promise<DowngradeResponse> {
   const action = request.action ?? 'VALIDATE';

@@ -25,20 +25,30 @@ export function registerMetrics(registry: Registry, member: RpcMember): void {
   const labelled = (name: string, help: string, label: string, value: string): void => {
     registry.register(reading('gauge', name, help, () => [{ labels: { [label]: value }, value: 1 }]));
   };
-  labelled('etcd_server_version', '1, labelled with the version', 'server_version', member.version);
+  labelled(
+    'etcd_server_version',
+    'The server version, as a label. The value is always 1.',
+    'server_version',
+    member.version,
+  );
   labelled(
     'etcd_cluster_version',
-    '1, labelled with the version of the cluster',
+    'The cluster version, as a label. The value is always 1.',
     'cluster_version',
     member.version.replace(/\.\d+$/, ''),
   );
   labelled(
     'etcd_server_go_version',
-    '1, labelled with the runtime; there is no Go in this server',
+    'The Node.js version, as a label, since this server does not use Go. The value is always 1.',
     'server_go_version',
     `node-${process.version}`,
   );
-  labelled('etcd_server_id', '1, labelled with the member id', 'server_id', member.server.memberId.toString(16));
+  labelled(
+    'etcd_server_id',
+    'The member ID, as a label. The value is always 1.',
+    'server_id',
+    member.server.memberId.toString(16),
+  );
 }
 
 type Read = (kind: Kind, name: string, help: string, value: () => number) => void;
@@ -46,28 +56,42 @@ type Read = (kind: Kind, name: string, help: string, value: () => number) => voi
 function registerServer(read: Read, member: RpcMember): void {
   const { server, counters } = member;
   const { counters: own } = server;
-  read('gauge', 'etcd_server_has_leader', '1 when this member knows a leader', () =>
+  read('gauge', 'etcd_server_has_leader', 'Whether this member has a leader (1) or not (0).', () =>
     server.status.leader === noMember ? 0 : 1,
   );
-  read('gauge', 'etcd_server_is_leader', '1 when this member leads', () => (server.isLeader ? 1 : 0));
-  read('gauge', 'etcd_server_is_learner', '1 when this member has no vote', () => (isLearner(member) ? 1 : 0));
-  read('counter', 'etcd_server_leader_changes_seen_total', 'Leaders seen since the start', () => own.leaderChanges);
+  read('gauge', 'etcd_server_is_leader', 'Whether this member is the leader (1) or not (0).', () =>
+    server.isLeader ? 1 : 0,
+  );
+  read('gauge', 'etcd_server_is_learner', 'Whether this member is a learner (1) or not (0).', () =>
+    isLearner(member) ? 1 : 0,
+  );
+  read(
+    'counter',
+    'etcd_server_leader_changes_seen_total',
+    'Total number of leader changes seen.',
+    () => own.leaderChanges,
+  );
   read('gauge', 'etcd_server_proposals_committed_total', 'Entries committed', () => own.proposalsCommitted);
   read('gauge', 'etcd_server_proposals_applied_total', 'Entries applied', () => own.proposalsApplied);
-  read('gauge', 'etcd_server_proposals_pending', 'Requests waiting for their entry', () => server.pendingProposals);
-  read('counter', 'etcd_server_proposals_failed_total', 'Requests that failed', () => own.proposalsFailed);
+  read(
+    'gauge',
+    'etcd_server_proposals_pending',
+    'Number of proposals waiting to be committed.',
+    () => server.pendingProposals,
+  );
+  read('counter', 'etcd_server_proposals_failed_total', 'Total number of failed proposals.', () => own.proposalsFailed);
   read('counter', 'etcd_server_health_success', 'Successful health checks', () => counters.healthSuccesses);
   read('counter', 'etcd_server_health_failures', 'Failed health checks', () => counters.healthFailures);
   read(
     'counter',
     'etcd_server_slow_read_indexes_total',
-    'Rounds of linearizable reads without a response in time',
+    'Total number of read index requests that timed out.',
     () => server.unansweredReads.slow,
   );
   read(
     'counter',
     'etcd_server_read_indexes_failed_total',
-    'Rounds of linearizable reads that failed without a leader',
+    'Total number of read index requests that failed without a leader.',
     () => server.unansweredReads.failed,
   );
   read(
@@ -83,7 +107,12 @@ function registerServer(read: Read, member: RpcMember): void {
     () => counters.promotions,
   );
   read('gauge', 'etcd_disk_defrag_inflight', 'Always 0: there is nothing to defragment', () => 0);
-  read('gauge', 'etcd_server_quota_backend_bytes', 'The space quota', () => server.options.limits.quotaBytes);
+  read(
+    'gauge',
+    'etcd_server_quota_backend_bytes',
+    'The storage quota in bytes.',
+    () => server.options.limits.quotaBytes,
+  );
 }
 
 function registerStore(read: Read, member: RpcMember): void {
@@ -107,12 +136,17 @@ function registerStore(read: Read, member: RpcMember): void {
   read(
     'gauge',
     'etcd_debugging_mvcc_keys_total',
-    'Keys held, deleted ones included until they are compacted',
+    'Number of keys, including deleted keys that are not compacted yet.',
     () => store.keyCount,
   );
   read('gauge', 'etcd_debugging_mvcc_current_revision', 'The current revision', () => store.revision);
   read('gauge', 'etcd_debugging_mvcc_compact_revision', 'The compacted revision', () => store.compactRevision);
-  read('gauge', 'etcd_debugging_mvcc_total_put_size_in_bytes', 'Keys and values put', () => counts.putBytes);
+  read(
+    'gauge',
+    'etcd_debugging_mvcc_total_put_size_in_bytes',
+    'Total size in bytes of the keys and values that were put.',
+    () => counts.putBytes,
+  );
   read(
     'counter',
     'etcd_debugging_mvcc_db_compaction_keys_total',
@@ -149,10 +183,15 @@ function registerRpcs(registry: Registry, read: Read, { counters }: RpcMember): 
   read(
     'counter',
     'etcd_network_client_grpc_received_bytes_total',
-    'Bytes from clients',
+    'Total bytes received from clients.',
     () => counters.bytes().received,
   );
-  read('counter', 'etcd_network_client_grpc_sent_bytes_total', 'Bytes to clients', () => counters.bytes().sent);
+  read(
+    'counter',
+    'etcd_network_client_grpc_sent_bytes_total',
+    'Total bytes sent to clients.',
+    () => counters.bytes().sent,
+  );
   const perMethod = (name: string, help: string, value: 'started' | 'received' | 'sent'): Instrument =>
     reading('counter', name, help, () =>
       counters.counts.map((count) => ({ labels: methodLabels(count), value: count[value] })),
@@ -161,7 +200,7 @@ function registerRpcs(registry: Registry, read: Read, { counters }: RpcMember): 
     perMethod('grpc_server_started_total', 'Calls started', 'started'),
     perMethod('grpc_server_msg_received_total', 'Messages received', 'received'),
     perMethod('grpc_server_msg_sent_total', 'Messages sent', 'sent'),
-    reading('counter', 'grpc_server_handled_total', 'Calls ended, by their code', () =>
+    reading('counter', 'grpc_server_handled_total', 'Total number of completed RPCs, by status code.', () =>
       counters.counts.flatMap((count) =>
         [...count.handled].map(([code, value]) => ({
           labels: { ...methodLabels(count), grpc_code: codeName(code) },
@@ -206,7 +245,7 @@ function registerClients(registry: Registry, { counters }: RpcMember): void {
         value: calls,
       })),
     ),
-    reading('counter', 'etcd_server_learner_promote_failures', 'Promotions that were refused', () =>
+    reading('counter', 'etcd_server_learner_promote_failures', 'Total number of failed learner promotions.', () =>
       counters.failedPromotions > 0 ? [{ labels: { Reason: 'refused' }, value: counters.failedPromotions }] : [],
     ),
   );
@@ -234,18 +273,18 @@ function registerDurations(registry: Registry, { server, counters }: RpcMember):
   );
   const saved = histogram(
     'etcd_debugging_snap_save_total_duration_seconds',
-    'Writing a snapshot of the state',
+    'Duration of writing a snapshot.',
     0.001,
     14,
   );
   server.durations.onSync = histogram(
     'etcd_disk_wal_fsync_duration_seconds',
-    'Writing and syncing a batch of the log',
+    'Duration of writing and syncing a WAL batch.',
     0.001,
     14,
   );
   // The member commits to no database file; writing a snapshot is the closest equivalent.
-  const commit = histogram('etcd_disk_backend_commit_duration_seconds', 'Writing a snapshot of the state', 0.001, 14);
+  const commit = histogram('etcd_disk_backend_commit_duration_seconds', 'Duration of writing a snapshot.', 0.001, 14);
   server.durations.onSnapshot = (seconds) => {
     commit(seconds);
     saved(seconds);
@@ -256,7 +295,7 @@ function registerDurations(registry: Registry, { server, counters }: RpcMember):
 function registerFiles(read: Read): void {
   if (!existsSync('/proc/self/limits')) return;
   read('gauge', 'os_fd_used', 'Open files', () => readdirSync('/proc/self/fd').length);
-  read('gauge', 'os_fd_limit', 'The most files that may be open', () =>
+  read('gauge', 'os_fd_limit', 'The limit on open file descriptors.', () =>
     Number(/^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1] ?? 0),
   );
 }

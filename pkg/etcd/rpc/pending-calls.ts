@@ -7,7 +7,7 @@ const drainMaxMs = 1000;
 const flushMaxMs = 200;
 const pollMs = 5;
 
-/** The functions that refuse a call, by an object that belongs to the call. */
+/** The functions that reject a pending call, keyed by an object that belongs to the call. */
 export type RejectCall = TransientMap<object, () => void>;
 
 /** The unary calls that are not answered yet. */
@@ -23,8 +23,8 @@ export class PendingCalls {
   }
 
   /**
-   * Resolves when all calls are answered; those that take too long are refused. `unsent` returns the number of response
-   * bytes that are not sent yet.
+   * Resolves when all calls have completed, and rejects those that take too long. `unsent` returns the number of
+   * response bytes that are not sent yet.
    */
   async drain(clock: Clock, unsent: () => number): Promise<void> {
     await until(clock, drainMaxMs, () => this.independent.size === 0);

@@ -12,7 +12,7 @@ const idText = (id: MemberId): string => (id === noMember ? '' : id.toString(16)
 const toJson = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 const fromJson = (bytes: Buffer): unknown => JSON.parse(bytes.length === 0 ? '{}' : bytes.toString());
 
-/** A method of our own: upstream's members answer that they do not know it. */
+/** A Coxswain-specific method. Upstream members return UNIMPLEMENTED. */
 export const raftStateMethod: Method = {
   path: raftStatePath,
   requestStream: false,
@@ -23,7 +23,7 @@ export const raftStateMethod: Method = {
   responseDeserialize: fromJson,
 };
 
-/** Tells the end of this member's log, entry by entry, and its vote; never what the entries hold. */
+/** Reports this member's vote and the tail of its log, without the contents of the entries. */
 export const raftState: UnaryRpc<unknown, RaftState> = async ({ server }, _request, caller) => {
   await checkNow(server, ({ auth }) => auth.checkKnown(caller));
   const { role, vote, lastIndex } = server.status;

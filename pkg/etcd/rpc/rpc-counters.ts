@@ -54,8 +54,8 @@ export interface RpcDurations {
 /** Calls of each method since the start, as grpc_server_* metrics show them, and bytes to and from clients. */
 export class RpcCounters {
   readonly counts: RpcCount[] = [];
-  /** Upstream has it with --metrics=extensive only; its alert for slow requests needs it always. */
-  readonly handling = new Histogram('grpc_server_handling_seconds', 'Time of calls, in seconds.', [
+  /** Upstream exports this only with --metrics=extensive, but its slow-request alert always needs it. */
+  readonly handling = new Histogram('grpc_server_handling_seconds', 'RPC latency in seconds.', [
     'grpc_type',
     'grpc_service',
     'grpc_method',
@@ -134,7 +134,7 @@ export class RpcCounters {
   }
 }
 
-/** Counts the start of a call. Returns the moment, for `handled`. */
+/** Counts the start of a call. Returns the start time, for `handled`. */
 export function started(count: RpcCount): number {
   count.started++;
   return count.clock.monotonicMs();

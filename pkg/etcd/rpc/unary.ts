@@ -93,7 +93,7 @@ export async function answer<Request, Response>(
     if (err.code === status.INTERNAL)
       member.server.options.logger.error(
         { err: cause, method: `${count.service}/${count.method}` },
-        'a request failed with an internal error',
+        'request failed with an internal error',
       );
     throw cause;
   }

@@ -73,17 +73,17 @@ export class EventEncoder {
 
 const watchIdTag = 0x10;
 
-/** A response for many watchers, which differs only in the watcher's id: that stands between the two parts. */
+/** A response shared by many watchers. Only the watcher ID differs, which goes between the two parts. */
 export class SharedResponse {
   readonly #header: Buffer;
   readonly #event: Buffer;
-  /** The response with room for an id, by the length of its varint. */
+  /** The response with space for an ID, indexed by the length of its varint. */
   readonly #withRoom: Buffer[] = [];
   constructor(header: Buffer, event: Buffer) {
     this.#header = header;
     this.#event = event;
   }
-  /** Returns the response for one watcher. `id` is a whole number from 0 on. */
+  /** Returns the response for one watcher. `id` is a non-negative integer. */
   to(id: number): WritableMessage {
     const idBytes = id === 0 ? 0 : varintBytes(id);
     return new WatcherResponse((this.#withRoom[idBytes] ??= this.#reserveSpace(idBytes)), this.#header.length, id);

@@ -7,7 +7,7 @@ import { RpcCounters } from './rpc-counters.ts';
 import { decodeWatchResponse, EventEncoder } from './watch-encoding.ts';
 import { WatchStream } from './watch-stream.ts';
 
-test('a watch from a negative revision is refused, and does not begin at the present', async () => {
+test('a watch from a negative revision is rejected instead of starting at the current one', async () => {
   const servers = new Servers([1n]);
   try {
     const server = await servers.start(1n);

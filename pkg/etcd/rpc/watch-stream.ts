@@ -23,7 +23,7 @@ const waitingBytesMax = 8 * 1024 * 1024;
 const fragmentSlackBytes = 512 * 1024;
 /** Checks without a leader before a stream that requires one is ended. */
 const leaderlessChecksMax = 3;
-/** The id in responses about the whole stream, or about a watcher that was refused. */
+/** The ID in responses about the whole stream, or about a rejected watcher. */
 const streamId = -1;
 const emptyRange = 'mvcc: watcher range is empty';
 const duplicateId = 'mvcc: duplicate watch ID provided on the WatchStream';
@@ -285,7 +285,7 @@ export class WatchStream {
     this.#waitingBytes -= bytes;
     this.#drainLater();
   };
-  /** Resumes the watchers when the queue is half empty, so that each turn has room for several revisions. */
+  /** Resumes the watchers when the queue is half empty, so that each turn can take several revisions. */
   #drainLater(): void {
     if (
       this.#drainScheduled ||

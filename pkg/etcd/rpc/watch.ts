@@ -83,7 +83,7 @@ export interface WatchOutlet {
   fail(rejection: Partial<ServiceError>): void;
 }
 
-/** Starts a watch stream. Returns undefined when it is refused, after calling `outlet.fail`. */
+/** Starts a watch stream. If it is rejected, calls `outlet.fail` and returns undefined. */
 export function serveWatch(
   member: RpcMember,
   count: RpcCount,

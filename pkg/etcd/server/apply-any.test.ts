@@ -11,8 +11,8 @@ import { Membership } from '../snapshot/membership.ts';
 import { applyRequest, type ReplicatedState } from './state-machine.ts';
 
 /**
- * An entry that throws when it is applied ends every member, and again after every restart. So no request of a client
- * may cause that.
+ * An entry that throws when it is applied crashes every member, again after every restart. No client request may cause
+ * that.
  */
 
 const number = fc.constantFrom(
@@ -97,7 +97,7 @@ const request = fc.oneof(
 );
 const requestCodec = codec<InternalRaftRequest>('etcdserverpb.InternalRaftRequest');
 
-/** Requests that the RPCs refuse before they are proposed. */
+/** Filters out requests that the RPCs reject before proposing them. */
 function isOffered(one: InternalRaftRequest): boolean {
   try {
     if (one.put !== undefined) checkPutRequest(one.put);

@@ -78,7 +78,7 @@ describe('put', () => {
     expect(apply(state, { lease_revoke: { ID: '7' } }).header?.revision).toBe(4);
     expect(keys(state, {})).toEqual([]);
   });
-  test('is refused while the NOSPACE alarm is raised; deletes are not', () => {
+  test('is rejected while the NOSPACE alarm is raised, but deletes are not', () => {
     const state = newState();
     put(state, 'a', '1');
     apply(state, { alarm: { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: '5' } });
@@ -129,7 +129,7 @@ describe('txn', () => {
     expect(Buffer.from(nested.responses?.[2]?.response_range?.kvs?.[0]?.value ?? []).toString()).toBe('2');
     expect(state.store.revision).toBe(4);
   });
-  test('changes nothing when any part is refused', () => {
+  test('changes nothing when any part is rejected', () => {
     const state = newState();
     expect(() =>
       apply(state, {
@@ -143,7 +143,7 @@ describe('txn', () => {
     ).toThrow('lease not found');
     expect([state.store.revision, state.store.keyCount]).toEqual([1, 0]);
   });
-  test('is refused for duplicate keys, too many operations and missing keys', () => {
+  test('is rejected for duplicate keys, too many operations and missing keys', () => {
     const one = { request_put: { key: bytes('a'), value: bytes('') } };
     expect(() => checkTxnRequest({ success: [one, one] }, 128)).toThrow(
       'etcdserver: duplicate key given in txn request',

@@ -26,7 +26,7 @@ export function readBootstrapMarker(files: FileSystem, file: string): BootstrapM
     if ((cause as NodeJS.ErrnoException).syscall !== undefined) throw cause;
     throw new WalError(
       'corrupt',
-      `${file} is damaged: it records which member this directory belongs to; remove that file if you know that the log is complete`,
+      `${file} is corrupt: it records which member this directory belongs to; remove that file if you know that the log is complete`,
       { cause },
     );
   }

@@ -3,7 +3,7 @@ import { inRange, keyOfBytes, type KeyRange } from '../mvcc/types.ts';
 import { EtcdError } from '../wire/errors.ts';
 import { bigintOf, bytesOf, keyRangeOf } from './wire-values.ts';
 
-/** Transactions inside one another: the codec of the log writes no deeper ones. */
+/** The maximum nesting depth of transactions that the log codec can write. */
 const txnDepthMax = 48;
 
 /** Validates a request without the store; throws EtcdError. */

@@ -9,8 +9,8 @@ const healthyAfterMs = 5000;
 const readyFraction = 0.9;
 
 /**
- * Changes of the member list by operators. With strictReconfigCheck, changes that could leave the cluster without a
- * quorum are refused: when too few members have started, or when members are not connected.
+ * Membership changes by operators. With strictReconfigCheck, changes that could cause quorum loss are rejected: when
+ * too few members have started, or when members are not connected.
  */
 export class ClusterChanges {
   readonly #server: EtcdServer;
@@ -102,7 +102,7 @@ export class ClusterChanges {
       (member) =>
         `${member.id.toString(16)}${isStarted(member) ? '' : ' not started'}${healthy.has(member.id) ? '' : ` not connected for ${healthyAfterMs / 1000} s`}`,
     );
-    this.#server.options.logger.warn({ change, voters: rows }, 'refused a membership change');
+    this.#server.options.logger.warn({ change, voters: rows }, 'rejected membership change');
     return new EtcdError(code);
   }
 }

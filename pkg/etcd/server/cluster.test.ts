@@ -157,7 +157,7 @@ describe('membership of complete servers', () => {
   });
 });
 
-test('a log with half a character, which earlier versions wrote, is applied by all members and at each start', async () => {
+test('a log with a lone surrogate, which earlier versions wrote, is applied by all members and at each start', async () => {
   const servers = new Servers([1n, 2n, 3n]);
   try {
     const first = await servers.start(1n);

@@ -121,7 +121,7 @@ export class CorruptionCheck {
         this.#fetchHash(member, revision).catch((cause: unknown) => {
           logger.warn(
             { member: member.id.toString(16), revision, err: errorMessage(cause) },
-            'a member is omitted from the corruption check',
+            'skipping a member in the corruption check',
           );
           return undefined;
         }),
@@ -145,7 +145,7 @@ export async function runCorruptionChecks(
     if (signal.aborted) return;
     await check.compare(at).catch((cause: unknown) => {
       if (!(cause instanceof EtcdError)) throw cause;
-      logger.warn({ err: cause.message }, 'the corruption check failed; the next one will retry');
+      logger.warn({ err: cause.message }, 'corruption check failed; retrying at the next interval');
     });
   }
 }

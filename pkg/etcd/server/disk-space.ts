@@ -9,10 +9,10 @@ const retryMs = 5000;
 const checkMs = 500;
 
 /**
- * Raises NOSPACE for this member while its disk has no room for the next segment of the log, and disarms it when there is
- * room again. The present segment has room for the alarm itself. This member refuses writes that need space as soon as
- * it detects the full disk (`checkQuota`), and all members do once the alarm is applied. An alarm of the quota
- * stays until it is disarmed by hand, as in upstream. Rejects when the disk fails.
+ * Raises NOSPACE for this member while its disk has no space for the next WAL segment, and disarms it when space is
+ * available again. The current segment has space for the alarm itself. This member rejects writes that need space as
+ * soon as it detects the full disk (`checkQuota`), and all members do once the alarm is applied. A quota alarm stays
+ * until it is disarmed manually, as in upstream. Rejects when the disk fails.
  */
 export async function watchDiskSpace(
   server: EtcdServer,
@@ -25,7 +25,7 @@ export async function watchDiskSpace(
   } = server.options;
   let triedMs = clock.monotonicMs();
   let wasFull = false;
-  /** The alarm of a disk that has room again is still active. */
+  /** The disk has space again, but its alarm is still active. */
   let isOver = false;
   let changing: Promise<void> | undefined;
   const change = (action: 'ACTIVATE' | 'DEACTIVATE'): void => {
@@ -38,7 +38,7 @@ export async function watchDiskSpace(
     if (!wasFull)
       logger.error(
         { logBytes: wal.bytes },
-        'the disk is full: there is no room for the next segment of the log; writes that need space are refused until there is room',
+        'the disk is full: no space for the next WAL segment; rejecting writes until space is freed',
       );
     wasFull = true;
     isOver = false;
@@ -72,7 +72,7 @@ export async function watchDiskSpace(
       triedMs = clock.monotonicMs();
       isOver = await wal.ensureSpare();
       wasFull = !isOver;
-      if (isOver) logger.info({ logBytes: wal.bytes }, 'the disk has room again');
+      if (isOver) logger.info({ logBytes: wal.bytes }, 'disk space is available again');
     }
     if (isOver && hasQuota(server)) {
       if (hasAlarm(server)) change('DEACTIVATE');
@@ -88,7 +88,7 @@ function hasAlarm({ state, memberId }: EtcdServer): boolean {
   return state.alarms.has(`${memberId}/NOSPACE`);
 }
 
-/** Returns true when the quota has room for any request, so that it cannot be what the alarm was raised for. */
+/** Returns true when the quota allows any request, so it cannot be the cause of the alarm. */
 function hasQuota({ state, options: { limits } }: EtcdServer): boolean {
   return state.store.databaseBytes + limits.requestBytesMax < limits.quotaBytes;
 }

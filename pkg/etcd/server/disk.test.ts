@@ -63,7 +63,7 @@ test('starts from the log after a crash between the first snapshot and its recor
   await again.wal.close();
 });
 
-test('refuses a restore that was interrupted before the log named its snapshot, instead of starting empty', async () => {
+test('rejects a restore that was interrupted before the log named its snapshot, instead of starting empty', async () => {
   const half = path.join(directory, 'half');
   const inHalf = new SnapshotDirectory({
     directory: path.join(half, 'member', 'snap'),
@@ -94,7 +94,7 @@ test('refuses a restore that was interrupted before the log named its snapshot, 
   ).rejects.toThrow('an incomplete restore');
 });
 
-test('refuses to begin again when the log of a member is gone, or that of another is in its place', async () => {
+test("does not start over when a member's log is gone or replaced by another's", async () => {
   const data = path.join(directory, 'moved');
   const elsewhere = path.join(directory, 'disk', 'wal');
   const openAt = (walDirectory: string, memberId = 1n): Promise<OpenedDisk> =>
@@ -127,7 +127,7 @@ test('refuses to begin again when the log of a member is gone, or that of anothe
   await (await openAt(path.join(unmounted, 'wal'))).wal.close();
 });
 
-test('opens the data of a release that left no record of its beginning, although the disk is full', async () => {
+test('opens data from a release without a bootstrap marker, even on a full disk', async () => {
   const data = path.join(directory, 'full');
   const started = path.join(data, 'member', 'begun');
   const openWith = async (disk: FileSystem): Promise<void> => {

@@ -63,19 +63,22 @@ export interface EtcdServerOptions {
   readonly createRules: () => ReplicatedRules;
   /** Absent when this member issues no tokens. */
   readonly sessions?: Sessions;
-  /** Refuses membership changes that could lose the quorum. */
+  /** Rejects membership changes that could cause quorum loss. */
   readonly strictReconfigCheck: boolean;
   readonly learnersMax: number;
 }
 
 /**
- * The number of election timeouts that a leader without responses from a majority stays leader, because its followers
- * may only lack processor time. Upstream also ends calls that require a leader after this time.
+ * The number of election timeouts for which a leader without responses from a majority stays leader, because its
+ * followers may only be starved of CPU. Upstream also ends calls that require a leader after this time.
  */
 const quorumPatience = 3;
 /** How long a removed member keeps running, so that the others learn from it that the removal is committed. */
 const removedGraceMs = 1000;
-/** How often the leader looks for expired leases. The clock may be late by a beat, and upstream looks every 500 ms. */
+/**
+ * The interval at which the leader checks for expired leases. The clock may be one tick late, and upstream checks every
+ * 500 ms.
+ */
 const leaseCheckMs = 300;
 
 /** The reason to stop a member that was removed from its cluster. Its data cannot be used any more. */
@@ -469,7 +472,7 @@ export class EtcdServer implements NodeListener {
     this.#schedule.saved(state.mark.index, this.state.store);
     this.#snapshotting = this.#snapshot(state)
       .catch((err: unknown) =>
-        this.options.logger.error({ err }, 'taking a snapshot failed; the log grows until the next one'),
+        this.options.logger.error({ err }, 'failed to take a snapshot; the log grows until the next one'),
       )
       .finally(() => {
         this.#snapshotting = undefined;

@@ -29,7 +29,7 @@ export async function forceNewCluster(
   const { restored, wal } = disk;
   const membership = membersAtEnd(disk, clusterId);
   const own = membership.get(self.id);
-  assert(!membership.isRemoved(self.id), 'this member was removed from its cluster; take the data of one that was not');
+  assert(!membership.isRemoved(self.id), 'this member was removed from its cluster; use the data of another member');
   const changes: MemberChange[] = [];
   if (own === undefined)
     changes.push({ kind: 'add', member: { ...self, clientUrls: [], isLearner: false }, learnersMax: Infinity });

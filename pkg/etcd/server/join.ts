@@ -9,8 +9,7 @@ export interface RemoteCluster {
 }
 
 /**
- * Thrown when a member cannot start in its cluster. The message names for the operator what does not match and what to
- * do.
+ * Thrown when a member cannot start in its cluster. The message tells the operator what does not match and what to do.
  */
 export class JoinError extends Error {
   override readonly name = 'JoinError';
@@ -69,8 +68,8 @@ export function identifyInCluster(
 }
 
 /**
- * Refuses to bootstrap an initial member without data when its cluster already runs: it has lost its disk. Starting it
- * again could give it a second vote in a past decision, so it must join as a new member.
+ * Rejects bootstrapping an initial member without data when its cluster is already running, which means that it has
+ * lost its disk. Restarting it could give it a second vote in a past decision, so it must join as a new member.
  */
 export function rejectSecondBootstrap(memberId: bigint, remote: RemoteCluster, clusterId: bigint): void {
   if (remote.clusterId !== clusterId) return;
@@ -79,8 +78,8 @@ export function rejectSecondBootstrap(memberId: bigint, remote: RemoteCluster, c
 }
 
 /**
- * Refuses a member without data under an id that has run already. Together with members that were down, it could outvote
- * those that know what it has acknowledged.
+ * Rejects a member without data whose ID has already run. Together with members that were down, it could outvote those
+ * that have the writes it acknowledged.
  */
 export function rejectLostData(memberId: bigint): never {
   throw new JoinError(
@@ -89,16 +88,16 @@ export function rejectLostData(memberId: bigint): never {
   );
 }
 
-/** The members that answer are a minority, and may not know that this one has run. */
+/** The responding members are a minority, and may not know that this one has run. */
 export function rejectUncertain(memberId: bigint): never {
   throw new JoinError(
     'uncertain',
-    `this data directory is empty, and too few members of the cluster answer to know whether member ${memberId.toString(16)} has run before: start a majority of the others first. If it has run, ${replaceIt}`,
+    `this data directory is empty, and too few members respond to tell whether member ${memberId.toString(16)} has run before: start a majority of the others first. If it has run, ${replaceIt}`,
   );
 }
 
 /**
- * Refuses to bootstrap an initial member without data when another was restored from a snapshot: two empty members
+ * Rejects bootstrapping an initial member without data when another was restored from a snapshot. Two empty members
  * would outvote that one, and its data would be lost.
  */
 export function rejectEmptyBootstrap(remote: RemoteCluster, clusterId: bigint): void {

@@ -71,7 +71,7 @@ export class LeaderLeases {
   async #renewHere(id: bigint): Promise<LeaseKeepAliveResponse> {
     const { term } = this.#server.status;
     this.#renew(id);
-    // The log has how much time was left before the renewal; a new leader would go by that.
+    // The log has a checkpoint of the time left before the renewal, which a new leader would use.
     if ((this.#server.state.lessor.get(id)?.remainingTtl ?? 0) > 0)
       await this.#server.proposeAsLeader({ lease_checkpoint: { checkpoints: [{ ID: id.toString() }] } });
     await this.#server.linearize();

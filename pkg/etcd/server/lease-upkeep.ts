@@ -43,8 +43,8 @@ export async function keepLeases(server: LeaseOwner): Promise<void> {
 }
 
 /**
- * Ignores refused proposals: the lease is already revoked, or this member is no longer the leader and the next one
- * continues.
+ * Ignores rejected proposals: either the lease is already revoked, or this member is no longer the leader and the next
+ * one takes over.
  */
 async function attempt(proposal: Promise<void>): Promise<void> {
   try {

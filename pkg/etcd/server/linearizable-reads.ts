@@ -96,8 +96,8 @@ export class LinearizableReads {
   }
 
   /**
-   * The reads of many clients arrive together. Begun with the first of them, a round would leave the others to the next
-   * one, and halve the throughput of clients that wait for each response.
+   * Reads from many clients arrive together. Starting a round with the first would leave the others to the next round,
+   * and halve the throughput of clients that wait for each response.
    */
   #beginSoon(): void {
     if (this.#beginning) return;

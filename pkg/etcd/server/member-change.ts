@@ -99,7 +99,7 @@ export function decodeMemberChange(data: Buffer): DecodedChange {
 }
 
 /**
- * Applies the changes of a log to `membership`. A change that was refused when the entry was applied is refused here
+ * Applies the changes of a log to `membership`. A change that was rejected when the entry was applied is rejected here
  * too.
  */
 export function replayMemberChanges(membership: Membership, changes: Iterable<Buffer>): void {

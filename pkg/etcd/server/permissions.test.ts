@@ -87,7 +87,7 @@ describe('an entry of the log', () => {
   });
 });
 
-test('no RPC proposes changes with the rights of the member, except logins', () => {
+test("no RPC except login proposes changes with the member's own permissions", () => {
   const etcd = path.join(__dirname, '..');
   const calls = ['rpc', 'users', 'locks', 'gateway'].flatMap((directory) =>
     readdirSync(path.join(etcd, directory)).map((file) => `${directory}/${file}`),

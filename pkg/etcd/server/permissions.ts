@@ -76,8 +76,8 @@ export function checkLeaseChange(guarded: Guarded, caller: Caller, id: bigint): 
 }
 
 /**
- * Runs a check outside of the log. This member may not know the latest permissions yet, so a refusal counts only when
- * it has caught up with the others.
+ * Runs a check outside the log. This member may not have the latest permissions yet, so a denial counts only after it
+ * has caught up.
  */
 export async function checkNow(server: CatchingUp, check: (guarded: Guarded) => void): Promise<void> {
   if (!server.state.auth.enabled) return;

@@ -12,7 +12,7 @@ import type { Applied } from './state-machine.ts';
 export const requestCodec = storedCodec<InternalRaftRequest>('etcdserverpb.InternalRaftRequest');
 const newRequestCodec = codec<InternalRaftRequest>('etcdserverpb.InternalRaftRequest');
 
-/** Limit of pending requests in one member. More are refused with tooManyRequests. */
+/** The limit on pending requests in one member. More are rejected with tooManyRequests. */
 const pendingMax = 5000;
 const pendingBytesMax = 128 * 1024 * 1024;
 /** Limit of an entry, whatever --max-request-bytes allows: a larger one fits no frame to the other members. */
@@ -61,11 +61,11 @@ export class Proposals {
   }
 
   /**
-   * Proposes a request. With `offer` 'once' it rejects with leaderChanged when Raft does not accept it at once, instead
-   * of proposing it to a later leader.
+   * Proposes a request. With `offer` 'once' it rejects with leaderChanged if Raft does not accept it immediately,
+   * instead of proposing it to a later leader.
    *
-   * This member applies what all others will read in the entry. Throws when nobody could read it: such an entry would end
-   * every member that applies it, now and after each restart.
+   * This member applies exactly what the others will decode from the entry. Throws if the entry cannot be decoded,
+   * because it would crash every member that applies it, now and after each restart.
    */
   propose(request: InternalRaftRequest, offer: 'untilTaken' | 'once' = 'untilTaken'): Promise<Applied> {
     if (this.#pending.size >= pendingMax) return Promise.reject(new EtcdError('tooManyRequests'));

@@ -28,7 +28,7 @@ export async function publishMember(
       if (!warned && !signal.aborted)
         server.options.logger.warn(
           { err: errorMessage(cause) },
-          'this member could not be published yet, because the cluster accepts no writes; retrying',
+          'cannot publish this member yet because the cluster does not accept writes; retrying',
         );
       warned = true;
       await sleep(server.options.clock, pauseMs, { signal }).catch(() => undefined);

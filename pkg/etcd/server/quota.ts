@@ -23,14 +23,14 @@ export function txnCost(request: TxnRequest): number {
 }
 
 /**
- * Throws noSpace when the request would exceed the quota, and raises NOSPACE, after which all members refuse such
- * requests until it is disarmed.
+ * Throws noSpace if the request would exceed the quota, and raises NOSPACE. All members then reject such requests until
+ * it is disarmed.
  */
 export function checkQuota(server: EtcdServer, requestBytes: number): void {
   if (requestBytes === 0) return;
   const { state, memberId } = server;
   const { limits, disk, logger } = server.options;
-  // Refused here, so that it takes no space in the log.
+  // Reject it here, so that it takes no space in the log.
   rejectWhenFull(state);
   if (!disk.wal.hasSpare) throw new EtcdError('noSpace');
   const { databaseBytes } = state.store;
@@ -38,7 +38,7 @@ export function checkQuota(server: EtcdServer, requestBytes: number): void {
   if (!state.alarms.has(`${memberId}/NOSPACE`)) {
     logger.error(
       { bytes: databaseBytes, quota: limits.quotaBytes },
-      'the space quota (--quota-backend-bytes) is used up: compact, or delete keys and compact, then disarm the alarm',
+      'the storage quota (--quota-backend-bytes) is exceeded: compact, or delete keys and compact, then disarm the alarm',
     );
     server
       .propose({ alarm: { action: 'ACTIVATE', alarm: 'NOSPACE', memberID: memberId.toString() } })

@@ -172,7 +172,7 @@ describe('RaftNode', () => {
       expect(campaigns()).toEqual(['30700 preVote 2', '30700 preVote 3']);
     });
 
-    test('ends with its state when a check fails, and does nothing any more', async () => {
+    test('stops with its state in the error when an assertion fails', async () => {
       node.receive({ ...fromLeader, commit: 5 });
       await expect(node.failure).rejects.toThrow(
         /^commit beyond the log; was the log truncated or lost\? \(index 5, last 0, id 1, role follower, term 1,/,

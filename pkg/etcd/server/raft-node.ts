@@ -18,7 +18,7 @@ import type { Wal } from '../wal/wal.ts';
 /** The longest time for applying entries before the event loop handles messages, requests and timers. */
 const applySliceMs = 15;
 const applyBatch = 16;
-/** Timers may be early by a part of a millisecond. */
+/** Timers may fire a fraction of a millisecond early. */
 const earlyMaxMs = 1;
 
 /** The address of another member. */
@@ -32,7 +32,7 @@ export interface MessageTransport {
   send(messages: readonly Message[]): void;
   /**
    * Sets the other members. Opens links to new members, reopens links whose URLs have changed, and closes links to
-   * `removed` members, which are refused from then on. Calling it again with the same members has no effect.
+   * `removed` members, which are rejected from then on. Calling it again with the same members has no effect.
    */
   setPeers(peers: readonly Peer[], removed: ReadonlySet<bigint>): void;
   /** Returns the monotonic time at which the present connection to the peer was established; undefined without one. */
@@ -86,7 +86,7 @@ export class RaftNode {
   /** Committed entries that are not applied yet; each turn applies as many as its time slice allows. */
   #toApply: Entry[] = [];
   #fail: (cause: Error) => void = () => undefined;
-  /** Rejects when the disk fails or a bug shows; the member must then end. */
+  /** Rejects on a disk failure or a bug. The member must then exit. */
   readonly failure: Promise<never>;
 
   constructor(options: RaftNodeOptions) {
@@ -115,7 +115,7 @@ export class RaftNode {
   get raft(): Raft {
     return this.#raft;
   }
-  /** Never throws: a failed check is no fault of the peer, and ends this member through `failure`. */
+  /** Never throws. A failed assertion is not the peer's fault, and stops this member through `failure`. */
   receive(message: Message): void {
     if (!this.#stopped) this.#guard(() => this.#change((raft) => raft.step(message)));
   }

@@ -8,7 +8,7 @@ import { EtcdError } from '../wire/errors.ts';
 const requestCodec = codec<LeaseKeepAliveRequest>('etcdserverpb.LeaseKeepAliveRequest');
 const responseCodec = codec<LeaseKeepAliveResponse>('etcdserverpb.LeaseKeepAliveResponse');
 
-/** Limit of pending renewals at one leader; more are refused with tooManyRequests. */
+/** The limit on pending renewals at one leader. More are rejected with tooManyRequests. */
 const waitingMax = 5000;
 
 interface Waiting {
@@ -46,8 +46,7 @@ export class RenewalStream {
   }
 
   /**
-   * Sends a renewal. Rejects when the leader refuses this or an earlier one, which ends the stream, and after a
-   * timeout.
+   * Sends a renewal. Rejects on timeout, or when the leader rejects this or an earlier renewal, which ends the stream.
    */
   ask(request: LeaseKeepAliveRequest): Promise<LeaseKeepAliveResponse> {
     if (!this.#open) return Promise.reject(new Error('the stream has ended'));

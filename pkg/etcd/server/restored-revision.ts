@@ -6,12 +6,12 @@ import { EtcdError } from '../wire/errors.ts';
 import type { EtcdServer } from './etcd-server.ts';
 
 /**
- * Revisions after a restore grow with the time of day, by more than a cluster can write:
+ * The revision after a restore grows with wall time, faster than any cluster can write:
  *
  *   2026-03-01 10:00 restored    -> revision 3 666 960 000 000
- *              10:05 the same snapshot restored again: 30 million later, and in 5 minutes nobody has written so many
+ *              10:05 the same snapshot restored again: 30 million higher, more than 5 minutes of writes
  *
- * So a restore goes beyond all that clients have seen, however often the same snapshot is restored.
+ * So a restore exceeds every revision that clients have seen, however often the same snapshot is restored.
  */
 const revisionsPerMs = 100;
 const epochMs = Date.UTC(2025, 0, 1);
@@ -20,7 +20,7 @@ const revisionMax = 2 ** 48;
 
 const retryMs = 100;
 
-/** Returns the revision from which a store continues that was restored at revision `from`. */
+/** Returns the revision at which a store continues after being restored at revision `from`. */
 export function revisionAfterRestore(from: number, bump: number, nowMs: number): number {
   const byTime = Math.floor((nowMs - epochMs) * revisionsPerMs);
   return Math.max(from + bump, byTime <= revisionMax ? byTime : 0);

@@ -112,7 +112,7 @@ describe('DatabaseFormat', () => {
     expect([back.revision, back.compactRevision, [...back.versions].length]).toEqual([2_000_000, 2_000_000, 100]);
   });
 
-  test('a compaction at revision 0, which deletes nothing and is refused the second time', async () => {
+  test('a compaction at revision 0, which deletes nothing and is rejected the second time', async () => {
     const store = new Store(() => undefined);
     store.compact(0);
     const state = { ...sample(), store: store.capture() };
@@ -154,7 +154,7 @@ describe('DatabaseFormat', () => {
     );
   });
 
-  test('refuses a file with a flipped bit, a missing end or a wrong header', async () => {
+  test('rejects a file with a flipped bit, a missing end or a wrong header', async () => {
     const bytes = await encode(sample());
     for (let at = 0; at < bytes.length; at += 40_009) {
       const hit = Buffer.from(bytes);

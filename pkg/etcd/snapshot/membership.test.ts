@@ -29,7 +29,7 @@ function change(membership: Membership, ...changes: readonly MemberChange[]): vo
 }
 
 describe('Membership', () => {
-  test("refuses invalid changes with upstream's errors", () => {
+  test("rejects invalid changes with upstream's errors", () => {
     const membership = threeMembers();
     const rejection = (one: MemberChange): string => {
       try {
@@ -130,7 +130,7 @@ describe('joining', () => {
     rejectSecondBootstrap(2n, started, 5n);
     rejectSecondBootstrap(1n, started, 6n);
   });
-  test('an empty initial member does not start beside a restored one', () => {
+  test('an empty initial member does not start alongside a restored one', () => {
     expect(() => rejectEmptyBootstrap({ ...remote, isRestored: true }, 5n)).toThrow(
       'restore the same snapshot for this member',
     );

@@ -68,7 +68,7 @@ export class SnapshotDirectory {
       try {
         return this.#decode(file.path);
       } catch (err) {
-        this.#options.logger.error({ err, file: file.path }, 'a snapshot cannot be read; trying an older one');
+        this.#options.logger.error({ err, file: file.path }, 'failed to read snapshot; trying an older one');
       }
     }
     if (found.length > 0)

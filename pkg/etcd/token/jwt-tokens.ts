@@ -133,7 +133,7 @@ function paddingOf(algorithm: Algorithm & { readonly kind: 'key' }): {
 
 function algorithmOf({ method, privateKey, publicKey }: JwtOptions): Algorithm {
   if (!(jwtMethods as readonly string[]).includes(method))
-    throw new TokenError('badOption', `--auth-token: sign-method "${method}" is none of ${jwtMethods.join(', ')}`);
+    throw new TokenError('badOption', `--auth-token: sign-method "${method}" is not one of ${jwtMethods.join(', ')}`);
   const hash = method === 'EdDSA' ? null : `sha${method.slice(2)}`;
   if (method.startsWith('HS')) {
     if (privateKey === undefined)

@@ -20,13 +20,13 @@ export interface TokenSettings {
 export function createTokens({ authToken, simpleTtlMs }: TokenSettings, clock: Clock, random: Random): Tokens {
   const [kind, ...pairs] = authToken.split(',');
   if (kind === 'simple' || authToken === '') return new SimpleTokens(clock, random, simpleTtlMs);
-  if (kind !== 'jwt') throw new TokenError('badOption', `--auth-token: "${kind}" is neither simple nor jwt`);
+  if (kind !== 'jwt') throw new TokenError('badOption', `--auth-token: "${kind}" must be simple or jwt`);
   const options = new Map(
     pairs.map((pair) => {
       const at = pair.indexOf('=');
       const name = pair.slice(0, at);
       if (at < 0 || !jwtKeys.includes(name))
-        throw new TokenError('badOption', `--auth-token: "${pair}" is none of ${jwtKeys.join('=, ')}=`);
+        throw new TokenError('badOption', `--auth-token: "${pair}" is not one of ${jwtKeys.join('=, ')}=`);
       return [name, pair.slice(at + 1)];
     }),
   );

@@ -66,7 +66,7 @@ describe('JWT', () => {
     ['RS256', rsa],
     ['PS384', rsa],
     ['ES256', ec],
-  ] as const)('%s: signed by one member, believed by all, for a time', (method, keys) => {
+  ] as const)('%s: signed by one member and accepted by all until it expires', (method, keys) => {
     const signing = new JwtTokens(
       { method, privateKey: pem(keys.privateKey), publicKey: undefined, ttlMs: 60_000 },
       clock,
@@ -84,7 +84,7 @@ describe('JWT', () => {
     clock.advance(60_000);
     expect(verifying.verify(token)).toBeUndefined();
   });
-  test('refuses a token with another algorithm, or none', () => {
+  test('rejects a token with another algorithm, or none', () => {
     const hmac = new JwtTokens(
       { method: 'HS256', privateKey: pem(rsa.publicKey), publicKey: undefined, ttlMs: 60_000 },
       clock,
@@ -109,7 +109,7 @@ describe('JWT', () => {
       expect(create('jwt,sign-method=RS256')).toThrow('priv-key');
       expect(create(`jwt,priv-key=${directory}/none,sign-method=RS256`)).toThrow('cannot read');
       expect(create('jwt,what=ever')).toThrow('"what=ever"');
-      expect(create('cookie')).toThrow('neither simple nor jwt');
+      expect(create('cookie')).toThrow('must be simple or jwt');
     } finally {
       rmSync(directory, { recursive: true });
     }

@@ -43,7 +43,7 @@ export class ReplicatedUsers implements ReplicatedRules {
   }
 }
 
-/** The users of a member that was built with them. */
+/** Returns the user state of a member that was built with auth support. */
 export function usersOf({ state: { auth } }: { readonly state: { readonly auth: ReplicatedRules } }): AuthStore {
   assert(auth instanceof ReplicatedUsers, 'the member has users');
   return auth.store;

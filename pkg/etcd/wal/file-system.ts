@@ -12,7 +12,7 @@
 export interface FileSystem {
   /** Returns the names in a directory, unordered; none if it does not exist. Throws when it cannot be read. */
   list(directory: string): readonly string[];
-  /** Throws when this cannot be known, as without the right to search the directory. */
+  /** Throws if this cannot be determined, for example without search permission on the directory. */
   exists(path: string): boolean;
   size(path: string): number;
   /**

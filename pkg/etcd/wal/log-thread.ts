@@ -7,10 +7,9 @@ const controlWords = 6;
 const states = { idle: 0, write: 1, end: 2 } as const;
 
 /**
- * The program of the log's thread. It is a string of JavaScript, because a worker needs a program of its own and all
- * processes are shipped in one bundle; a string works in the bundle and in tests alike. Threads share file descriptors,
- * so the main thread opens the files. The thread waits on shared memory, because that wakes it faster than a message to
- * its event loop.
+ * The code of the WAL thread. It is a JavaScript string because a worker needs its own script and everything ships in
+ * one bundle; a string works both there and in tests. Threads share file descriptors, so the main thread opens the
+ * files. The thread waits on shared memory, which wakes it faster than a message to its event loop.
  */
 const command = `
 const { parentPort, workerData } = require('node:worker_threads');
@@ -66,8 +65,8 @@ export class LogThread {
   #failure: Error | undefined;
 
   /**
-   * Writes in the order of the calls. Resolves with the time that the disk took, in milliseconds, without that until a
-   * thread is woken. Rejects with the system's error and its code. `bytes` must not change until then.
+   * Writes in call order. Resolves with the disk time in milliseconds, excluding thread wakeup. Rejects with the system
+   * error and its code. `bytes` must not change until then.
    */
   write(fd: number, bytes: Buffer, position: number, sync: boolean): Promise<number> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);

@@ -91,7 +91,7 @@ describe('the log writer', () => {
     expect(await write(10)).toBe(0);
   });
 
-  test('a machine that is busy with other work does not make the disk slow', async () => {
+  test('a busy host is not mistaken for a slow disk', async () => {
     wakeMs = 30;
     expect(await write(60)).toBe(50);
   });

@@ -2,10 +2,10 @@ import path from 'node:path';
 import { isDiskFull, type FileSystem } from './file-system.ts';
 
 /**
- * An empty file whose name has the number of the newest segment with records: without it, a log whose newest segments
- * are missing could not be distinguished from one that ends there. It is renamed after the first records of a segment
- * are durable, so it never promises a segment that a crash can take away, and the next sync of the directory covers it.
- * Releases that do not know it ignore it.
+ * An empty file whose name holds the number of the newest segment with records. Without it, a log whose newest segments
+ * are missing would look like one that ends there. It is renamed after the first records of a segment are durable, so
+ * it never promises a segment that a crash can lose, and the next directory sync covers it. Releases that do not know
+ * it ignore it.
  */
 function nameOf(number: number): string {
   return `newest-${number.toString(16).padStart(16, '0')}`;
@@ -20,7 +20,7 @@ export function newestSegment(files: FileSystem, directory: string): number {
   return Math.max(-1, ...numbers);
 }
 
-/** Records the newest segment. A full disk may have no room for the first record; then a later segment makes it. */
+/** Records the newest segment. If the disk is too full for the first marker, a later segment creates it. */
 export async function recordNewestSegment(files: FileSystem, directory: string, number: number): Promise<void> {
   const known = newestSegment(files, directory);
   const file = path.join(directory, nameOf(number));

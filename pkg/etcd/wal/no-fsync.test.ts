@@ -4,7 +4,7 @@ import path from 'node:path';
 import { LogWriter } from './log-writer.ts';
 import { NodeFileSystem } from './node-file-system.ts';
 
-test.each([true, false])('with syncs: %s, that says whether the log and its directory are synced', async (syncs) => {
+test.each([true, false])('syncs: %s controls whether the log and its directory are synced', async (syncs) => {
   const directory = fs.mkdtempSync(path.join(tmpdir(), 'no-fsync-'));
   const file = path.join(directory, 'log');
   fs.writeFileSync(file, 'old');

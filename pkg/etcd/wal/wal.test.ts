@@ -156,7 +156,7 @@ describe('Wal', () => {
     await again.close();
   });
 
-  test('refuses a missing segment, the log of another member and a foreign file', async () => {
+  test("rejects a missing segment, another member's log and a foreign file", async () => {
     await (await written(Array.from({ length: 150 }, (_, i) => [entry(i + 1)]))).close();
     expect(segments().length).toBeGreaterThan(2);
     await expect(Wal.open({ directory, identity: { ...identity, memberId: 8n }, files })).rejects.toThrow(
@@ -166,7 +166,7 @@ describe('Wal', () => {
     await expect(reopen()).rejects.toThrow('a segment is missing');
   });
 
-  test('refuses a log whose newest segments are missing, whatever is left of them', async () => {
+  test('rejects a log whose newest segments are missing, whatever is left of them', async () => {
     const wal = await written(Array.from({ length: 12 }, (_, i) => [entry(i + 1, 1, 900)]));
     await wal.close();
     const paths = segments();
@@ -182,7 +182,7 @@ describe('Wal', () => {
     await whole.close();
   });
 
-  test('opens the log of a release without the record of the newest segment, and makes it', async () => {
+  test('opens a log from a release without the newest-segment marker, and creates it', async () => {
     const wal = await written(Array.from({ length: 12 }, (_, i) => [entry(i + 1, 1, 900)]));
     await wal.close();
     forgetNewest();
@@ -262,7 +262,7 @@ describe('a damaged log', () => {
     }
   });
 
-  test('flipped bits in any record, also the last, are refused with an error', async () => {
+  test('flipped bits in any record, including the last, are rejected with an error', async () => {
     const batches = Array.from({ length: 6 }, (_, i) => [entry(i + 1, 1, 7 * i + 1)]);
     await (await written(batches)).close();
     const file = segments()[0] as string;

@@ -46,15 +46,15 @@ export class Wal {
   /** The snapshots on disk, oldest first. */
   #marks: readonly SnapshotMark[] = [];
   /**
-   * The next segment, made ahead: true when it is ready, false when the disk is full. Undefined: to be made, or tried
-   * again.
+   * The preallocated next segment: true when it is ready, false when the disk is full, and undefined when it must be
+   * created or retried.
    */
   #spare: Promise<boolean> | undefined;
   #spareFailure: Error | undefined;
   #hasSpare = true;
   #onFull: () => void = () => undefined;
   #busy = false;
-  /** After a failed write nothing is written any more: what the disk has is not known. */
+  /** Nothing is written after a failed write, because the disk contents are unknown. */
   #failure: WalError | undefined;
 
   private constructor(options: WalOptions) {
@@ -196,7 +196,7 @@ export class Wal {
     return this.#segments.reduce((sum, segment) => sum + this.#options.files.size(segment.path), 0);
   }
 
-  /** False while the disk has no room for the next segment; the rest of the present one can still be used. */
+  /** False while the disk has no space for the next segment. The rest of the current one can still be used. */
   get hasSpare(): boolean {
     return this.#hasSpare;
   }
@@ -304,7 +304,7 @@ export class Wal {
     if (!(await this.#prepareSpare()))
       throw new WalError(
         'noSpace',
-        `the disk under ${directory} is full and there is no room for the next segment of the log: free space, then start this member again`,
+        `the disk under ${directory} is full and has no space for the next WAL segment: free space, then start this member again`,
       );
     if (this.#durable < this.#sequence) await this.#file?.write(Buffer.allocUnsafeSlow(0), this.#position, true);
     this.#durable = this.#sequence;
@@ -331,7 +331,7 @@ export class Wal {
   }
 
   /**
-   * Reuses a complete spare segment of an earlier run: it contains only zeros, and a full disk may have no room for
+   * Reuses a complete spare segment from an earlier run. It contains only zeros, and a full disk may have no space for
    * another.
    */
   #adoptSpare(): void {

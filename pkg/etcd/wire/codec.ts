@@ -53,8 +53,8 @@ function generalCodec<T>(type: protobuf.Type): Codec<T> {
 }
 
 /**
- * Returns a codec for messages that were accepted before, in the log or a snapshot, and must be read by all members
- * alike. `decode` refuses no text: half a character, which earlier versions wrote, becomes U+FFFD.
+ * Returns a codec for messages that were already accepted into the log or a snapshot, which all members must decode
+ * alike. `decode` accepts any text: a lone surrogate, which earlier versions wrote, becomes U+FFFD.
  */
 export function storedCodec<T>(name: string): Codec<T> {
   const type = root.lookupType(name);

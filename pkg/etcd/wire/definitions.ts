@@ -26,5 +26,5 @@ export const peerGreeting = Buffer.from('coxswain-raft/1\n');
 /** Limit of one frame. */
 export const peerMessageBytesMax = 64 * 1024 * 1024;
 
-/** The reason why a member refuses another's connection. */
+/** The reason why a member rejects another's connection. */
 export type PeerRejection = 'removed' | 'cluster' | 'member' | 'version';

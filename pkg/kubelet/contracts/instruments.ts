@@ -12,10 +12,17 @@ export const startedContainers = published(
   new Counter('kubelet_started_containers_total', 'Cumulative number of containers started.', [containerType]),
 );
 export const startedContainerErrors = published(
-  new Counter('kubelet_started_containers_errors_total', 'Cumulative number of errors when starting containers.', [containerType, 'code']),
+  new Counter('kubelet_started_containers_errors_total', 'Cumulative number of errors when starting containers.', [
+    containerType,
+    'code',
+  ]),
 );
 const terminatedContainers = published(
-  new Counter('kubelet_terminated_containers_total', 'Cumulative number of container terminations.', [containerType, 'exit_code', 'reason']),
+  new Counter('kubelet_terminated_containers_total', 'Cumulative number of container terminations.', [
+    containerType,
+    'exit_code',
+    'reason',
+  ]),
 );
 export const admissionRejections = published(
   new Counter('kubelet_admission_rejections_total', 'Cumulative number of pod admission rejections.', ['reason']),
@@ -36,7 +43,9 @@ export const relistInterval = published(
   new Histogram('kubelet_pleg_relist_interval_seconds', 'Interval in seconds between relists.'),
 );
 export const podWork = published(
-  new Histogram('kubelet_pod_worker_duration_seconds', 'Duration in seconds of syncing a single pod.', ['operation_type']),
+  new Histogram('kubelet_pod_worker_duration_seconds', 'Duration in seconds of syncing a single pod.', [
+    'operation_type',
+  ]),
 );
 export const podStart = published(
   new Histogram(
@@ -47,7 +56,9 @@ export const podStart = published(
   ),
 );
 export const cgroupWork = published(
-  new Histogram('kubelet_cgroup_manager_duration_seconds', 'Duration in seconds of cgroup operations.', ['operation_type']),
+  new Histogram('kubelet_cgroup_manager_duration_seconds', 'Duration in seconds of cgroup operations.', [
+    'operation_type',
+  ]),
 );
 export const storageWork = published(
   new Histogram(

@@ -98,7 +98,8 @@ export class EvictionManager implements Runnable {
       if (await pressures.isRelieved()) return [];
     }
     const evicted = await this.#evictOne(threshold, supplies);
-    if (evicted === undefined) logger.warn({ signal: threshold.signal }, 'eviction thresholds are met, but no pod can be evicted');
+    if (evicted === undefined)
+      logger.warn({ signal: threshold.signal }, 'eviction thresholds are met, but no pod can be evicted');
     return evicted === undefined ? [] : [evicted];
   }
 

@@ -55,10 +55,7 @@ export class CredentialProviders {
     const responses = await Promise.all(
       requested.map((provider) =>
         this.#request(provider, image).catch((err: unknown) => {
-          this.#logger.warn(
-            { provider: provider.name, image, cause: errorMessage(err) },
-            'credential provider failed',
-          );
+          this.#logger.warn({ provider: provider.name, image, cause: errorMessage(err) }, 'credential provider failed');
           return {} as Answer;
         }),
       ),

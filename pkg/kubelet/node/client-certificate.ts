@@ -148,10 +148,7 @@ async function ensureClientCertificate(
   signal: AbortSignal,
 ): Promise<void> {
   if (paths.bootstrapKubeconfig === '')
-    throw new KubeletError(
-      'badConfig',
-      `${paths.kubeconfig} does not exist and --bootstrap-kubeconfig is not set`,
-    );
+    throw new KubeletError('badConfig', `${paths.kubeconfig} does not exist and --bootstrap-kubeconfig is not set`);
   for (;;) {
     signal.throwIfAborted();
     try {

@@ -75,7 +75,7 @@ test('percentages are relative to capacity, and 0% disables a threshold', () => 
 });
 
 test.each([
-  [{ 'memory.free': '1Gi' }, 'evictionHard: unsupported eviction signal memory.free; known are memory.available,'],
+  [{ 'memory.free': '1Gi' }, 'evictionHard: unsupported eviction signal memory.free; valid signals: memory.available,'],
   [{ 'memory.available': 'much' }, 'evictionHard: quantities must match'],
   [{ 'memory.available': '-1' }, 'eviction threshold memory.available must be positive: -1'],
   [{ 'nodefs.available': '101%' }, 'eviction percentage threshold nodefs.available must be <= 100%: 101%'],

@@ -134,7 +134,10 @@ function parsed<T>(
   const values = new Map<Signal, T>();
   for (const [name, text] of Object.entries(texts)) {
     if (!isSignal(name))
-      throw invalidField(field, `unsupported eviction signal ${name}; valid signals: ${Object.keys(signals).join(', ')}`);
+      throw invalidField(
+        field,
+        `unsupported eviction signal ${name}; valid signals: ${Object.keys(signals).join(', ')}`,
+      );
     try {
       values.set(name, parse(name, String(text)));
     } catch (err) {

@@ -103,7 +103,7 @@ test('unsupported volumes, sources and values are reported in pod events', async
   const expected = [
     ...refusedVolumes.map((kind) => `${mount}volumes of kind ${kind} are not supported by this kubelet`),
     ...refusedSources.map((kind) => `${mount}projected sources of kind ${kind} are not supported by this kubelet`),
-    'Failed: Error: environment variable A: this source of a value is not supported by this kubelet',
+    'Failed: Error: environment variable A: this valueFrom source is not supported by this kubelet',
   ];
   await rig.advanceSeconds(30);
   expect(expected.filter((event) => !rig.events.includes(event))).toEqual([]);

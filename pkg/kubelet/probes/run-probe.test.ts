@@ -37,28 +37,25 @@ test.each([
   );
 });
 
-test.each(['http', 'https'])(
-  '%s: distinguishes a timeout from a closed connection',
-  async (scheme) => {
-    const sockets: Socket[] = [];
-    let hangsUp = false;
-    const server = createServer((socket) => {
-      sockets.push(socket);
-      socket.on('error', () => undefined);
-      if (hangsUp) socket.once('data', () => socket.resetAndDestroy());
-    });
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-    const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-    try {
-      expect((await httpProbe(url, undefined, 100, clock)).output).toContain('context deadline exceeded');
-      hangsUp = true;
-      expect((await httpProbe(url, undefined, 10_000, clock)).output).toContain('connection reset by peer');
-    } finally {
-      for (const socket of sockets) socket.destroy();
-      await new Promise((resolve) => server.close(resolve));
-    }
-  },
-);
+test.each(['http', 'https'])('%s: distinguishes a timeout from a closed connection', async (scheme) => {
+  const sockets: Socket[] = [];
+  let hangsUp = false;
+  const server = createServer((socket) => {
+    sockets.push(socket);
+    socket.on('error', () => undefined);
+    if (hangsUp) socket.once('data', () => socket.resetAndDestroy());
+  });
+  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  const url = `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  try {
+    expect((await httpProbe(url, undefined, 100, clock)).output).toContain('context deadline exceeded');
+    hangsUp = true;
+    expect((await httpProbe(url, undefined, 10_000, clock)).output).toContain('connection reset by peer');
+  } finally {
+    for (const socket of sockets) socket.destroy();
+    await new Promise((resolve) => server.close(resolve));
+  }
+});
 
 test('an empty host means the pod IP, and an invalid host gives an unknown result', async () => {
   const server = createWebServer((_, response) => void response.end('well'));

@@ -51,5 +51,8 @@ export async function runHook(
     });
     return;
   }
-  throw new KubeletError('unsupported', 'invalid handler: tcpSocket hooks are not supported; use exec, httpGet or sleep');
+  throw new KubeletError(
+    'unsupported',
+    'invalid handler: tcpSocket hooks are not supported; use exec, httpGet or sleep',
+  );
 }

@@ -136,7 +136,7 @@ test('/logs?query=SERVICE shows the log of a service, where that is allowed', as
   const page = '/logs/?query=agent-of-this-test';
   await serving({ enableSystemLogQuery: true }, async (port) => {
     expect(await request(port, page)).toBe('200 line');
-    expect(await request(port, '/logs/?query')).toBe('400 query: it names no service and no file');
+    expect(await request(port, '/logs/?query')).toBe('400 query: must name a service or a file');
     expect(await request(port, '/logs/agent-of-this-test.log')).toBe('200 line');
   });
   await serving({}, async (port) => {

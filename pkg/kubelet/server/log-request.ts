@@ -15,7 +15,8 @@ export class BadRequest extends Error {
 function wholeNumber(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null || text === '') return undefined;
-  if (!/^\d+$/.test(text)) throw new BadRequest(`invalid ${name}: ${JSON.stringify(text)} is not a non-negative integer`);
+  if (!/^\d+$/.test(text))
+    throw new BadRequest(`invalid ${name}: ${JSON.stringify(text)} is not a non-negative integer`);
   return Number(text);
 }
 

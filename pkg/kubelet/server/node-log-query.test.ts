@@ -37,20 +37,20 @@ test('services that log to the journal are read there, all others from their fil
 
 test('a path is that of a file', async () => {
   expect(await reply('query=/boot.log')).toBe('started\n');
-  await expect(reply('query=/none.log')).rejects.toThrow('there is no "/none.log"');
+  await expect(reply('query=/none.log')).rejects.toThrow('"/none.log" not found');
   await expect(reply('query=../../etc/passwd')).rejects.toThrow('there is no');
   expect(await reply('')).toBe(false);
 });
 
 test.each([
-  ['query=', 'names no service'],
-  ['tailLines=3', 'names no service'],
-  ['query=a;b', '"a;b" is not the name of a service'],
+  ['query=', 'must name a service'],
+  ['tailLines=3', 'must name a service'],
+  ['query=a;b', '"a;b" is not a valid service name'],
   ['query=a&query=b&query=c&query=d&query=e', 'more than 4 services'],
-  ['query=/a&query=b', 'a file comes alone'],
-  ['query=a&boot=1', 'boot: "1" is not a whole number'],
-  ['query=a&tailLines=x', 'tailLines: "x" is not'],
-  ['query=a&sinceTime=now', 'sinceTime: "now" is not a time'],
+  ['query=/a&query=b', 'a file cannot be combined'],
+  ['query=a&boot=1', 'boot: "1" must be an integer'],
+  ['query=a&tailLines=x', 'tailLines: "x" must be an integer'],
+  ['query=a&sinceTime=now', 'sinceTime: "now" must be an RFC 3339 time'],
   ['query=a&sinceTime=2026-01-02T00:00:00Z&untilTime=2026-01-01T00:00:00Z', 'must not be before'],
   ['query=a&pattern=%00', 'NUL'],
 ])('rejects %s', (query, why) => {

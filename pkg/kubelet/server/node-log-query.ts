@@ -65,7 +65,8 @@ export function parseLogQuery(query: URLSearchParams): NodeLogQuery | undefined 
   }
   const file = names.find((name) => /[/\\]/.test(name));
   if (file !== undefined) {
-    if (names.length > 1 || choice.length > 0) throw new BadRequest('query: a file cannot be combined with other queries or options');
+    if (names.length > 1 || choice.length > 0)
+      throw new BadRequest('query: a file cannot be combined with other queries or options');
     return { kind: 'file', path: file.replaceAll('\\', '/') };
   }
   if (names.length > servicesMax) throw new BadRequest(`query: must not name more than ${servicesMax} services`);

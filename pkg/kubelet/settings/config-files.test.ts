@@ -40,7 +40,7 @@ test('files in --config-dir override --config in alphabetical order', () => {
 test('rejects an invalid drop-in file, or one without apiVersion and kind, by name', () => {
   write('unnamed/a.conf', 'maxPods: 3\n');
   expect(() => readConfigFiles('', path.join(directory, 'unnamed'))).toThrow(
-    /dropin file, path: .*a\.conf.*needs apiVersion/,
+    /dropin file, path: .*a\.conf.*expected apiVersion/,
   );
   write('broken/b.conf', '{');
   expect(() => readConfigFiles('', path.join(directory, 'broken'))).toThrow(/dropin file, path: .*b\.conf/);

@@ -48,7 +48,7 @@ describe('KubeletConfiguration', () => {
       },
       'shutdownGracePeriodByPodPriority: cannot be set together with shutdownGracePeriod',
     ],
-    [{ shutdownGracePeriodByPodPriority: [{ priority: 'high' }] }, 'with whole numbers, got {"priority":"high"}'],
+    [{ shutdownGracePeriodByPodPriority: [{ priority: 'high' }] }, 'with integer values, got {"priority":"high"}'],
     [{ authentication: { anonymous: { enabled: 'false' } } }, 'authentication.anonymous.enabled: expected boolean'],
     [{ authentication: { webHook: {} } }, 'authentication.webHook: unknown field'],
     [{ evictionSoft: { 'memory.available': '1Gi' } }, 'grace period must be specified for the soft eviction threshold'],

@@ -67,8 +67,8 @@ test('removes the directory of a deleted claim and nothing else', async () => {
 test('rejects a name that escapes the claims directory', async () => {
   await mkdir(path.join(root, 'kept'));
   expect(await request('..', 'kept')).toEqual([
-    'failed: ".." is not the name of a claim\'s folder',
-    'failed: "kept" is not the name of a claim\'s folder',
+    'failed: ".." is not a valid claim directory name',
+    'failed: "kept" is not a valid claim directory name',
   ]);
   expect(existsSync(path.join(root, 'kept'))).toBe(true);
 });
@@ -107,7 +107,7 @@ test('a failed copy leaves nothing behind and reports the reason', async () => {
     state: { kind: 'failed', message: expect.stringMatching(/snapshot-gone.*No such file or directory/) },
   });
   expect(await copy('pvc-1', '../outside')).toMatchObject({
-    state: { kind: 'failed', message: '"../outside" is not the name of a claim\'s folder' },
+    state: { kind: 'failed', message: '"../outside" is not a valid claim directory name' },
   });
   expect(await readdir(root)).toEqual([]);
 });

@@ -44,7 +44,10 @@ export class ClaimFolders {
     const response = async (annotation: string, text: string): Promise<void> => {
       const body = { metadata: { annotations: { [annotation]: text } } };
       await client.patch(nodes, { name: node.metadata.name ?? '' }, { type: 'merge', body }).catch((err: unknown) => {
-        this.#logger.debug({ annotation, cause: errorMessage(err) }, 'failed to report the result of a claim directory request');
+        this.#logger.debug(
+          { annotation, cause: errorMessage(err) },
+          'failed to report the result of a claim directory request',
+        );
       });
     };
     for (const [name, state] of removals)

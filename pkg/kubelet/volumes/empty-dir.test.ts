@@ -21,6 +21,6 @@ test.each([
 test('huge pages have the size that the pod requests', () => {
   const one = pod({ 'hugepages-2Mi': '4Mi' });
   expect([pageBytes(one, 'HugePages'), pageBytes(one, 'HugePages-2Mi')]).toEqual([2 * mi, 2 * mi]);
-  expect(() => pageBytes(one, 'HugePages-1Gi')).toThrow('needs a request for hugepages-1Gi');
-  expect(() => pageBytes(pod({}), 'HugePages')).toThrow('it has 0');
+  expect(() => pageBytes(one, 'HugePages-1Gi')).toThrow('requires a request for hugepages-1Gi');
+  expect(() => pageBytes(pod({}), 'HugePages')).toThrow('it requests 0');
 });

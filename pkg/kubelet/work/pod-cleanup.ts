@@ -63,7 +63,8 @@ export class PodCleanup {
     const grace = graceMax === undefined ? ownGrace : Math.min(graceMax, ownGrace ?? wantedGrace(record.pod));
     await runtime.stop(uid, state, record.pod, undefined, grace);
     state = await cache.refresh(uid);
-    if (runningContainers(state).length > 0) throw new Error(`containers of ${formatPod(record.pod)} are still running`);
+    if (runningContainers(state).length > 0)
+      throw new Error(`containers of ${formatPod(record.pod)} are still running`);
     // Release these before the final status is written, because new pods may arrive right after it.
     await this.#releasePlace(record);
     record.stage = 'terminated';
