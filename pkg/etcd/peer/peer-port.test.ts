@@ -107,7 +107,7 @@ describe('PeerPort over TLS', () => {
     });
     lines.length = 0;
     for (let i = 0; i < 3; i++) expect((await call(stranger)).end).toBe('closed');
-    expect(lines.filter((line) => line.startsWith('refused a connection'))).toHaveLength(1);
+    expect(lines.filter((line) => line.startsWith('rejected peer connection'))).toHaveLength(1);
   });
   test('by common name', async () => {
     await open({ commonNames: ['member'], hostnames: [] });
