@@ -1,3 +1,4 @@
+import { isCriError } from '../../pkg/cri/client/cri-error.ts';
 import { type Options, OptionError } from '../../pkg/base/options.ts';
 import type {
   ImageStatusResponse,
@@ -16,6 +17,7 @@ async function forEach(names: readonly string[], change: (name: string) => Promi
     try {
       process.stdout.write(`${await change(name)}\n`);
     } catch (err) {
+      if (isCriError(err, 'unavailable')) throw err;
       failures.push(`${name}: ${(err as Error).message}`);
     }
   if (failures.length > 0) throw new Error(failures.join('\n'));

@@ -1,5 +1,5 @@
-import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
+import { isCriError } from '../../pkg/cri/client/cri-error.ts';
 import {
   pullImage,
   removeContainers,
@@ -109,8 +109,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     await verb.run(options, runtime);
   } catch (err) {
     if (err instanceof OptionError) throw err;
-    const gone = /code = Unavailable/.test(errorMessage(err));
-    throw gone
+    throw isCriError(err, 'unavailable')
       ? new Error(`no container runtime answers at ${runtime.endpoint}; "systemctl status containerd" has the reason`, {
           cause: err,
         })

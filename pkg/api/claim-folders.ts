@@ -18,13 +18,25 @@ const removalPrefix = 'remove.coxswain.local/';
 /** The annotation of a Node that asks its kubelet to remove a volume's folder, and then has the result. */
 export const removalAnnotation = (volume: string): string => `${removalPrefix}${volume}`;
 
-export type Removal = 'requested' | 'done' | `failed: ${string}`;
+export type Removal =
+  { readonly kind: 'requested' } | { readonly kind: 'done' } | { readonly kind: 'failed'; readonly message: string };
+
+/** Encodes a removal as the value of its annotation: `requested`, `done` or `failed: MESSAGE`. */
+export function removalText(removal: Removal): string {
+  return removal.kind === 'failed' ? `failed: ${removal.message}` : removal.kind;
+}
+
+function parseRemoval(text: string): Removal {
+  return text === 'requested' || text === 'done'
+    ? { kind: text }
+    : { kind: 'failed', message: text.replace(/^failed: /, '') };
+}
 
 /** Returns the state of all removals on a node, by the volume's name. */
 export function removalsOf(annotations: Readonly<Record<string, string>> | undefined): ReadonlyMap<string, Removal> {
   return new Map(
     Object.entries(annotations ?? {}).flatMap(([key, value]) =>
-      key.startsWith(removalPrefix) ? [[key.slice(removalPrefix.length), value as Removal]] : [],
+      key.startsWith(removalPrefix) ? [[key.slice(removalPrefix.length), parseRemoval(value)]] : [],
     ),
   );
 }

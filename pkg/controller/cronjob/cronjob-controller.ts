@@ -15,7 +15,7 @@ import { creationSkew } from '../instruments.ts';
 import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { controllerReferenceTo, isNamespaceTerminating } from '../pod-control.ts';
-import { missedTimes, nextSyncMs } from './missed-times.ts';
+import { type MissedTimes, missedTimes, nextSyncMs } from './missed-times.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { ZoneClock } from './zone-clock.ts';
 
@@ -120,9 +120,9 @@ class CronJobSync {
     if (metadata.deletionTimestamp !== undefined || !this.#hasKnownZone() || spec.suspend === true) return undefined;
     const schedule = this.#schedule();
     if (schedule === undefined) return undefined;
-    const dueMs = this.#due(schedule, nowMs);
-    if (dueMs === 'never') return undefined;
-    if (dueMs !== undefined && !(await this.#start(dueMs, signal))) return undefined;
+    const missed = this.#missedTimes(schedule, nowMs);
+    if (missed === undefined) return undefined;
+    if (missed.latestMs !== undefined && !(await this.#start(missed.latestMs, signal))) return undefined;
     return nextSyncMs(schedule, this.#lastMs(), nowMs);
   }
 
@@ -257,26 +257,26 @@ class CronJobSync {
     return parseTime(this.#status.lastScheduleTime ?? this.#cron.metadata.creationTimestamp) ?? 0;
   }
 
-  /** Returns when a job should have started; undefined when none is due, 'never' for a schedule without any time. */
-  #due(schedule: Schedule, nowMs: number): number | undefined | 'never' {
+  /** Returns the start times that are due. Records an event and returns undefined if the schedule is invalid. */
+  #missedTimes(schedule: Schedule, nowMs: number): MissedTimes | undefined {
     const { startingDeadlineSeconds } = this.#cron.spec;
     const deadlineMs = startingDeadlineSeconds === undefined ? Infinity : Number(startingDeadlineSeconds) * 1000;
     try {
-      const { latestMs, missed } = missedTimes(schedule, Math.max(this.#lastMs(), nowMs - deadlineMs), nowMs);
-      if (latestMs !== undefined && missed === 'many')
+      const times = missedTimes(schedule, Math.max(this.#lastMs(), nowMs - deadlineMs), nowMs);
+      if (times.latestMs !== undefined && times.missed === 'many')
         this.#record(
           'Warning',
           'TooManyMissedTimes',
           'too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew',
         );
-      return latestMs;
+      return times;
     } catch (err) {
       this.#record(
         'Warning',
         'InvalidSchedule',
         `invalid schedule: ${this.#cron.spec.schedule} : ${errorMessage(err)}`,
       );
-      return 'never';
+      return undefined;
     }
   }
 

@@ -1,5 +1,6 @@
 import { checkDns1123Label, checkDns1123Subdomain } from '../../api/names.ts';
 import type { ApiObject } from '../../client/resource.ts';
+import { SnapshotInputError } from './snapshot-input-error.ts';
 
 /** How the parameters of a class name the Secret, and what stands for names in it. */
 export interface SecretKeys {
@@ -15,24 +16,25 @@ export interface SecretLocation {
 }
 
 /**
- * Returns the Secret that the driver needs to take and delete this snapshot, as the parameters of the class describe it;
- * undefined if they name none; a text if they are wrong. `${volumesnapshot.name}` and the like stand for names.
+ * Returns the Secret that the driver needs to create and delete this snapshot, or undefined if the class parameters name
+ * none. Expands tokens such as `${volumesnapshot.name}`. Throws SnapshotInputError if the parameters are invalid.
  */
 export function deletionSecret(
   parameters: Readonly<Record<string, string>> = {},
   { metadata }: ApiObject,
   contentName: string,
   { parameter, kind }: SecretKeys,
-): SecretLocation | string | undefined {
+): SecretLocation | undefined {
   const [name, namespace] = ['name', 'namespace'].map(
     (part) => parameters[`csi.storage.k8s.io/${parameter}-secret-${part}`],
   );
-  const wrong = (why: string): string => `failed to get name and namespace template from params: ${why}`;
+  const invalid = (why: string): Error =>
+    new SnapshotInputError(`failed to get name and namespace template from params: ${why}`);
   if (name === undefined && namespace === undefined) return undefined;
   if (name === undefined || namespace === undefined)
-    return wrong('either name and namespace for Snapshotter secrets specified, Both must be specified');
+    throw invalid('either name and namespace for Snapshotter secrets specified, Both must be specified');
   if (name === '' || namespace === '')
-    return wrong('Snapshotter secrets specified in parameters but value of either namespace or name is empty');
+    throw invalid('Snapshotter secrets specified in parameters but value of either namespace or name is empty');
   const paths = {
     [`${kind}content.name`]: contentName,
     [`${kind}.namespace`]: metadata.namespace ?? '',
@@ -45,8 +47,10 @@ export function deletionSecret(
     [namespace, found.namespace, checkDns1123Label, 'namespace'],
     [name, found.name, checkDns1123Subdomain, 'secret'],
   ] as const) {
-    if (resolved.includes('${')) return `error resolving value "${template}": invalid tokens: ${resolved}`;
-    if (check(resolved).length > 0) return `"${template}" resolved to "${resolved}" which is not a valid ${what} name`;
+    if (resolved.includes('${'))
+      throw new SnapshotInputError(`error resolving value "${template}": invalid tokens: ${resolved}`);
+    if (check(resolved).length > 0)
+      throw new SnapshotInputError(`"${template}" resolved to "${resolved}" which is not a valid ${what} name`);
   }
   return found;
 }

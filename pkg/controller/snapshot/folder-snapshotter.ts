@@ -27,18 +27,24 @@ import {
 } from './types.ts';
 import { FolderRequests, workOn } from '../volume/folder-requests.ts';
 import { volumeHostname } from '../volume/folder-volume.ts';
+import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === folderProvisioner;
 
-/** The snapshot controller decides when a snapshot may go; without a snapshot, the content's policy alone does. */
-function mayGo({ metadata, spec }: VolumeSnapshotContent): boolean {
-  const isFree = spec.source.snapshotHandle !== undefined && (spec.volumeSnapshotRef.uid ?? '') === '';
-  return metadata.deletionTimestamp !== undefined && (isFree || metadata.annotations?.[beingDeleted] !== undefined);
+/** The snapshot controller decides when a bound content may be deleted. An unbound one needs no permission. */
+function isDeletable({ metadata, spec }: VolumeSnapshotContent): boolean {
+  const isUnbound = spec.source.snapshotHandle !== undefined && (spec.volumeSnapshotRef.uid ?? '') === '';
+  return metadata.deletionTimestamp !== undefined && (isUnbound || metadata.annotations?.[beingDeleted] !== undefined);
+}
+
+/** The directory of a snapshot, and the volume that it is copied from unless it is pre-provisioned. */
+interface SnapshotLocation extends FolderPlace {
+  readonly volume?: PersistentVolume;
 }
 
 /**
- * The driver's part of volume snapshots for the volumes of `coxswain.local/folder`, as csi-snapshotter is it for a CSI
- * driver. A snapshot is a copy of the folder on the same node, which that node's kubelet makes.
+ * Takes and deletes snapshots of `coxswain.local/folder` volumes, as csi-snapshotter does for a CSI driver. A snapshot is
+ * a copy of the volume's directory, which the kubelet makes on the same node.
  */
 class FolderSnapshotter {
   readonly #context: ControllerContext;
@@ -67,40 +73,59 @@ class FolderSnapshotter {
   async syncContent(name: string, signal: AbortSignal): Promise<void> {
     const content = this.#contents.get(name);
     if (content === undefined || !isOurs(content)) return;
-    if (mayGo(content)) await this.#delete(content, signal);
-    else if (content.status?.readyToUse === true) await this.#forget(content, signal);
-    else if (content.spec.source.snapshotHandle !== undefined) await this.#adopt(content, signal);
-    else await this.#take(content, signal);
+    if (isDeletable(content)) await this.#delete(content, signal);
+    else if (content.status?.readyToUse === true) await this.#clearRequest(content, signal);
+    else
+      try {
+        if (content.spec.source.snapshotHandle === undefined) await this.#create(content, signal);
+        else await this.#adopt(content, signal);
+      } catch (err) {
+        if (!(err instanceof SnapshotInputError)) throw err;
+        await this.#fail(content, err.message, signal);
+      }
   }
 
-  /** Returns where the folder of the snapshot is or will be, or why there is none. */
-  #place({ spec }: VolumeSnapshotContent): (FolderPlace & { readonly volume?: PersistentVolume }) | string {
+  /** Returns the location that the content's spec describes. Throws SnapshotInputError if it describes none. */
+  #locate({ spec }: VolumeSnapshotContent): SnapshotLocation {
     const { snapshotHandle: handle, volumeHandle = '' } = spec.source;
-    if (handle !== undefined)
-      return parseSnapshotHandle(handle) ?? `"${handle}" is not a snapshot handle of the form HOSTNAME/snapshot-NAME`;
+    if (handle !== undefined) {
+      const location = parseSnapshotHandle(handle);
+      if (location === undefined)
+        throw new SnapshotInputError(`"${handle}" is not a snapshot handle of the form HOSTNAME/snapshot-NAME`);
+      return location;
+    }
     const volume = this.#volumes.get(volumeHandle);
-    if (volume === undefined || !isFolderVolume(volume)) return `${folderProvisioner} has no volume ${volumeHandle}`;
+    if (volume === undefined || !isFolderVolume(volume))
+      throw new SnapshotInputError(`${folderProvisioner} has no volume ${volumeHandle}`);
     return { hostname: volumeHostname(volume) ?? '', folder: `snapshot-${spec.volumeSnapshotRef.uid ?? ''}`, volume };
   }
 
-  async #take(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
-    const place = this.#place(content);
-    const node = typeof place === 'string' ? undefined : this.#requests.nodeOf(place.hostname);
-    const problem = this.#classProblem(content) ?? (typeof place === 'string' ? place : undefined);
-    if (problem !== undefined || typeof place === 'string' || node === undefined) {
-      await this.#fail(content, problem ?? 'the node of the volume is gone', signal);
-      return;
-    }
-    const { copy } = workOn(node, place.folder);
-    if (copy === undefined) await this.#requests.copy(node, place.volume?.metadata.name ?? '', place.folder, signal);
+  /** Prefers the handle in the status, because the source volume may have been deleted. */
+  #knownLocation(content: VolumeSnapshotContent): FolderPlace | undefined {
+    const location =
+      parseSnapshotHandle(content.status?.snapshotHandle ?? '') ?? catchInputError(() => this.#locate(content));
+    return location instanceof SnapshotInputError ? undefined : location;
+  }
+
+  /** Requests the copy from the kubelet, or records its result. */
+  async #create(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
+    const [parameter] = Object.keys(this.#classes.get(content.spec.volumeSnapshotClassName ?? '')?.parameters ?? {});
+    if (parameter !== undefined)
+      throw new SnapshotInputError(`unknown parameter "${parameter}": ${folderProvisioner} takes none`);
+    const location = this.#locate(content);
+    const { hostname, folder, volume } = location;
+    const node = this.#requests.nodeOf(hostname);
+    if (node === undefined) throw new SnapshotInputError('the node of the volume is gone');
+    const { copy } = workOn(node, folder);
+    if (copy === undefined) await this.#requests.copy(node, volume?.metadata.name ?? '', folder, signal);
     else if (copy.state.kind === 'failed') await this.#fail(content, copy.state.message, signal);
     else if (copy.state.kind === 'done')
       await this.#setStatus(
         content,
         {
-          snapshotHandle: snapshotHandle(place),
+          snapshotHandle: snapshotHandle(location),
           creationTime: BigInt(Math.floor(copy.state.atMs)) * 1_000_000n,
-          restoreSize: quantityToInteger(place.volume?.spec.capacity?.['storage'] ?? '0'),
+          restoreSize: quantityToInteger(volume?.spec.capacity?.['storage'] ?? '0'),
           readyToUse: true,
           error: null,
         },
@@ -108,18 +133,10 @@ class FolderSnapshotter {
       );
   }
 
-  #classProblem({ spec }: VolumeSnapshotContent): string | undefined {
-    const parameters = this.#classes.get(spec.volumeSnapshotClassName ?? '')?.parameters ?? {};
-    const [parameter] = Object.keys(parameters);
-    return parameter === undefined ? undefined : `unknown parameter "${parameter}": ${folderProvisioner} takes none`;
-  }
-
-  /** A snapshot that was there before its content: its size is unknown, and the folder is looked for when it is restored. */
+  /** Marks a pre-provisioned snapshot as ready. Its size is unknown, and its directory is checked only on restore. */
   async #adopt(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
-    const place = this.#place(content);
-    if (typeof place === 'string') await this.#fail(content, place, signal);
-    else
-      await this.#setStatus(content, { snapshotHandle: snapshotHandle(place), readyToUse: true, error: null }, signal);
+    const handle = snapshotHandle(this.#locate(content));
+    await this.#setStatus(content, { snapshotHandle: handle, readyToUse: true, error: null }, signal);
   }
 
   async #setStatus(
@@ -146,53 +163,56 @@ class FolderSnapshotter {
     this.#events.record(content, { type: 'Warning', reason, message });
   }
 
-  /** Clears the node's answer once it is in the content. */
-  async #forget(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
-    // The volume may be gone by now.
-    const place = parseSnapshotHandle(content.status?.snapshotHandle ?? '') ?? this.#place(content);
-    if (typeof place !== 'string') await this.syncDir(place.folder, signal);
+  /** Removes the finished request from the Node once its result is in the content's status. */
+  async #clearRequest(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
+    const location = this.#knownLocation(content);
+    if (location !== undefined) await this.syncDirectory(location.folder, signal);
+  }
+
+  /** Requests the removal of the snapshot's directory. Returns whether it is gone. */
+  async #removeDirectory(content: VolumeSnapshotContent, signal: AbortSignal): Promise<boolean> {
+    const location = this.#knownLocation(content);
+    const node = location && this.#requests.nodeOf(location.hostname);
+    // A deleted node has taken the directory with it.
+    if (location === undefined || node === undefined) return true;
+    const { removal } = workOn(node, location.folder);
+    if (removal === undefined) await this.#requests.remove(node, location.folder, signal);
+    else if (removal.kind === 'failed')
+      this.#events.record(content, {
+        type: 'Warning',
+        reason: 'SnapshotDeleteError',
+        message: `Failed to delete snapshot: ${removal.message}`,
+      });
+    return removal?.kind === 'done';
   }
 
   async #delete(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
-    const { metadata, spec, status } = content;
-    const taken = parseSnapshotHandle(status?.snapshotHandle ?? '') ?? this.#place(content);
-    if (spec.deletionPolicy === 'Delete' && typeof taken !== 'string') {
-      // Without a node there is no folder.
-      const node = this.#requests.nodeOf(taken.hostname);
-      const removal = node === undefined ? 'done' : workOn(node, taken.folder).removal;
-      if (node !== undefined && removal === undefined) await this.#requests.remove(node, taken.folder, signal);
-      else if (removal !== 'done' && removal !== 'requested')
-        this.#events.record(content, {
-          type: 'Warning',
-          reason: 'SnapshotDeleteError',
-          message: `Failed to delete snapshot: ${removal?.replace('failed: ', '') ?? ''}`,
-        });
-      if (removal !== 'done') return;
-    }
+    const { metadata, spec } = content;
+    if (spec.deletionPolicy === 'Delete' && !(await this.#removeDirectory(content, signal))) return;
     const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== contentFinalizer);
     const body = { metadata: { resourceVersion: metadata.resourceVersion, finalizers } };
     const key = { name: metadata.name ?? '' };
     await this.#context.client.patch(volumeSnapshotContents, key, { type: 'merge', body }, { signal });
   }
 
-  /** Clears what a node has answered about a folder when no content waits for it. */
-  async syncDir(directory: string, signal: AbortSignal): Promise<void> {
+  /** Removes finished requests for a directory that no content is waiting for. */
+  async syncDirectory(directory: string, signal: AbortSignal): Promise<void> {
     for (const node of this.#requests.nodesWith(directory)) {
       const { copy, removal } = workOn(node, directory);
-      if (removal === 'done' || (removal === undefined && copy?.state.kind !== 'requested'))
+      if (removal?.kind === 'done' || (removal === undefined && copy?.state.kind !== 'requested'))
         await this.#requests.clear(node, directory, signal);
     }
   }
 
   watch(addContent: (name: string) => void, addFolder: (directory: string) => void): void {
-    const folderOf = (content: VolumeSnapshotContent): string | undefined =>
+    const folderOf = (content: VolumeSnapshotContent): string =>
       parseSnapshotHandle(content.status?.snapshotHandle ?? content.spec.source.snapshotHandle ?? '')?.folder ??
       `snapshot-${content.spec.volumeSnapshotRef.uid ?? ''}`;
     this.#contents.onChange(({ object, kind }) => {
       if (!isOurs(object)) return;
       const directory = folderOf(object);
       if (kind !== 'deleted') addContent(object.metadata.name ?? '');
-      else if (directory !== undefined) addFolder(directory);
+      else addFolder(directory);
     });
     this.#classes.onChange(({ object }) => {
       if (object.driver !== folderProvisioner) return;
@@ -215,7 +235,7 @@ export const folderSnapshotterController: ControllerFactory = (context): Runnabl
     waitFor: snapshotter.informers,
     reconcile: async (key, signal) => {
       const [kind, rest] = [key.slice(0, 2), key.slice(2)];
-      await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncDir(rest, signal)).catch(
+      await (kind === 'c:' ? snapshotter.syncContent(rest, signal) : snapshotter.syncDirectory(rest, signal)).catch(
         (err: unknown) => {
           if (!hasCode(err, 'notFound')) throw err;
         },

@@ -240,7 +240,7 @@ test.each([
     { volumeGroupSnapshotClassName: 'none' },
     'volumegroupsnapshotclass.groupsnapshot.storage.k8s.io \\"none\\" not found',
   ],
-  [{}, { volumeGroupSnapshotClassName: 'disks' }, 'but the volume pvc-data is of coxswain.local/folder'],
+  [{}, { volumeGroupSnapshotClassName: 'disks' }, 'but the volume pvc-data belongs to coxswain.local/folder'],
   [{ matchLabels: { kind: 'folder' } }, {}, 'cannot find default group snapshot class'],
 ])('a group of the claims %j with %j says what is wrong', async (wanted, more, message) => {
   await withSnapshots(async (rig) => {

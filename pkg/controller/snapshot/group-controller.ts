@@ -27,7 +27,6 @@ import { GroupWriter } from './group-writer.ts';
 import { kindsLoop } from './kinds-loop.ts';
 import { ServedInformers } from './served-informers.ts';
 import { restoredSnapshot } from './snapshot-deletion.ts';
-import type { SnapshotSource } from './snapshot-source.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
 import {
   groupOf,
@@ -36,6 +35,7 @@ import {
   volumeSnapshotContents,
   volumeSnapshots,
 } from './types.ts';
+import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isReady = ({ status }: VolumeGroupSnapshot): boolean => status?.readyToUse === true;
 
@@ -166,26 +166,24 @@ class GroupBinder {
       await this.#checkBinding(group, signal);
       return;
     }
-    const sources = groupSources(group, this.#claims, this.#volumes);
     const className = group.spec.volumeGroupSnapshotClassName;
     if (className === undefined) {
-      await this.#setDefaultClass(group, sources, signal);
+      await this.#setDefaultClass(group, signal);
       return;
     }
-    const groupClass = this.#classes.get(className);
-    const made =
-      groupClass === undefined
-        ? `volumegroupsnapshotclass.${groupSnapshotGroup} "${className}" not found`
-        : typeof sources === 'string'
-          ? sources
-          : newGroupContent(group, groupClass, sources);
-    if (typeof made === 'string') {
-      const cause = `failed to get input parameters to create group snapshot ${group.metadata.name ?? ''}: ${JSON.stringify(made)}`;
+    const desired = catchInputError(() => {
+      const groupClass = this.#classes.get(className);
+      if (groupClass === undefined)
+        throw new SnapshotInputError(`volumegroupsnapshotclass.${groupSnapshotGroup} "${className}" not found`);
+      return newGroupContent(group, groupClass, groupSources(group, this.#claims, this.#volumes));
+    });
+    if (desired instanceof SnapshotInputError) {
+      const cause = `failed to get input parameters to create group snapshot ${group.metadata.name ?? ''}: ${JSON.stringify(desired.message)}`;
       const message = `failed to create group snapshot content with error ${cause}`;
       await this.#writer.fail(group, 'GroupSnapshotContentCreationFailed', message, signal);
       return;
     }
-    await this.#context.client.create(volumeGroupSnapshotContents, made, { signal }).catch((err: unknown) => {
+    await this.#context.client.create(volumeGroupSnapshotContents, desired, { signal }).catch((err: unknown) => {
       // The cache does not have it yet.
       if (!hasCode(err, 'alreadyExists')) throw err;
     });
@@ -193,25 +191,24 @@ class GroupBinder {
     this.#objects.record(group, { type: 'Normal', reason: 'CreatingGroupSnapshot', message });
   }
 
-  async #setDefaultClass(
-    group: VolumeGroupSnapshot,
-    sources: readonly SnapshotSource[] | string,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const fitting = this.#classes
+  /** Throws SnapshotInputError unless the driver of the group's first volume has exactly one default class. */
+  #defaultClass(group: VolumeGroupSnapshot): VolumeGroupSnapshotClass {
+    const [source] = groupSources(group, this.#claims, this.#volumes);
+    const defaults = this.#classes
       .list()
       .filter(
-        ({ metadata, driver }) =>
-          metadata.annotations?.[defaultGroupClass] === 'true' &&
-          typeof sources !== 'string' &&
-          driver === sources[0]?.driver,
+        ({ metadata, driver }) => metadata.annotations?.[defaultGroupClass] === 'true' && driver === source?.driver,
       );
-    const [found] = fitting;
-    if (typeof sources === 'string' || found === undefined || fitting.length > 1) {
-      const none = 'cannot find default group snapshot class';
-      const many = `${fitting.length} default snapshot classes were found`;
-      const cause = typeof sources === 'string' ? sources : found === undefined ? none : many;
-      const message = `Failed to set default group snapshot class with error ${cause}`;
+    const [found] = defaults;
+    if (found === undefined) throw new SnapshotInputError('cannot find default group snapshot class');
+    if (defaults.length > 1) throw new SnapshotInputError(`${defaults.length} default snapshot classes were found`);
+    return found;
+  }
+
+  async #setDefaultClass(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<void> {
+    const found = catchInputError(() => this.#defaultClass(group));
+    if (found instanceof SnapshotInputError) {
+      const message = `Failed to set default group snapshot class with error ${found.message}`;
       await this.#writer.fail(group, 'SetDefaultGroupSnapshotClassFailed', message, signal);
       return;
     }

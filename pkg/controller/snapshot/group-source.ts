@@ -13,40 +13,40 @@ import {
   type VolumeGroupSnapshotContent,
 } from './group-types.ts';
 import { claimSource, type SnapshotSource } from './snapshot-source.ts';
+import { SnapshotInputError } from './snapshot-input-error.ts';
 
-/** Finds the volumes of the claims that a group selects. Returns a text if there are none, or one does not fit. */
+/** Returns the volumes of the PVCs that a group selects. Throws SnapshotInputError if there is none or one is unusable. */
 export function groupSources(
   group: VolumeGroupSnapshot,
   claims: Pick<Informer<PersistentVolumeClaim>, 'list'>,
   volumes: Pick<Informer<PersistentVolume>, 'get'>,
-): readonly SnapshotSource[] | string {
+): readonly SnapshotSource[] {
   const { selector } = group.spec.source;
   const selected = claims
     .list(group.metadata.namespace)
     .filter(({ metadata }) => selectorMatches(selector, metadata.labels))
     .sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1));
   if (selected.length === 0)
-    return `label selector ${formatLabelSelector(selector)} for group snapshot not applied to any PVC`;
-  const found = selected.map((claim) => claimSource(claim, volumes, `group snapshot:${keyOf(group)}`));
-  return (
-    found.find((source) => typeof source === 'string') ??
-    found.filter((source): source is SnapshotSource => typeof source !== 'string')
-  );
+    throw new SnapshotInputError(
+      `label selector ${formatLabelSelector(selector)} for group snapshot not applied to any PVC`,
+    );
+  return selected.map((claim) => claimSource(claim, volumes, `group snapshot:${keyOf(group)}`));
 }
 
-/** Returns a text if the class does not fit. */
+/** Throws SnapshotInputError if the class does not match the volumes or has invalid parameters. */
 export function newGroupContent(
   group: VolumeGroupSnapshot,
   { metadata, driver, deletionPolicy, parameters }: VolumeGroupSnapshotClass,
   sources: readonly SnapshotSource[],
-): NewObject<VolumeGroupSnapshotContent> | string {
+): NewObject<VolumeGroupSnapshotContent> {
   const { name: className = '' } = metadata;
   const other = sources.find((source) => source.driver !== driver);
   if (other !== undefined)
-    return `group snapshot class ${className} is for the driver ${driver}, but the volume ${other.volume.metadata.name ?? ''} is of ${other.driver}`;
+    throw new SnapshotInputError(
+      `group snapshot class ${className} is for the driver ${driver}, but the volume ${other.volume.metadata.name ?? ''} belongs to ${other.driver}`,
+    );
   const name = groupContentNameOf(group);
   const secret = deletionSecret(parameters, group, name, groupSecretKeys);
-  if (typeof secret === 'string') return secret;
   const annotations = secret && { [groupSecretName]: secret.name, [groupSecretNamespace]: secret.namespace };
   return {
     apiVersion: group.apiVersion,

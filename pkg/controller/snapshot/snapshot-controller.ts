@@ -30,6 +30,7 @@ import {
   volumeSnapshotContents,
   volumeSnapshots,
 } from './types.ts';
+import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isReady = ({ status }: VolumeSnapshot): boolean => status?.readyToUse === true;
 const claimOf = ({ metadata, spec }: VolumeSnapshot): string | undefined =>
@@ -162,10 +163,9 @@ class SnapshotBinder {
     }
     // The part for groups makes the content.
     if (groupOf(snapshot) !== undefined) return;
-    const source = snapshotSource(snapshot, this.#claims, this.#volumes);
     const className = snapshot.spec.volumeSnapshotClassName;
     if (className === undefined) {
-      await this.#setDefaultClass(snapshot, source, signal);
+      await this.#setDefaultClass(snapshot, signal);
       return;
     }
     const snapshotClass = this.#classes.get(className);
@@ -175,12 +175,14 @@ class SnapshotBinder {
       await this.#writer.fail(snapshot, 'GetSnapshotClassFailed', message, signal);
       return;
     }
-    const made = typeof source === 'string' ? source : newContent(snapshot, snapshotClass, source);
-    if (typeof made === 'string') {
-      const cause = `failed to get input parameters to create snapshot ${snapshot.metadata.name ?? ''}: ${JSON.stringify(made)}`;
+    const desired = catchInputError(() =>
+      newContent(snapshot, snapshotClass, snapshotSource(snapshot, this.#claims, this.#volumes)),
+    );
+    if (desired instanceof SnapshotInputError) {
+      const cause = `failed to get input parameters to create snapshot ${snapshot.metadata.name ?? ''}: ${JSON.stringify(desired.message)}`;
       const message = `Failed to create snapshot content with error ${cause}`;
       await this.#writer.fail(snapshot, 'SnapshotContentCreationFailed', message, signal);
-    } else if (await this.#protectClaim(snapshot, signal)) await this.#create(snapshot, made, signal);
+    } else if (await this.#protectClaim(snapshot, signal)) await this.#create(snapshot, desired, signal);
   }
 
   async #create(
@@ -196,26 +198,24 @@ class SnapshotBinder {
     this.#writer.record(snapshot, { type: 'Normal', reason: 'CreatingSnapshot', message });
   }
 
-  async #setDefaultClass(
-    snapshot: VolumeSnapshot,
-    source: SnapshotSource | string,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const fitting =
-      typeof source === 'string'
-        ? []
-        : this.#classes
-            .list()
-            .filter(
-              ({ metadata, driver }) =>
-                metadata.annotations?.[defaultClassAnnotation] === 'true' && driver === source.driver,
-            );
-    const [found] = fitting;
-    if (typeof source === 'string' || found === undefined || fitting.length > 1) {
-      const none = 'cannot find default snapshot class';
-      const many = `${fitting.length} default snapshot classes were found`;
-      const cause = typeof source === 'string' ? source : found === undefined ? none : many;
-      const message = `Failed to set default snapshot class with error ${cause}`;
+  /** Throws SnapshotInputError unless the driver of the snapshot's volume has exactly one default class. */
+  #defaultClass(snapshot: VolumeSnapshot): VolumeSnapshotClass {
+    const source = snapshotSource(snapshot, this.#claims, this.#volumes);
+    const defaults = this.#classes
+      .list()
+      .filter(
+        ({ metadata, driver }) => metadata.annotations?.[defaultClassAnnotation] === 'true' && driver === source.driver,
+      );
+    const [found] = defaults;
+    if (found === undefined) throw new SnapshotInputError('cannot find default snapshot class');
+    if (defaults.length > 1) throw new SnapshotInputError(`${defaults.length} default snapshot classes were found`);
+    return found;
+  }
+
+  async #setDefaultClass(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<void> {
+    const found = catchInputError(() => this.#defaultClass(snapshot));
+    if (found instanceof SnapshotInputError) {
+      const message = `Failed to set default snapshot class with error ${found.message}`;
       await this.#writer.fail(snapshot, 'SetDefaultSnapshotClassFailed', message, signal);
       return;
     }
@@ -289,18 +289,19 @@ class SnapshotBinder {
   }
 }
 
-/** Returns a text if the class does not fit. */
+/** Throws SnapshotInputError if the class does not match the volume or has invalid parameters. */
 function newContent(
   snapshot: VolumeSnapshot,
   { metadata, driver, deletionPolicy, parameters }: VolumeSnapshotClass,
   source: SnapshotSource,
-): NewObject<VolumeSnapshotContent> | string {
+): NewObject<VolumeSnapshotContent> {
   const { name: className = '' } = metadata;
   if (driver !== source.driver)
-    return `snapshot class ${className} is for the driver ${driver}, but the volume is of ${source.driver}`;
+    throw new SnapshotInputError(
+      `snapshot class ${className} is for the driver ${driver}, but the volume belongs to ${source.driver}`,
+    );
   const name = contentNameOf(snapshot);
   const secret = deletionSecret(parameters, snapshot, name, snapshotSecretKeys);
-  if (typeof secret === 'string') return secret;
   const annotations = secret && { [deletionSecretName]: secret.name, [deletionSecretNamespace]: secret.namespace };
   return {
     apiVersion: snapshot.apiVersion,

@@ -2,6 +2,7 @@ import { folderProvisioner, isFolderVolume } from '../../api/claim-folders.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { VolumeSnapshot } from './types.ts';
+import { SnapshotInputError } from './snapshot-input-error.ts';
 
 /** The volume of which a snapshot is wanted, as its driver knows it. */
 export interface SnapshotSource {
@@ -17,34 +18,40 @@ function driverOf(volume: PersistentVolume): Omit<SnapshotSource, 'volume'> | un
   return isFolderVolume(volume) ? { driver: folderProvisioner, handle: volume.metadata.name ?? '' } : undefined;
 }
 
-/** Finds the volume of the claim that a snapshot names. Returns a text if there is none yet, or none that fits. */
+/** Returns the volume of the PVC that a snapshot names. Throws SnapshotInputError if there is no usable one. */
 export function snapshotSource(
   { metadata, spec }: VolumeSnapshot,
   claims: Pick<Informer<PersistentVolumeClaim>, 'get'>,
   volumes: Pick<Informer<PersistentVolume>, 'get'>,
-): SnapshotSource | string {
+): SnapshotSource {
   const { namespace = '', name = '' } = metadata;
   const claimName = spec.source.persistentVolumeClaimName ?? '';
   const claim = claims.get(`${namespace}/${claimName}`);
   if (claim === undefined)
-    return `failed to retrieve PVC ${claimName} from the lister: "persistentvolumeclaim \\"${claimName}\\" not found"`;
+    throw new SnapshotInputError(
+      `failed to retrieve PVC ${claimName} from the lister: "persistentvolumeclaim \\"${claimName}\\" not found"`,
+    );
   return claimSource(claim, volumes, `snapshot:${namespace}/${name}`);
 }
 
-/** Finds the volume of a claim. Returns a text if there is none yet, or none that fits; `of` names what wants it. */
+/** Returns the volume of a PVC. Throws SnapshotInputError, which may name `requester`, if there is no usable one. */
 export function claimSource(
   claim: PersistentVolumeClaim,
   volumes: Pick<Informer<PersistentVolume>, 'get'>,
-  of: string,
-): SnapshotSource | string {
+  requester: string,
+): SnapshotSource {
   const { name: claimName = '' } = claim.metadata;
   if (claim.status.phase !== 'Bound')
-    return `the PVC ${claimName} is not yet bound to a PV, will not attempt to take a snapshot`;
+    throw new SnapshotInputError(`the PVC ${claimName} is not yet bound to a PV, will not attempt to take a snapshot`);
   const volumeName = claim.spec.volumeName ?? '';
   const volume = volumes.get(volumeName);
   if (volume === undefined)
-    return `failed to retrieve PV ${volumeName} from the API server: "persistentvolumes \\"${volumeName}\\" not found"`;
-  if (volume.spec.claimRef?.uid !== claim.metadata.uid) return 'claim in dataSource not bound or invalid';
+    throw new SnapshotInputError(
+      `failed to retrieve PV ${volumeName} from the API server: "persistentvolumes \\"${volumeName}\\" not found"`,
+    );
+  if (volume.spec.claimRef?.uid !== claim.metadata.uid)
+    throw new SnapshotInputError('claim in dataSource not bound or invalid');
   const found = driverOf(volume);
-  return found === undefined ? `snapshotting non-CSI volumes is not supported, ${of}` : { volume, ...found };
+  if (found === undefined) throw new SnapshotInputError(`snapshotting non-CSI volumes is not supported, ${requester}`);
+  return { volume, ...found };
 }

@@ -39,7 +39,7 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
     const removals = removalsOf(object.metadata.annotations);
     const responses = Object.fromEntries([
       ...[...removals].flatMap(([directory, state]) =>
-        state === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
+        state.kind === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
       ),
       ...[...copiesOf(object.metadata.annotations)].flatMap(([directory, { source, state }]) => {
         if (state.kind !== 'requested' || removals.has(directory)) return [];

@@ -190,13 +190,13 @@ class FolderProvisioner {
     const node = this.#requests.nodeOf(volumeHostname(volume));
     const removal = node === undefined ? undefined : workOn(node, name).removal;
     // Without a node there is no folder.
-    if (node === undefined || removal === 'done') await this.#delete(volume, signal);
+    if (node === undefined || removal?.kind === 'done') await this.#delete(volume, signal);
     else if (removal === undefined) await this.#requests.remove(node, name, signal);
-    else if (removal !== 'requested')
+    else if (removal.kind === 'failed')
       this.#events.record(volume, {
         type: 'Warning',
         reason: 'VolumeFailedDelete',
-        message: `${removal.replace('failed: ', '')} (on node ${node.metadata.name ?? ''}, which tries again)`,
+        message: `${removal.message} (on node ${node.metadata.name ?? ''}, which tries again)`,
       });
   }
 
@@ -205,7 +205,7 @@ class FolderProvisioner {
     const isClaimed = this.#claims.list().some((claim) => folderVolumeName(claim) === name);
     for (const node of this.#requests.nodesWith(name)) {
       const { removal } = workOn(node, name);
-      if (removal === 'done') await this.#requests.clear(node, name, signal);
+      if (removal?.kind === 'done') await this.#requests.clear(node, name, signal);
       else if (removal === undefined && !isClaimed && !(await this.#exists(name, signal)))
         await this.#requests.remove(node, name, signal);
     }

@@ -99,7 +99,7 @@ export class FakeKubelet implements Runnable {
     }
     // The provisioner deletes a volume only after the kubelet confirms that its directory is gone.
     for (const [volume, state] of removalsOf(node.metadata.annotations)) {
-      if (state !== 'requested') continue;
+      if (state.kind !== 'requested') continue;
       const body = { metadata: { annotations: { [removalAnnotation(volume)]: 'done' } } };
       this.#client.patch(nodes, { name }, { type: 'merge', body }, { signal }).catch(this.#logFailure(signal));
     }

@@ -57,17 +57,17 @@ export class Database {
   /** Throws BboltError notDatabase or corrupt. */
   static open(source: PageSource): Database {
     const first = decodeMetaPage(source.read(0, 4096));
-    const sizes = typeof first === 'string' ? pageSizesTried : [first.pageSize];
-    const metas = typeof first === 'string' ? [] : [first];
+    const sizes = first instanceof BboltError ? pageSizesTried : [first.pageSize];
+    const metas = first instanceof BboltError ? [] : [first];
     for (const size of sizes) {
       const second = decodeMetaPage(source.read(size, size));
-      if (typeof second !== 'string' && second.pageSize === size) metas.push(second);
+      if (!(second instanceof BboltError) && second.pageSize === size) metas.push(second);
     }
     const meta = metas.sort((a, b) => b.txid - a.txid)[0];
     if (meta === undefined)
       throw new BboltError(
         'notDatabase',
-        `not a bbolt database: neither meta page is valid (the first: ${typeof first === 'string' ? first : ''})`,
+        `not a bbolt database: neither meta page is valid (the first: ${first instanceof BboltError ? first.message : ''})`,
       );
     if (meta.pageSize < 1024 || (meta.pageSize & (meta.pageSize - 1)) !== 0)
       throw new BboltError('corrupt', `the meta page gives a page size of ${meta.pageSize}`);

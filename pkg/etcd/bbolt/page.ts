@@ -63,13 +63,15 @@ export function encodeMetaPage(id: number, meta: Meta): Buffer {
   return page;
 }
 
-/** Decodes a meta page; returns the reason as a string when it is not valid. */
-export function decodeMetaPage(page: Buffer): Meta | string {
-  if (page.length < pageHeaderBytes + metaBytes) return 'too short';
+/** Decodes a meta page. The error for an invalid one is returned, because a database needs only one of its two. */
+export function decodeMetaPage(page: Buffer): Meta | BboltError {
+  if (page.length < pageHeaderBytes + metaBytes) return new BboltError('notDatabase', 'too short');
   const body = page.subarray(pageHeaderBytes, pageHeaderBytes + metaBytes);
-  if (body.readUInt32LE(0) !== magic) return 'wrong magic number';
-  if (body.readUInt32LE(4) !== formatVersion) return `format version ${body.readUInt32LE(4)}`;
-  if (body.readBigUInt64LE(56) !== fnv1a(body.subarray(0, 56))) return 'checksum mismatch';
+  if (body.readUInt32LE(0) !== magic) return new BboltError('notDatabase', 'wrong magic number');
+  if (body.readUInt32LE(4) !== formatVersion)
+    return new BboltError('notDatabase', `format version ${body.readUInt32LE(4)}`);
+  if (body.readBigUInt64LE(56) !== fnv1a(body.subarray(0, 56)))
+    return new BboltError('notDatabase', 'checksum mismatch');
   const freelist = body.readBigUInt64LE(32);
   return {
     pageSize: body.readUInt32LE(8),

@@ -63,5 +63,5 @@ export async function* snapshotResponses(
 /** Reads the size of the database from the meta page in the first chunk. */
 function databaseBytes(first: Buffer): number {
   const meta = decodeMetaPage(first);
-  return typeof meta === 'string' ? 0 : meta.pageCount * meta.pageSize;
+  return meta instanceof Error ? 0 : meta.pageCount * meta.pageSize;
 }

@@ -53,6 +53,9 @@ interface OwnWatcher {
   quietSinceMs: number;
 }
 
+/** The caller of a create request, or why it could not be authenticated. Other requests have neither. */
+type Authentication = Caller | { readonly cause: unknown } | undefined;
+
 /**
  * The watchers of one stream. The events of a watcher come after its `created` response, and a progress notification
  * comes after all events up to its revision.
@@ -97,7 +100,7 @@ export class WatchStream {
         const caller =
           request.create_request === undefined
             ? undefined
-            : await this.#caller().catch((cause: unknown) => refusalText(cause));
+            : await this.#caller().catch((cause: unknown) => ({ cause }));
         if (!this.#closed) this.#attempt(() => this.#serve(request, caller));
       } finally {
         this.#turns--;
@@ -128,13 +131,13 @@ export class WatchStream {
     this.close();
     this.#channel.fail(cause);
   }
-  #serve(request: WatchRequest, caller: Caller | string | undefined): void {
+  #serve(request: WatchRequest, caller: Authentication): void {
     if (request.create_request !== undefined) this.#create(request.create_request, caller);
     else if (request.cancel_request !== undefined) this.#cancel(numberOf(request.cancel_request.watch_id));
     else if (request.progress_request !== undefined) this.#sendProgress();
   }
 
-  #create(request: WatchCreateRequest, caller: Caller | string | undefined): void {
+  #create(request: WatchCreateRequest, caller: Authentication): void {
     const { hub, state } = this.#member.server;
     const key = bytesOf(request.key);
     const range = keyRangeOf(key.length === 0 ? Buffer.from([0]) : key, request.range_end);
@@ -173,10 +176,10 @@ export class WatchStream {
     if (own.watcher.state === 'behind') this.#member.server.scheduleCatchUp();
   }
   /** Returns an error text when the caller may not watch the range: that of the whole gRPC error, as in upstream. */
-  #rejectionOf(request: WatchCreateRequest, caller: Caller | string | undefined): string | undefined {
+  #rejectionOf(request: WatchCreateRequest, caller: Authentication): string | undefined {
     const { auth } = this.#member.server.state;
     if (!auth.enabled) return undefined;
-    if (typeof caller === 'string') return caller;
+    if (caller !== undefined && 'cause' in caller) return rpcErrorText(caller.cause);
     try {
       const key = bytesOf(request.key);
       checkRangeAccess(auth, caller ?? { username: '', revision: 0 }, {
@@ -185,7 +188,7 @@ export class WatchStream {
       });
       return undefined;
     } catch (cause) {
-      return refusalText(cause);
+      return rpcErrorText(cause);
     }
   }
   #reject(reason: string): void {
@@ -323,7 +326,7 @@ const codeTitles: Readonly<Record<number, string>> = {
   16: 'Unauthenticated',
 };
 
-function refusalText(cause: unknown): string {
+function rpcErrorText(cause: unknown): string {
   const { code = 0, details = '' } = grpcError(cause);
   return `rpc error: code = ${codeTitles[code] ?? 'Unknown'} desc = ${details}`;
 }

@@ -38,7 +38,7 @@ test('services that log to the journal are read there, all others from their fil
 test('a path is that of a file', async () => {
   expect(await reply('query=/boot.log')).toBe('started\n');
   await expect(reply('query=/none.log')).rejects.toThrow('"/none.log" not found');
-  await expect(reply('query=../../etc/passwd')).rejects.toThrow('there is no');
+  await expect(reply('query=../../etc/passwd')).rejects.toThrow('not found');
   expect(await reply('')).toBe(false);
 });
 

@@ -44,6 +44,6 @@ test('rejects an invalid drop-in file, or one without apiVersion and kind, by na
   );
   write('broken/b.conf', '{');
   expect(() => readConfigFiles('', path.join(directory, 'broken'))).toThrow(/dropin file, path: .*b\.conf/);
-  expect(() => readConfigFiles('', path.join(directory, 'missing'))).toThrow(/drop-in folder .*missing/);
+  expect(() => readConfigFiles('', path.join(directory, 'missing'))).toThrow(/drop-in directory .*missing/);
   expect(() => readConfigFiles(path.join(directory, 'none.yaml'), '')).toThrow(/config file, path: .*none\.yaml/);
 });

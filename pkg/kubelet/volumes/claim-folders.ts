@@ -6,6 +6,7 @@ import {
   type Removal,
   removalAnnotation,
   removalsOf,
+  removalText,
 } from '../../api/claim-folders.ts';
 import { copiesOf, copyAnnotation, type CopyState, copyText, isSnapshotFolderName } from '../../api/folder-copies.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
@@ -41,7 +42,7 @@ export class ClaimFolders {
 
   observe(client: ApiClient, node: Node): void {
     const removals = removalsOf(node.metadata.annotations);
-    const response = async (annotation: string, text: string): Promise<void> => {
+    const respond = async (annotation: string, text: string): Promise<void> => {
       const body = { metadata: { annotations: { [annotation]: text } } };
       await client.patch(nodes, { name: node.metadata.name ?? '' }, { type: 'merge', body }).catch((err: unknown) => {
         this.#logger.debug(
@@ -51,33 +52,33 @@ export class ClaimFolders {
       });
     };
     for (const [name, state] of removals)
-      if (state !== 'done' && !this.#removing.has(name))
-        void this.#remove(name, (text) => response(removalAnnotation(name), text));
+      if (state.kind !== 'done' && !this.#removing.has(name))
+        void this.#remove(name, (text) => respond(removalAnnotation(name), text));
     for (const [name, { source, state }] of copiesOf(node.metadata.annotations)) {
       if (state.kind === 'done' || removals.has(name) || this.#copying.has(name)) continue;
       const stop = new AbortController();
-      const done = this.#copy(source, name, stop.signal, (text) => response(copyAnnotation(name), text));
+      const done = this.#copy(source, name, stop.signal, (text) => respond(copyAnnotation(name), text));
       this.#copying.set(name, { stop, done });
     }
   }
 
-  async #remove(name: string, response: (text: Removal) => Promise<void>): Promise<void> {
+  async #remove(name: string, respond: (text: string) => Promise<void>): Promise<void> {
     this.#removing.add(name);
     const copying = this.#copying.get(name);
     copying?.stop.abort(new Error('the directory is no longer needed'));
     await copying?.done;
-    await response(await this.#tryRemove(name));
+    await respond(removalText(await this.#tryRemove(name)));
     this.#removing.delete(name);
   }
 
   async #tryRemove(name: string): Promise<Removal> {
-    if (!isFolderName(name)) return `failed: "${name}" is not a valid claim directory name`;
+    if (!isFolderName(name)) return { kind: 'failed', message: `"${name}" is not a valid claim directory name` };
     try {
       const directory = path.join(this.#root, name);
       for (const each of [partOf(directory), directory]) await removeTree(each);
-      return 'done';
+      return { kind: 'done' };
     } catch (err) {
-      return `failed: ${errorMessage(err)}`;
+      return { kind: 'failed', message: errorMessage(err) };
     }
   }
 
@@ -85,10 +86,10 @@ export class ClaimFolders {
     source: string,
     name: string,
     signal: AbortSignal,
-    response: (text: string) => Promise<void>,
+    respond: (text: string) => Promise<void>,
   ): Promise<void> {
     const state = await this.#turns.take('copy', () => this.#tryCopy(source, name, signal));
-    if (!signal.aborted) await response(copyText({ source, state }));
+    if (!signal.aborted) await respond(copyText({ source, state }));
     this.#copying.delete(name);
   }
 

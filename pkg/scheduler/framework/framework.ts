@@ -148,3 +148,11 @@ export function normalizeByMax(points: readonly number[], reverse = false): read
     return reverse ? 100 - scaled : scaled;
   });
 }
+
+/** Returned instead of a result when a pod cannot be scheduled. It is not an Error, because filters return one per node. */
+export class Unschedulable {
+  readonly reason: string;
+  constructor(reason: string) {
+    this.reason = reason;
+  }
+}

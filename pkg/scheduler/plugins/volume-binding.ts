@@ -12,7 +12,14 @@ import {
 import { matchesNodeSelector } from '../../api/selectors/node-affinity.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
-import { fits, type Plugin, rejectNode, type Snapshot, type VolumeView } from '../framework/framework.ts';
+import {
+  fits,
+  type Plugin,
+  rejectNode,
+  type Snapshot,
+  Unschedulable,
+  type VolumeView,
+} from '../framework/framework.ts';
 import type { NodeState } from '../framework/node-state.ts';
 
 interface PodClaims {
@@ -42,7 +49,7 @@ const noSuchVolume = 'node(s) unavailable due to one or more pvc(s) bound to non
 const notFound = (claim: string): string => `persistentvolumeclaim "${claim}" not found`;
 
 /** Returns the pod's claims, or why it cannot be scheduled yet. */
-function claimsOf(pod: Pod, view: VolumeView): PodClaims | string {
+function claimsOf(pod: Pod, view: VolumeView): PodClaims | Unschedulable {
   const { namespace = '' } = pod.metadata;
   const own = ephemeralClaims(pod);
   const bound: PersistentVolumeClaim[] = [];
@@ -51,21 +58,28 @@ function claimsOf(pod: Pod, view: VolumeView): PodClaims | string {
   for (const name of claimNames(pod)) {
     const claim = view.claim(namespace, name);
     if (claim === undefined)
-      return own.has(name)
-        ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
-        : notFound(name);
+      return new Unschedulable(
+        own.has(name)
+          ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
+          : notFound(name),
+      );
     if (claim.status.phase === 'Lost')
-      return `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ''}"`;
-    if (claim.metadata.deletionTimestamp !== undefined) return `persistentvolumeclaim "${name}" is being deleted`;
+      return new Unschedulable(
+        `persistentvolumeclaim "${name}" bound to non-existent persistentvolume "${claim.spec.volumeName ?? ''}"`,
+      );
+    if (claim.metadata.deletionTimestamp !== undefined)
+      return new Unschedulable(`persistentvolumeclaim "${name}" is being deleted`);
     if (own.has(name) && claim.metadata.ownerReferences?.some(({ uid }) => uid === pod.metadata.uid) !== true)
-      return `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name ?? ''} (pod is not owner)`;
+      return new Unschedulable(
+        `PVC ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name ?? ''} (pod is not owner)`,
+      );
     const hasVolume = (claim.spec.volumeName ?? '') !== '';
     if (hasVolume && claim.metadata.annotations?.[bindCompleted] !== undefined) bound.push(claim);
     else if (!hasVolume && view.storageClass(classOf(claim))?.volumeBindingMode === 'WaitForFirstConsumer')
       delayed.push(claim);
     else immediate = true;
   }
-  return immediate ? 'pod has unbound immediate PersistentVolumeClaims' : { bound, delayed };
+  return immediate ? new Unschedulable('pod has unbound immediate PersistentVolumeClaims') : { bound, delayed };
 }
 
 function reaches(volume: PersistentVolume, node: NodeState): boolean {
@@ -116,12 +130,12 @@ function plan(
   { delayed }: PodClaims,
   node: NodeState,
   view: VolumeView,
-): Pick<VolumePlan, 'volumes' | 'claims'> | string {
+): Pick<VolumePlan, 'volumes' | 'claims'> | Unschedulable {
   const volumes: PersistentVolume[] = [];
   const claims: PersistentVolumeClaim[] = [];
   for (const claim of [...delayed].sort((a, b) => compareQuantities(sizeOf(a), sizeOf(b)))) {
     const named = claim.metadata.annotations?.[selectedNodeAnnotation];
-    if (named !== undefined && named !== node.name) return nothingToBind;
+    if (named !== undefined && named !== node.name) return new Unschedulable(nothingToBind);
     const isFree = (volume: PersistentVolume): boolean =>
       reaches(volume, node) && !volumes.some(({ metadata }) => metadata.name === volume.metadata.name);
     const found = named === undefined ? bestVolume(view.volumes(), claim, isFree) : undefined;
@@ -130,7 +144,7 @@ function plan(
       continue;
     }
     const why = rejection(claim, node, view);
-    if (why !== undefined) return why;
+    if (why !== undefined) return new Unschedulable(why);
     const annotations = { ...claim.metadata.annotations, [selectedNodeAnnotation]: node.name };
     claims.push({ ...claim, metadata: { ...claim.metadata, annotations } });
   }
@@ -140,9 +154,9 @@ function plan(
 /** Returns the objects to write for a pod that fits the node; empty if all its claims are bound. */
 export function planVolumes(pod: Pod, nodeName: string, { get, volumes }: Snapshot): VolumePlan {
   const [claims, node] = [claimsOf(pod, volumes), get(nodeName)];
-  const found = typeof claims === 'string' || node === undefined ? '' : plan(claims, node, volumes);
+  const found = claims instanceof Unschedulable || node === undefined ? undefined : plan(claims, node, volumes);
   return {
-    ...(typeof found === 'string' ? { volumes: [], claims: [] } : found),
+    ...(found === undefined || found instanceof Unschedulable ? { volumes: [], claims: [] } : found),
     nodeName,
     reaches: (volume) => node !== undefined && reaches(volume, node),
   };
@@ -154,8 +168,8 @@ export const volumeBinding: Plugin = {
   retryOn: ['node-added', 'node-updated', 'volume-changed'],
   preFilter: (pod, { volumes }) => {
     const state = claimsOf(pod, volumes);
-    if (typeof state === 'string')
-      return { verdict: { kind: 'unresolvable', plugin: 'VolumeBinding', reasons: [state] } };
+    if (state instanceof Unschedulable)
+      return { verdict: { kind: 'unresolvable', plugin: 'VolumeBinding', reasons: [state.reason] } };
     return state.bound.length + state.delayed.length === 0 ? { skip: true } : { state };
   },
   filter: (_, node, state, { volumes }) => {
@@ -166,7 +180,10 @@ export const volumeBinding: Plugin = {
       volume === undefined ? [noSuchVolume] : reaches(volume, node) ? [] : [wrongNode],
     );
     const planned = plan(claims, node, volumes);
-    const reasons = [...(wrong === undefined ? [] : [wrong]), ...(typeof planned === 'string' ? [planned] : [])];
+    const reasons = [
+      ...(wrong === undefined ? [] : [wrong]),
+      ...(planned instanceof Unschedulable ? [planned.reason] : []),
+    ];
     return reasons.length === 0 ? fits : { kind: 'unresolvable', plugin: 'VolumeBinding', reasons };
   },
 };

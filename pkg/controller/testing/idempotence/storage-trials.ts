@@ -67,7 +67,7 @@ const keepFolders: Step = ({ server }) => {
   for (const node of server.all(nodes)) {
     const removals = removalsOf(node.metadata.annotations);
     const removed = [...removals].flatMap(([directory, state]) =>
-      state === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
+      state.kind === 'requested' ? [[removalAnnotation(directory), 'done']] : [],
     );
     const copied = [...copiesOf(node.metadata.annotations)].flatMap(([directory, { source, state }]) =>
       state.kind === 'requested' && !removals.has(directory)

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { VirtualClock } from '../../../base/clock.ts';
-import type { Logger } from '../../../base/log.ts';
+import { type Logger, silentLogger } from '../../../base/log.ts';
 import type { Listed } from '../listing.ts';
 import type { ContainerRecord } from '../record.ts';
 import { ContainerLogs } from './container-logs.ts';
@@ -39,4 +39,25 @@ test('a full disk is told once, and tried every ten seconds', async () => {
   }
   stop.abort();
   expect(warnings).toEqual([expect.stringContaining('ENOSPC')]);
+});
+
+test('logs an error from Docker once while it retries', async () => {
+  let attempts = 0;
+  const logsOf = (): Promise<never> => {
+    attempts += 1;
+    return Promise.reject(new Error('configured logging driver does not support reading'));
+  };
+  const docker = { getContainer: () => ({ logs: logsOf }) } as unknown as Docker;
+  const warnings: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
+  const [clock, stop] = [new VirtualClock(), new AbortController()];
+  const logs = new ContainerLogs(docker, { clock, logger, signal: stop.signal });
+  const record = { logPath: path.join(directory, '1.log'), tty: true } as ContainerRecord;
+  logs.follow({ id: 'c', record } as Listed<ContainerRecord>);
+  for (const times of [1, 2, 3]) {
+    while (attempts < times || clock.pendingTimers === 0) await new Promise(setImmediate);
+    clock.advance(250);
+  }
+  stop.abort();
+  expect(warnings).toEqual([{ container: 'c', cause: 'configured logging driver does not support reading' }]);
 });

@@ -82,6 +82,7 @@ export class ContainerLogs {
 
   async #write(row: Listed<ContainerRecord>, file: LogFile): Promise<void> {
     let first = true;
+    let lastFailure: string | undefined;
     while (!this.#signal.aborted) {
       const end = await findLogEnd(row.record.logPath);
       if (first) await file.open();
@@ -89,6 +90,7 @@ export class ContainerLogs {
       try {
         await this.#copy(row, file, end);
         if (!(await this.#docker.getContainer(row.id).inspect()).State.Running) return;
+        lastFailure = undefined;
       } catch (err) {
         if (isRuntimeError(err, 'notFound')) return;
         if (err instanceof FileError) {
@@ -102,6 +104,11 @@ export class ContainerLogs {
           await sleep(this.#clock, fileRetryMs, { signal: this.#signal }).catch(() => undefined);
           continue;
         }
+        // Retries are frequent, so log only when the cause changes.
+        const cause = errorMessage(err);
+        if (cause !== lastFailure && !this.#signal.aborted)
+          this.#logger.warn({ container: row.id, cause }, 'failed to read container log from Docker; retrying');
+        lastFailure = cause;
       }
       // The engine is restarting, or ended the stream early.
       await sleep(this.#clock, retryMs);

@@ -10,6 +10,7 @@ import { allocateDevices } from './allocation.ts';
 import { devicesFor, poolsOf } from './pools.ts';
 import { deviceUsageOf } from './usage.ts';
 import { alternativesOf } from './device-requests.ts';
+import { Unschedulable } from '../../framework/framework.ts';
 
 const driver = 'gpu.com';
 const node = { name: 'n1' } as NodeState;
@@ -54,7 +55,7 @@ const holder = (...results: readonly object[]): ResourceClaim =>
 /** Returns what each request gets, such as `r0=p/a`, or nothing. */
 function given(slices: readonly ResourceSlice[], claim: ResourceClaim, others: readonly ResourceClaim[] = []): string {
   const alternatives = alternativesOf(claim, deviceClass);
-  if (typeof alternatives === 'string') return alternatives;
+  if (alternatives instanceof Unschedulable) return alternatives.reason;
   const found = allocateDevices([claim], alternatives, devicesFor(node, poolsOf(slices)), {
     usage: deviceUsageOf(others),
     shareId: () => 's',
@@ -116,7 +117,7 @@ test.each<readonly [string, Parameters<typeof given>, string]>([
 test('the configuration of a class is there once for all requests of that class', () => {
   const claim = claimOf({}, { deviceClassName: 'd' }, {});
   const alternatives = alternativesOf(claim, deviceClass);
-  if (typeof alternatives === 'string') throw new Error(alternatives);
+  if (alternatives instanceof Unschedulable) throw new Error(alternatives.reason);
   const free = devicesFor(node, poolsOf(pool('p', ['a', 'b', 'c'])));
   const found = allocateDevices([claim], alternatives, free, { usage: deviceUsageOf([]), shareId: () => 's' });
   const config = found.kind === 'none' ? [] : found.byClaim.get(claim)?.devices?.config;

@@ -13,7 +13,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { DeviceClass, ResourceClaim, ResourceSlice } from '../../../generated/types/resource-v1.ts';
 import type { DeviceTaintRule } from '../../../generated/types/resource-v1beta2.ts';
 import { type ClaimPlan, type DeviceClaims, noClaims } from '../../framework/device-claims.ts';
-import type { Plugin } from '../../framework/framework.ts';
+import { type Plugin, Unschedulable } from '../../framework/framework.ts';
 import type { NodeState } from '../../framework/node-state.ts';
 import type { PodEvents } from '../../framework/pod-events.ts';
 import { ClaimWriter } from './claim-writer.ts';
@@ -152,7 +152,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   /** Decides the claims of a pod that goes to this node. */
   assume(pod: Pod, node: NodeState | undefined): ClaimPlan {
     const claims = usesDevices(pod, this) ? podClaimsOf(pod, this) : undefined;
-    if (claims === undefined || typeof claims === 'string' || node === undefined) return noClaims;
+    if (claims === undefined || claims instanceof Unschedulable || node === undefined) return noClaims;
     const own = ownClaimOn(node, claims);
     const found = allocateOn(node, claims, this, own);
     if (found.kind === 'none') return noClaims;

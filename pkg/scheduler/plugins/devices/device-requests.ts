@@ -10,6 +10,7 @@ import type {
 } from '../../../generated/types/resource-v1.ts';
 import type { Taint, Toleration } from '../../../generated/types/core-v1.ts';
 import type { CandidateDevice } from './pools.ts';
+import { Unschedulable } from '../../framework/framework.ts';
 
 /** One way to fulfil a request: the request itself, or one of its alternatives. */
 export interface Alternative {
@@ -28,13 +29,14 @@ export interface Alternative {
 export function alternativesOf(
   claim: ResourceClaim,
   deviceClass: (name: string) => DeviceClass | undefined,
-): readonly (readonly Alternative[])[] | string {
+): readonly (readonly Alternative[])[] | Unschedulable {
   const requests: Alternative[][] = [];
   for (const request of claim.spec.devices?.requests ?? []) {
     const alternatives: Alternative[] = [];
     for (const [name, details] of formsOf(request)) {
       const found = deviceClass(details.deviceClassName);
-      if (found === undefined) return `request ${name}: device class ${details.deviceClassName} does not exist`;
+      if (found === undefined)
+        return new Unschedulable(`request ${name}: device class ${details.deviceClassName} does not exist`);
       alternatives.push({
         claim,
         name,
@@ -44,7 +46,8 @@ export function alternativesOf(
         isAdmin: 'adminAccess' in details && details.adminAccess === true,
       });
     }
-    if (alternatives.length === 0) return `request ${request.name}: this kind of request is not supported`;
+    if (alternatives.length === 0)
+      return new Unschedulable(`request ${request.name}: this kind of request is not supported`);
     requests.push(alternatives);
   }
   return requests;

@@ -4,7 +4,7 @@ import { CelError } from '../../../cel/errors.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { DeviceClass, ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import type { OwnClaim } from '../../framework/device-claims.ts';
-import { fits, type Plugin, type NodeRejection } from '../../framework/framework.ts';
+import { fits, type Plugin, type NodeRejection, Unschedulable } from '../../framework/framework.ts';
 import { type NodeState, podAmounts } from '../../framework/node-state.ts';
 import { matchesNodeSelector } from '../../../api/selectors/node-affinity.ts';
 import { allocateDevices, type Allocations } from './allocation.ts';
@@ -75,7 +75,7 @@ export function ownClaimOn({ allocatable }: NodeState, { pod, classNames }: PodC
 }
 
 /** Returns the pod's claims, or why it cannot be scheduled yet. */
-export function podClaimsOf(pod: Pod, view: DeviceView): PodClaims | string {
+export function podClaimsOf(pod: Pod, view: DeviceView): PodClaims | Unschedulable {
   const { namespace = '' } = pod.metadata;
   const allocated: ResourceClaim[] = [];
   const unallocated: ResourceClaim[] = [];
@@ -83,25 +83,28 @@ export function podClaimsOf(pod: Pod, view: DeviceView): PodClaims | string {
   for (const entry of pod.spec.resourceClaims ?? []) {
     const name = claimNameOf(pod, entry);
     if (name === null) continue;
-    if (name === undefined) return `waiting for the resourceclaim of "${entry.name}" to be created`;
+    if (name === undefined) return new Unschedulable(`waiting for the resourceclaim of "${entry.name}" to be created`);
     const claim = view.claim(namespace, name);
-    if (claim === undefined) return `resourceclaim "${name}" not found`;
-    if (claim.metadata.deletionTimestamp !== undefined) return `resourceclaim "${name}" is being deleted`;
+    if (claim === undefined) return new Unschedulable(`resourceclaim "${name}" not found`);
+    if (claim.metadata.deletionTimestamp !== undefined)
+      return new Unschedulable(`resourceclaim "${name}" is being deleted`);
     if (!isUsableBy(claim, pod, entry))
-      return `ResourceClaim ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name ?? ''} (pod is not owner)`;
+      return new Unschedulable(
+        `ResourceClaim ${namespace}/${name} was not created for pod ${namespace}/${pod.metadata.name ?? ''} (pod is not owner)`,
+      );
     if (claim.status?.allocation !== undefined) {
       if (!isReservedFor(claim, pod) && (claim.status.reservedFor ?? []).length >= consumersMax)
-        return 'resourceclaim in use';
+        return new Unschedulable('resourceclaim in use');
       allocated.push(claim);
       continue;
     }
     const alternatives = alternativesOf(claim, view.deviceClass);
-    if (typeof alternatives === 'string') return alternatives;
+    if (alternatives instanceof Unschedulable) return alternatives;
     unallocated.push(claim);
     requests.push(...alternatives);
   }
   const classNames = claimableResources(pod, view);
-  if (classNames.size > 0 && view.leftClaim(pod) !== undefined) return claimOfBefore;
+  if (classNames.size > 0 && view.leftClaim(pod) !== undefined) return new Unschedulable(claimOfBefore);
   return { pod, allocated, unallocated, requests, classNames };
 }
 
@@ -121,7 +124,7 @@ export function allocateOn(
   if (isUnusable) return { kind: 'none', reason: claimElsewhere };
   if (unallocated.length === 0 && own === undefined) return { kind: 'found', byClaim: new Map() };
   const alternatives = own === undefined ? [] : alternativesOf(own.claim, view.deviceClass);
-  if (typeof alternatives === 'string') return { kind: 'none', reason: alternatives };
+  if (alternatives instanceof Unschedulable) return { kind: 'none', reason: alternatives.reason };
   const all = own === undefined ? unallocated : [...unallocated, own.claim];
   try {
     return allocateDevices(all, [...requests, ...alternatives], devicesFor(node, view.pools()), {
@@ -140,20 +143,20 @@ export function usesDevices(pod: Pod, view: Pick<DeviceView, 'classOf'>): boolea
 
 /** Places pods where the devices of their ResourceClaims are. */
 export function dynamicResources(view: DeviceView): Plugin {
-  const refuse = (reason: string): NodeRejection => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
+  const reject = (reason: string): NodeRejection => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
   return {
     name: pluginName,
     retryOn: ['claim-changed', 'device-class-changed', 'node-added', 'node-updated'],
     preFilter: (pod) => {
       if (!usesDevices(pod, view)) return { skip: true };
       const claims = podClaimsOf(pod, view);
-      return typeof claims === 'string' ? { verdict: refuse(claims) } : { state: claims };
+      return claims instanceof Unschedulable ? { verdict: reject(claims.reason) } : { state: claims };
     },
     filter: (_, node, state) => {
       const found = allocateOn(node, state as PodClaims, view);
       if (found.kind === 'found') return fits;
       const { reason, isForAll } = found;
-      return isForAll === true ? { ...refuse(reason), isForAll } : refuse(reason);
+      return isForAll === true ? { ...reject(reason), isForAll } : reject(reason);
     },
   };
 }
