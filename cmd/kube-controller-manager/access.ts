@@ -7,98 +7,99 @@ import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { inClusterConfig, KubeconfigError, loadKubeconfig, type ClientConfig } from '../../pkg/client/kubeconfig.ts';
 
-const group = 'Who may read the pages of the port';
+const group = 'Authentication and authorization';
 
-/** Upstream's flags for programs that let the API server decide who may read the pages of their port. */
+/** Upstream's flags for components that delegate authentication and authorization to the API server. */
 export const accessRows: readonly OptionRow[] = (
   [
     {
       name: 'authentication-kubeconfig',
       type: 'string',
       prose:
-        'Kubeconfig for verifying tokens and for reading which client certificates the API server accepts; default: the service account of the pod. Without either every caller is anonymous.',
+        "Kubeconfig for verifying tokens and reading the API server's client CAs. Defaults to the pod's service account. Without either, all requests are anonymous.",
     },
     {
       name: 'authentication-skip-lookup',
       type: 'bool',
-      prose: 'Do not read the authorities of client certificates from the API server.',
+      prose: 'Do not read the client CAs from the API server.',
     },
     {
       name: 'authentication-tolerate-lookup-failure',
       type: 'bool',
       ignored: true,
-      prose: 'Reading them is repeated until it succeeds; until then no certificate is accepted.',
+      prose: 'The lookup is retried until it succeeds. Until then, no client certificate is accepted.',
     },
     {
       name: 'authentication-token-webhook-cache-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'Time for which a verified token is not verified again.',
+      prose: 'How long to cache token reviews.',
     },
     {
       name: 'authorization-kubeconfig',
       type: 'string',
       prose:
-        'Kubeconfig for asking what a caller may read; default: the service account of the pod. Without either only system:masters may read more than --authorization-always-allow-paths.',
+        "Kubeconfig for authorizing requests. Defaults to the pod's service account. Without either, only system:masters can access more than --authorization-always-allow-paths.",
     },
     {
       name: 'authorization-always-allow-paths',
       type: 'list',
       default: '/healthz,/readyz,/livez',
-      prose: 'Paths that need no permission; a * at the end allows all that begin so.',
+      prose: 'Paths that skip authorization. A trailing * matches any suffix.',
     },
     {
       name: 'authorization-webhook-cache-authorized-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'Time for which a permission is remembered.',
+      prose: 'How long to cache "allowed" responses.',
     },
     {
       name: 'authorization-webhook-cache-unauthorized-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'Time for which a refusal is remembered.',
+      prose: 'How long to cache "denied" responses.',
     },
     {
       name: 'client-ca-file',
       type: 'string',
-      prose: 'Authorities whose client certificates identify users; default: those that the API server publishes.',
+      prose: 'CA bundle for authenticating client certificates. Defaults to the one that the API server publishes.',
     },
     {
       name: 'requestheader-client-ca-file',
       type: 'string',
-      prose: 'Authorities of front proxies, which name users in headers; default: those that the API server publishes.',
+      prose:
+        'CA bundle for front proxies, which pass users in headers. Defaults to the one that the API server publishes.',
     },
     {
       name: 'requestheader-allowed-names',
       type: 'list',
-      prose: 'Common names of front proxies; default: any that these authorities have signed.',
+      prose: 'Allowed common names of front proxies. By default, any certificate from their CA is allowed.',
     },
     {
       name: 'requestheader-username-headers',
       type: 'list',
       default: 'x-remote-user',
-      prose: 'Headers with the name of the user.',
+      prose: 'Request headers that contain the user name.',
     },
-    { name: 'requestheader-uid-headers', type: 'list', prose: 'Headers with the UID of the user.' },
+    { name: 'requestheader-uid-headers', type: 'list', prose: "Request headers that contain the user's UID." },
     {
       name: 'requestheader-group-headers',
       type: 'list',
       default: 'x-remote-group',
-      prose: 'Headers with a group of the user.',
+      prose: "Request headers that contain the user's groups.",
     },
     {
       name: 'requestheader-extra-headers-prefix',
       type: 'list',
       default: 'x-remote-extra-',
-      prose: 'How headers with more about the user begin.',
+      prose: 'Prefixes of request headers that contain extra user information.',
     },
   ] satisfies readonly OptionRow[]
 ).map((row) => ({ ...row, group }));
 
 /**
- * Returns the access to the pages of this program's port by the flags of `accessRows`. `own` is asked where no
- * kubeconfig is named; without it, the service account of the pod is used if there is one.
+ * Returns the delegated authentication and authorization that the flags of `accessRows` configure. Without a kubeconfig
+ * flag it uses `own`, or else the pod's service account if there is one.
  */
 export function delegatedAccess(options: Options, deps: ClientDependencies, own?: ApiClient): DelegatedAccess {
   const clientOf = (flag: string): ApiClient | undefined => {
@@ -152,7 +153,7 @@ function allowedPaths(options: Options): readonly string[] {
   }
 }
 
-/** Undefined outside a pod, and in pods without a token, as those of the control plane are. */
+/** Undefined outside a pod, and in pods without a token, such as those of the control plane. */
 function podConfig(): ClientConfig | undefined {
   try {
     return inClusterConfig(process.env);

@@ -77,6 +77,6 @@ function keyPair(options: Options, prefix: string): KeyPair | undefined {
 }
 
 export function read(file: string, flag: string): string {
-  if (!existsSync(file)) throw new OptionError(`--${flag}: no file ${file}`);
+  if (!existsSync(file)) throw new OptionError(`--${flag}: file ${file} does not exist`);
   return readFileSync(file, 'utf8');
 }

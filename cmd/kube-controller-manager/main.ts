@@ -23,7 +23,7 @@ const table = {
   version: 'Kubernetes v1.36.2',
   rows: optionRows,
   prose:
-    'Runs the control loops that bring the cluster to the state described by its objects. Controllers of Kubernetes that are not implemented are listed in a warning at start.',
+    'Run the controllers that move the cluster toward its desired state. Upstream controllers that are not implemented are listed in a warning at startup.',
 };
 
 export async function main(argv: readonly string[]): Promise<void> {
@@ -36,7 +36,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   if (options.string('leader-elect-resource-lock') !== 'leases')
     throw new OptionError('--leader-elect-resource-lock: only leases are supported');
   for (const warning of readFeatureGates(options.map('feature-gates')).warnings)
-    logger.warn({ warning }, 'option without effect');
+    logger.warn({ warning }, 'ignoring a flag that has no effect');
   const selected = selectedControllers(options);
   const deps: ClientDependencies = { clock: new SystemClock(), random: new SystemRandom(), logger };
   const config = clientConfig(options, process.env);

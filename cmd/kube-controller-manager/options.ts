@@ -10,7 +10,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
-    prose: 'Kubeconfig for the API server; default: the service account of the pod.',
+    prose: "Kubeconfig for the API server. Defaults to the pod's service account.",
   },
   { name: 'master', type: 'string', prose: 'Address of the API server; overrides the one in the kubeconfig.' },
   {
@@ -24,7 +24,7 @@ export const optionRows: readonly OptionRow[] = [
     type: 'string',
     default: 'local',
     prose:
-      'local: run the loops of the provider for machines without a cloud, which gives Services of type LoadBalancer an address; external: another program does.',
+      'local: run the built-in provider, which assigns addresses to LoadBalancer Services without a cloud. external: leave this to a cloud controller manager.',
   },
   {
     name: 'use-service-account-credentials',
@@ -49,7 +49,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'leader-elect-retry-period',
     type: 'duration',
     default: '2s',
-    prose: 'Time between attempts to take the Lease, or to renew it after one that failed.',
+    prose: 'Time between attempts to acquire the Lease, and after a failed renewal.',
   },
   {
     name: 'leader-elect-resource-name',
@@ -101,14 +101,14 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'root-ca-file',
     type: 'string',
-    prose: 'Certificate authority that pods use to verify the API server; default: the one in the kubeconfig.',
+    prose: 'Root CA that pods use to verify the API server. Defaults to the one in the kubeconfig.',
   },
   {
     name: 'cluster-signing-cert-file',
     type: 'string',
-    prose: 'Certificate authority that signs certificate requests.',
+    prose: 'CA certificate that signs CSRs.',
   },
-  { name: 'cluster-signing-key-file', type: 'string', prose: 'Private key of that certificate authority.' },
+  { name: 'cluster-signing-key-file', type: 'string', prose: 'Private key of that CA.' },
   {
     name: 'cluster-signing-duration',
     type: 'duration',
@@ -119,9 +119,9 @@ export const optionRows: readonly OptionRow[] = [
     {
       name: `cluster-signing-${signer}-cert-file`,
       type: 'string',
-      prose: `Certificate authority for the signer ${signer} only.`,
+      prose: `CA certificate for the ${signer} signer only.`,
     },
-    { name: `cluster-signing-${signer}-key-file`, type: 'string', prose: 'Private key of that certificate authority.' },
+    { name: `cluster-signing-${signer}-key-file`, type: 'string', prose: 'Private key of that CA.' },
   ]),
   {
     name: 'max-endpoints-per-slice',
@@ -145,7 +145,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'node-startup-grace-period',
     type: 'duration',
     default: duration(defaultOptions.nodeStartupGraceMs),
-    prose: 'The same for a node that has not reported its status yet.',
+    prose: 'Time after which a node that has never reported its status is marked as not ready.',
   },
   {
     name: 'node-eviction-rate',
@@ -157,7 +157,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'secondary-node-eviction-rate',
     type: 'float',
     default: String(defaultOptions.secondaryNodeEvictionRate),
-    prose: 'The same in a large zone in which most nodes are down.',
+    prose: 'Maximum number of nodes per second whose pods are evicted in a large, unhealthy zone.',
   },
   {
     name: 'large-cluster-size-threshold',
@@ -169,7 +169,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'unhealthy-zone-threshold',
     type: 'float',
     default: String(defaultOptions.unhealthyZoneShare),
-    prose: 'Share of nodes that must be down for a zone to count as mostly down.',
+    prose: 'Fraction of nodes that must be down for a zone to be unhealthy.',
   },
   {
     name: 'terminated-pod-gc-threshold',
@@ -181,7 +181,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'legacy-service-account-token-clean-up-period',
     type: 'duration',
     default: duration(defaultOptions.legacyTokenPeriodMs),
-    prose: 'Time without use after which tokens in Secrets that Kubernetes made by itself are marked, then deleted.',
+    prose: 'Time after which unused auto-generated token Secrets are invalidated, and again until they are deleted.',
   },
   {
     name: 'enable-garbage-collector',

@@ -36,8 +36,7 @@ export function lead(
 }
 
 /**
- * Serves health and metrics as --secure-port and the other flags say, to users that the API server allows. `name` is in
- * the certificate.
+ * Serves health and metrics on --secure-port to users that the API server authorizes. `name` goes into the certificate.
  */
 export async function healthService(
   name: string,

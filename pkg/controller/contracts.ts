@@ -16,7 +16,7 @@ export interface ControllerContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Absent: pages do not show the steps of the controllers. */
+  /** If unset, the dashboard does not show the steps of the controllers. */
   readonly steps?: StepRecorder;
   /** Returns a recorder whose events name `component` as their source. */
   recorder(component: string): EventRecorder;

@@ -36,7 +36,7 @@ export async function runControllers(
   const present = new Set(controllers.map(({ name }) => name));
   deps.logger.warn(
     { controllers: upstreamControllers.filter((name) => !present.has(name)) },
-    'controllers of Kubernetes that are not implemented',
+    'some upstream controllers are not implemented',
   );
   deps.logger.info({ controllers: services.map(({ name }) => name) }, 'starting controllers');
   await runServices([informers, ...services], signal);

@@ -3,7 +3,7 @@ import type { ControllerOptions } from './registry.ts';
 const secondMs = 1_000;
 const yearMs = 365 * 24 * 3600 * secondMs;
 
-/** What all controllers do unless configured otherwise. The flags of kube-controller-manager show and override it. */
+/** The default settings of all controllers. The flags of kube-controller-manager show and override them. */
 export const defaultOptions: ControllerOptions = {
   clusterCidrs: [],
   serviceCidrs: [],

@@ -24,8 +24,8 @@ function withoutEmpty(value: unknown): unknown {
 }
 
 /**
- * Removes members with empty values (zero, false, empty text, list or map), which the API server's encoder omits.
- * `keep` names members that are always written.
+ * Removes fields with empty values (zero, false, empty string, list or map), which the API server's encoder omits.
+ * `keep` names fields that are always written.
  */
 export function withoutEmptyFields<T extends object>(status: T, keep: readonly string[] = []): T {
   const members = Object.entries(status).filter(

@@ -19,7 +19,7 @@ const trials = {
 };
 const options = usualOptions();
 
-test('every controller is tried', () => {
+test('every controller is covered', () => {
   expect(Object.keys(trials).sort()).toEqual(controllers.map(({ name }) => name).sort());
 });
 

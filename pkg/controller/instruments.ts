@@ -1,7 +1,7 @@
 import { Counter, exponentialBounds, Histogram, published } from '../base/instruments.ts';
 import type { Job, JobStatus } from '../generated/types/batch-v1.ts';
 
-/** What upstream promises to count in controllers, under its names. */
+/** The stable controller metrics, with upstream's names. */
 export const creationSkew = published(
   new Histogram(
     'cronjob_controller_job_creation_skew_duration_seconds',
@@ -25,13 +25,16 @@ const jobSyncTimes = published(
   ),
 );
 const jobsFinished = published(
-  new Counter('job_controller_jobs_finished_total', 'Jobs that have ended.', [...about, 'reason']),
+  new Counter('job_controller_jobs_finished_total', 'Number of finished Jobs.', [...about, 'reason']),
 );
 const jobPodsFinished = published(
-  new Counter('job_controller_job_pods_finished_total', 'Ended pods that their Jobs have counted.', about),
+  new Counter('job_controller_job_pods_finished_total', 'Number of finished pods that Jobs have counted.', about),
 );
 
-/** What a sync did to the pods; `reconciling`: nothing yet, because it waits for what earlier ones did, or the Job ends. */
+/**
+ * What a sync did to the pods. `reconciling` means nothing, because it is waiting for earlier changes or the Job is
+ * finishing.
+ */
 export type JobSyncAction = 'reconciling' | 'tracking' | 'pods_created' | 'pods_deleted';
 
 const modeOf = ({ spec }: Job): string => spec.completionMode ?? 'NonIndexed';
@@ -42,7 +45,7 @@ export function countJobSync(job: Job, action: JobSyncAction, succeeded: boolean
   jobSyncTimes.observeMs(ms, labels);
 }
 
-/** Counts what a Job's new status has beyond that of `job`. */
+/** Counts the difference between the old status of `job` and its new status. */
 export function countJobProgress(job: Job, status: JobStatus): void {
   for (const result of ['succeeded', 'failed'] as const) {
     const more = (status[result] ?? 0) - (job.status?.[result] ?? 0);

@@ -12,7 +12,7 @@ function rejection(cause: string): ClientError {
   });
 }
 
-test('a key is not tried again because its namespace is being deleted, but after any other refusal', async () => {
+test('does not retry a key whose namespace is terminating, but retries any other error', async () => {
   const clock = new VirtualClock();
   const context = { clock, logger: silentLogger } as unknown as ControllerContext;
   const tried: string[] = [];

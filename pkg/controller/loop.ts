@@ -49,7 +49,7 @@ export class ControllerLoop implements Runnable {
     await this.queue.run((key, untilEnd) => this.#reconcile(key, untilEnd), signal);
   }
 
-  /** What a namespace that is being deleted refuses is not needed any more: another attempt would fail as well. */
+  /** A write rejected by a terminating namespace is no longer needed, and a retry would fail too. */
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     try {
       return await (this.#context.steps?.wanted === true
@@ -60,7 +60,7 @@ export class ControllerLoop implements Runnable {
     }
   }
 
-  /** While a page follows the cluster, a reconcile that wrote something is a step. */
+  /** While a dashboard is connected, a reconcile that writes something is recorded as a step. */
   #noted(key: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const { reconcile, name, waitFor } = this.#options;
     const { steps, clock } = this.#context;
@@ -76,8 +76,8 @@ export class ControllerLoop implements Runnable {
 }
 
 /**
- * Calls `forget` with the key of every deleted object. Call this before the queue gets the key: an object of the same
- * name may exist already, and must not begin with what is remembered of its predecessor.
+ * Calls `forget` with the key of every deleted object. Call this before the key is enqueued: an object with the same
+ * name may already exist, and must not inherit its predecessor's state.
  */
 export function forgetDeleted<T extends ApiObject>(informer: Informer<T>, forget: (key: string) => void): void {
   informer.onChange(({ kind, object }) => {

@@ -17,7 +17,7 @@ test.each([
   expect([writes.areSeen('a'), writes.areSeen('b')]).toEqual([seen, true]);
 });
 
-test('what is never seen blocks nobody for ever; versions that are no numbers block nobody', () => {
+test('unobserved writes expire, and non-numeric versions never block', () => {
   const clock = new VirtualClock();
   const writes = new OwnWrites(clock);
   writes.note('a', { resourceVersion: '1' }, at('2'));

@@ -1,7 +1,7 @@
 import type { Clock } from '../base/clock.ts';
 import type { ApiObject } from '../client/resource.ts';
 
-/** What is not seen within this time is dropped: versions begin anew when a server is restored from a backup. */
+/** Unobserved writes expire, because resource versions go back when a server is restored from a backup. */
 const expiryMs = 300_000;
 
 /** The part of an informer that has its revision. */
@@ -28,7 +28,7 @@ export class OwnWrites {
     this.#clock = clock;
   }
 
-  /** `written` is the server's answer. */
+  /** `written` is the server's response. */
   note(key: string, informer: Observed, written: ApiObject): void {
     const entry = this.#byKey.get(key) ?? { versions: new Map<Observed, bigint>(), atMs: 0 };
     const version = versionOf(written.metadata);

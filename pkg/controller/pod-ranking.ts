@@ -48,7 +48,7 @@ export function podsToDelete(
     .slice(0, count);
 }
 
-/** The order in which a Job ends pods that it no longer needs: those that would lose the least work go first. */
+/** The order in which a Job deletes surplus pods: those that would lose the least work come first. */
 export const leastWorkFirst: DeletionOrder = (a, b) =>
   leastUsedFirst(a, b) ||
   latestFirst(readySince(a), readySince(b)) ||

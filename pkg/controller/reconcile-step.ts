@@ -1,7 +1,7 @@
 import type { Step } from '../base/step.ts';
 import type { ApiObject, Resource } from '../client/resource.ts';
 
-/** Where people read what the best known controllers do; of the others, the loop that all share. */
+/** The source locations of the best-known controllers. Other controllers link to the shared loop. */
 const sources: Readonly<Record<string, string>> = {
   'deployment-controller': 'pkg/controller/deployment/deployment-controller.ts#reconcile',
   'replicaset-controller': 'pkg/controller/replicaset/replica-controller.ts#reconcile',
@@ -11,7 +11,7 @@ const sources: Readonly<Record<string, string>> = {
   'endpointslice-controller': 'pkg/controller/endpointslice/endpointslice-controller.ts#reconcile',
 };
 
-/** The informer of what a loop's keys name. */
+/** The informer for the objects that a loop's keys name. */
 export interface OwnerLookup {
   readonly resource?: Pick<Resource, 'group' | 'plural'>;
   get?(key: string): ApiObject | undefined;

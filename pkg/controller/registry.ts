@@ -53,11 +53,11 @@ export interface ControllerOptions {
   readonly allocateNodeCidrs: boolean;
   readonly maskIpv4: number;
   readonly maskIpv6: number;
-  /** PEM bundle that pods use to verify the API server; undefined: the certificate authority from the kubeconfig. */
+  /** The PEM bundle that pods use to verify the API server. Defaults to the CA from the kubeconfig. */
   readonly rootCaPem: string | undefined;
   /** PEM of the private key that signs the tokens in service account Secrets. */
   readonly serviceAccountKeyPem: string | undefined;
-  /** Certificate authorities by signer name. */
+  /** CAs by signer name. */
   readonly authorities: Readonly<Record<string, KeyPair>>;
   readonly signingDurationMs: number;
   readonly endpointsPerSliceMax: number;
@@ -116,7 +116,7 @@ export const controllers: readonly ControllerEntry[] = [
     account: 'root-ca-cert-publisher',
     make: ({ rootCaPem }) =>
       rootCaPem === undefined
-        ? { disabledBecause: 'no --root-ca-file and no certificate authority in the kubeconfig' }
+        ? { disabledBecause: '--root-ca-file is not set and the kubeconfig has no CA' }
         : rootCaPublisher(rootCaPem),
   },
   {

@@ -17,10 +17,10 @@ function valueOf({ data }: Secret, name: string): string {
   return Buffer.from(data?.[name] ?? '', 'base64').toString('utf8');
 }
 
-/** Returns when a Secret of this type is removed, whatever else it holds; undefined for never. */
+/** Returns when a bootstrap token Secret expires, regardless of its other fields, or undefined if it never does. */
 export function expirationMs(secret: Secret): number | undefined {
   const text = valueOf(secret, 'expiration');
-  // What cannot be read counts as expired.
+  // An unparsable expiration counts as expired.
   return text === '' ? undefined : (parseTime(text) ?? 0);
 }
 

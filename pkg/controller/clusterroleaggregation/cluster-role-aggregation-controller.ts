@@ -41,7 +41,7 @@ export const clusterRoleAggregationController: ControllerFactory = (context) => 
           type: 'apply',
           fieldManager: 'clusterrole-aggregation-controller',
           force: true,
-          // With the uid no role is made that was just deleted, and no rules of another one are replaced.
+          // The UID prevents recreating a role that was just deleted, or overwriting the rules of its replacement.
           body: {
             apiVersion: 'rbac.authorization.k8s.io/v1',
             kind: 'ClusterRole',

@@ -141,7 +141,7 @@ test('the next job waits for one that was created although the status was not wr
   });
 });
 
-test('a time that a new schedule would have had earlier is not made up for', async () => {
+test('a changed schedule does not trigger runs for times in the past', async () => {
   await withRig([cronJobController], async (rig) => {
     const minutesAgo = (count: number): Date => new Date(rig.clock.nowMs() - count * 60_000);
     const cron = (name: string, schedule: string, status: object): CronJob =>

@@ -38,7 +38,7 @@ export const cronJobController: ControllerFactory = (context) => {
     const { schedule, timeZone } = object.spec;
     const isMoved =
       previous !== undefined && (schedule !== previous.spec.schedule || timeZone !== previous.spec.timeZone);
-    // A new schedule counts from its next time on: a time that it would have had earlier is not made up for.
+    // A changed schedule starts at its next time. Earlier times are not run.
     const waitMs = isMoved ? waitOf(object, context.clock.nowMs()) : 0;
     if (waitMs !== undefined) loop.queue.addAfter(keyOf(object), waitMs);
   });
@@ -49,7 +49,7 @@ export const cronJobController: ControllerFactory = (context) => {
   return loop;
 };
 
-/** Undefined when there is no time to come. With a wrong schedule it is now: the sync records an event. */
+/** Undefined if there is no future run. For an invalid schedule it is now, so that the sync records an event. */
 function waitOf({ metadata, spec, status }: CronJob, nowMs: number): number | undefined {
   const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
   try {
@@ -84,7 +84,7 @@ class CronJobSync {
       ...this.#beyondHistory('Complete', successfulJobsHistoryLimit),
       ...this.#beyondHistory('Failed', failedJobsHistoryLimit),
     ];
-    // Nobody else knows when a job last succeeded once that job is deleted.
+    // Once a job is deleted, only the status records when it succeeded.
     if (superfluous.map((job) => this.#noteSuccess(job)).includes(true)) await this.#writeStatus(signal);
     for (const job of superfluous) await this.#remove(job, signal);
     let failure: unknown;
@@ -111,7 +111,7 @@ class CronJobSync {
     return true;
   }
 
-  /** Returns after how long to look again. */
+  /** Returns the requeue delay. */
   async #sync(signal: AbortSignal): Promise<number | undefined> {
     const nowMs = this.#context.clock.nowMs();
     await this.#watchJobs(signal);
@@ -138,7 +138,7 @@ class CronJobSync {
     this.#status = { ...this.#status, active: (this.#status.active ?? []).filter(({ uid }) => uid !== gone) };
   }
 
-  /** Notes which jobs have ended, and reports running ones that are not in the list of active jobs. */
+  /** Records which jobs have finished, and reports running ones that are not in the active list. */
   async #watchJobs(signal: AbortSignal): Promise<void> {
     for (const job of this.#jobs) {
       const end = finishedCondition(job);
@@ -188,7 +188,7 @@ class CronJobSync {
     });
   }
 
-  /** The oldest jobs that ended so, beyond the number that the history keeps. */
+  /** Returns the oldest jobs with this outcome beyond the history limit. */
   #beyondHistory(end: 'Complete' | 'Failed', limit: number | undefined): readonly Job[] {
     if (limit === undefined) return [];
     const finished = this.#jobs.filter((job) => finishedCondition(job) === end);
@@ -280,7 +280,9 @@ class CronJobSync {
     }
   }
 
-  /** Starts the job that is due, unless there is a reason not to. Returns whether to look again at the next time. */
+  /**
+   * Starts the job that is due, unless the policy prevents it. Returns whether to requeue for the next scheduled time.
+   */
   async #start(dueMs: number, signal: AbortSignal): Promise<boolean> {
     const { concurrencyPolicy } = this.#cron.spec;
     const name = `${this.#cron.metadata.name ?? ''}-${Math.floor(dueMs / 60_000)}`;
@@ -314,7 +316,7 @@ class CronJobSync {
     if (!(await this.#remove(job, signal))) throw new Error(`could not replace job ${keyOf(job)}`);
   }
 
-  /** Undefined when the name belongs to a job of somebody else, or to one that is known. */
+  /** Returns undefined if the name belongs to an unrelated job, or to one that is already tracked. */
   async #create(name: string, dueMs: number, signal: AbortSignal): Promise<Job | undefined> {
     const { jobTemplate, timeZone = 'UTC' } = this.#cron.spec;
     const { labels, annotations } = jobTemplate.metadata ?? {};

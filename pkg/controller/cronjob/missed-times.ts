@@ -7,14 +7,14 @@ export interface MissedTimes {
   readonly missed: 'none' | 'few' | 'many';
 }
 
-/** More than this are many: the user is warned. */
+/** More missed runs than this trigger a warning. */
 const fewMax = 100;
 
 /**
- * Finds the latest scheduled time in (earliestMs, nowMs]. It does not step through all of them, which may be millions:
- * the gap between the first two shows where the last ones must be. With uneven gaps, as of working hours, that may be
- * wrong, and then none is found: as upstream, a CronJob rather skips such a run than to start it at an odd time. Throws
- * ScheduleError for a schedule that never runs.
+ * Finds the latest scheduled time in (earliestMs, nowMs]. There may be millions, so it estimates the last ones from the
+ * gap between the first two. With uneven gaps, such as working hours, the estimate may miss, and none is found: as
+ * upstream, a CronJob skips such a run rather than start it at an odd time. Throws ScheduleError for a schedule that
+ * never runs.
  */
 export function missedTimes(schedule: Schedule, earliestMs: number, nowMs: number): MissedTimes {
   const first = nextTime(schedule, earliestMs);
@@ -36,10 +36,10 @@ export function missedTimes(schedule: Schedule, earliestMs: number, nowMs: numbe
   return { latestMs, missed: count > fewMax ? 'many' : 'few' };
 }
 
-/** Added to the delay, so that the next look comes after the scheduled minute and never before it. */
+/** Added to the delay, so that the next sync is after the scheduled minute and never before it. */
 const lateMs = 100;
 
-/** Returns after how long to look again, by the last time that was scheduled; undefined when there is none to come. */
+/** Returns the requeue delay based on the last scheduled time, or undefined if there is no future run. */
 export function nextSyncMs(schedule: Schedule, earliestMs: number, nowMs: number): number | undefined {
   const { latestMs, missed } = missedTimes(schedule, earliestMs, nowMs);
   const next = nextTime(schedule, latestMs ?? (missed === 'none' ? earliestMs : nowMs));

@@ -28,9 +28,9 @@ function clockOf(zone: string | undefined): ZoneClock {
 }
 
 /**
- * Returns the first time after `afterMs`; undefined when there is none within five years. Goes from the month to the
- * minute, and begins again when a field starts anew; so a time that a change of clocks skips or repeats is chosen as
- * upstream chooses it.
+ * Returns the first time after `afterMs`, or undefined if there is none within five years. Matches fields from month to
+ * minute and restarts when one wraps around, so that times skipped or repeated by daylight saving are chosen as
+ * upstream chooses them.
  */
 export function nextTime(schedule: Schedule, afterMs: number): number | undefined {
   const secondMs = Math.floor(afterMs / 1000) * 1000;

@@ -12,7 +12,7 @@ export interface LocalTime {
 
 /** Offsets change on a quarter of an hour. */
 const blockMs = 900_000;
-/** Remembered for each zone; then they are computed anew. */
+/** The limit on cached offsets per zone. */
 const blocksMax = 10_000;
 
 /** Local time in one time zone, whose offset from UTC may change. */
@@ -62,8 +62,8 @@ export class ZoneClock {
   }
 
   /**
-   * Returns when it is this time. Fields beyond their range carry over: month 13 is next January. Where clocks are
-   * changed, a time that comes twice or never is taken as Go takes it.
+   * Converts a local time to an instant. Fields beyond their range carry over: month 13 is next January. A time that is
+   * repeated or skipped by daylight saving is resolved as in Go.
    */
   write({
     year,

@@ -62,7 +62,7 @@ test("approved requests are signed; a request that violates its signer's rules f
       const cert = new X509Certificate(pem);
       expect(cert.subject).toBe('O=system:nodes\nCN=system:node:w1');
       expect(cert.verify(new X509Certificate(ca.certPem).publicKey)).toBe(true);
-      // A short life counts from now; the certificate begins to be valid five minutes earlier.
+      // A short duration counts from now, and the certificate is backdated by five minutes.
       expect(Date.parse(cert.validTo) - Date.parse(cert.validFrom)).toBe(hourMs + 300_000);
       await rig.until(
         'failed',
@@ -155,7 +155,7 @@ test.each([
   [signers.client, ['digital signature'], 'missing required usage for client certificate: client auth'],
   [signers.kubeletClient, ['client auth'], 'usages did not match [client auth digital signature key encipherment]'],
   [signers.kubeletServing, ['client auth'], 'usages did not match [digital signature key encipherment server auth]'],
-] as const)('%s refuses usages %j: %s', (signerName, usages, fault) => {
+] as const)('%s rejects usages %j: %s', (signerName, usages, fault) => {
   const parsed = {
     commonName: 'system:node:w1',
     organizations: ['system:nodes'],

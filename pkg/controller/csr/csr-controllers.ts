@@ -67,7 +67,7 @@ export const csrApprovingController: ControllerFactory = (context) => {
     },
   });
   enqueueChanges(requests, loop.queue, keyOf);
-  // A kubelet may ask for its serving certificate before its Node is there, or has its addresses.
+  // A kubelet may request its serving certificate before its Node exists or has addresses.
   nodeInformer.onChange(({ kind, object, previous }) => {
     if (kind === 'deleted' || sameJson(object.status?.addresses, previous?.status?.addresses)) return;
     for (const csr of requests.list())

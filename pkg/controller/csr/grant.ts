@@ -3,19 +3,19 @@ import type { CertificateSigningRequestSpec } from '../../generated/types/certif
 import type { CertificateTerms } from '../../pki/certificates.ts';
 
 export interface SignerTimes {
-  /** The longest life of a certificate, and the one of those who ask for none. */
+  /** The maximum certificate duration, which is also the default. */
   readonly durationMs: number;
   readonly caExpiryMs: number;
   readonly nowMs: number;
 }
 
-/** Certificates begin to be valid a while ago, for clocks that are late. */
+/** Certificates are backdated to tolerate clock skew. */
 const backdateMs = 300_000;
 const lifetimeMinMs = 600_000;
-/** A certificate that lives shorter than this has its whole life from now on. */
+/** Shorter certificates get their full duration from now, despite backdating. */
 const shortMs = 8 * 3_600_000;
 
-/** Returns what a certificate is good for, and when. Throws if the authority has expired, or will before it is used. */
+/** Returns the usages and validity period of a certificate. Throws if the CA has expired or would expire first. */
 export function grantFor(
   { expirationSeconds, usages = [] }: CertificateSigningRequestSpec,
   { durationMs, caExpiryMs, nowMs }: SignerTimes,

@@ -57,7 +57,7 @@ export function validateKubeletServingCsr(
   return usagesFault(spec, servingUsages) ?? (request.commonName.startsWith(nodePrefix) ? undefined : notNodeName);
 }
 
-/** Returns why the signer refuses the request; undefined when it accepts it. */
+/** Returns why the signer rejects the request, or undefined if it accepts it. */
 export function validateForSigner(
   spec: CertificateSigningRequestSpec,
   request: ParsedSigningRequest,

@@ -67,7 +67,7 @@ class DaemonSetController implements Runnable {
     });
     forgetDeleted(this.#sets, (key) => this.#forget(key));
     enqueueChanges(this.#sets, this.#loop.queue, keyOf);
-    // By name: a set that was made anew may use a revision of its predecessor until that is deleted.
+    // Look up by name, because a recreated set may use its predecessor's revision until that is deleted.
     enqueueChanges(this.#revisions, this.#loop.queue, (revision) => {
       const owner = controllerOf(revision);
       return owner?.kind === 'DaemonSet' ? `${revision.metadata.namespace ?? ''}/${owner.name}` : undefined;
@@ -170,8 +170,8 @@ class DaemonSetController implements Runnable {
   }
 
   /**
-   * Removes finished pods, which makes room for their replacements. Where they fail, one at a time and with exponential
-   * back-off for each node.
+   * Removes finished pods so that they can be replaced. Failed pods are removed one at a time, with exponential
+   * back-off per node.
    */
   #applyBackoff(
     view: DaemonView,

@@ -16,7 +16,7 @@ function pauses(failed: FailedPods, count: number, fromMs: number): readonly num
   });
 }
 
-test('each failure in a row waits longer, on its own node only, until the set is changed or half an hour is over', () => {
+test('consecutive failures back off per node, until the set changes or half an hour has passed', () => {
   const failed = new FailedPods();
   expect(pauses(failed, 12, 0)).toEqual([1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 900, 900]);
   const nowMs = 2823_000 - 1;

@@ -3,7 +3,7 @@ import { keyOf } from '../../client/resource.ts';
 import type { DaemonSet } from '../../generated/types/apps-v1.ts';
 
 const backoffOptions = { baseMs: 1000, factor: 2, maxMs: 900_000, jitter: 0 };
-/** A pod that fails later than this after the last one is the first of a new row. */
+/** A failure this long after the previous one resets the back-off. */
 const forgottenAfterMs = 2 * backoffOptions.maxMs;
 
 interface Failures {
@@ -14,8 +14,8 @@ interface Failures {
 }
 
 /**
- * When failed pods may be replaced, for each node of a DaemonSet: at once, after 1 s, 2 s, 4 s, up to 15 minutes. A change
- * of the set begins anew, since it may be the repair.
+ * The back-off for replacing failed DaemonSet pods, per node: immediately, then after 1 s, 2 s, 4 s, up to 15 minutes.
+ * A change to the set resets it, since it may be the fix.
  */
 export class FailedPods {
   /** By "namespace/set node". */

@@ -25,7 +25,7 @@ export interface DaemonPlan {
   readonly finished: readonly Pod[];
 }
 
-/** Without pods that have ended and are being deleted: others see to these. */
+/** Excludes finished pods that are being deleted, which other controllers handle. */
 export function podsByNode(pods: readonly Pod[]): ReadonlyMap<string, readonly Pod[]> {
   const result = new Map<string, Pod[]>();
   for (const pod of pods)
@@ -75,7 +75,7 @@ export function placementPlan(view: DaemonView): DaemonPlan {
   return { create, remove: [...remove, ...finished], finished };
 }
 
-/** The event for a pod that should run for ever, has ended, and makes room for the next one. */
+/** Returns the event for a daemon pod that has terminated and is being replaced. */
 export function finishedEvent(pod: Pod): EventText {
   const where = `daemon pod ${pod.metadata.namespace ?? ''}/${pod.metadata.name ?? ''} on node ${nodeOfDaemonPod(pod)}`;
   return pod.status?.phase === 'Failed'
@@ -83,7 +83,7 @@ export function finishedEvent(pod: Pod): EventText {
     : { type: 'Normal', reason: 'SucceededDaemonPod', message: `Found succeeded ${where}, will try to delete it` };
 }
 
-/** Two pods may run beside each other: an old one that is ready, and a new one until it is available. */
+/** Two pods may coexist: a ready old one, and a new one until it is available. */
 function surplusOfSurge(view: DaemonView, running: readonly Pod[]): readonly Pod[] {
   const isNew = (pod: Pod): boolean => pod.metadata.labels?.[revisionHashLabel] === view.hash;
   const [updated, ...moreUpdated] = running.filter(isNew);
@@ -98,8 +98,8 @@ function surgeCount({ spec }: DaemonSet, nodes: number): number {
 }
 
 /**
- * Plans the next step of an update: old pods that may be deleted now or, with a surge, nodes that get a new pod beside
- * the old one.
+ * Plans the next step of an update: old pods that may be deleted now or, with a surge, nodes that get a new pod
+ * alongside the old one.
  */
 export function rollingPlan(view: DaemonView): DaemonPlan {
   const eligible = new Set(

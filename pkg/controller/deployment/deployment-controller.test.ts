@@ -226,7 +226,7 @@ describe('deployment and replicaset controllers', () => {
     });
   });
 
-  test('an event says why the ReplicaSet could not be created', async () => {
+  test('an event reports why the ReplicaSet could not be created', async () => {
     await withRig([deploymentController], async (rig) => {
       rig.server.failNext(1, 403, 'Forbidden', (method, path) => method === 'POST' && path.endsWith('/replicasets'));
       rig.server.seed(deployments, web(1, 'nginx:1'));

@@ -126,7 +126,7 @@ export class ReplicaSetWriter {
     );
   }
 
-  /** Its name follows from its template: after a rollback there may be another one with it, which stays. */
+  /** Its name is derived from its template, so after a rollback a new one may have the same name and must be kept. */
   async remove(set: ReplicaSet, signal: AbortSignal): Promise<void> {
     const { namespace, name = '', uid } = set.metadata;
     await this.#client

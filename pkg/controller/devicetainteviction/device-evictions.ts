@@ -18,7 +18,7 @@ export function offeredDevices(
     );
 }
 
-/** When a pod must go because of the taints of its devices, and the rules that some of these taints come from. */
+/** When a pod must be evicted because of device taints, and the rules that some of those taints come from. */
 export interface DeviceEviction {
   readonly dueMs: number;
   readonly rules: readonly DeviceTaintRule[];

@@ -14,8 +14,8 @@ import { PodEvictions } from '../tainteviction/pod-evictions.ts';
 const name = 'device-taint-eviction-controller';
 
 /**
- * Deletes pods with a device that has got a taint which their claim does not tolerate, or no longer. `withRules`: also by
- * DeviceTaintRules, which the API server must then serve.
+ * Evicts pods that use a device with a taint that their claim does not, or no longer, tolerates. `withRules` also
+ * considers DeviceTaintRules, which the API server must then serve.
  */
 export const deviceTaintEvictionController =
   (withRules: boolean): ControllerFactory =>

@@ -50,7 +50,7 @@ const tolerating = (tolerationSeconds?: number): readonly DeviceToleration[] => 
   { operator: 'Exists', ...(tolerationSeconds === undefined ? {} : { tolerationSeconds }) },
 ];
 
-test('pods are evicted from a device that gets a taint, unless their claim tolerates it, still or for ever', async () => {
+test('evicts pods from a tainted device unless their claim tolerates the taint', async () => {
   await withRig([deviceTaintEvictionController(false)], async (rig) => {
     rig.server.seed(resourceSlices, slice('one', 1, []));
     user(rig, 'never', 'a', tolerating());
@@ -130,7 +130,7 @@ describe('DeviceTaintRules', () => {
     });
   });
 
-  test('a rule without effect says what it would do', async () => {
+  test('a rule without effect reports what it would do', async () => {
     await withRules(async (rig) => {
       rig.server.seed(resourceSlices, slice('one', 1, []));
       user(rig, 'p', 'a');

@@ -3,7 +3,7 @@ import type { DeviceTaintRule } from '../../generated/types/resource-v1beta2.ts'
 
 export const evictionInProgress = 'EvictionInProgress';
 
-/** What a rule does, or would do with the effect NoExecute. */
+/** The impact of a rule, or its hypothetical impact with the effect NoExecute. */
 export interface RuleEffects {
   readonly offeredDevices: number;
   readonly allocatedDevices: number;

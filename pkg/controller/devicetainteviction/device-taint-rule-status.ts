@@ -30,7 +30,7 @@ export function deviceTaintRuleStatus(context: ControllerContext, rules: Informe
 
   const effectsOf = (rule: DeviceTaintRule): RuleEffects => {
     const { effect } = rule.spec.taint;
-    // What the effect None would do if it were NoExecute.
+    // Simulate the effect None as NoExecute.
     const trial = { ...rule, spec: { ...rule.spec, taint: { ...rule.spec.taint, effect: 'NoExecute' as const } } };
     const taints = new EvictingTaints([], effect === 'NoSchedule' ? [] : [trial]);
     const nowMs = context.clock.nowMs();

@@ -43,7 +43,7 @@ export function expectation(
 }
 
 export interface PendingEvictions {
-  /** Granted, and not yet followed by a deletion: pod names and when it was. */
+  /** Evictions that were granted but not yet followed by a deletion, by pod name with their time. */
   readonly disruptedPods: Readonly<Record<string, string>>;
   /** Pods that should have been deleted long ago. */
   readonly overdue: readonly Pod[];

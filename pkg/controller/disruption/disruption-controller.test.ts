@@ -62,7 +62,7 @@ test('a granted eviction counts until the pod is deleted or two minutes have pas
   });
 });
 
-test('a pod that was not disrupted after all loses the mark', async () => {
+test('removes DisruptionTarget from a pod that was not deleted after all', async () => {
   const marked = (name: string, reason: string): Pod => {
     const fresh = pod(name, true);
     const lastTransitionTime = '2020-01-01T00:00:00Z';

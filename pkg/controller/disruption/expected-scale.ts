@@ -24,7 +24,7 @@ interface ScaleOfOwner {
 export class ExpectedScale {
   readonly #client: ApiClient;
   readonly #byKind: Readonly<Record<string, Informer<ApiObject>>>;
-  /** Of the built-in controllers; others are asked for their scale each time. */
+  /** Informers of the built-in controllers. For other kinds, the scale subresource is read each time. */
   readonly informers: readonly Informer<ApiObject>[];
   constructor({ client, informers }: ControllerContext) {
     this.#client = client;
@@ -51,7 +51,7 @@ export class ExpectedScale {
     return [...scales.values()].reduce((sum, replicas) => sum + replicas, 0);
   }
 
-  /** A ReplicaSet of a Deployment counts as the Deployment, which may have others beside it. */
+  /** A ReplicaSet of a Deployment counts as the Deployment, which may have other ReplicaSets. */
   #known(reference: OwnerReference, namespace: string): ScaleOfOwner | undefined {
     const owner = this.#find(reference, namespace);
     const above = owner === undefined || reference.kind !== 'ReplicaSet' ? undefined : controllerOf(owner);
@@ -65,7 +65,7 @@ export class ExpectedScale {
     return found?.metadata.uid === uid ? found : undefined;
   }
 
-  /** Asks the server, for custom resources with a scale. */
+  /** Reads the scale subresource of a custom resource. */
   async #served(reference: OwnerReference, namespace: string, signal: AbortSignal): Promise<ScaleOfOwner | undefined> {
     const { apiVersion, kind, name, uid } = reference;
     const served = await servedKind(this.#client, reference, signal);

@@ -12,8 +12,8 @@ const staleMs = 120_000;
 const type = 'DisruptionTarget';
 
 /**
- * Returns how long the pod may still be marked for a disruption; undefined when it is not, or will stay so: what the
- * kubelet ends may take its time.
+ * Returns how long the pod may keep its DisruptionTarget condition. Undefined if it has none, or if the kubelet set it,
+ * since termination by the kubelet may take long.
  */
 export function markLeftMs(pod: Pod, nowMs: number): number | undefined {
   const condition = findCondition(pod.status?.conditions, type);
@@ -23,8 +23,8 @@ export function markLeftMs(pod: Pod, nowMs: number): number | undefined {
 }
 
 /**
- * Takes the mark from pods that were to be disrupted and then were not deleted. With it, a Job that ignores disruptions
- * would ignore the pod's own failures, too.
+ * Clears DisruptionTarget on pods that were not deleted after all. Otherwise a Job that ignores disruptions would
+ * ignore the pod's own failures too.
  */
 export function staleDisruptions(context: ControllerContext, informer: Informer<Pod>): ControllerLoop {
   const loop = new ControllerLoop(context, {

@@ -27,7 +27,10 @@ export const endpointsController: ControllerFactory = (context) => {
   const endpointsInformer = context.informers.informer(endpoints);
   const events = context.recorder('endpoint-controller');
   const triggers = new TriggerTimes();
-  /** Key of a Service that was seen to go -> uid of its Endpoints, which go too, whoever made them. */
+  /**
+   * Maps the key of a deleted Service to the UID of its Endpoints, which are deleted too, regardless of who created
+   * them.
+   */
   const left = new Map<string, string | undefined>();
   const loop = new ControllerLoop(context, {
     name: 'endpoints-controller',

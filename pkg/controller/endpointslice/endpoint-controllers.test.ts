@@ -90,7 +90,7 @@ test('Endpoints that a user created for a service without selector are mirrored,
   });
 });
 
-test('an event tells of addresses that are too many to mirror; slices of Endpoints that are being deleted stay', async () => {
+test('an event reports addresses that exceed the mirroring limit; slices of terminating Endpoints are kept', async () => {
   await withRig([endpointSliceMirroringController], async (rig) => {
     rig.server.seed(services, service({ selector: undefined, ports: [{ port: 80 }] }));
     const many = Array.from({ length: 1002 }, (_, i) => ({ ip: `10.9.${i >> 8}.${i & 255}` }));
@@ -243,7 +243,7 @@ describe('endpointslice and endpoints controllers', () => {
     });
   });
 
-  test('what is not of the service any more: slices of an earlier one, and one whose labels were changed', async () => {
+  test('ignores slices of an earlier service and slices whose labels were changed', async () => {
     await withRig([endpointSliceController(100)], async (rig) => {
       rig.server.seed(nodes, node);
       rig.server.seed(pods, pod('p1', '10.1.0.1'));
@@ -273,7 +273,7 @@ describe('endpointslice and endpoints controllers', () => {
     });
   });
 
-  test('a service that waits for its load balancer to go still loses the pods that end', async () => {
+  test('a service that waits for load balancer cleanup still drops terminated pods', async () => {
     await withRig([endpointSliceController(100), endpointsController], async (rig) => {
       rig.server.seed(nodes, node);
       for (const name of ['p1', 'p2']) rig.server.seed(pods, pod(name, `10.1.0.${name.slice(1)}`));
@@ -287,7 +287,7 @@ describe('endpointslice and endpoints controllers', () => {
     });
   });
 
-  test('Endpoints that a user made go with their service, and stay without one', async () => {
+  test('user-created Endpoints are deleted with their service, and kept without one', async () => {
     await withRig([endpointsController], async (rig) => {
       const byHand = (name: string): Endpoints => ({
         apiVersion: 'v1',
@@ -306,7 +306,7 @@ describe('endpointslice and endpoints controllers', () => {
   });
 });
 
-test('new endpoints go to one slice that has room for all of them, or to a new one', () => {
+test('new endpoints go to one slice with capacity for all of them, or to a new one', () => {
   const endpointsOf = (...ips: readonly string[]): Endpoint[] => ips.map((ip) => ({ addresses: [ip] }));
   const slice = (name: string, ...ips: readonly string[]): EndpointSlice =>
     ({

@@ -63,7 +63,7 @@ class EndpointSliceController implements Runnable {
         if (kind === 'deleted') this.#expectations.deletionObserved(key, object.metadata.uid ?? '');
         this.#loop.queue.add(key);
       }
-      // Somebody may have changed the labels of a slice: it no longer serves, and another one is needed.
+      // If a slice's labels were changed, it no longer belongs to the service and must be replaced.
       if (previous !== undefined) for (const key of ownKey(previous)) this.#loop.queue.add(key);
     });
   }
@@ -83,7 +83,7 @@ class EndpointSliceController implements Runnable {
     const present = this.#slices
       .byIndex(serviceIndex, key)
       .filter((slice) => slice.metadata.deletionTimestamp === undefined);
-    // Those of an earlier service of the same name go with it.
+    // Slices of an earlier service with the same name are garbage-collected with it.
     const existing = present.filter((slice) => isOwnedBy(slice, service));
     const families = familiesOf(service, selected);
     const changes = families.map((type) => {

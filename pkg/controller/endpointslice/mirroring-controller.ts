@@ -150,7 +150,7 @@ export const endpointSliceMirroringController: ControllerFactory = (context) => 
   });
   enqueueChanges(serviceInformer, loop.queue, keyOf);
   enqueueChanges(endpointsInformer, loop.queue, keyOf);
-  // Also when somebody else has changed a slice.
+  // Also sync when another client changes a slice.
   sliceInformer.onChange(({ object }) => {
     for (const key of mirrorKey(object)) loop.queue.add(key);
   });

@@ -15,7 +15,7 @@ export function selectsPods(service: Service): boolean {
   );
 }
 
-/** Is asked for each pod that changes and each service of its namespace, so it makes nothing of the selector. */
+/** Runs for each pod change and each service in the namespace, so it does not allocate a selector. */
 export function serviceSelects(service: Service, pod: Pod): boolean {
   const { labels = {} } = pod.metadata;
   return (

@@ -21,8 +21,8 @@ export function enqueueServicesOfPods(services: Informer<Service>, pods: Informe
 }
 
 /**
- * Enqueues all services when a node comes, goes or changes its zone, which is part of their endpoints. Its readiness and
- * its CPU matter only for services with zone hints, and its heartbeats for none.
+ * Enqueues all services when a node is added, removed or changes its zone, which is part of their endpoints. Readiness
+ * and CPU matter only for services with zone hints, and heartbeats for none.
  */
 export function enqueueServicesOfNodes(services: Informer<Service>, nodes: Informer<Node>, queue: WorkQueue): void {
   const zoneOf = (node: Node | undefined): string | undefined => node?.metadata.labels?.[zoneLabel];

@@ -32,9 +32,9 @@ export interface FilledSlices {
 }
 
 /**
- * Distributes the endpoints of one address type over slices so that few of them change: an endpoint stays in its slice,
- * and new ones go to those that change anyway, or to one more that has room for all of them, or to a new one: each proxy
- * reads all of a slice that has changed. At least one slice always remains.
+ * Distributes the endpoints of one address type over slices so that few slices change, because every proxy reads each
+ * changed slice in full. An endpoint stays in its slice. New ones go to slices that change anyway, or to one with
+ * capacity for all of them, or to a new one. At least one slice always remains.
  */
 export function placeEndpoints(
   groups: ReadonlyMap<string, PortGroup>,

@@ -85,7 +85,7 @@ test('both address families get hints', async () => {
   });
 });
 
-test('a heartbeat of a node looks at no Service, its readiness only at those with the annotation, its zone at all', () => {
+test('a node heartbeat syncs no Service, a readiness change only annotated ones, and a zone change all', () => {
   const all = [service(auto), { ...service({}), metadata: { namespace: 'x', name: 'other' } } as Service];
   let [looks, notify] = [0, (_: InformerEvent<Node>): void => undefined];
   const added: string[] = [];

@@ -10,8 +10,8 @@ const enabled = 'Topology Aware Hints has been enabled';
 const disabled = 'Topology Aware Hints has been disabled';
 
 /**
- * Adds zone hints to the endpoints of Services that ask for them, and records in events whether they have some. Create
- * it before other listeners of the nodes that start work: its own listener drops the shares of the earlier nodes.
+ * Adds zone hints to the endpoints of Services that request them, and records events about it. Create it before other
+ * node listeners that start work, because its own listener invalidates the cached zone shares.
  */
 export class TopologyHints {
   readonly #nodes: Informer<Node>;

@@ -5,7 +5,7 @@ import type { Node } from '../../generated/types/core-v1.ts';
 /** Each zone's part of the cluster's allocatable CPU; all parts together are 1. */
 export type ZoneShares = ReadonlyMap<string, number>;
 
-/** Why endpoints get no zone hints, in upstream's words. */
+/** Why endpoints get no zone hints, with upstream's message. */
 export interface HintsDisabled {
   readonly refusal: string;
 }
@@ -31,7 +31,7 @@ export function capacityChanged(node: Node, previous: Node | undefined): boolean
 }
 
 /**
- * A single node without a zone or CPU is enough for a refusal: the shares of all zones would be wrong. Upstream gives
+ * A single node without a zone or CPU disables hints, because the shares of all zones would be wrong. Upstream gives
  * the same reason when there is only one zone.
  */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | HintsDisabled {

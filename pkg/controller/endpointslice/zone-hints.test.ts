@@ -21,7 +21,7 @@ const shown = (slices: readonly PlacedEndpoints[] | HintsDisabled): string =>
         .join(' | ');
 const shares = (values: Readonly<Record<string, number>>): ZoneShares => new Map(Object.entries(values));
 const halves = shares({ a: 0.5, b: 0.5 });
-/** What the next sync sees: the hints are in the slices, and the endpoints come anew from pods. */
+/** The input of the next sync: the hints are in the slices, and the endpoints are recomputed from pods. */
 const next = (before: readonly PlacedEndpoints[] | HintsDisabled): readonly PlacedEndpoints[] =>
   'refusal' in before
     ? []

@@ -1,11 +1,11 @@
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 
-/** More are forgotten: they only save a lookup for each dependent. */
+/** The cache limit. An entry only saves one lookup per dependent. */
 const ownersMax = 500;
 
 /**
- * Owners that the server does not have. Each is known by all fields of a reference: one that has the right uid but
- * a wrong name or namespace leads to nothing, while the owner that the uid belongs to is there.
+ * Owners that do not exist on the server. The key includes all fields of the reference, because one with the right UID
+ * but a wrong name or namespace is dangling even though the UID's owner exists.
  */
 export class AbsentOwners {
   readonly #keys = new Set<string>();

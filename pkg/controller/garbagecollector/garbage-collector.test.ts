@@ -164,7 +164,7 @@ describe('garbage collector', () => {
     });
   });
 
-  test('a deleted namespace goes when its last pod has ended, however long that pod might have taken', async () => {
+  test('a deleted namespace is removed as soon as its last pod has terminated, regardless of its grace period', async () => {
     await withRig([namespaceController], async (rig) => {
       addNamespace(rig);
       rig.server.seed(pods, {

@@ -23,7 +23,7 @@ import { Monitors } from './monitors.ts';
 
 const workers = 20;
 const syncPollMs = 50;
-/** An owner that exists, but is not observed, may go without notice. */
+/** An owner that exists but is not watched may be deleted unnoticed. */
 const unobservedPollMs = 30_000;
 
 /** Deletes objects whose owners are all gone, and carries out foreground deletion and orphaning. */
@@ -136,7 +136,7 @@ class GarbageCollector implements Runnable {
     );
   }
 
-  /** Asks for an owner that was not observed yet, by each name that its dependents have for it. */
+  /** Looks up an unobserved owner by each name that its dependents use for it. */
   async #lookFor(uid: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const responses = await Promise.allSettled(
       this.#graph.claims(uid).map(({ reference, namespace }) => this.#ownerState(reference, namespace, signal)),
@@ -260,7 +260,7 @@ class GarbageCollector implements Runnable {
   #resourceOf({ apiVersion, kind }: { readonly apiVersion: string; readonly kind: string }): Resource {
     const resource = this.#monitors.resourceOf(apiVersion, kind);
     if (resource === undefined)
-      throw new Error(`the server serves no ${kind} of ${apiVersion}; objects that name it as owner are kept`);
+      throw new Error(`the server does not serve ${kind} in ${apiVersion}; keeping objects that it owns`);
     return resource;
   }
 

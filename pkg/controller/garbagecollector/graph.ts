@@ -33,7 +33,7 @@ export interface MisplacedReference {
   readonly reference: OwnerReference;
 }
 
-/** What the reference of a dependent in a namespace has of its owner. */
+/** An owner as identified by a dependent's reference and namespace. */
 export interface OwnerClaim {
   readonly reference: OwnerReference;
   readonly namespace: string;

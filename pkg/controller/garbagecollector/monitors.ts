@@ -11,7 +11,7 @@ import { apiVersionOf, type ApiObject, type Resource } from '../../client/resour
 /** Events are excluded: they have no owners or dependents, and there are too many to keep in memory. */
 const ignored = new Set(['/events', 'events.k8s.io/events']);
 const discoveryPeriodMs = 10_000;
-/** What is not known after this time is not waited for: an aggregated API server may be down for long. */
+/** The wait is limited, because an aggregated API server may be down for a long time. */
 const timeoutMs = 30_000;
 
 interface Monitor {

@@ -11,7 +11,7 @@ const run = (cluster: MemoryCluster, seconds: number): Promise<void> =>
 const left = ({ server }: MemoryCluster): readonly string[] =>
   server.all(secrets).map(({ metadata: { namespace = '', name = '' } }) => `${namespace}/${name}`);
 
-/** The collector cannot watch ConfigMaps here, as when an owner is so new that its watch has not brought it. */
+/** The collector cannot watch ConfigMaps here, as if the owner were too new to have been observed. */
 function withOwner(): MemoryCluster {
   const cluster = new MemoryCluster();
   serveOnly(secrets, { ...configMaps, verbs: ['get'] })(cluster);
@@ -30,7 +30,7 @@ const ownedAs =
 test.each([
   ['another namespace', ownedAs('copied', 'a-copy', 'owner')],
   ['another name', ownedAs('copied', 'default', 'typo')],
-])('an object that names its owner wrongly goes alone: %s', async (_, addCopy) => {
+])('deletes only the object whose owner reference is wrong: %s', async (_, addCopy) => {
   const cluster = withOwner();
   addCopy(cluster);
   ownedAs('right', 'default', 'owner')(cluster);
@@ -39,7 +39,7 @@ test.each([
   expect(left(cluster)).toEqual(['default/right', 'default/later']);
 });
 
-test('what belongs to an owner that came and went unseen is deleted', async () => {
+test('deletes the dependents of an owner that was created and deleted unobserved', async () => {
   const cluster = withOwner();
   ownedAs('child', 'default', 'owner')(cluster);
   cluster.clock.after(5000, () => remove(configMaps, 'owner')(cluster));

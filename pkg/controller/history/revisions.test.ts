@@ -13,7 +13,7 @@ const data =
   '{"spec":{"template":{"$patch":"replace","metadata":{"labels":{"10":"ten","9":"nine","app":"x","ü":"u"}},' +
   '"spec":{"containers":[{"env":[{"name":"RULE","value":"a\\u003cb \\u0026\\u0026 c\\u003ed"}],"image":"i","name":"c"}]}}}}';
 
-/** Returns a client that records its requests as text and answers each with the body that was sent. */
+/** Returns a client that records its requests as text and echoes each body. */
 function recorded(): { readonly client: ApiClient; readonly sent: string[] } {
   const sent: string[] = [];
   const send = async ({

@@ -133,7 +133,7 @@ export async function removeRevisions(
   for (const {
     metadata: { namespace, name = '', uid },
   } of revisions) {
-    // Its name follows from its content: the same content may have come back.
+    // Its name is derived from its content, so the same content may have been recreated.
     await client
       .delete(controllerRevisions, { namespace, name }, { preconditions: { uid } }, { signal })
       .catch((err: unknown) => {

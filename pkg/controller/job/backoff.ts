@@ -34,7 +34,7 @@ export function backoffLeftMs({ count, lastMs }: FailureStreak, nowMs: number): 
   return count === 0 ? 0 : Math.max(0, lastMs + Math.min(maxMs, baseMs * 2 ** (count - 1)) - nowMs);
 }
 
-/** Returns when the last container ended; if one did not, or none is known, the best guess of when the pod did. */
+/** Returns when the last container exited. If one has not, or none is known, returns an estimate for the pod. */
 export function finishedMs(pod: Pod): number {
   const sidecars = (pod.spec.initContainers ?? []).filter(isSidecar);
   const { containerStatuses = [], initContainerStatuses } = pod.status ?? {};

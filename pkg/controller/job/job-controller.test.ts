@@ -72,7 +72,7 @@ test('three completions with a parallelism of two: every success counts once, ev
   });
 });
 
-test('a job with more pods than are made at once never tells of more than there are', async () => {
+test('a job with more pods than one batch never reports more than exist', async () => {
   await withRig([jobController], async (rig) => {
     const reported: string[] = [];
     rig.server.store.collection('batch', 'v1', 'jobs').watchers.add(({ object }) => {
@@ -314,7 +314,7 @@ test('only failures since the last success delay the next pod', () => {
   expect(continueStreak(three, [], [])).toBe(three);
 });
 
-test('a lower parallelism ends the pods that have done the least', () => {
+test('lowering parallelism deletes the pods with the least progress', () => {
   const running = (name: string, readySince?: string): Pod =>
     ({
       metadata: { name, uid: name, creationTimestamp: '2020-01-01T00:00:00Z' },

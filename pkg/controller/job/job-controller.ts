@@ -37,9 +37,9 @@ class JobController implements Runnable {
   readonly #jobs: Informer<Job>;
   readonly #pods: Informer<Pod>;
   readonly #expectations: Expectations;
-  /** Counts and finalizers: with those of before, a job would replace pods that have succeeded. */
+  /** Tracks writes of counts and finalizers. With stale ones, a job would replace pods that have succeeded. */
   readonly #writes: OwnWrites;
-  /** Of jobs that have not ended; those of before a restart are forgotten. */
+  /** Failure streaks of unfinished jobs. They are lost on restart. */
   readonly #streaks = new Map<string, FailureStreak>();
   readonly #events: EventRecorder;
   readonly #control: PodControl;

@@ -134,8 +134,8 @@ function tally(job: Job, pods: readonly Pod[], active: readonly Pod[], outcome?:
 }
 
 /**
- * Plans the next step of a job. `before` are its failures as the last plan left them; a controller that starts anew knows
- * of none.
+ * Plans the next step of a job. `before` is its failure streak from the last plan, which is empty after a controller
+ * restart.
  */
 export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: FailureStreak = noFailures): JobPlan {
   const active = pods.filter(isPodActive);
@@ -209,7 +209,7 @@ function startOf(job: Job, nowMs: number): string | undefined {
   return job.status?.startTime ?? (job.spec.suspend === true ? undefined : formatTime(nowMs));
 }
 
-/** Suspending a job takes its start time away, so that its deadline counts from when it goes on. */
+/** Suspending a job clears its start time, so that its deadline counts from when it resumes. */
 function startTimeOf(
   { spec, status }: Job,
   started: string | undefined,

@@ -1,6 +1,6 @@
 import { deletionConditions } from './deletion-conditions.ts';
 
-test('a namespace that waits for another API server says which, in the words that people look for', () => {
+test("a namespace blocked by an aggregated API server names it, with upstream's message", () => {
   const undiscovered = ['metrics.k8s.io/v1beta1', 'custom.example.com/v1'];
   const progress = { undiscovered, failures: [], remaining: new Map(), finalizers: new Map() };
   expect(deletionConditions([], progress, 0)[0]).toMatchObject({

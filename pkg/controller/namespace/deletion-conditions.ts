@@ -26,7 +26,7 @@ function counts(map: ReadonlyMap<string, number>, word: string): string {
     .join(', ');
 }
 
-/** Upstream's words for a group version whose server did not answer; programs and search engines know them. */
+/** Upstream's message for a group version whose server did not respond. Tools and users search for it. */
 const staleVersion = (version: string): string => `${version}: stale GroupVersion discovery: ${version}`;
 
 /**

@@ -47,7 +47,7 @@ export async function deleteContent(
   };
   const pods = deletable.filter(({ group, plural }) => group === '' && plural === 'pods');
   for (const resource of pods) await empty(resource);
-  // The policies that protect pods stay as long as there may be any.
+  // Keep the policies that protect pods while any pod may remain.
   if (progress.remaining.size > 0 || progress.failures.length > 0) return progress;
   const rest = deletable.filter((resource) => !pods.includes(resource));
   await Promise.all(

@@ -41,7 +41,7 @@ export const nodeIpamController =
             { type: 'Normal', reason: 'CIDRNotAvailable', message: `Node ${name} status is now: CIDRNotAvailable` },
           );
           for (const pool of pools) pool.release(uid);
-          throw new Error('no block of the pod network is left');
+          throw new Error('no free CIDR block is left in the cluster CIDR');
         }
         const given = blocks as readonly string[];
         assigned.set(uid, given);
@@ -61,7 +61,7 @@ export const nodeIpamController =
       const { uid = '' } = object.metadata;
       const blocks = podCidrs(object);
       if (kind !== 'deleted' && blocks.length === 0) return;
-      // They may be others than those that were meant for it.
+      // They may differ from the blocks that were allocated for it.
       for (const pool of pools) pool.hold(uid, kind === 'deleted' ? [] : blocks.map(parseCidrBlock));
       assigned.delete(uid);
     });

@@ -63,7 +63,7 @@ test('pools', () => {
   ]);
   pool.release('b');
   expect(pool.allocate('f')).toBe('fd00:10:0:1::/64');
-  // Two have it, and one of them goes.
+  // Two nodes share the block, and one of them is deleted.
   pool.hold('copy', [parseCidrBlock('fd00:10::/64')]);
   pool.release('a');
   expect(pool.allocate('g')).toBeUndefined();

@@ -42,8 +42,8 @@ class NodeLifecycleController implements Runnable {
   readonly #events: EventRecorder;
   readonly #loop: ControllerLoop;
   /**
-   * Time of the last heartbeat of each node, by the monotonic clock of this process. Clocks of different machines are
-   * never compared.
+   * The time of each node's last heartbeat, by the monotonic clock of this process. Clocks of different hosts are never
+   * compared.
    */
   readonly #lastHeartbeatMs = new Map<string, number>();
   readonly #lastReady = new Map<string, string | undefined>();
@@ -184,8 +184,8 @@ class NodeLifecycleController implements Runnable {
   }
 
   /**
-   * Marks the pods of an unreachable node as not ready, so that services send them no traffic. One that cannot be
-   * written does not keep the others from it; the first failure is thrown at the end.
+   * Marks the pods of an unreachable node as not ready, so that services send them no traffic. One failure does not
+   * stop the others; the first is thrown at the end.
    */
   async #markPods(node: string, signal: AbortSignal): Promise<void> {
     const now = formatTime(this.#context.clock.nowMs());

@@ -105,7 +105,7 @@ test('a node without heartbeats becomes Unknown and is tainted, and its pods bec
   );
 });
 
-test('when the last node goes down too, evictions that have begun are taken back', async () => {
+test('when the last node goes down too, pending evictions are cancelled', async () => {
   const options = { ...rates, perSecond: 1000, monitorPeriodMs: 10, graceMs: 60_000, startupGraceMs: 60_000 };
   await withRig([nodeLifecycleController(options)], async (rig) => {
     const taintsOf = (name: string): string => keys(rig.server.get(nodes, name)?.spec.taints);
@@ -150,7 +150,7 @@ test('pods on a node with a NoExecute taint are evicted at once, after toleratio
   });
 });
 
-test('the eviction time is the earliest of all taints, counted from when each was added, or the pod came', () => {
+test('the eviction time is the earliest of all taints, counted from when the taint or the pod was added', () => {
   const taints: readonly Taint[] = [
     { key: 'a', effect: 'NoExecute', timeAdded: '1970-01-01T00:00:10Z' },
     { key: 'b', effect: 'NoExecute' },
@@ -168,7 +168,7 @@ test('the eviction time is the earliest of all taints, counted from when each wa
   expect(evictionMs(bound, taints, undefined, 61_000)).toBe(65_000);
 });
 
-test('a taint that replaces another does not begin the tolerated time again', () => {
+test('a taint that replaces another does not restart the toleration period', () => {
   const tolerant = pod('p', 'n', [{ operator: 'Exists', tolerationSeconds: 300 }]);
   const taint = (key: string): readonly Taint[] => [{ key, effect: 'NoExecute' }];
   expect(evictionMs(tolerant, taint('node.kubernetes.io/not-ready'), undefined, 0)).toBe(300_000);

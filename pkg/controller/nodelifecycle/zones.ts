@@ -56,8 +56,8 @@ export class ZoneLimiter {
   readonly #nextMs = new Map<string, number>();
 
   /**
-   * Returns the milliseconds to wait; 0 when the eviction may start now. Returns undefined when the rate is 0: the
-   * caller asks again later.
+   * Returns the milliseconds to wait, or 0 if the eviction may start now. Returns undefined if the rate is 0, in which
+   * case the caller retries later.
    */
   take(zone: string, perSecond: number, nowMs: number): number | undefined {
     if (perSecond <= 0) return undefined;

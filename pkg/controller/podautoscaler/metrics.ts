@@ -83,7 +83,7 @@ async function resourceProposal(
   }
 }
 
-/** A pod counts only when all of its containers have a value for the resource, or the one that is asked for has. */
+/** A pod counts only if all of its containers, or the requested container, have a value for the resource. */
 function samplesOf(
   metrics: readonly PodMetrics[],
   resource: string,

@@ -37,7 +37,7 @@ function selectorQuery({ selector }: MetricIdentifier): string | undefined {
   return selector === undefined ? undefined : formatLabelSelector(selector);
 }
 
-/** Asks the custom metrics API for a metric of objects in the namespace, in the version that it prefers. */
+/** Queries the custom metrics API, in its preferred version, for a metric of objects in the namespace. */
 async function customMetric(
   { client, query, signal }: Asker,
   metric: MetricIdentifier,

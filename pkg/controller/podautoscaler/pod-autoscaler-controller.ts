@@ -72,7 +72,7 @@ class AutoscalerSync {
   }
 }
 
-/** Scales the target of an autoscaler by metrics of its pods and of other things. */
+/** Scales the target of an autoscaler by pod, object and external metrics. */
 export class PodAutoscaler {
   readonly selectors = new PodSelectors();
   readonly #context: ControllerContext;

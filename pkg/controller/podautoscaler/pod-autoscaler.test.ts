@@ -22,7 +22,7 @@ const pod = (name: string, phase = 'Running', cpu = '100m'): Pod =>
 const half = { type: 'Utilization', averageUtilization: 50 };
 const usual = { tolerance: { down: 0.1, up: 0.1 }, nowMs: Date.parse(now) };
 
-/** `used` are the thousandths of a processor that each pod used, by its name. */
+/** `used` is each pod's CPU usage in millicores, by pod name. */
 const count = (target: MetricTarget, pods: readonly Pod[], used: Readonly<Record<string, number>>): number =>
   replicasFor({
     ...usual,
@@ -124,7 +124,7 @@ describe('metrics of other APIs', () => {
     })),
   });
   const requested: string[] = [];
-  /** Answers each path that starts with a key; the rest is not found. */
+  /** Responds to each path that starts with a key, and with 404 to the rest. */
   const client = (responses: Readonly<Record<string, object>>): ApiClient =>
     ({
       raw: (_: string, path: string) => {
@@ -191,7 +191,7 @@ describe('metrics of other APIs', () => {
     expect(requested.at(-1)).toBe(path);
   });
 
-  test('an API that is not there is named', async () => {
+  test('the error names a missing API', async () => {
     expect(await propose({ pods: { metric: { name: 'rps' }, target } }, {})).toMatchObject({
       reason: 'FailedGetPodsMetric',
       cause:

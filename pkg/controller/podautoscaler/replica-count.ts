@@ -7,7 +7,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { MetricQuery } from './metric-proposal.ts';
 import { isWithin } from './tolerance.ts';
 
-/** What one pod used, in thousandths, over the window that ended at `atMs`. */
+/** One pod's usage in milli-units, over the window that ended at `atMs`. */
 export interface Sample {
   readonly milli: bigint;
   readonly atMs: number;
@@ -93,7 +93,7 @@ function groupPods({ pods, samples, resource, nowMs }: UsageQuery): PodGroups {
   return { ready, unready, missing, ignored };
 }
 
-/** A pod's processor time is not judged while it starts: for this long it must be ready for a whole window. */
+/** A pod's CPU usage is ignored during startup. For this long, it must have been ready for a whole window. */
 const startupMs = 300_000;
 /** A pod that became unready later than this after its start has been ready before. */
 const firstReadinessMs = 30_000;
@@ -111,7 +111,7 @@ function startsUp(pod: Pod, { atMs, windowMs }: Sample, nowMs: number): boolean 
 
 interface Goal {
   readonly compare: (usage: ReadonlyMap<string, bigint>) => Omit<ReplicaCount, 'replicas'> & { readonly ratio: number };
-  /** What a pod without a sample counts with when the others use less than the target. */
+  /** The value assumed for a pod without a sample when the others are below the target. */
   readonly assumed: (name: string) => bigint;
 }
 

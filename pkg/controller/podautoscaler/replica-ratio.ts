@@ -6,7 +6,7 @@ import { MetricUnavailable } from './replica-count.ts';
 import { isWithin } from './tolerance.ts';
 
 export interface RatioQuery extends Pick<MetricQuery, 'current' | 'present' | 'pods' | 'tolerance'> {
-  /** The metric's value in thousandths: of the whole target, not of one pod. */
+  /** The metric's value in milli-units, for the whole target rather than one pod. */
   readonly milli: bigint;
   readonly target: MetricTarget;
 }
@@ -14,8 +14,8 @@ export interface RatioQuery extends Pick<MetricQuery, 'current' | 'present' | 'p
 const replicasMax = 2 ** 31 - 1;
 
 /**
- * Returns the replica count that brings one number for the whole target to its goal. A `Value` is shared by the ready
- * pods as they are; an `AverageValue` says what each pod may have.
+ * Returns the replica count that brings a whole-target metric to its goal. A `Value` is shared among the currently
+ * ready pods; an `AverageValue` is the goal per pod.
  */
 export function replicasForTotal({ milli, target, current, present, pods, tolerance }: RatioQuery): number {
   const total = Number(milli);

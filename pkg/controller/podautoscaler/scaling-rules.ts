@@ -160,8 +160,8 @@ export function withProposal(
 }
 
 /**
- * Adds a change that was made. Without policies nothing asks for it. It takes the place of one that is older than all
- * periods of its direction's policies: those of the other direction can be longer and still count the rest.
+ * Records a scaling event, which only policies need. It replaces one that is older than all policy periods of its
+ * direction; those of the other direction may be longer and still count the rest.
  */
 export function withChange(
   { spec: { behavior } }: HorizontalPodAutoscaler,

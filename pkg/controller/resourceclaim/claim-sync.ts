@@ -7,8 +7,8 @@ import { isPodDone } from './pod-claims.ts';
 import type { ClaimInformers } from './pod-sync.ts';
 
 /**
- * Removes pods that have ended from a claim's users. The last one frees the devices; a claim that was made for a pod is
- * deleted then.
+ * Removes terminated pods from a claim's consumers. When the last one is gone the devices are freed, and a claim
+ * generated for a pod is deleted.
  */
 export async function syncClaim(
   key: string,

@@ -6,7 +6,7 @@ import type { Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceClaimTemplate } from '../../generated/types/resource-v1.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
 
-/** Leaves room for the five random characters of a name with 63. */
+/** Leaves space for the five random characters of a 63-character name. */
 const baseNameMax = 57;
 
 /** Whether none of the pod's containers runs or ever will. */

@@ -73,7 +73,7 @@ export class PodSync {
     const orphan = this.#informers.claims.byIndex(ownerIndex, uid).find((claim) => isMadeFor(claim, pod, entry));
     const recent = made.get(entry.name) ?? name;
     if (orphan?.metadata.name !== undefined) return orphan.metadata.name;
-    // The informer has not seen it, not even that of a new process, or somebody has deleted it.
+    // The informer has not seen the claim yet, possibly after a restart, or it was deleted.
     if (recent !== undefined && (await this.#exists(pod, entry, recent, signal)))
       return recent === name ? undefined : recent;
     const template = this.#informers.templates.get(`${namespace}/${entry.resourceClaimTemplateName}`);
@@ -94,7 +94,7 @@ export class PodSync {
     return found !== undefined && found.metadata.deletionTimestamp === undefined && isUsableBy(found, pod, entry);
   }
 
-  /** Reserves allocated claims for a pod that somebody else than the scheduler has placed. */
+  /** Reserves allocated claims for a pod that was bound without the scheduler. */
   async #reserve(pod: Pod, signal: AbortSignal): Promise<void> {
     for (const entry of pod.spec.resourceClaims ?? []) {
       const claim = this.#informers.claims.get(`${pod.metadata.namespace ?? ''}/${claimNameOf(pod, entry) ?? ''}`);

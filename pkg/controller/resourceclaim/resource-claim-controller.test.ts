@@ -44,7 +44,7 @@ const end = (rig: ControllerRig, name: string): void => {
   }));
 };
 
-test('a pod gets a claim of its own from the template, and its name in the status; it goes when the pod has ended', async () => {
+test('a pod gets its own claim from the template, which is named in its status and deleted when the pod terminates', async () => {
   await withRig([resourceClaimController], async (rig) => {
     const made = pod(rig, 'p', [{ name: 'gpu', resourceClaimTemplateName: 't' }]);
     await rig.until('the reason why it waits', () =>
@@ -90,7 +90,7 @@ test('the last pod that ends frees the devices of a common claim', async () => {
   });
 });
 
-test('a pod that was placed by hand has its allocated claim reserved', async () => {
+test('a manually bound pod has its allocated claim reserved', async () => {
   await withRig([resourceClaimController], async (rig) => {
     sharedClaim(rig, { allocation });
     const user = pod(rig, 'p', [{ name: 'gpu', resourceClaimName: 'shared' }], 'n');
@@ -103,7 +103,7 @@ test('a pod that was placed by hand has its allocated claim reserved', async () 
   });
 });
 
-test('a pod that was placed by hand has its claim reserved when another pod brings it devices', async () => {
+test('a manually bound pod has its claim reserved when it is allocated for another pod', async () => {
   await withRig([resourceClaimController], async (rig) => {
     sharedClaim(rig, {});
     const user = pod(rig, 'p', [{ name: 'gpu', resourceClaimName: 'shared' }], 'n');
@@ -118,7 +118,7 @@ test('a pod that was placed by hand has its claim reserved when another pod brin
   });
 });
 
-test('a new process does not make a claim again that its informer has not seen', async () => {
+test('a restarted controller does not recreate a claim that its informer has not seen', async () => {
   await withRig(
     [
       (context) => {

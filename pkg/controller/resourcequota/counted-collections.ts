@@ -5,7 +5,7 @@ import { Informer, type InformerEvent } from '../../client/informer.ts';
 import type { ApiObject } from '../../client/resource.ts';
 
 const collectionsMax = 200;
-/** Of these, more than the metadata counts. */
+/** Resources for which the full object is needed, not only its metadata. */
 const whole = new Set(['resource.k8s.io/resourceclaims', 'resource.k8s.io/deviceclasses']);
 
 /**

@@ -8,13 +8,10 @@ import { sameTyped } from '../../base/same-json.ts';
 const name = 'kube-root-ca.crt';
 const annotations = {
   'kubernetes.io/description':
-    'The certificate authority that pods use to verify the API server. Certificates of other servers may have another issuer.',
+    'The CA bundle that pods use to verify the API server. Certificates of other servers may have another issuer.',
 };
 
-/**
- * Publishes the API server's certificate authority in every active namespace; projected service account volumes mount
- * it.
- */
+/** Publishes the API server's CA in every active namespace. Projected service account volumes mount it. */
 export const rootCaPublisher =
   (caPem: string): ControllerFactory =>
   (context) => {

@@ -23,7 +23,7 @@ const token = (name: string, labels: Record<string, string>, created: string): S
     },
   }) as unknown as Secret;
 
-test('a token is marked when nobody used it for the period, and deleted when it was marked for as long', () => {
+test('a token is invalidated after being unused for the period, and deleted after another period', () => {
   const use = { nowMs, periodMs, account: account as unknown as ServiceAccount, isMounted: () => false };
   const old = (labels: Record<string, string>): Secret => token('old', labels, daysAgo(90));
   expect(verdict(old({}), use)).toBe('invalidate');
@@ -34,7 +34,7 @@ test('a token is marked when nobody used it for the period, and deleted when it 
   expect(verdict(old({ [invalidSinceLabel]: daysAgo(31) }), use)).toBe('delete');
 });
 
-test('tokens that are new, mounted, made by hand or of another account stay', () => {
+test('keeps tokens that are new, mounted, manually created or of another account', () => {
   const use = { nowMs, periodMs, account: account as unknown as ServiceAccount, isMounted: () => false };
   const old = token('old', {}, daysAgo(90));
   expect(verdict(token('old', {}, daysAgo(29)), use)).toBe('keep');

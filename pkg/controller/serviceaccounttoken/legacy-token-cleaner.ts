@@ -25,12 +25,12 @@ export interface TokenUse {
   /** How long a token must have been unused before it is marked, and marked before it is deleted. */
   readonly periodMs: number;
   readonly account: ServiceAccount | undefined;
-  /** Looks through all pods of the namespace. */
+  /** Scans all pods in the namespace. */
   readonly isMounted: () => boolean;
 }
 
 /**
- * Decides on the Secret of a token. Only tokens that Kubernetes made by itself, before 1.24, are touched: their account
+ * Decides what to do with a token Secret. Only tokens that Kubernetes generated before 1.24 are affected; their account
  * lists them.
  */
 export function verdict(secret: Secret, use: TokenUse): 'keep' | 'invalidate' | 'delete' {
@@ -53,7 +53,10 @@ export function verdict(secret: Secret, use: TokenUse): 'keep' | 'invalidate' | 
 const refersTo = (pod: Pod, name: string): boolean =>
   podReferences(pod).some(([kind, referred]) => kind === 'secret' && referred === name);
 
-/** Once a day, marks tokens that nobody has used for `periodMs`, and deletes those that have been marked for as long. */
+/**
+ * Once a day, invalidates tokens that have been unused for `periodMs`, and deletes those that have been invalid for as
+ * long.
+ */
 export const legacyTokenCleaner =
   (periodMs: number): ControllerFactory =>
   (context): Runnable => {
@@ -77,7 +80,7 @@ export const legacyTokenCleaner =
       const decision = verdict(secret, { nowMs, periodMs, account, isMounted });
       if (decision === 'keep') return;
       const key = splitKey(keyOf(secret));
-      logger.info({ secret: keyOf(secret), decision }, 'nobody uses a token without expiration');
+      logger.info({ secret: keyOf(secret), decision }, 'found an unused legacy service account token');
       if (decision === 'delete')
         await client.delete(secrets, key, { preconditions: { uid, resourceVersion } }, { signal });
       else {

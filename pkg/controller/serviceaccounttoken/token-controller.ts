@@ -15,7 +15,7 @@ const uidAnnotation = 'kubernetes.io/service-account.uid';
 export interface TokenControllerOptions {
   /** PEM of the private key that signs tokens; the API server has the public key. */
   readonly signingKeyPem: string;
-  /** PEM of the certificate authority for the bearer of a token; stored in the Secret as ca.crt. */
+  /** The PEM CA bundle, stored in the Secret as ca.crt. */
   readonly rootCaPem: string | undefined;
 }
 

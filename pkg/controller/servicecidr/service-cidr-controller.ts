@@ -94,7 +94,7 @@ export const serviceCidrController: ControllerFactory = (context) => {
       }
       const waitMs = graceMs - (clock.nowMs() - Date.parse(deletionTimestamp));
       if (waitMs > 0) return { requeueAfterMs: waitMs };
-      // The cache may be behind, and a Service would lose its address: the server has the last word.
+      // Confirm with the API server, because with a stale cache a Service could lose its address.
       const { items } = await client.list(ipAddresses, {}, { signal });
       if (!isDeletable(network, networks.list(), items)) return { requeueAfterMs: graceMs };
       await setFinalizers(

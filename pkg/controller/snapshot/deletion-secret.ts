@@ -2,7 +2,7 @@ import { checkDns1123Label, checkDns1123Subdomain } from '../../api/names.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { SnapshotInputError } from './snapshot-input-error.ts';
 
-/** How the parameters of a class name the Secret, and what stands for names in it. */
+/** The class parameters that name the Secret, and the kind used in their tokens. */
 export interface SecretKeys {
   readonly parameter: 'snapshotter' | 'group-snapshotter';
   readonly kind: 'volumesnapshot' | 'volumegroupsnapshot';
@@ -55,7 +55,7 @@ export function deletionSecret(
   return found;
 }
 
-/** Leaves what it does not know as it is. */
+/** Leaves unknown tokens unchanged. */
 function resolve(template: string, names: Readonly<Record<string, string>>): string {
   return template.replace(/\$\{([^}]*)\}/g, (token, name: string) => names[name] ?? token);
 }

@@ -58,7 +58,7 @@ function seedDisks(rig: ControllerRig): void {
   seedDefinition(rig, 'volumegroupsnapshots.groupsnapshot.storage.k8s.io');
 }
 
-/** Takes the part of the driver's csi-snapshotter when it has taken the snapshots. */
+/** Acts as the driver's csi-snapshotter after it has taken the snapshots. */
 function take(rig: ControllerRig): void {
   rig.server.change(volumeGroupSnapshotContents, 'groupsnapcontent-g1', (found) => ({
     ...found,
@@ -77,7 +77,7 @@ function take(rig: ControllerRig): void {
   }));
 }
 
-/** Takes its part when a content may go. */
+/** Acts as the csi-snapshotter when a content may be deleted. */
 function letGo<T extends ApiObject>(rig: ControllerRig, resource: Resource<T>, name: string): void {
   rig.server.change(resource, name, (found) => ({ ...found, metadata: { ...found.metadata, finalizers: [] } }));
 }
@@ -134,7 +134,7 @@ test('snapshots of all selected claims are taken at once, and each can be restor
   });
 });
 
-test('a group ends as a whole, once no claim waits for its data', async () => {
+test('a group is deleted as a whole, once no claim waits for its data', async () => {
   await withSnapshots(async (rig) => {
     seedDisks(rig);
     seedGroup(rig, { source: { selector } });
@@ -185,7 +185,7 @@ test('a group ends as a whole, once no claim waits for its data', async () => {
   });
 });
 
-test('snapshots that the driver has already are bound to a group by their handle', async () => {
+test('pre-provisioned snapshots are bound to a group by their handle', async () => {
   await withSnapshots(async (rig) => {
     seedDisks(rig);
     rig.server.seed(volumeGroupSnapshotContents, {
@@ -242,7 +242,7 @@ test.each([
   ],
   [{}, { volumeGroupSnapshotClassName: 'disks' }, 'but the volume pvc-data belongs to coxswain.local/folder'],
   [{ matchLabels: { kind: 'folder' } }, {}, 'cannot find default group snapshot class'],
-])('a group of the claims %j with %j says what is wrong', async (wanted, more, message) => {
+])('a group of the claims %j with %j reports the error', async (wanted, more, message) => {
   await withSnapshots(async (rig) => {
     seedDisks(rig);
     rig.server.change(persistentVolumeClaims, 'ns/data', (claim) => ({

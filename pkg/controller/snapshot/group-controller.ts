@@ -40,8 +40,8 @@ import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 const isReady = ({ status }: VolumeGroupSnapshot): boolean => status?.readyToUse === true;
 
 /**
- * The part of groups of snapshots that no driver has to do: finds the volumes, makes the content, and gives each snapshot
- * in it the objects of a single one. Like that of single snapshots, each sync makes the next write that is missing.
+ * The driver-independent part of group snapshots: finds the volumes, creates the content, and creates a VolumeSnapshot
+ * and content for each member. As for single snapshots, each sync makes the next missing write.
  */
 class GroupBinder {
   readonly #context: ControllerContext;
@@ -116,7 +116,7 @@ class GroupBinder {
       await this.#members.adopt(group, content, signal);
   }
 
-  /** Binds a content that the user made for snapshots that the driver has already. */
+  /** Binds a pre-provisioned content. */
   async #bindToNamed(group: VolumeGroupSnapshot, name: string, signal: AbortSignal): Promise<void> {
     const content = this.#contents.get(name);
     const ref = content?.spec.volumeGroupSnapshotRef;
@@ -152,7 +152,7 @@ class GroupBinder {
     await this.#writer.fail(group, 'GroupSnapshotContentMisbound', message, signal);
   }
 
-  /** Asks the driver for snapshots of all selected claims at one moment, by a content. */
+  /** Creates a content that requests simultaneous snapshots of all selected claims. */
   async #take(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<void> {
     const name = groupContentNameOf(group);
     const content = this.#contents.get(name);
@@ -161,7 +161,7 @@ class GroupBinder {
       else if (await this.#members.make(group, content, signal)) await this.#writer.follow(group, content, signal);
       return;
     }
-    // Others would have the data of another time under the same name.
+    // Never retake them, because they would have later data under the same name.
     if (group.status?.creationTime !== undefined) {
       await this.#checkBinding(group, signal);
       return;
@@ -271,7 +271,7 @@ class GroupBinder {
   }
 }
 
-/** Runs beside the part of single snapshots, whose informers it shares. */
+/** Runs alongside the snapshot controller and shares its informers. */
 export function groupSnapshotService(context: ControllerContext, single: ServedInformers): Runnable {
   const served = new ServedInformers(context, `volumegroupsnapshots.${groupSnapshotGroup}`);
   const binder = new GroupBinder(context, single, served);

@@ -27,9 +27,9 @@ export interface GroupDeletionDeps {
 }
 
 /**
- * Ends a group as a whole: it stays while a claim waits for the data of one of its snapshots; then its content is
- * marked that the driver's snapshots may go, and is deleted if its policy says so. The group goes when the content is
- * settled, and its snapshots last, which nobody can delete one by one.
+ * Deletes a group as a whole. It waits while a claim is being restored from one of its snapshots. Then its content is
+ * marked for deletion by the driver, and is deleted if its policy says so. The group is removed once the content is
+ * settled, and its member snapshots, which cannot be deleted individually, go last.
  */
 export class GroupDeletion {
   readonly #deps: GroupDeletionDeps;
@@ -62,7 +62,7 @@ export class GroupDeletion {
       await writer.dropFinalizers(volumeGroupSnapshots, group, [groupFinalizer], signal);
   }
 
-  /** Lets a deleted snapshot of a group go once the group is gone. */
+  /** Releases a deleted member snapshot once its group is gone. */
   async syncMember(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<void> {
     const { groups, writer } = this.#deps;
     const { metadata } = snapshot;
@@ -94,7 +94,7 @@ export class GroupDeletion {
       await client.delete(volumeGroupSnapshotContents, key, { preconditions: { uid: metadata.uid } });
   }
 
-  /** Asks the server for a content that the cache does not have: it may have been made a moment ago. */
+  /** Falls back to the API server, because the content may be too new for the cache. */
   async #contentOf(group: VolumeGroupSnapshot, signal: AbortSignal): Promise<VolumeGroupSnapshotContent | undefined> {
     const { context, contents } = this.#deps;
     const name = group.status?.boundVolumeGroupSnapshotContentName ?? groupContentNameOf(group);

@@ -34,7 +34,7 @@ export class GroupMembers {
     this.#deps = deps;
   }
 
-  /** Makes what is missing. Returns whether all is there, or the driver has not reported any snapshot yet. */
+  /** Creates missing objects. Returns true if all exist, or the driver has not reported any snapshot yet. */
   async make(group: VolumeGroupSnapshot, content: VolumeGroupSnapshotContent, signal: AbortSignal): Promise<boolean> {
     const { volumeGroupSnapshotHandle: handle, volumeSnapshotInfoList: list = [] } = content.status ?? {};
     if (handle === undefined) return true;
@@ -80,7 +80,7 @@ export class GroupMembers {
       .find(({ spec: { csi } }) => csi?.driver === driver && csi.volumeHandle === volumeHandle);
   }
 
-  /** Makes snapshots that the user bound to contents of this group, one by one, belong to it. */
+  /** Adopts snapshots that the user bound individually to contents of this group. */
   async adopt(
     group: VolumeGroupSnapshot,
     { spec, status }: VolumeGroupSnapshotContent,

@@ -3,7 +3,7 @@ import type { ObjectReference } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type { SnapshotError } from './types.ts';
 
-/** The API of snapshots of several volumes at one moment, groupsnapshot.storage.k8s.io/v1. kubeadm installs its definitions. */
+/** The volume group snapshot API, groupsnapshot.storage.k8s.io/v1. kubeadm installs its CRDs. */
 
 export interface VolumeGroupSnapshotStatus {
   readonly boundVolumeGroupSnapshotContentName?: string;
@@ -14,7 +14,7 @@ export interface VolumeGroupSnapshotStatus {
 
 export interface VolumeGroupSnapshot extends ApiObject {
   readonly spec: {
-    /** One of both. */
+    /** Exactly one is set. */
     readonly source: { readonly selector?: LabelSelector; readonly volumeGroupSnapshotContentName?: string };
     readonly volumeGroupSnapshotClassName?: string;
   };
@@ -25,7 +25,7 @@ export interface VolumeGroupSnapshot extends ApiObject {
 export interface SnapshotInfo {
   readonly volumeHandle?: string;
   readonly snapshotHandle?: string;
-  /** Nanoseconds since 1970: a bigint where a number would lose digits. */
+  /** Nanoseconds since the Unix epoch, as a bigint if a number would lose precision. */
   readonly creationTime?: number | bigint;
   readonly restoreSize?: number | bigint;
   readonly readyToUse?: boolean;
@@ -34,7 +34,7 @@ export interface SnapshotInfo {
 export interface VolumeGroupSnapshotContent extends ApiObject {
   readonly spec: {
     readonly volumeGroupSnapshotRef: ObjectReference;
-    /** The volumes of which snapshots are wanted, or a group of snapshots that is there already. */
+    /** The volumes to snapshot, or a pre-provisioned group snapshot. */
     readonly source: {
       readonly volumeHandles?: readonly string[];
       readonly groupSnapshotHandles?: {
@@ -81,17 +81,17 @@ export const volumeGroupSnapshotClasses = row<VolumeGroupSnapshotClass>(
 
 const domain = 'groupsnapshot.storage.kubernetes.io';
 
-/** On a content until the driver's part has removed the snapshots, or left them alone. */
+/** On a content until the sidecar has deleted or retained the snapshots. */
 export const groupContentFinalizer = `${domain}/volumegroupsnapshotcontent-bound-protection`;
 /** On a group until its content is gone, or stays without it. */
 export const groupFinalizer = `${domain}/volumegroupsnapshot-bound-protection`;
 
-/** Tells the driver's part that the snapshots of a content that is being deleted may go. */
+/** Tells the sidecar that it may delete the snapshots of a terminating content. */
 export const groupBeingDeleted = `${domain}/volumegroupsnapshot-being-deleted`;
 export const defaultGroupClass = `${domain}/is-default-class`;
 export const groupSecretName = `${domain}/deletion-secret-name`;
 export const groupSecretNamespace = `${domain}/deletion-secret-namespace`;
-/** On the content of one snapshot of a group: the driver's part must not take it again. */
+/** On the content of a group member, so that the sidecar does not take it again. */
 export const groupHandle = `${groupSnapshotGroup}/volumeGroupSnapshotHandle`;
 
 /** The name of the content that is made for a group. */

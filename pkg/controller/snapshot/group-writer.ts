@@ -19,7 +19,7 @@ export class GroupWriter {
     this.#writer = writer;
   }
 
-  /** Says in the status and in an event what is wrong; once, until something else is. */
+  /** Reports an error in the status and in an event, once per distinct error. */
   async fail(group: VolumeGroupSnapshot, reason: string, message: string, signal: AbortSignal): Promise<void> {
     if (group.status?.error?.message === message) return;
     const error = { time: formatTime(this.#context.clock.nowMs()), message };
@@ -27,7 +27,7 @@ export class GroupWriter {
     this.#writer.record(group, { type: 'Warning', reason, message });
   }
 
-  /** Brings the status of a group to that of its content. The time is kept once it is known. */
+  /** Copies the content's status to the group. The creation time is kept once it is known. */
   async follow(
     group: VolumeGroupSnapshot,
     { metadata, status = {} }: VolumeGroupSnapshotContent,

@@ -22,7 +22,7 @@ import {
   type VolumeSnapshotContent,
 } from './types.ts';
 
-/** The end of the names of a snapshot and its content: the same for a volume of a group, however often they are made. */
+/** The name suffix of a member snapshot and its content. It is deterministic for a volume of a group. */
 const suffixOf = ({ metadata }: VolumeGroupSnapshot, { volumeHandle = '' }: SnapshotInfo): string =>
   sha256(`${metadata.uid ?? ''}${volumeHandle}`).toString('hex');
 

@@ -6,16 +6,16 @@ import type { ControllerContext } from '../contracts.ts';
 import { snapshotGroup } from './types.ts';
 
 /**
- * Informers of the API of snapshots, which is not there until its definitions are installed. They run while it is
- * served, so that a cluster without it is not asked for it again and again.
+ * Informers for the snapshot API, which exists only once its CRDs are installed. They run only while it is served, so
+ * that a cluster without it is not polled.
  */
 export class ServedInformers implements Runnable {
   readonly name = 'informers of volume snapshots';
   readonly informers: InformerSet;
   #isServed = false;
-  /** Called when the definition appears or goes. */
+  /** Called when the CRD is added or removed. */
   #changed: () => void = () => undefined;
-  /** The definition is the last one of its API to be installed, both here and by the manifests that storage drivers refer to. */
+  /** This CRD is the last of its API to be installed, both here and in the manifests that storage drivers refer to. */
   constructor(context: ControllerContext, definition = `volumesnapshots.${snapshotGroup}`) {
     this.informers = new InformerSet(context.reader, context);
     const fieldSelector = `metadata.name=${definition}`;
@@ -34,7 +34,7 @@ export class ServedInformers implements Runnable {
       }
       const link = linkSignal(signal);
       this.#changed = () => {
-        if (!this.#isServed) link.abort(new Error('volume snapshots are not served any more'));
+        if (!this.#isServed) link.abort(new Error('the volume snapshot API is no longer served'));
       };
       await runServices([this.informers], link.signal).finally(() => link.unlink());
     }

@@ -23,7 +23,7 @@ const contentIn = (rig: ControllerRig, name = 'snapcontent-first'): VolumeSnapsh
   rig.server.get(volumeSnapshotContents, name);
 const isReady = (rig: ControllerRig): boolean => snapshotIn(rig)?.status?.readyToUse === true;
 
-/** Takes the part of another driver's csi-snapshotter. */
+/** Acts as another driver's csi-snapshotter. */
 function say(rig: ControllerRig, status: VolumeSnapshotContent['status']): void {
   rig.server.change(volumeSnapshotContents, 'snapcontent-first', (content) => ({
     ...content,
@@ -70,7 +70,7 @@ test('a snapshot of a claim on the default storage is taken, protected and remov
   });
 });
 
-test("another driver's sidecar gets a content, and what it says reaches the snapshot", async () => {
+test("another driver's sidecar gets a content, and its status is copied to the snapshot", async () => {
   await withSnapshots(async (rig) => {
     seedBoundClaim(rig, 'disk', { csi: { driver: 'disks.example.com', volumeHandle: 'vol-7' } });
     seedSnapshotClass(rig, 'disks', {
@@ -119,7 +119,7 @@ test("another driver's sidecar gets a content, and what it says reaches the snap
   });
 });
 
-test('a snapshot that the driver has already is bound by its handle', async () => {
+test('a pre-provisioned snapshot is bound by its handle', async () => {
   await withSnapshots(async (rig) => {
     const seed = (name: string, source: object, snapshot: string): void => {
       rig.server.seed(volumeSnapshotContents, {
@@ -159,7 +159,7 @@ test('a snapshot that the driver has already is bound by its handle', async () =
 test.each([
   ['has an empty uid', ''],
   ['is bound already', 'first'],
-])('a content that somebody made and that %s gets the class of its snapshot', async (_, uid) => {
+])('a user-created content that %s gets the class of its snapshot', async (_, uid) => {
   await withSnapshots(async (rig) => {
     rig.server.seed(volumeSnapshotContents, {
       apiVersion: 'snapshot.storage.k8s.io/v1',
@@ -193,7 +193,7 @@ test.each([
   ['waiting', {}, 'the PVC waiting is not yet bound to a PV, will not attempt to take a snapshot'],
   ['path', {}, 'snapshotting non-CSI volumes is not supported, snapshot:ns/first'],
   ['disk', {}, 'cannot find default snapshot class'],
-])('a snapshot of the claim "%s" with %j says what is wrong', async (claim, more, message) => {
+])('a snapshot of the claim "%s" with %j reports the error', async (claim, more, message) => {
   await withSnapshots(async (rig) => {
     seedBoundClaim(rig, 'full');
     seedBoundClaim(rig, 'path', { hostPath: { path: '/x' } });
@@ -229,7 +229,7 @@ test('a snapshot whose content is gone is not taken again: it would have later d
   });
 });
 
-test('a snapshot whose content somebody deleted too early is still taken, and both go with the snapshot', async () => {
+test('a snapshot whose content was deleted too early is still taken, and both are removed with the snapshot', async () => {
   await withSnapshots(async (rig) => {
     seedBoundClaim(rig, 'full');
     seedSnapshot(rig, 'first', ofClaim('full'));

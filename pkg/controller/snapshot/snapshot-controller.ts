@@ -39,9 +39,9 @@ const claimOf = ({ metadata, spec }: VolumeSnapshot): string | undefined =>
     : `${metadata.namespace ?? ''}/${spec.source.persistentVolumeClaimName}`;
 
 /**
- * The part of volume snapshots that no driver has to do: chooses the class, makes the content of a snapshot, binds both,
- * copies what the driver reports about the content, and protects what is in use. Each sync makes the next write that is
- * missing; the event of that write brings the next sync.
+ * The driver-independent part of volume snapshots: chooses the class, creates the content, binds the two, copies the
+ * content's status, and protects objects in use. Each sync makes the next missing write, whose event triggers the next
+ * sync.
  */
 class SnapshotBinder {
   readonly #context: ControllerContext;
@@ -111,7 +111,7 @@ class SnapshotBinder {
     else await this.#writer.follow(snapshot, content, signal);
   }
 
-  /** Binds a content that the user made for a snapshot that the driver has already. */
+  /** Binds a pre-provisioned content. */
   async #bindToNamed(snapshot: VolumeSnapshot, name: string, signal: AbortSignal): Promise<void> {
     const content = this.#contents.get(name);
     const { uid } = snapshot.metadata;
@@ -147,7 +147,7 @@ class SnapshotBinder {
     await this.#writer.fail(snapshot, 'SnapshotContentMisbound', message, signal);
   }
 
-  /** Asks the driver for a snapshot of a claim, by a content. */
+  /** Creates a content that requests a snapshot of a claim from the driver. */
   async #take(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<void> {
     const name = contentNameOf(snapshot);
     const content = this.#contents.get(name);
@@ -156,12 +156,12 @@ class SnapshotBinder {
       else await this.#misbound(snapshot, name, signal);
       return;
     }
-    // Another one would have the data of another time under the same name.
+    // Never retake it, because it would have later data under the same name.
     if (snapshot.status?.creationTime !== undefined) {
       await this.#checkBinding(snapshot, undefined, signal);
       return;
     }
-    // The part for groups makes the content.
+    // The group controller creates the content.
     if (groupOf(snapshot) !== undefined) return;
     const className = snapshot.spec.volumeSnapshotClassName;
     if (className === undefined) {
@@ -224,7 +224,7 @@ class SnapshotBinder {
     await this.#context.client.patch(volumeSnapshots, { namespace, name }, { type: 'merge', body }, { signal });
   }
 
-  /** Keeps the claim until its snapshot is ready. Returns whether that is so: a claim that is being deleted cannot be kept. */
+  /** Protects the claim until its snapshot is ready. Returns false if the claim is already being deleted. */
   async #protectClaim(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<boolean> {
     const claim = this.#claims.get(claimOf(snapshot) ?? '');
     if (claim === undefined) return false;
@@ -239,7 +239,7 @@ class SnapshotBinder {
     return false;
   }
 
-  /** Lets a claim go when none of its snapshots waits for the driver. */
+  /** Releases a claim when none of its snapshots is pending. */
   async syncClaim(key: string, signal: AbortSignal): Promise<void> {
     const claim = this.#claims.get(key);
     if (claim?.metadata.finalizers?.includes(sourceClaimFinalizer) !== true) return;

@@ -30,7 +30,7 @@ export const contentNameOf = (snapshot: VolumeSnapshot): string =>
     ? `snapcontent-${snapshot.metadata.uid ?? ''}`
     : (snapshot.metadata.name ?? '').replace(/^snapshot-/, 'snapcontent-');
 
-/** Returns the snapshot that the claim is to start with. */
+/** Returns the snapshot that the claim is restored from. */
 export function restoredSnapshot({ metadata, spec }: PersistentVolumeClaim): string | undefined {
   const source = spec.dataSource ?? spec.dataSourceRef;
   return source?.kind === 'VolumeSnapshot' && source.apiGroup === snapshotGroup
@@ -39,8 +39,8 @@ export function restoredSnapshot({ metadata, spec }: PersistentVolumeClaim): str
 }
 
 /**
- * Ends a snapshot in an order that loses nothing: it stays while a claim waits for its data; then its content is marked
- * that the driver's snapshot may go, and is deleted if its policy says so; the snapshot goes last.
+ * Deletes a snapshot in a safe order. It waits while a claim is being restored from it. Then its content is marked for
+ * deletion by the driver, and is deleted if its policy says so. The snapshot is removed last.
  */
 export class SnapshotDeletion {
   readonly #deps: SnapshotDeletionDeps;
@@ -82,7 +82,7 @@ export class SnapshotDeletion {
     );
   }
 
-  /** Asks the server for a content that the cache does not have: it may have been made a moment ago. */
+  /** Falls back to the API server, because the content may be too new for the cache. */
   async #contentOf(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<VolumeSnapshotContent | undefined> {
     const { context, contents } = this.#deps;
     const isOfClaim = snapshot.spec.source.persistentVolumeClaimName !== undefined;

@@ -4,7 +4,7 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { type FolderSource, sizeOf, SourceError } from '../volume/folder-sources.ts';
 import { pointsTo, snapshotGroup, volumeSnapshotContents, volumeSnapshots } from './types.ts';
 
-/** Finds the folder that was copied for a VolumeSnapshot, for claims that start with it. */
+/** Finds the directory of a VolumeSnapshot, for claims that are restored from it. */
 export const snapshotFolders: FolderSource = {
   group: snapshotGroup,
   kind: 'VolumeSnapshot',
@@ -20,7 +20,7 @@ export const snapshotFolders: FolderSource = {
       throw new SourceError(`snapshotContent ${contentName} for snapshot ${name} is not bound to it`);
     if (content.spec.driver !== folderProvisioner)
       throw new SourceError(
-        `snapshotContent ${contentName} for snapshot ${name} is of the driver ${content.spec.driver}`,
+        `snapshotContent ${contentName} for snapshot ${name} belongs to the driver ${content.spec.driver}`,
       );
     if (snapshot.status?.readyToUse !== true) throw new SourceError(`snapshot ${name} is not Ready`);
     const place = parseSnapshotHandle(content.status?.snapshotHandle ?? '');

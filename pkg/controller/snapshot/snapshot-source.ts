@@ -4,7 +4,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/ty
 import type { VolumeSnapshot } from './types.ts';
 import { SnapshotInputError } from './snapshot-input-error.ts';
 
-/** The volume of which a snapshot is wanted, as its driver knows it. */
+/** The source volume of a snapshot, with its driver and handle. */
 export interface SnapshotSource {
   readonly volume: PersistentVolume;
   readonly driver: string;

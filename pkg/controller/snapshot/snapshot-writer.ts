@@ -28,7 +28,7 @@ export class SnapshotWriter {
     this.#events.record(object, text);
   }
 
-  /** Says in the status and in an event what is wrong; once, until something else is. */
+  /** Reports an error in the status and in an event, once per distinct error. */
   async fail(snapshot: VolumeSnapshot, reason: string, message: string, signal: AbortSignal): Promise<void> {
     if (snapshot.status?.error?.message === message) return;
     const error = { time: formatTime(this.#context.clock.nowMs()), message };
@@ -36,7 +36,7 @@ export class SnapshotWriter {
     this.record(snapshot, { type: 'Warning', reason, message });
   }
 
-  /** Brings the status of a snapshot to that of its content. */
+  /** Copies the content's status to the snapshot. */
   async follow(snapshot: VolumeSnapshot, content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
     const [before, status] = [snapshot.status, followContent(snapshot.status, content, groupOf(snapshot)?.name)];
     if (before !== undefined && equalStatus(before, status)) return;

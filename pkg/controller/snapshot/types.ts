@@ -2,7 +2,7 @@ import type { ApiObject, Resource } from '../../client/resource.ts';
 import type { ObjectReference } from '../../generated/types/core-v1.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 
-/** The API of volume snapshots, snapshot.storage.k8s.io/v1. kubeadm installs its definitions. */
+/** The volume snapshot API, snapshot.storage.k8s.io/v1. kubeadm installs its CRDs. */
 
 export interface SnapshotError {
   readonly time?: string;
@@ -21,7 +21,7 @@ export interface VolumeSnapshotStatus {
 
 export interface VolumeSnapshot extends ApiObject {
   readonly spec: {
-    /** One of both. */
+    /** Exactly one is set. */
     readonly source: {
       readonly persistentVolumeClaimName?: string;
       readonly volumeSnapshotContentName?: string;
@@ -31,10 +31,10 @@ export interface VolumeSnapshot extends ApiObject {
   readonly status?: VolumeSnapshotStatus;
 }
 
-/** What the driver's part reports about its snapshot. */
+/** The status that the csi-snapshotter sidecar reports. */
 export interface SnapshotContentStatus {
   readonly snapshotHandle?: string;
-  /** Nanoseconds since 1970: a bigint where a number would lose digits. */
+  /** Nanoseconds since the Unix epoch, as a bigint if a number would lose precision. */
   readonly creationTime?: number | bigint;
   readonly restoreSize?: number | bigint;
   readonly readyToUse?: boolean;
@@ -45,7 +45,7 @@ export interface SnapshotContentStatus {
 export interface VolumeSnapshotContent extends ApiObject {
   readonly spec: {
     readonly volumeSnapshotRef: ObjectReference;
-    /** The volume of which a snapshot is wanted, or a snapshot that is there already. */
+    /** The volume to snapshot, or a pre-provisioned snapshot. */
     readonly source: { readonly volumeHandle?: string; readonly snapshotHandle?: string };
     readonly driver: string;
     readonly deletionPolicy: 'Delete' | 'Retain';
@@ -77,7 +77,7 @@ export const volumeSnapshotClasses = row<VolumeSnapshotClass>('volumesnapshotcla
 
 const domain = 'snapshot.storage.kubernetes.io';
 
-/** On a content until the driver's part has removed the snapshot, or left it alone. */
+/** On a content until the sidecar has deleted or retained the snapshot. */
 export const contentFinalizer = `${domain}/volumesnapshotcontent-bound-protection`;
 /** On a snapshot whose content will be deleted with it. */
 export const boundFinalizer = `${domain}/volumesnapshot-bound-protection`;
@@ -88,7 +88,7 @@ export const inGroupFinalizer = `${domain}/volumesnapshot-in-group-protection`;
 /** On a claim of which a snapshot is being taken. */
 export const sourceClaimFinalizer = `${domain}/pvc-as-source-protection`;
 
-/** Tells the driver's part that the snapshot of a content that is being deleted may go. */
+/** Tells the sidecar that it may delete the snapshot of a terminating content. */
 export const beingDeleted = `${domain}/volumesnapshot-being-deleted`;
 export const defaultClassAnnotation = `${domain}/is-default-class`;
 export const deletionSecretName = `${domain}/deletion-secret-name`;

@@ -60,7 +60,7 @@ class StatefulSetController implements Runnable {
       expectations: this.#expectations,
       selectorOf: ({ spec }) => requirementsOfSelector(spec.selector) ?? [],
     });
-    // A set that was made anew needs the names that its predecessor's pods and revisions had.
+    // A recreated set needs the names that its predecessor's pods and revisions had.
     this.#pods.onChange(({ kind, object }) => {
       if (kind !== 'deleted' || ownerKey(this.#sets, object) !== undefined) return;
       for (const set of this.#sets.list(object.metadata.namespace))

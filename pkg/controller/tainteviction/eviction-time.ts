@@ -4,9 +4,9 @@ import { findToleration, findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Pod, Taint, Toleration } from '../../generated/types/core-v1.ts';
 
 /**
- * Returns when a pod must be evicted from a node with these taints, possibly in the past; undefined for never.
- * `waitingMs` is the eviction that the pod awaits already. It stands while all taints are tolerated at least for some
- * time: a node that is first not ready and then unreachable does not give its pods their seconds twice.
+ * Returns when a pod must be evicted from a node with these taints, possibly in the past, or undefined for never.
+ * `waitingMs` is an eviction that is already scheduled. It is kept while all taints are tolerated for some time, so
+ * that a node going from not ready to unreachable does not restart the toleration period.
  */
 export function evictionMs(
   pod: Pod,
@@ -24,7 +24,7 @@ export function evictionMs(
   return findUntoleratedTaint(taints, tolerations, ['NoExecute']) === undefined ? waitingMs : untilMs;
 }
 
-/** A pod that came to its node after the taint has its seconds, too. */
+/** A pod that arrived after the taint also gets its full toleration period. */
 function arrivalMs(pod: Pod): number {
   return parseTime(podCondition(pod, 'PodScheduled')?.lastTransitionTime ?? pod.metadata.creationTimestamp) ?? 0;
 }

@@ -22,7 +22,7 @@ export interface EvictionResult extends ReconcileResult {
   readonly evicted: boolean;
 }
 
-/** Pods with a taint that ends their stay: since when they have it, when they go, and which of them are deleted. */
+/** Tracks pods with an evicting taint: when it was first seen, when they are due, and which have been deleted. */
 export class PodEvictions {
   readonly #context: ControllerContext;
   readonly #events: EventRecorder;
@@ -42,7 +42,7 @@ export class PodEvictions {
     return this.#waiting.get(uid)?.sinceMs ?? this.#context.clock.nowMs();
   }
 
-  /** Returns when the pod goes; undefined when it awaits no eviction. */
+  /** Returns the pod's eviction time, or undefined if none is scheduled. */
   dueMs({ metadata: { uid = '' } }: Pod): number | undefined {
     return this.#waiting.get(uid)?.dueMs;
   }

@@ -32,7 +32,7 @@ import { type ControllerRig, withRig } from './rig.ts';
 /** When a node of the rig reports that its copies were made. */
 export const copiedAtMs = 1_700_000_000_000;
 
-/** Answers as the kubelets do, without any folder. A copy of `pvc-full` fails. */
+/** Responds as kubelets do, without touching any directory. A copy of `pvc-full` fails. */
 const kubelets: ControllerFactory = ({ informers, client }) => {
   informers.informer(nodes).onChange(({ object, kind }) => {
     if (kind === 'deleted') return;
@@ -66,7 +66,7 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
   };
 };
 
-/** Seeds a claim that is bound to the volume `pvc-UID`, a folder on w1 unless `volumeSpec` says something else. */
+/** Seeds a claim that is bound to the volume `pvc-UID`, a directory on w1 unless `volumeSpec` overrides it. */
 export function seedBoundClaim(rig: ControllerRig, name: string, volumeSpec?: object, size = '1Gi'): void {
   const [volume, claimRef] = [`pvc-${name}`, { kind: 'PersistentVolumeClaim', namespace: 'ns', name, uid: name }];
   const affinity = { key: 'kubernetes.io/hostname', operator: 'In', values: ['w1'] };
@@ -114,7 +114,7 @@ export function seedSnapshotClass(rig: ControllerRig, name: string, more: object
   });
 }
 
-/** Seeds a definition as it is once its kind is served. */
+/** Seeds an established CRD. */
 export function seedDefinition(rig: ControllerRig, name: string): void {
   rig.server.seed(customResourceDefinitions, {
     apiVersion: 'apiextensions.k8s.io/v1',

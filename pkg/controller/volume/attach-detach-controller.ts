@@ -24,8 +24,8 @@ const handleIndex = 'attach-detach: driver and handle';
 const expectedMs = 30_000;
 
 /**
- * Asks storage drivers, by VolumeAttachments, to attach volumes to the nodes of the pods that use them. The driver's own
- * external-attacher does it; the kubelet waits for it.
+ * Creates VolumeAttachments for the nodes of the pods that use a volume. The driver's external-attacher attaches it,
+ * and the kubelet waits for that.
  */
 class AttachDetach {
   readonly #context: ControllerContext;
@@ -176,7 +176,7 @@ class AttachDetach {
     );
   }
 
-  /** Says to the pods how attaching went, when that changed. */
+  /** Records attach events on the pods when the result changes. */
   #report(now: VolumeAttachment, before: VolumeAttachment | undefined): void {
     const volume = this.#volumes.get(now.spec.source.persistentVolumeName ?? '');
     if (volume === undefined) return;

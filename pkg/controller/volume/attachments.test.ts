@@ -130,7 +130,7 @@ test('a driver whose volumes need no attaching gets no attachments', async () =>
   });
 });
 
-test('what was attached before its driver said that nothing need be is detached once the pod runs', async () => {
+test('a volume attached before its driver set attachRequired to false is detached once the pod runs', async () => {
   await withRig([attachDetachController], async (rig) => {
     rig.server.seed(nodes, node('w1', ready));
     rig.server.seed(persistentVolumes, volume);

@@ -69,8 +69,8 @@ export function planAttachments(inputs: AttachmentInputs): AttachmentPlan {
 }
 
 /**
- * Returns the attachments that a driver can do without which needs none. They are older than its CSIDriver: a pod that
- * is starting may have begun with one.
+ * Returns the unneeded attachments of a driver that requires none. They predate its CSIDriver, and a starting pod may
+ * still depend on one.
  */
 export function superfluousAttachments(
   pods: readonly Pod[],

@@ -32,7 +32,7 @@ const provisionerAnnotations = [
   'volume.kubernetes.io/storage-provisioner',
 ];
 
-/** Whether nobody needs the volume when its claim has another one. */
+/** Whether the volume is unneeded once its claim is bound to another one. */
 const wasMadeForClaim = ({ metadata, spec }: PersistentVolume): boolean =>
   metadata.annotations?.[provisionedBy] !== undefined && spec.persistentVolumeReclaimPolicy === 'Delete';
 
@@ -245,8 +245,8 @@ class Binder {
   }
 
   /**
-   * Returns the very claim that a volume belongs to. If the cache has none, or another one of this name, the server is
-   * asked: the claim may be new, and a wrong answer could cost data.
+   * Returns the exact claim that a volume is bound to. If the cache has none, or another one with this name, the API
+   * server is queried, because the claim may be new and a wrong result could lose data.
    */
   async #claimOf(
     { namespace = '', name = '', uid }: ObjectReference,
@@ -261,8 +261,8 @@ class Binder {
   }
 
   /**
-   * Handles a volume whose claim was deleted, or has another volume. Only an external provisioner can delete a volume, and does so when the
-   * phase is Released: those that it made, and those of its driver that somebody else wrote.
+   * Handles a volume whose claim was deleted or is bound elsewhere. Only an external provisioner can delete a volume,
+   * and does so when the phase is Released, for volumes that it created and for other volumes of its driver.
    */
   async #reclaim(volume: PersistentVolume, signal: AbortSignal): Promise<void> {
     const policy = volume.spec.persistentVolumeReclaimPolicy ?? 'Retain';

@@ -8,9 +8,7 @@ import { ControllerLoop } from '../loop.ts';
 
 const sizeOf = ({ spec }: PersistentVolumeClaim): string => String(spec.resources?.requests?.['storage'] ?? '0');
 
-/**
- * Records on a claim that has grown which program has to expand its volume: the external-resizer of its storage driver.
- */
+/** Annotates a resized claim with the external-resizer that must expand its volume. */
 export const expanderController: ControllerFactory = (context) => {
   const claims = context.informers.informer(persistentVolumeClaims);
   const volumes = context.informers.informer(persistentVolumes);

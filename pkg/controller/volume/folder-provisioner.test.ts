@@ -48,7 +48,7 @@ const isBound = (rig: ControllerRig): boolean =>
   rig.server.get(persistentVolumeClaims, 'ns/data')?.status.phase === 'Bound' &&
   rig.server.get(persistentVolumes, name)?.status.phase === 'Bound';
 
-test('a claim gets a folder on the node of its first pod, grows, and has it removed by that node', async () => {
+test('a claim gets a directory on the node of its first pod, is expanded, and is removed by that node', async () => {
   await withRig(controllers, async (rig) => {
     seed(rig);
     await rig.until('bound', () => isBound(rig));
@@ -85,7 +85,7 @@ test('a claim gets a folder on the node of its first pod, grows, and has it remo
   });
 });
 
-test('the volume of a node that is gone is deleted without asking', async () => {
+test('the volume of a deleted node is deleted without a request to the kubelet', async () => {
   await withRig(controllers, async (rig) => {
     seed(rig);
     await rig.until('bound', () => isBound(rig));
@@ -121,7 +121,7 @@ test.each([
   [{ volumeMode: 'Block' }, {}, 'volumeMode Block is not supported'],
   [{}, { parameters: { path: '/x' } }, 'unknown parameter "path"'],
   [{}, { volumeBindingMode: 'Immediate' }, 'needs volumeBindingMode: WaitForFirstConsumer'],
-])('a claim with %j of a class with %j says what is wrong', async (spec, storageClass, message) => {
+])('a claim with %j of a class with %j reports the error', async (spec, storageClass, message) => {
   await withRig(controllers, async (rig) => {
     seed(rig, spec, storageClass);
     await rig.until('the event', () => rig.events().some((event) => event.includes(message)));

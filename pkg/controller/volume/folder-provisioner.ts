@@ -22,13 +22,13 @@ import { cloneOf, dataSourceOf, type FolderSource, FolderSources } from './folde
 import { unsupportedClaimReason, folderVolume, volumeHostname } from './folder-volume.ts';
 
 /**
- * Makes, expands and deletes the volumes of classes with the provisioner `coxswain.local/folder`. The kubelet of the
- * volume's node is asked to remove the folder by an annotation on its Node, which it watches anyway:
+ * Creates, expands and deletes volumes for the provisioner `coxswain.local/folder`. It asks the kubelet to remove a
+ * volume's directory through an annotation on its Node, which the kubelet watches anyway:
  *
  *   remove.coxswain.local/VOLUME: requested ──kubelet──> done ──> the volume is deleted, then the annotation
  *
- * A claim that starts with the data of a snapshot or of another claim gets its volume on the node of that data, once the
- * copy is complete; the scheduler follows the volume.
+ * A claim restored from a snapshot or another claim gets its volume on the node of that data once the copy is complete.
+ * The scheduler follows the volume.
  */
 class FolderProvisioner {
   readonly #context: ControllerContext;
@@ -70,7 +70,7 @@ class FolderProvisioner {
     if (this.#volumes.get(folderVolumeName(claim)) !== undefined) return;
     const rejection = isDelayed
       ? unsupportedClaimReason(claim, storageClass)
-      : 'the class needs volumeBindingMode: WaitForFirstConsumer, because a folder is on the node of its first pod';
+      : 'the class requires volumeBindingMode: WaitForFirstConsumer, because the volume is a directory on the node of its first pod';
     if (rejection !== undefined) this.#reject(claim, rejection);
     else if (hasSource) await this.#restore(claim, storageClass, signal);
     else {
@@ -91,7 +91,7 @@ class FolderProvisioner {
     });
   }
 
-  /** Has the data copied, then makes the volume. Throws while the source is not ready, so that it is looked at again. */
+  /** Requests the copy, then creates the volume. Throws while the source is not ready, so that the claim is retried. */
   async #restore(claim: PersistentVolumeClaim, storageClass: StorageClass, signal: AbortSignal): Promise<void> {
     const name = folderVolumeName(claim);
     const [requested] = this.#requests.nodesWith(name);
@@ -143,7 +143,7 @@ class FolderProvisioner {
     await this.#context.client.update(persistentVolumeClaims, { ...claim, metadata }, { signal });
   }
 
-  /** A folder has no size of its own: expansion changes only the objects. */
+  /** A directory has no size limit, so expansion changes only the API objects. */
   async #expand(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const volume = this.#volumes.get(claim.spec.volumeName ?? '');
     const storage = claim.spec.resources?.requests?.['storage'];
@@ -168,7 +168,7 @@ class FolderProvisioner {
     });
   }
 
-  /** Has the folder of a volume removed that nobody needs any more, then deletes the volume. */
+  /** Requests the removal of a released volume's directory, then deletes the volume. */
   async syncVolume(name: string, signal: AbortSignal): Promise<void> {
     const volume = this.#volumes.get(name);
     if (volume === undefined) {
@@ -176,7 +176,7 @@ class FolderProvisioner {
       return;
     }
     if (!isFolderVolume(volume)) return;
-    // What a restored claim asked for has become its volume.
+    // The copy that a restored claim requested is now its volume.
     for (const node of this.#requests.nodesWith(name))
       if (workOn(node, name).copy !== undefined) await this.#requests.clear(node, name, signal);
     const isUnused = volume.status.phase === 'Released' || volume.status.phase === 'Failed';
@@ -189,18 +189,18 @@ class FolderProvisioner {
     if (!isUnused && !(isDeleted && volume.status.phase !== 'Bound')) return;
     const node = this.#requests.nodeOf(volumeHostname(volume));
     const removal = node === undefined ? undefined : workOn(node, name).removal;
-    // Without a node there is no folder.
+    // A deleted node has taken the directory with it.
     if (node === undefined || removal?.kind === 'done') await this.#delete(volume, signal);
     else if (removal === undefined) await this.#requests.remove(node, name, signal);
     else if (removal.kind === 'failed')
       this.#events.record(volume, {
         type: 'Warning',
         reason: 'VolumeFailedDelete',
-        message: `${removal.message} (on node ${node.metadata.name ?? ''}, which tries again)`,
+        message: `${removal.message} (on node ${node.metadata.name ?? ''}; retrying)`,
       });
   }
 
-  /** Ends what nodes do for a volume that does not exist: its claim may have been deleted while the data was copied. */
+  /** Cancels node requests for a volume that does not exist. Its claim may have been deleted during the copy. */
   async #tidy(name: string, signal: AbortSignal): Promise<void> {
     const isClaimed = this.#claims.list().some((claim) => folderVolumeName(claim) === name);
     for (const node of this.#requests.nodesWith(name)) {
@@ -211,7 +211,7 @@ class FolderProvisioner {
     }
   }
 
-  /** Asks the server: the cache may not have a new volume yet, and its folder holds data. */
+  /** Queries the API server, because a new volume may be missing from the cache while its directory holds data. */
   async #exists(name: string, signal: AbortSignal): Promise<boolean> {
     return (await readOrUndefined(this.#context.client.get(persistentVolumes, { name }, { signal }))) !== undefined;
   }
@@ -250,14 +250,14 @@ class FolderProvisioner {
       for (const claim of this.#claims.list()) if (folderVolumeName(claim) === folder) claimQueue(keyOf(claim));
     });
     this.#nodes.onChange(({ kind }) => {
-      // Volumes that wait for the removal of their folder, which is gone with the node.
+      // Requeue volumes that wait for the removal of a directory on the deleted node.
       if (kind === 'deleted')
         for (const volume of this.#volumes.list()) if (isFolderVolume(volume)) volumeQueue(volume.metadata.name ?? '');
     });
   }
 }
 
-/** `sources`: what claims can start with, besides other claims. */
+/** `sources` are the supported data sources other than claims. */
 export const folderProvisionerController =
   (sources: readonly FolderSource[]): ControllerFactory =>
   (context) => {

@@ -6,13 +6,13 @@ import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { hostnameLabel } from './folder-volume.ts';
 
-/** What a node is asked to do with one folder, and what it answered. */
+/** The pending or finished requests for one directory on a node. */
 export interface FolderWork {
   readonly copy: FolderCopy | undefined;
   readonly removal: Removal | undefined;
 }
 
-/** Asks the kubelets to copy and remove folders, by annotations of their Nodes. */
+/** Requests directory copies and removals from kubelets through Node annotations. */
 export class FolderRequests {
   readonly #client: ApiClient;
   readonly #nodes: Informer<Node>;
@@ -25,7 +25,7 @@ export class FolderRequests {
     return this.#nodes.list().find(({ metadata }) => metadata.labels?.[hostnameLabel] === hostname);
   }
 
-  /** Returns the nodes that were asked for anything about the folder. */
+  /** Returns the nodes that have any request for the directory. */
   nodesWith(directory: string): readonly Node[] {
     return this.#nodes.list().filter((node) => {
       const { copy, removal } = workOn(node, directory);
@@ -41,7 +41,7 @@ export class FolderRequests {
     );
   }
 
-  /** Ends a copy that is being made. */
+  /** Requests a removal, which also cancels a copy in progress. */
   async remove(node: Node, directory: string, signal: AbortSignal): Promise<void> {
     await this.#annotate(
       node,
@@ -50,7 +50,7 @@ export class FolderRequests {
     );
   }
 
-  /** Forgets what was asked and answered. */
+  /** Removes the requests and their results. */
   async clear(node: Node, directory: string, signal: AbortSignal): Promise<void> {
     await this.#annotate(node, { [removalAnnotation(directory)]: null, [copyAnnotation(directory)]: null }, signal);
   }
@@ -64,7 +64,7 @@ export class FolderRequests {
     await this.#client.patch(nodes, key, { type: 'merge', body: { metadata: { annotations } } }, { signal });
   }
 
-  /** Calls `changed` with each folder about which a node was asked something or answered. */
+  /** Calls `changed` with each directory whose request or result has changed. */
   watch(changed: (directory: string) => void): void {
     this.#nodes.onChange(({ object, previous }) => {
       const [before, now] = [previous?.metadata.annotations, object.metadata.annotations];

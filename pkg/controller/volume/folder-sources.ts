@@ -21,12 +21,12 @@ export class SourceError extends Error {
   readonly code = 'DATA_SOURCE';
 }
 
-/** Returns what the claim is to start with: a snapshot or another claim of its namespace. */
+/** Returns the claim's data source: a snapshot or another claim in its namespace. */
 export function dataSourceOf({ spec }: PersistentVolumeClaim): TypedLocalObjectReference | undefined {
   return spec.dataSourceRef ?? spec.dataSource;
 }
 
-/** Returns the key of the claim whose data this one is to start with. */
+/** Returns the key of the claim that this one is cloned from. */
 export function cloneOf(claim: PersistentVolumeClaim): string | undefined {
   const source = dataSourceOf(claim);
   return source?.kind === 'PersistentVolumeClaim' && (source.apiGroup ?? '') === ''
@@ -34,11 +34,11 @@ export function cloneOf(claim: PersistentVolumeClaim): string | undefined {
     : undefined;
 }
 
-/** Objects other than claims whose data a folder can start with. */
+/** A kind of data source other than claims. */
 export interface FolderSource {
   readonly group: string;
   readonly kind: string;
-  /** Returns the folder with the data, for a claim of the object's namespace. Rejects as `FolderSources.find` does. */
+  /** Returns the directory with the data, for a claim in the object's namespace. Rejects like `FolderSources.find`. */
   find(
     claim: PersistentVolumeClaim,
     name: string,
@@ -50,7 +50,7 @@ export interface FolderSource {
 export const sizeOf = ({ spec }: PersistentVolumeClaim): bigint =>
   quantityToInteger(spec.resources?.requests?.['storage'] ?? '0');
 
-/** Finds the folder with the data that a claim starts with, and keeps a cloned claim meanwhile. */
+/** Finds the directory of a claim's data source, and protects a source claim while it is cloned. */
 export class FolderSources {
   readonly #context: ControllerContext;
   readonly #claims: Informer<PersistentVolumeClaim>;
@@ -68,7 +68,7 @@ export class FolderSources {
     this.#others = others;
   }
 
-  /** Rejects with a SourceError that names the obstacle in upstream's words. */
+  /** Rejects with a SourceError that has upstream's message. */
   async find(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<FolderPlace> {
     const { kind = '', name = '', apiGroup = '' } = dataSourceOf(claim) ?? {};
     if ((claim.spec.dataSourceRef?.namespace ?? '') !== '')
@@ -112,7 +112,7 @@ export class FolderSources {
     await this.#setFinalizers(source, [...(source.metadata.finalizers ?? []), cloneFinalizer], signal);
   }
 
-  /** Lets a claim go when no other one waits for its data. Those of other provisioners are theirs. */
+  /** Releases a source claim when no clone waits for its data. Claims of other provisioners are left alone. */
   async release(source: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const finalizers = source.metadata.finalizers ?? [];
     const volume = this.#volumes.get(source.spec.volumeName ?? '');

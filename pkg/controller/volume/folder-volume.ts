@@ -13,7 +13,7 @@ import type { StorageClass } from '../../generated/types/storage-v1.ts';
 export const hostnameLabel = 'kubernetes.io/hostname';
 const modes = ['ReadWriteOnce', 'ReadWriteOncePod'];
 
-/** Returns why a folder on one node cannot serve the claim, or undefined if it can. */
+/** Returns why a node-local directory cannot satisfy the claim, or undefined if it can. */
 export function unsupportedClaimReason(
   { spec }: PersistentVolumeClaim,
   { parameters }: StorageClass,
@@ -22,8 +22,8 @@ export function unsupportedClaimReason(
   if (parameter !== undefined) return `unknown parameter "${parameter}": ${folderProvisioner} takes none`;
   const mode = spec.accessModes?.find((each) => !modes.includes(each));
   if (mode !== undefined)
-    return `access mode ${mode} is not supported: the volume is a folder on one node; use ReadWriteOnce or ReadWriteOncePod`;
-  if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported: the volume is a folder';
+    return `access mode ${mode} is not supported: the volume is a directory on one node; use ReadWriteOnce or ReadWriteOncePod`;
+  if (spec.volumeMode === 'Block') return 'volumeMode Block is not supported: the volume is a directory';
   if (spec.selector !== undefined) return 'claim.spec.selector is not supported for dynamic provisioning';
   if (spec.volumeAttributesClassName !== undefined && spec.volumeAttributesClassName !== '')
     return `volume attributes class "${spec.volumeAttributesClassName}" is not supported`;
@@ -68,7 +68,7 @@ export function folderVolume(
   };
 }
 
-/** Returns the hostname label of the node that has the volume's folder. */
+/** Returns the hostname label of the node that has the volume's directory. */
 export function volumeHostname({ spec }: PersistentVolume): string | undefined {
   return spec.nodeAffinity?.required?.nodeSelectorTerms?.[0]?.matchExpressions?.find(({ key }) => key === hostnameLabel)
     ?.values?.[0];

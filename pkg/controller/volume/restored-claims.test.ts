@@ -90,7 +90,7 @@ test.each([
   [claim('data'), '1Mi', 'new PVC request must be greater than or equal in size'],
   [claim('full'), '2Gi', 'cp: No space left on device'],
   [{ apiGroup: 'example.com', kind: 'Backup', name: 'b' }, '2Gi', 'data source Backup "b" is not supported'],
-])('a claim with the data source %j and %s says what is wrong', async (source, size, message) => {
+])('a claim with the data source %j and %s reports the error', async (source, size, message) => {
   await withSnapshots(async (rig) => {
     seedBoundClaim(rig, 'full');
     seedBoundClaim(rig, 'disk', { csi: { driver: 'disks.example.com', volumeHandle: 'vol-7' } });
@@ -100,7 +100,7 @@ test.each([
   });
 });
 
-test('a claim that is deleted while its data is copied leaves no folder', async () => {
+test('a claim that is deleted during the copy leaves no directory', async () => {
   await withSnapshots(async (rig) => {
     seedBoundClaim(rig, 'full');
     seedClaim(rig, claim('full'));

@@ -243,7 +243,7 @@ test('the finalizer stays on a VolumeAttributesClass while a claim uses it', asy
   });
 });
 
-test('the capacity of a bound claim is left to whoever expands its file system', async () => {
+test('the capacity of a bound claim is left to the component that expands its file system', async () => {
   await withRig([volumeBinderController], async (rig) => {
     rig.server.seed(persistentVolumes, volume('v', '1Gi', {}, 'Pending'));
     rig.server.seed(persistentVolumeClaims, claim('c', '1Gi'));
@@ -301,7 +301,7 @@ test('a claim whose node was chosen does not get a volume that is out of its rea
   });
 });
 
-test('claims tell why they do not get the volume that they name, or have lost it to another', async () => {
+test('claims report why they cannot get the volume that they name, or have lost it to another', async () => {
   await withRig([volumeBinderController], async (rig) => {
     const going = volume('going', '1Gi');
     const deletionTimestamp = '2026-01-01T00:00:00Z';
@@ -324,7 +324,7 @@ test('claims tell why they do not get the volume that they name, or have lost it
   });
 });
 
-test('a claim that gets a volume with a smaller file system says so', async () => {
+test('a claim that gets a volume with a smaller file system reports that size', async () => {
   await withRig([volumeBinderController], async (rig) => {
     const grown = volume('v', '2Gi');
     const annotations = { 'volume.alpha.kubernetes.io/pre-resize-capacity': '1Gi' };

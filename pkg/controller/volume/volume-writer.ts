@@ -76,7 +76,7 @@ export class VolumeWriter {
       spec: { ...claim.spec, volumeName: volume.metadata.name },
     };
     const written = equalStatus(bound, claim) ? claim : await client.update(persistentVolumeClaims, bound, { signal });
-    // After binding, these belong to the program that changes the volume: they have its present values.
+    // After binding, these fields belong to the component that modifies the volume.
     const { volumeAttributesClassName, capacity } = volume.spec;
     // The file system on it has not grown with the volume yet: the kubelet sees by the claim that it has to.
     const storage = volume.metadata.annotations?.[sizeBeforeExpansion];

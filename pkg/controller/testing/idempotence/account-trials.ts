@@ -64,7 +64,7 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
     start: inOrder(create(serviceAccounts, 'robot'), create(secrets, 'robot-token', tokenSecret('robot'))),
     then: {
       'the account is deleted': remove(serviceAccounts, 'robot'),
-      'the account is made anew': inOrder(remove(serviceAccounts, 'robot'), create(serviceAccounts, 'robot')),
+      'the account is recreated': inOrder(remove(serviceAccounts, 'robot'), create(serviceAccounts, 'robot')),
     },
     keeps: {
       marks: mark(serviceAccounts, secrets),
@@ -85,8 +85,8 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
   'root-ca-certificate-publisher-controller': {
     start: namespace,
     then: {
-      'somebody changes it': change(configMaps, 'kube-root-ca.crt', { data: { 'ca.crt': 'another' } }),
-      'somebody deletes it': remove(configMaps, 'kube-root-ca.crt'),
+      'a user changes it': change(configMaps, 'kube-root-ca.crt', { data: { 'ca.crt': 'another' } }),
+      'a user deletes it': remove(configMaps, 'kube-root-ca.crt'),
     },
     keeps: { marks: mark(namespaces, configMaps) },
   },
@@ -96,7 +96,7 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
       create(certificateSigningRequests, 'serving', { spec: await servingRequest(), status: {} })(cluster);
     },
     then: {
-      'its node tells its addresses': change(nodes, 'w1', {
+      'its node reports its addresses': change(nodes, 'w1', {
         status: { addresses: [{ type: 'InternalIP', address: '192.0.2.7' }] },
       }),
     },
@@ -123,7 +123,7 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
       }),
       part('reader', 'get'),
     ),
-    then: { 'a part comes': part('writer', 'update') },
+    then: { 'a matching role is added': part('writer', 'update') },
     keeps: { marks: mark(clusterRoles) },
   },
   'validatingadmissionpolicy-status-controller': {
@@ -149,7 +149,7 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
       create(configMaps, 'cluster-info', { metadata: { namespace: 'kube-public' }, data: { kubeconfig: 'text' } }),
       bootstrapToken('aaaaaa', '2031-01-01T00:00:00Z'),
     ),
-    then: { 'a token comes': bootstrapToken('bbbbbb', '2031-01-01T00:00:00Z') },
+    then: { 'a token is added': bootstrapToken('bbbbbb', '2031-01-01T00:00:00Z') },
     keeps: { marks: mark(configMaps, secrets) },
   },
   'token-cleaner-controller': {

@@ -12,7 +12,15 @@ import {
 import { autoscalers } from '../../podautoscaler/pod-autoscaler-controller.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { runPods } from './others.ts';
-import { change, create, inOrder, mark, remove, serveOnly, type Step } from '../../../client/testing/idempotence/steps.ts';
+import {
+  change,
+  create,
+  inOrder,
+  mark,
+  remove,
+  serveOnly,
+  type Step,
+} from '../../../client/testing/idempotence/steps.ts';
 
 const owned =
   (resource: Resource, name: string, owner: Resource, ownerName: string): Step =>
@@ -97,7 +105,7 @@ export const cleanupTrials: Readonly<Record<string, ControllerTrial>> = {
       create(configMaps, 'one'),
     ),
     then: {
-      'a pod goes': remove(pods, 'web-1'),
+      'a pod is deleted': remove(pods, 'web-1'),
       'the limit changes': change(resourceQuotas, 'few', { spec: { hard: { pods: '7' } } }),
     },
     keeps: { marks: mark(resourceQuotas, pods) },

@@ -3,9 +3,9 @@ import type { Trial } from '../../../client/testing/idempotence/component-idempo
 import { runControllers } from '../../controller-manager.ts';
 import { controllers, type ControllerOptions } from '../../registry.ts';
 
-/** What one controller is tried with. */
+/** A test scenario for one controller. */
 export interface ControllerTrial extends Trial {
-  /** Other controllers of the same manager, without which there is no end to come to. */
+  /** Other controllers that must run for the scenario to converge. */
   readonly beside?: readonly string[];
 }
 

@@ -17,9 +17,9 @@ export const networkTrials: Readonly<Record<string, ControllerTrial>> = {
   'endpoints-controller': {
     start: withPods,
     then: {
-      'a pod comes': create(pods, 'web-2', webPod),
+      'a pod is added': create(pods, 'web-2', webPod),
       'the Service is deleted': remove(services, 'web'),
-      'the Service is made anew': inOrder(
+      'the Service is recreated': inOrder(
         remove(services, 'web'),
         create(services, 'web', { spec: { ...spec, selector: labels } }),
       ),
@@ -30,7 +30,7 @@ export const networkTrials: Readonly<Record<string, ControllerTrial>> = {
   },
   'endpointslice-controller': {
     start: withPods,
-    then: { 'a pod comes': create(pods, 'web-2', webPod), 'the last pod goes': remove(pods, 'web-1') },
+    then: { 'a pod is added': create(pods, 'web-2', webPod), 'the last pod is deleted': remove(pods, 'web-1') },
     others: inOrder(runPods, collectGarbage),
     anew: [services],
     keeps: { marks: mark(pods) },
@@ -49,7 +49,7 @@ export const networkTrials: Readonly<Record<string, ControllerTrial>> = {
   },
   'node-ipam-controller': {
     start: inOrder(create(nodes, 'node-1'), create(nodes, 'node-2')),
-    then: { 'a node comes': create(nodes, 'node-3') },
+    then: { 'a node is added': create(nodes, 'node-3') },
     anew: [nodes],
     keeps: { marks: mark(nodes) },
   },

@@ -62,7 +62,7 @@ const attach: Step = ({ server }) => {
 };
 
 const w1 = create(nodes, 'w1', { metadata: { labels: { 'kubernetes.io/hostname': 'w1' } } });
-/** Makes and removes folders as kubelets are asked to. */
+/** Creates and removes directories on request, as kubelets do. */
 const keepFolders: Step = ({ server }) => {
   for (const node of server.all(nodes)) {
     const removals = removalsOf(node.metadata.annotations);
@@ -80,7 +80,7 @@ const keepFolders: Step = ({ server }) => {
     server.change(nodes, keyOf(node), (old) => ({ ...old, metadata: { ...old.metadata, annotations } }));
   }
 };
-const foldersByName = { 'PATCH nodes': 'the folders are on the machine of that name' };
+const foldersByName = { 'PATCH nodes': 'the directories are on the node of that name' };
 const folderClass = create(storageClasses, 'fast', {
   provisioner: folderProvisioner,
   reclaimPolicy: 'Delete',
@@ -139,7 +139,7 @@ const onlyOn = (node: string): object => {
   const hostname = { key: 'kubernetes.io/hostname', operator: 'In', values: [node] };
   return { required: { nodeSelectorTerms: [{ matchExpressions: [hostname] }] } };
 };
-/** The part of a driver, which takes snapshots at once, and removes them when it may. */
+/** A fake sidecar that takes snapshots immediately and deletes them when allowed. */
 const takeSnapshots: Step = (cluster) => {
   for (const { metadata, status } of cluster.server.all(volumeSnapshotContents)) {
     const { name = '', finalizers = [], annotations, deletionTimestamp } = metadata;
@@ -155,7 +155,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
     start: inOrder(volume, claim),
     then: {
       'the claim is deleted': remove(persistentVolumeClaims, 'data'),
-      'another claim comes': create(persistentVolumeClaims, 'more', { spec: request, status: { phase: 'Pending' } }),
+      'another claim is added': create(persistentVolumeClaims, 'more', { spec: request, status: { phase: 'Pending' } }),
     },
     keeps: { marks: mark(persistentVolumes, persistentVolumeClaims) },
   },
@@ -168,7 +168,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
       }),
       create(pods, 'user', user('node-1')),
     ),
-    then: { 'the pod goes': remove(pods, 'user') },
+    then: { 'the pod is deleted': remove(pods, 'user') },
     others: inOrder(attach, runPods),
     byName: { 'PATCH nodes': 'attachments name their node by its name, too' },
     keeps: { marks: mark(nodes, persistentVolumes, pods) },

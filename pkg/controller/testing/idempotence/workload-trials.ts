@@ -14,7 +14,15 @@ import {
 } from '../../../client/resources.ts';
 import type { ControllerTrial } from './controller-trial.ts';
 import { collectGarbage, runPods } from './others.ts';
-import { change, changeAll, create, inOrder, mark, remove, type Step } from '../../../client/testing/idempotence/steps.ts';
+import {
+  change,
+  changeAll,
+  create,
+  inOrder,
+  mark,
+  remove,
+  type Step,
+} from '../../../client/testing/idempotence/steps.ts';
 
 const others = inOrder(runPods, collectGarbage);
 const selector = { matchLabels: { app: 'web' } };
@@ -121,7 +129,7 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
     start: inOrder(create(nodes, 'node-1'), create(nodes, 'node-2'), create(daemonSets, 'web', daemonSet)),
     then: {
       'gets another template': change(daemonSets, 'web', secondTemplate),
-      'a node comes': create(nodes, 'node-3'),
+      'a node is added': create(nodes, 'node-3'),
       'a pod fails': endOnePod,
     },
     others,
