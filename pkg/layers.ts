@@ -248,6 +248,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
     ],
   },
   'pkg/etcd/ctl': { layer: 3, uses: ['pkg/base'] },
+  'pkg/etcd/utl': { layer: 3, uses: ['pkg/base', 'pkg/etcd', 'pkg/etcd/ctl', 'pkg/etcd/mvcc'] },
   'pkg/etcd/client': { layer: 2, uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
   'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/http2', 'pkg/pki'] },
   'pkg/cri/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
@@ -268,6 +269,10 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
     layer: 3,
     uses: [...schedulerImports, 'pkg/scheduler/framework', 'pkg/scheduler/plugins'],
   },
+  'pkg/scheduler/config': {
+    layer: 3,
+    uses: [...schedulerImports, 'pkg/api/kinds', 'pkg/scheduler', 'pkg/scheduler/framework', 'pkg/scheduler/plugins'],
+  },
   'pkg/scheduler/plugins/devices': {
     layer: 3,
     optional: 'Dynamic resource allocation',
@@ -279,6 +284,20 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/kubelet': {
     layer: 3,
     uses: ['pkg/base', 'pkg/generated', 'pkg/cri/client', ...Object.keys(kubelet)],
+  },
+  'pkg/cri/ctl': {
+    layer: 3,
+    uses: [
+      'pkg/base',
+      'pkg/generated',
+      'pkg/api',
+      'pkg/cri/client',
+      'pkg/transport/spdy',
+      'pkg/apiserver/outgoing',
+      'pkg/apiserver/streams',
+      'pkg/kubelet/contracts',
+      'pkg/kubelet/logs',
+    ],
   },
   'pkg/cri/docker': {
     layer: 3,
@@ -348,5 +367,6 @@ export const wiring: readonly string[] = [
   'pkg/controller/registry.ts',
   'pkg/etcd/optional-services.ts',
   'pkg/kubelet/kubelet-modules.ts',
+  'pkg/proxy/rule-writers.ts',
   'pkg/scheduler/scheduler-parts.ts',
 ];

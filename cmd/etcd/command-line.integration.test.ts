@@ -8,7 +8,7 @@ import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
-import { tools34, tools35 } from './test-tools.ts';
+import { tools34, tools35 } from '../../test/integration/etcd/test-tools.ts';
 
 function configOf(
   argv: readonly string[],

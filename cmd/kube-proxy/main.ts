@@ -24,7 +24,7 @@ import { Proxy } from '../../pkg/proxy/proxy.ts';
 import { serviceKeyOf } from '../../pkg/proxy/service-ports.ts';
 import { parseConfiguration, proxySettings } from '../../pkg/proxy/settings.ts';
 import { acceptedFlags, optionRows, withFlags } from './options.ts';
-import { removeAllRules, ruleWriters } from './rule-writers.ts';
+import { removeAllRules, ruleWriters } from '../../pkg/proxy/rule-writers.ts';
 
 function readSettings(options: Options): ReturnType<typeof proxySettings> {
   const file = options.optional('config');

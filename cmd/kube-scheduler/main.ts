@@ -21,7 +21,7 @@ import { buildScheduler } from '../../pkg/scheduler/scheduler-parts.ts';
 import type { Scheduler } from '../../pkg/scheduler/scheduler.ts';
 import { readFeatureGates } from '../kube-apiserver/feature-gates.ts';
 import { delegatedAccess } from '../kube-controller-manager/access.ts';
-import { readSchedulerConfig, type SchedulerConfig } from './config-file.ts';
+import { readSchedulerConfig, type SchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
 import { optionRows } from './options.ts';
 
 async function servingCertificate(

@@ -16,7 +16,7 @@ import {
 } from '../kube-apiserver/security-config.ts';
 import { controllerOptions } from '../kube-controller-manager/config.ts';
 import { optionRows as managerRows } from '../kube-controller-manager/options.ts';
-import { readSchedulerConfig } from '../kube-scheduler/config-file.ts';
+import { readSchedulerConfig } from '../../pkg/scheduler/config/config-file.ts';
 import { optionRows as schedulerRows } from '../kube-scheduler/options.ts';
 
 const gatesOf = (options: Options): ReadonlySet<string> => readFeatureGates(options.map('feature-gates')).enabled;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { decode, encode, streamDecode, streamEncode, type Packet } from 'dns-packet';
-import { eventually } from '../../../cmd/etcd/test-cluster.ts';
+import { eventually } from '../etcd/test-cluster.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { LimitedProcess } from './limited-process.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { credentials, makeGenericClientConstructor, type ClientDuplexStream } from '@grpc/grpc-js';
-import { eventually, TestClient } from '../../../cmd/etcd/test-cluster.ts';
+import { eventually, TestClient } from '../etcd/test-cluster.ts';
 import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
 import { peerGreeting, peerMessageBytesMax } from '../../../pkg/etcd/wire/definitions.ts';
 import { startLimitedEtcd } from './limited-etcd.ts';

@@ -4,7 +4,7 @@ import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { CredentialFiles } from '../../../pkg/client/credentials.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import { eventually } from '../../../cmd/etcd/test-cluster.ts';
+import { eventually } from '../etcd/test-cluster.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { startLimitedEtcd } from './limited-etcd.ts';

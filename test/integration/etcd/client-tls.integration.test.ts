@@ -1,0 +1,252 @@
+import { execFileSync, spawnSync } from 'node:child_process';
+import { appendFileSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { get } from 'node:https';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { connect } from 'node:tls';
+import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
+import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
+import { eventually } from './test-cluster.ts';
+import { TestServer } from './test-servers.ts';
+
+const present = spawnSync('openssl', ['version']).status === 0;
+if (!present) process.stderr.write('openssl is not installed: the tests of TLS for clients are skipped\n');
+
+/** A certificate authority with a revocation list. */
+class Authority {
+  readonly directory = mkdtempSync(path.join(tmpdir(), 'etcd-tls-'));
+  constructor() {
+    writeFileSync(
+      this.file('ca.cnf'),
+      '[ca]\ndefault_ca=d\n[d]\ndatabase=index.txt\ncrlnumber=crlnumber\ndefault_md=sha256\ndefault_crl_days=30\n',
+    );
+    writeFileSync(this.file('index.txt'), '');
+    writeFileSync(this.file('crlnumber'), '01\n');
+    this.#run(
+      'req',
+      '-x509',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:prime256v1',
+      '-nodes',
+      '-keyout',
+      'ca.key',
+      '-out',
+      'ca.crt',
+      '-subj',
+      '/CN=ca',
+      '-days',
+      '2',
+      '-addext',
+      'keyUsage=critical,keyCertSign,cRLSign',
+    );
+  }
+  file(name: string): string {
+    return path.join(this.directory, name);
+  }
+  issue(name: string, commonName: string, alternatives: string): void {
+    writeFileSync(this.file('ext'), `subjectAltName=${alternatives}\nextendedKeyUsage=serverAuth,clientAuth\n`);
+    this.#run(
+      'req',
+      '-new',
+      '-newkey',
+      'ec',
+      '-pkeyopt',
+      'ec_paramgen_curve:prime256v1',
+      '-nodes',
+      '-keyout',
+      `${name}.key`,
+      '-out',
+      'csr',
+      '-subj',
+      `/CN=${commonName}`,
+    );
+    this.#run(
+      'x509',
+      '-req',
+      '-in',
+      'csr',
+      '-CA',
+      'ca.crt',
+      '-CAkey',
+      'ca.key',
+      '-CAcreateserial',
+      '-days',
+      '2',
+      '-extfile',
+      'ext',
+      '-out',
+      `${name}.crt`,
+    );
+  }
+  revoke(...names: readonly string[]): void {
+    for (const name of names)
+      this.#run('ca', '-config', 'ca.cnf', '-cert', 'ca.crt', '-keyfile', 'ca.key', '-revoke', `${name}.crt`);
+    this.#run('ca', '-config', 'ca.cnf', '-cert', 'ca.crt', '-keyfile', 'ca.key', '-gencrl', '-out', 'crl.pem');
+  }
+  #run(...args: readonly string[]): void {
+    execFileSync('openssl', args, { cwd: this.directory, stdio: 'ignore' });
+  }
+}
+
+type Call = (
+  request: object,
+  options: { readonly deadline: number },
+  callback: (err: Error | null, response: unknown) => void,
+) => void;
+
+function callOnce<T>(
+  server: TestServer,
+  ca: Authority,
+  certificate: string,
+  service: string,
+  method: string,
+  request: object,
+): Promise<T> {
+  const read = (name: string): Buffer => readFileSync(ca.file(name));
+  const client: Client = new (makeGenericClientConstructor(serviceDefinition(service), service))(
+    server.endpoint,
+    credentials.createSsl(read('ca.crt'), read(`${certificate}.key`), read(`${certificate}.crt`)),
+    { 'grpc.use_local_subchannel_pool': 1 },
+  );
+  return new Promise<T>((resolve, reject) => {
+    (client as unknown as Record<string, Call>)[method]?.call(
+      client,
+      request,
+      { deadline: Date.now() + 60_000 },
+      (err, response) => {
+        if (err === null) resolve(response as T);
+        else reject(err);
+      },
+    );
+  }).finally(() => client.close());
+}
+
+const key = Buffer.from('k');
+
+(present ? describe : describe.skip)('TLS for clients', () => {
+  let ca: Authority;
+  let server: TestServer;
+  beforeAll(async () => {
+    ca = new Authority();
+    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.issue('root', 'root', 'DNS:good.example');
+    ca.issue('guest', 'guest', 'DNS:good.example');
+    ca.issue('revoked', 'root', 'DNS:good.example');
+    ca.issue('stranger', 'root', 'DNS:bad.example');
+    ca.revoke('revoked');
+    server = await TestServer.start(
+      'ours',
+      [
+        '--cert-file',
+        ca.file('server.crt'),
+        '--key-file',
+        ca.file('server.key'),
+        '--trusted-ca-file',
+        ca.file('ca.crt'),
+        '--client-cert-auth',
+        '--client-crl-file',
+        ca.file('crl.pem'),
+        '--client-cert-allowed-hostname',
+        'good.example',
+        '--tls-min-version',
+        'TLS1.3',
+        '--bcrypt-cost',
+        '4',
+      ],
+      'https',
+    );
+  });
+  afterAll(async () => {
+    await server.destroy();
+    rmSync(ca.directory, { recursive: true });
+  });
+
+  test('rejects revoked certificates, certificates for another name, and old TLS versions', async () => {
+    await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
+    await expect(callOnce(server, ca, 'revoked', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    await expect(callOnce(server, ca, 'stranger', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    const failure = await new Promise<Error>((resolve, reject) => {
+      const socket = connect(
+        { port: server.clientPort, host: '127.0.0.1', rejectUnauthorized: false, maxVersion: 'TLSv1.2' },
+        () => reject(new Error('TLS 1.2 was accepted')),
+      );
+      socket.on('error', resolve);
+    });
+    expect(failure.message).toMatch(/protocol version/i);
+  });
+
+  test('serves browsers and curl, which offer HTTP/2 and HTTP/1.1', async () => {
+    const read = (name: string): Buffer => readFileSync(ca.file(name));
+    const page = await new Promise<string>((resolve, reject) => {
+      const options = {
+        host: '127.0.0.1',
+        port: server.clientPort,
+        path: '/health',
+        ca: read('ca.crt'),
+        cert: read('root.crt'),
+        key: read('root.key'),
+        ALPNProtocols: ['h2', 'http/1.1'],
+      };
+      get(options, (response) => {
+        response.setEncoding('utf8');
+        response.on('data', resolve);
+      }).on('error', reject);
+    });
+    expect(page).toContain('"health":"true"');
+  });
+
+  test('with auth enabled, the common name of the certificate is the user', async () => {
+    const auth = (method: string, request: object): Promise<unknown> =>
+      callOnce(server, ca, 'root', 'etcdserverpb.Auth', method, request);
+    await auth('UserAdd', { name: 'root', options: { no_password: true } });
+    await auth('UserGrantRole', { user: 'root', role: 'root' });
+    await auth('RoleAdd', { name: 'reader' });
+    await auth('RoleGrantPermission', { name: 'reader', perm: { permType: 'READ', key } });
+    await auth('UserAdd', { name: 'guest', options: { no_password: true } });
+    await auth('UserGrantRole', { user: 'guest', role: 'reader' });
+    await auth('AuthEnable', {});
+    try {
+      expect(await callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Range', { key })).toMatchObject({
+        count: '1',
+      });
+      await expect(callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Put', { key, value: key })).rejects.toThrow(
+        'permission denied',
+      );
+      await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Put', { key, value: key });
+    } finally {
+      await auth('AuthDisable', {});
+    }
+  });
+
+  test('uses a renewed certificate and revocation list without a restart', async () => {
+    const serial = (): Promise<string> =>
+      new Promise((resolve, reject) => {
+        const socket = connect(
+          {
+            port: server.clientPort,
+            host: '127.0.0.1',
+            ca: readFileSync(ca.file('ca.crt')),
+            cert: readFileSync(ca.file('root.crt')),
+            key: readFileSync(ca.file('root.key')),
+          },
+          () => {
+            resolve(socket.getPeerCertificate().serialNumber);
+            socket.destroy();
+          },
+        );
+        socket.on('error', reject);
+      });
+    const before = await serial();
+    copyFileSync(ca.file('server.crt'), ca.file('old.crt'));
+    ca.issue('server', 'server', 'IP:127.0.0.1');
+    ca.revoke('guest');
+    appendFileSync(ca.file('crl.pem'), '\n');
+    await eventually(async () => {
+      expect(await serial()).not.toBe(before);
+    });
+    await expect(callOnce(server, ca, 'guest', 'etcdserverpb.KV', 'Range', { key })).rejects.toThrow();
+    await callOnce(server, ca, 'root', 'etcdserverpb.KV', 'Range', { key });
+  });
+});

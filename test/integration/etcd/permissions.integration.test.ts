@@ -1,0 +1,32 @@
+import { gatewayRoutes } from '../../../pkg/etcd/gateway/routes.ts';
+import { byGrpc, byHttp, callLine, outcomes } from './permission-calls.ts';
+import { permissionSteps } from './permission-scenario.ts';
+import { realEtcdPresent, TestServer } from './test-servers.ts';
+
+describe('who may call each RPC, by gRPC and over HTTP', () => {
+  let server: TestServer;
+  afterEach(() => server.destroy());
+
+  // The last request of the steps disables auth, so they can be repeated.
+  test('of our etcd, as in 3.6.14', async () => {
+    server = await TestServer.start('ours', ['--bcrypt-cost', '4']);
+    const wanted = permissionSteps.map((step) => callLine(step, step.expected));
+    expect(await outcomes(server, byGrpc, permissionSteps)).toEqual(wanted);
+    expect(await outcomes(server, byHttp, permissionSteps)).toEqual(wanted);
+  });
+  (realEtcdPresent ? test : test.skip)('of etcd 3.4, which the table describes too', async () => {
+    server = await TestServer.start('real', ['--bcrypt-cost', '4']);
+    const steps = permissionSteps.flatMap((step) =>
+      step.in34 === 'absent' ? [] : [{ ...step, expected: step.in34 ?? step.expected }],
+    );
+    // It has no route to HashKV.
+    const routed = steps.filter((step) => step.method !== 'HashKV');
+    expect(await outcomes(server, byGrpc, steps)).toEqual(steps.map((step) => callLine(step, step.expected)));
+    expect(await outcomes(server, byHttp, routed)).toEqual(routed.map((step) => callLine(step, step.expected)));
+  });
+});
+
+test('the table has all RPCs', () => {
+  const requested = new Set(permissionSteps.map(({ service, method }) => `${service}/${method}`));
+  expect(requested).toEqual(new Set([...gatewayRoutes.values()].map(([service, method]) => `${service}/${method}`)));
+});

@@ -1,0 +1,163 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { credentials, makeGenericClientConstructor, type Client } from '@grpc/grpc-js';
+import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
+import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+
+/** For tests: member processes on loopback ports, run from a bundle like the shipped one. */
+export interface TestMember {
+  readonly name: string;
+  readonly clientPort: number;
+  readonly peerPort: number;
+  process: ChildProcess | undefined;
+}
+
+export interface TestClusterOptions {
+  /** Extra flags for every member. */
+  readonly flags?: readonly string[];
+  readonly scheme?: 'http' | 'https';
+}
+
+export class TestCluster {
+  readonly directory: string;
+  readonly members: TestMember[];
+  readonly #options: TestClusterOptions;
+  private constructor(directory: string, members: TestMember[], options: TestClusterOptions) {
+    this.directory = directory;
+    this.members = members;
+    this.#options = options;
+  }
+  static async create(options: TestClusterOptions = {}): Promise<TestCluster> {
+    const directory = mkdtempSync(path.join(tmpdir(), 'etcd-test-'));
+    const members: TestMember[] = [];
+    for (const name of ['e1', 'e2', 'e3'])
+      members.push({ name, clientPort: await freePort(), peerPort: await freePort(), process: undefined });
+    return new TestCluster(directory, members, options);
+  }
+  url(port: number): string {
+    return `${this.#options.scheme ?? 'http'}://127.0.0.1:${port}`;
+  }
+  get endpoints(): string {
+    return this.members.map((member) => this.url(member.clientPort)).join(',');
+  }
+  /** Adds a member to `members` without starting it. */
+  async newMember(name: string): Promise<TestMember> {
+    const member: TestMember = { name, clientPort: await freePort(), peerPort: await freePort(), process: undefined };
+    this.members.push(member);
+    return member;
+  }
+  log(member: TestMember): string {
+    return readFileSync(path.join(this.directory, `${member.name}.log`), 'utf8');
+  }
+  start(member: TestMember, ...flags: readonly string[]): void {
+    const cluster = this.members.map((one) => `${one.name}=${this.url(one.peerPort)}`).join(',');
+    // A file, not a pipe, so that the last messages survive the process.
+    const log = openSync(path.join(this.directory, `${member.name}.log`), 'a');
+    member.process = spawn(
+      process.execPath,
+      [
+        bundledBinary('etcd'),
+        '--name',
+        member.name,
+        '--data-dir',
+        path.join(this.directory, member.name),
+        ...(flags.includes('--initial-cluster') ? [] : ['--initial-cluster', cluster]),
+        '--listen-client-urls',
+        this.url(member.clientPort),
+        '--advertise-client-urls',
+        this.url(member.clientPort),
+        '--listen-peer-urls',
+        this.url(member.peerPort),
+        '--initial-advertise-peer-urls',
+        this.url(member.peerPort),
+        '--heartbeat-interval',
+        '50',
+        '--election-timeout',
+        '500',
+        ...(this.#options.flags ?? []),
+        ...flags,
+      ],
+      { stdio: ['ignore', 'ignore', log] },
+    );
+    closeSync(log);
+  }
+  startAll(): void {
+    for (const member of this.members) this.start(member);
+  }
+  /** Resolves when every member responds. Two members serve writes while the third is still starting. */
+  async waitUntilServing(): Promise<void> {
+    for (const { clientPort } of this.members) {
+      const client = new TestClient(clientPort, 'etcdserverpb.Maintenance');
+      await eventually(() => client.call('Status', {})).finally(() => client.close());
+    }
+  }
+  /** Ends the process and resolves when it has exited. */
+  async end(member: TestMember, signal: NodeJS.Signals): Promise<void> {
+    const { process: child } = member;
+    if (child === undefined) return;
+    member.process = undefined;
+    if (child.exitCode !== null || child.signalCode !== null) return;
+    const gone = new Promise((resolve) => {
+      child.once('exit', resolve);
+    });
+    child.kill(signal);
+    await gone;
+  }
+  async destroy(): Promise<void> {
+    await Promise.all(this.members.map((member) => this.end(member, 'SIGKILL')));
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
+
+type Call = (
+  request: object,
+  options: { readonly deadline: number },
+  callback: (err: Error | null, response: unknown) => void,
+) => void;
+
+/** A client for one service of a member. */
+export class TestClient {
+  readonly #client: Client;
+  constructor(port: number, service: string) {
+    this.#client = new (makeGenericClientConstructor(serviceDefinition(service), service))(
+      `127.0.0.1:${port}`,
+      credentials.createInsecure(),
+      {
+        'grpc.initial_reconnect_backoff_ms': 50,
+        'grpc.max_reconnect_backoff_ms': 200,
+        'grpc.use_local_subchannel_pool': 1,
+        'grpc.max_receive_message_length': -1,
+      },
+    );
+  }
+  call<T>(method: string, request: object, timeoutMs = 3000): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const methods = this.#client as unknown as Record<string, Call>;
+      methods[method]?.call(this.#client, request, { deadline: Date.now() + timeoutMs }, (err, response) => {
+        if (err === null) resolve(response as T);
+        else reject(err);
+      });
+    });
+  }
+  close(): void {
+    this.#client.close();
+  }
+}
+
+/** Retries `attempt` until it succeeds; rejects with the last error after the deadline. */
+export async function eventually<T>(attempt: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
+  const deadline = Date.now() + timeoutMs;
+  for (;;) {
+    try {
+      return await attempt();
+    } catch (err) {
+      if (Date.now() > deadline) throw err;
+      await new Promise((resolve) => {
+        setTimeout(resolve, 20);
+      });
+    }
+  }
+}
