@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { sweepCgroups } from '../../pkg/cluster/drivers/namespaces/cgroups.ts';
 
 const state = mkdtempSync(path.join(tmpdir(), 'check host-'));
 const server = createServer();
@@ -27,15 +28,15 @@ afterAll(() => {
 
 const isRoot = process.getuid?.() === 0;
 
-(isRoot ? test : test.skip)('a port that is taken is told first, unless the cluster itself has it', () => {
-  const told = /^1 failed: another program.* listens on port \d+.*\nfix: .*PORT=7443/s;
-  expect(check()).toMatch(told);
-  // The files outlive a reboot, and then the port may be another one's.
+(isRoot ? test : test.skip)('reports a port that is in use, unless the running cluster holds it', async () => {
+  const portInUse = /^1 failed: API port \d+ is in use.*\nfix: .*PORT=7443/s;
+  expect(check()).toMatch(portInUse);
+  // The state files survive a reboot, after which another process may hold the port.
   const lab = path.join(state, 'lab');
   mkdirSync(lab);
   writeFileSync(path.join(lab, 'host-port'), String(port));
-  expect(check()).toMatch(told);
-  expect(check({}, [])).toMatch(told);
+  expect(check()).toMatch(portInUse);
+  expect(check({}, [])).toMatch(portInUse);
   const group = `coxswain-lab.${randomBytes(4).toString('hex')}.0`;
   const script = `. ${__dirname}/../node/cgroups.sh; make_cgroup ${group}; (join_cgroup ${group}; exec sleep 60 > /dev/null 2>&1) & echo $!`;
   const pid = Number(spawnSync('bash', ['-c', script]).stdout.toString());
@@ -45,7 +46,7 @@ const isRoot = process.getuid?.() === 0;
     while (!readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep'));
     expect(check()).toBe('0 ');
   } finally {
-    spawnSync('bash', ['-c', `. ${__dirname}/../node/cgroups.sh; sweep_cgroups ${group}`]);
+    await sweepCgroups(group);
   }
 });
 

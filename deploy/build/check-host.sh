@@ -1,18 +1,28 @@
 #!/bin/bash
-# check-host.sh DIRECTORY [PORT]   Reports what would make "make up" fail, before anything is installed or built: an
-# unsupported Node.js, or an API port that is in use. DIRECTORY is the cluster's state directory. While that cluster
-# runs, the port is its own. "coxswain doctor" has the checks that need the build.
+# Usage: check-host.sh DIRECTORY [PORT]
+#
+# Reports an unsupported Node.js or an API port that is in use. DIRECTORY is the cluster's state directory. This is
+# shell because "make up" runs it before anything is installed or built. "coxswain doctor" has the other checks.
 set -euo pipefail
 fail() { printf 'failed: %s\nfix:    %s\n' "$1" "$2" >&2; exit 1; }
-newer='install Node.js 24 (https://nodejs.org), or another version from 20.19 on'
+newer='install Node.js 24 (https://nodejs.org), or any version from 20.19'
 command -v node > /dev/null || fail 'node is not installed' "$newer"
 IFS=v. read -r _ major minor _ <<< "$(node --version)"
-(( major == 20 && minor >= 19 || major == 22 && minor >= 3 || major > 22 )) || fail "Node.js $major.$minor is not supported" "$newer"
-# Elsewhere, nodes are Docker containers.
+(( major == 20 && minor >= 19 || major == 22 && minor >= 3 || major > 22 )) ||
+  fail "Node.js $major.$minor is not supported" "$newer"
+# On other systems, nodes are Docker containers.
 [ "$(uname -s)" = Linux ] || exit 0
-. "${0%/*}/../node/cgroups.sh"
-if lab_pid "$1/lab" > /dev/null; then exit 0; fi
+
+# A running cluster holds the port itself. PIDs are reused, so the process must have the cluster's cgroup or arguments.
+is_running() {
+  local pid cgroup args
+  read -r pid < "$1/pid" && read -r cgroup < "$1/cgroup" || return
+  grep -qF "/$cgroup" "/proc/$pid/cgroup" && return
+  mapfile -d '' args < "/proc/$pid/cmdline" && [[ ${args[3]:-} = */init-sandbox.sh && ${args[4]:-} -ef $1 ]]
+}
+if is_running "$1/lab" 2> /dev/null; then exit 0; fi
+
 port=${2:-$(cat "$1/lab/host-port" 2> /dev/null || echo 6443)}
 if (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null; then
-  fail "another program, perhaps a cluster of another folder, listens on port $port, where the API of this cluster would be" 'add another port to the command, such as PORT=7443'
+  fail "API port $port is in use by another process, perhaps another cluster" 'choose another port, such as PORT=7443'
 fi

@@ -1,10 +1,14 @@
 #!/bin/bash
-# programs.sh   Builds dist/coxswain.cjs and dist/coxswain unless they are current. Installs the runtime dependencies
-#               first if they are missing or older than the lock file.
+# Builds dist/coxswain.cjs and dist/coxswain unless they are up to date. Installs the runtime dependencies first if they
+# are missing or older than the lock file. This is shell because it runs before any dependency is installed.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../.."
-built="$(sed -n -e '2s|^//release=||p' -e 2q dist/coxswain.cjs 2> /dev/null || true) $(cat dist/coxswain/node-version 2> /dev/null || true)"
-if [ -e dist/coxswain.cjs ] && [ "$built" = "$(node deploy/build/release.mjs)" ]; then touch dist/coxswain.cjs; exit; fi
+release=$(sed -n -e '2s|^//release=||p' -e 2q dist/coxswain.cjs 2> /dev/null || true)
+node_version=$(cat dist/coxswain/node-version 2> /dev/null || true)
+if [ -e dist/coxswain.cjs ] && [ "$release $node_version" = "$(node deploy/build/release.mjs)" ]; then
+  touch dist/coxswain.cjs
+  exit
+fi
 # npm writes this file last. -nt is also true if it is missing.
 if [ package-lock.json -nt node_modules/.package-lock.json ]; then
   if [ -e node_modules/jest ]; then scope=--include=dev; else scope=--omit=dev; fi

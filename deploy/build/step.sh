@@ -1,9 +1,12 @@
 #!/bin/bash
-# step.sh TITLE COMMAND...   Runs a long command and says so: on a terminal by a line that changes, and at its end by one line with the seconds that it took,
-# unless that was less than one. STEP_LOG=FILE takes what the command prints; STEP_BEGAN is the $EPOCHREALTIME of a step that began before.
+# Usage: step.sh TITLE COMMAND...
+#
+# Runs a command, shows the elapsed time on a terminal, and prints a summary line if it fails or takes over a second.
+# STEP_LOG=FILE redirects the command's output. STEP_BEGAN is the $EPOCHREALTIME at which the step began, if earlier.
+# This is shell because it reports the progress of installing and building.
 set -uo pipefail
 title=$1; shift
-# The bash of macOS counts whole seconds.
+# The bash of macOS has no EPOCHREALTIME.
 now() { echo "${EPOCHREALTIME:-$(date +%s).000000}"; }
 began=${STEP_BEGAN:-$(now)}; began=${began/[.,]/}
 tenths() { local time; time=$(now); echo $(( (${time/[.,]/} - began) / 100000 )); }

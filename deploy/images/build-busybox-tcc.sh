@@ -1,35 +1,48 @@
 #!/bin/bash
-# build-busybox-tcc.sh SOURCE.orig.tar.bz2 OUT   Compiles the same busybox as build-busybox.sh in some seconds: with tcc, which does not optimise, and musl.
-# OUT-1.28 has the nslookup of busybox 1.28: it finds "web.default", and Kubernetes' own pages use it for that.
-# The source's own Makefile starts four processes for each of 560 files, and knows GCC only: here its generators run, and then one compiler for each processor.
+# Usage: build-busybox-tcc.sh SOURCE.orig.tar.bz2 OUT
+#
+# Compiles the same executables as build-busybox.sh in a few seconds, with musl and tcc, which does not optimize.
+# BusyBox's Makefile supports only GCC and starts four processes for each of 560 files. This script runs its generators
+# instead, and then one compiler per CPU. It is shell because it only drives those tools.
 set -euo pipefail
 unset MAKEFLAGS MFLAGS MAKELEVEL
 source=$(readlink -f "$1") out=$(readlink -m "$2") version=${1##*busybox_}; version=${version%.orig*}
-machine=$(uname -m)-linux; musl=/usr/lib/$machine-musl tcc=/usr/lib/$machine-gnu/tcc
+platform=$(uname -m)-linux; musl=/usr/lib/$platform-musl tcc=/usr/lib/$platform-gnu/tcc
 work=$(mktemp -d)
-end() { # end CODE: the last words of a build that failed
-  if [ "$1" != 0 ]; then tail -15 "$work/log" >&3 2> /dev/null; echo 'build-busybox-tcc: it does not compile' >&3; fi
+clean_up() {
+  if [ "$1" != 0 ]; then
+    tail -15 "$work/log" >&3 2> /dev/null
+    echo 'build-busybox-tcc: compilation failed' >&3
+  fi
   rm -rf "$work"
 }
-exec 3>&2; trap 'end $?' EXIT
+exec 3>&2
+trap 'clean_up $?' EXIT
 tar -xf "$source" -C "$work" --strip-components=1; cd "$work"
 exec > log 2>&1 < /dev/null
 
-# The kernel's headers lie among those of glibc.
-mkdir kernel; ln -s /usr/include/{linux,asm-generic,mtd,scsi} "/usr/include/$machine-gnu/asm" kernel/
-# Left alone, busybox takes attributes such as "packed" from no compiler but GCC.
-compile() { tcc -w -nostdinc -isystem "/usr/include/$machine-musl" -isystem "$tcc/include" -isystem kernel -Iinclude -D_GNU_SOURCE -D__attribute__=__attribute__ -r -o "$@"; }
-link() { tcc -nostdlib -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "$tcc/libtcc1.a" "$musl/libc.a" "$tcc/libtcc1.a" "$musl/crtn.o"; }
+# The kernel's headers are installed among glibc's, so they are linked into a separate directory.
+mkdir kernel; ln -s /usr/include/{linux,asm-generic,mtd,scsi} "/usr/include/$platform-gnu/asm" kernel/
+# By default, BusyBox drops attributes such as "packed" for compilers other than GCC.
+compile() {
+  tcc -w -nostdinc -isystem "/usr/include/$platform-musl" -isystem "$tcc/include" -isystem kernel -Iinclude \
+    -D_GNU_SOURCE -D__attribute__=__attribute__ -r -o "$@"
+}
+link() {
+  tcc -nostdlib -static -o "$1" "$musl"/crt{1,i}.o "${@:2}" "$tcc/libtcc1.a" "$musl/libc.a" "$tcc/libtcc1.a" \
+    "$musl/crtn.o"
+}
 program() { compile "$1.o" "${@:2}"; link "$1" "$1.o"; }
 
 export srctree=$work KERNELVERSION=$version HOSTCC='tcc -xc'
 sh scripts/gen_build_files.sh . .
 for file in scripts/kconfig/*_shipped; do cp "$file" "${file%_shipped}"; done
-# tcc takes no string in parentheses for the start of an array.
+# tcc does not accept a parenthesized string as an array initializer.
 sed -i 's/^#define N_(text) (text)/#define N_(text) text/' scripts/kconfig/lkc.h
 program scripts/kconfig/conf -Iscripts/kconfig scripts/kconfig/{conf,zconf.tab}.c
 scripts/kconfig/conf -d Config.in
-sed -i -e 's/^# CONFIG_STATIC is not set/CONFIG_STATIC=y/' -e 's/^# CONFIG_NC_110_COMPAT is not set/CONFIG_NC_110_COMPAT=y/' \
+sed -i -e 's/^# CONFIG_STATIC is not set/CONFIG_STATIC=y/' \
+  -e 's/^# CONFIG_NC_110_COMPAT is not set/CONFIG_NC_110_COMPAT=y/' \
   -e 's/^CONFIG_TC=y/# CONFIG_TC is not set/' .config
 yes '' 2> /dev/null | scripts/kconfig/conf -o Config.in || [ "${PIPESTATUS[1]}" = 0 ]
 sh scripts/mkconfigs include/bbconfigopts.h include/bbconfigopts_bz2.h
@@ -39,7 +52,7 @@ for name in usage applet_tables; do program applets/$name -include include/autoc
 applets/applet_tables include/applet_tables.h include/NUM_APPLETS.h
 sh applets/usage_compressed include/usage_compressed.h applets
 
-# The files that these options need, by the lists of each folder.
+# Collects the source files that the configuration needs from each directory's Kbuild file.
 cat > sources.mk <<'MAKE'
 include .config
 define add
@@ -47,7 +60,8 @@ lib-y :=
 include $(1)/Kbuild
 sources := $$(sources) $$(patsubst %.o,$(1)/%.c,$$(sort $$(lib-y)))
 endef
-$(foreach folder,$(filter-out applets scripts/%,$(patsubst ./%/Kbuild,%,$(shell find . -mindepth 2 -name Kbuild))),$(eval $(call add,$(folder))))
+directories := $(patsubst ./%/Kbuild,%,$(shell find . -mindepth 2 -name Kbuild))
+$(foreach directory,$(filter-out applets scripts/%,$(directories)),$(eval $(call add,$(directory))))
 list: ; @printf '%s\n' applets/applets.c $(sources)
 .DEFAULT_GOAL := list
 MAKE
@@ -55,11 +69,12 @@ make -s -f sources.mk | grep -v networking/nslookup.c > sources
 split -n "r/$(nproc)" sources part.
 jobs=()
 part() { compile "$1.o" -Ilibbb -include include/autoconf.h -DNDEBUG "-DBB_VER=\"$version\"" "${@:2}"; }
-# shellcheck disable=SC2046 # one word for each file
+# shellcheck disable=SC2046 # one argument per file
 for part in part.*; do part "$part" $(< "$part") & jobs+=($!); done
 part nslookup networking/nslookup.c
-# The former nslookup is still in the source. It takes its server's address from the C library, where musl leaves it out, and so cannot choose another one.
-printf '#undef ENABLE_FEATURE_NSLOOKUP_BIG\n#define ENABLE_FEATURE_NSLOOKUP_BIG 0\n' > former.h
+# The legacy nslookup is still in the source. It reads its server's address from _res, which musl leaves empty, and it
+# cannot query another server. It therefore handles only calls with a single name.
+printf '#undef ENABLE_FEATURE_NSLOOKUP_BIG\n#define ENABLE_FEATURE_NSLOOKUP_BIG 0\n' > legacy.h
 cat > choose.c << 'END'
 #include <arpa/inet.h>
 #include <resolv.h>
@@ -74,19 +89,20 @@ int res_init(void) {
   fclose(file);
   return 0;
 }
-int former_main(int argc, char **argv);
-int present_main(int argc, char **argv);
-int nslookup_main(int argc, char **argv) { return (argc == 2 && argv[1][0] != '-' ? former_main : present_main)(argc, argv); }
+int legacy_main(int argc, char **argv);
+int current_main(int argc, char **argv);
+int nslookup_main(int argc, char **argv) { return (argc == 2 && argv[1][0] != '-' ? legacy_main : current_main)(argc, argv); }
 END
-part former -include former.h -Dnslookup_main=former_main networking/nslookup.c
-part present -Dnslookup_main=present_main networking/nslookup.c
+part legacy -include legacy.h -Dnslookup_main=legacy_main networking/nslookup.c
+part current -Dnslookup_main=current_main networking/nslookup.c
 part choose choose.c
 for job in "${jobs[@]}"; do wait "$job"; done
-# Calls that other compilers leave out, since nothing leads to them.
-{ echo 'void abort(void);'; printf 'void %s(void) { abort(); }\n' sun_write_table delete_eth_table run_nofork_applet; } > unused.c
+# Stubs for unreachable calls, which optimizing compilers remove.
+{ echo 'void abort(void);'
+  printf 'void %s(void) { abort(); }\n' sun_write_table delete_eth_table run_nofork_applet; } > unused.c
 link busybox part.*.o nslookup.o unused.c
-link busybox-1.28 part.*.o {former,present,choose}.o unused.c
-# No pipe to grep -q, which may end before the program has written all.
-words=$(./busybox wget --help 2>&1; ./busybox nc --help 2>&1); [[ $words = *'-T SEC'* && $words = *'-z'* ]]
+link busybox-1.28 part.*.o {legacy,current,choose}.o unused.c
+# A pipe to "grep -q" could fail with SIGPIPE.
+help=$(./busybox wget --help 2>&1; ./busybox nc --help 2>&1); [[ $help = *'-T SEC'* && $help = *'-z'* ]]
 install -m755 busybox-1.28 "$out-1.28"
 install -m755 busybox "$out.new"; mv "$out.new" "$out"

@@ -1,31 +1,36 @@
 #!/bin/sh
-# An idle process stays small: little young generation, and one malloc arena for all threads, which gives freed memory
-# back. Those that are asked by everybody may have more, and may double before V8 collects the old generation: it would
-# otherwise do so eight times a second, a third of a busy member's time. Not --optimize-for-size: it saves nothing here,
-# and has V8 forget what it had compiled for requests of which none was under way.
+# Usage: coxswain.sh COMMAND [FLAG...]
+#
+# The entry point of the component images. This is shell because it chooses the flags and the allocator of Node.js.
+#
+# To keep idle processes small, the young generation is small and all threads share one malloc arena, which returns
+# freed memory. Busy servers get a larger young generation, and their heap may double between full collections;
+# otherwise V8 collects eight times a second, which takes a third of a busy etcd member's time. --optimize-for-size
+# saves nothing here, and makes V8 discard the compiled code of idle request paths.
 export MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072
-young=1 growth=0 allocator='' collector='' authorities=''
+young=1 growth=0 allocator='' collector='' ca_store=''
 case "$1" in
-  # They trust only whom a file names. Node would read its own list of 140 authorities all the same, for 35 ms of each start.
-  etcd | kube-scheduler | kube-controller-manager | kube-proxy | node-network | metrics-server | ingress-controller) authorities=--use-openssl-ca ;;
+  # These trust only the CAs in their configuration. Loading the 140 CAs of Node.js would add 35 ms to each start.
+  etcd | kube-scheduler | kube-controller-manager | kube-proxy | node-network | metrics-server | ingress-controller)
+    ca_store=--use-openssl-ca ;;
 esac
 case "$1" in
-  # Its store takes memory in pieces of several MiB: with huge pages a start from a large one takes a third less time.
+  # etcd allocates arenas of several MiB. With huge pages, it loads a large database in a third less time.
   etcd) young=8 growth=100; export GLIBC_TUNABLES=glibc.malloc.hugetlb=1 ;;
-  # Their work makes garbage that lives for a moment: with 1 MB a fifth of a busy scheduler's time went into it, and with 4
-  # MB a fifth of kube-controller-manager's when it makes a thousand pods.
+  # These create much short-lived garbage. Collecting it took a fifth of a busy scheduler's time with 1 MB, and a fifth
+  # of kube-controller-manager's with 4 MB while it created 1,000 pods.
   kube-scheduler | kube-controller-manager) young=8 ;;
-  # Its start reads all Services and makes a text of them, most of which stays. Threads that help to collect the little rest
-  # cost more than they do, a tenth of its time.
+  # kube-proxy keeps most of what it allocates at startup. Parallel collection of the rest costs a tenth of its time.
   kube-proxy) young=2 growth=100 collector=--single-threaded-gc ;;
   kube-apiserver | all-in-one) young=16 growth=100 allocator=/usr/lib/$(uname -m)-linux-gnu/libjemalloc.so.2 ;;
 esac
-# glibc returns only what lies above the last block in use: kube-apiserver kept 180 MiB after a busy minute. jemalloc
-# returns every page that has been free for five seconds. The others, etcd too, gain nothing from it.
+# glibc frees only the top of the heap, so kube-apiserver kept 180 MiB after a busy minute. jemalloc returns every page
+# that has been free for five seconds. The other components do not benefit.
 if [ -e "$allocator" ] && [ -z "$LD_PRELOAD" ]; then
   export LD_PRELOAD="$allocator" MALLOC_CONF=narenas:1,background_thread:true,dirty_decay_ms:5000,muzzy_decay_ms:0
 fi
 bundle=/usr/local/lib/coxswain/coxswain.cjs
 program=${bundle%.cjs}/start.cjs
 [ -e "$program" ] || program=$bundle
-exec node $collector $authorities --max-semi-space-size=$young --heap-growing-percent=$growth --max-old-space-size="${COXSWAIN_HEAP_MB:-512}" "$program" "$@"
+exec node $collector $ca_store --max-semi-space-size=$young --heap-growing-percent=$growth \
+  --max-old-space-size="${COXSWAIN_HEAP_MB:-512}" "$program" "$@"

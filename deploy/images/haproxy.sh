@@ -1,13 +1,18 @@
 #!/bin/sh
-# haproxy.sh DIR [CONTROLLER...]   Runs HAProxy by DIR/current/haproxy.cfg, from the moment when the controller has put it there, and the command CONTROLLER
-# beside it. DIR/master.sock takes "reload". Whichever of them dies is started again at once and by itself: the container, and with it the pod's readiness,
-# outlives both. SIGTERM: serves for DRAIN_SECONDS more, until everybody knows that this pod is going, then finishes what is under way.
+# Usage: haproxy.sh DIR [CONTROLLER...]
+#
+# The entry point of the ingress image. Runs the command CONTROLLER, and HAProxy once the controller has written
+# DIR/current/haproxy.cfg. DIR/master.sock accepts "reload". Each is restarted on its own when it exits, so the pod stays
+# ready. On SIGTERM, HAProxy serves for another DRAIN_SECONDS while the pod's endpoint is removed, and then finishes its
+# open requests.
+#
+# This is shell because it must outlive the controller, which is the Node.js process.
 dir=$1 proxy=; shift
 (umask 077; mkdir -p "$dir")
 stop() {
   [ -n "$proxy" ] || exit 0
   sleep "${DRAIN_SECONDS:-3}" & wait $!
-  # More than once: a proxy that is just reloading does not hear it.
+  # The signal is repeated, because HAProxy misses it during a reload.
   while kill -USR1 "$proxy" 2>/dev/null; do sleep 0.2; done
   exit 0
 }
@@ -17,6 +22,6 @@ until [ -e "$dir/current/haproxy.cfg" ]; do sleep 0.1 & wait $!; done
 while :; do
   haproxy -W -S "$dir/master.sock,mode,600" -f "$dir/current/haproxy.cfg" & proxy=$!
   wait $proxy
-  # It was killed, or it refused its configuration and would do so again.
+  # Unless it was killed, it rejected its configuration and would do so again immediately.
   [ $? -gt 128 ] || sleep 1
 done

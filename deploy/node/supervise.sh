@@ -1,25 +1,67 @@
 #!/bin/bash
-# supervise.sh LOG CONDITION-FILE CMD...   A minimal service manager: starts CMD when CONDITION-FILE exists ("-": immediately), writes its output to
-# LOG, and restarts it half a second after it exits. SIGTERM stops both. The service has its own cgroup, named after its log, so that its many
-# short-lived processes together have the same weight as the pods in /kubepods, like under systemd. /run/services/NAME tells systemctl how it fares.
-log=$1 condition=$2 name=${1##*/}; name=${name%.log}; state=/run/services/$name; mkdir -p "$state"; rm -f "$state/stopped"
-printf '%q ' "$0" "$@" > "$state/command"; shift 2
+# Usage: supervise.sh LOG CONDITION-FILE COMMAND...
+#
+# A minimal service manager. Starts COMMAND once CONDITION-FILE exists ("-" means at once), appends its output to LOG,
+# and restarts it half a second after it exits. SIGTERM stops both. The service is named after its log, and
+# tools/systemctl reads its state from /run/services/NAME.
+#
+# This is shell because a node runs one supervisor per service, and a Node.js process would use ten times the memory.
+log=$1 condition=$2
+name=${log##*/}
+name=${name%.log}
+state=/run/services/$name
+mkdir -p "$state"
+rm -f "$state/stopped"
+printf '%q ' "$0" "$@" > "$state/command"
+shift 2
+
+# Sets $started to the start time of a process, which tells it from a later process with the same PID.
+read_start_time() {
+  local line fields
+  started=
+  read -r line 2> /dev/null < "/proc/$1/stat" || return
+  read -r -a fields <<< "${line##*) }"
+  started=${fields[19]}
+}
+read_start_time $$
+echo "$$ $EPOCHSECONDS $started" > "$state/supervisor"
+
+# As under systemd, the service has its own cgroup, so that all its processes together weigh as much as /kubepods.
 . "${0%/*}/cgroups.sh"
-started=; started_at $$; echo "$$ $EPOCHSECONDS $started" > "$state/supervisor"
-group=system.slice/$name.service; make_cgroup "$group"; join_cgroup "$group"
-exec </dev/null >>"$log" 2>&1
-child=; trap 'trap - TERM; [ -n "$child" ] && kill -TERM $child && wait $child; rm -f "$state/pid" "$state/supervisor"; echo "0 $EPOCHSECONDS" > "$state/ended"; exit 0' TERM
-# Waits in this shell: starting "sleep" ten times a second on three machines took 3 s of processor time from each bring-up.
-exec {silence}<> <(:)
-pause() { read -r -t "$1" -u "$silence" || true; }
-# One whose supervisor was killed may run on.
-if read -r former _ since && started_at "$former" && [ "$started" = "$since" ]; then kill -TERM "$former"; while [ -d "/proc/$former" ]; do pause 0.1; done; fi 2> /dev/null < "$state/pid"
+make_cgroup "system.slice/$name.service"
+join_cgroup "system.slice/$name.service"
+exec < /dev/null >> "$log" 2>&1
+
+child=
+stop() {
+  trap - TERM
+  [ -n "$child" ] && kill -TERM "$child" && wait "$child"
+  rm -f "$state/pid" "$state/supervisor"
+  echo "0 $EPOCHSECONDS" > "$state/ended"
+  exit 0
+}
+trap stop TERM
+
+# A read from an idle pipe sleeps without starting a process. Polling with "sleep" cost 3 s of CPU time per cluster.
+exec {idle}<> <(:)
+pause() { read -r -t "$1" -u "$idle" || true; }
+
+# The service may still be running if its previous supervisor was killed.
+if read -r previous _ since && read_start_time "$previous" && [ "$started" = "$since" ]; then
+  kill -TERM "$previous"
+  while [ -d "/proc/$previous" ]; do pause 0.1; done
+fi 2> /dev/null < "$state/pid"
+
 [ "$condition" = - ] || until [ -e "$condition" ]; do pause 0.05; done
 while :; do
-  "$@" {silence}<&- & child=$!
-  started_at $child; echo "$child $EPOCHSECONDS $started" > "$state/pid"
-  wait $child; code=$?
-  rm -f "$state/pid"; echo "$code $EPOCHSECONDS" > "$state/ended"
-  echo "supervise: ended with code $code: $1"
+  "$@" {idle}<&- &
+  child=$!
+  read_start_time $child
+  echo "$child $EPOCHSECONDS $started" > "$state/pid"
+  wait $child
+  code=$?
+  rm -f "$state/pid"
+  echo "$code $EPOCHSECONDS" > "$state/ended"
+  echo "supervise: $name exited with code $code"
   pause 0.5
 done

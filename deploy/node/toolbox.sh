@@ -1,12 +1,16 @@
 # shellcheck shell=dash
-# toolbox.sh ROOTFS PACKAGE STATE COMMAND...   Runs a command with the host's files and the /usr of ROOTFS. The host's
-# own root is at /.host. Called by pkg/cluster/drivers/namespaces/toolbox.ts in a new mount namespace, with the static busybox of
-# ROOTFS as its shell: mount, mkdir and the others are its applets, so the host needs none of them.
+# Usage: toolbox.sh ROOTFS PACKAGE STATE COMMAND...
+#
+# Runs a command with the host's files, but with the /usr of ROOTFS. The host's own root is at /.host. Called by
+# pkg/cluster/drivers/namespaces/toolbox.ts in a new mount namespace.
+#
+# This is shell because it runs between unshare and exec, and calls pivot_root. The shell is the static BusyBox of
+# ROOTFS, which has mount and mkdir built in, so the host needs no tools.
 set -e
 rootfs=$1 package=$2 state=$3 new=$1/mnt directory=$PWD
 shift 3
 mount -t tmpfs -o mode=755 toolbox "$new"
-# Recursive bind mounts of the directories above it leave it out.
+# This keeps the new root out of the recursive bind mounts below.
 mount --make-unbindable "$new"
 mkdir "$new/usr" "$new/.host"
 mount --bind "$rootfs/usr" "$new/usr"
@@ -15,10 +19,10 @@ for entry in /* /.[!.]*; do
   if [ ! -d "$entry" ] || [ -e "$new$entry" ] || [ -L "$new$entry" ]; then continue; fi
   if [ -L "$entry" ]; then cp -P "$entry" "$new$entry"; continue; fi
   mkdir "$new$entry"
-  # A directory that this user cannot enter is of no use to the command either.
+  # This fails for directories that the user cannot enter, which the command could not use either.
   mount --rbind "$entry" "$new$entry" 2> /dev/null || true
 done
-# A global npm package is below /usr.
+# A globally installed npm package is below /usr.
 for entry in "$package" "$state"; do
   case $entry in /usr/*) mkdir -p "$new$entry"; mount --rbind "$entry" "$new$entry" ;; esac
 done
@@ -31,6 +35,6 @@ if [ "$count$more" = 1 ]; then set -- setpriv --seccomp-filter /usr/lib/coxswain
 [ -x ".$directory" ] || directory=/
 set -- /usr/bin/env --chdir="$directory" -- "$@"
 if pivot_root . .host 2> /dev/null; then exec "$@"; fi
-# Docker's seccomp profile forbids pivot_root. This is enough to build images, but not to run nodes.
+# Docker's seccomp profile forbids pivot_root. chroot is enough to build images, but not to run nodes.
 mount --move . /
 exec chroot . "$@"

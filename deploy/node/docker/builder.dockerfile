@@ -1,3 +1,3 @@
-# Builds the image of a node for hosts that cannot. Its containers get the project's own files from the one who starts them.
+# Builds the node image for hosts that cannot. The Docker driver copies Coxswain's files into the container.
 FROM node:24-trixie-slim
 WORKDIR /opt/coxswain

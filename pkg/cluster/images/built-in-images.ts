@@ -46,3 +46,13 @@ export function nodeImageSettings({ layout, offline, credentials, previous }: No
   }
   return JSON.stringify({ offline, builtIn, credentials });
 }
+
+/** Whether an image runs a part of the cluster itself. */
+export function isComponentImage(name: string): boolean {
+  return /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/.test(name);
+}
+
+/** Whether Coxswain builds images of this name. */
+export function isPackagedImage(name: string): boolean {
+  return isComponentImage(name) || /^docker\.io\/library\/(busybox|nginx):/.test(name);
+}

@@ -1,14 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { digestOf, indexType, type Descriptor } from './oci.ts';
 
-/** An image in the index of an OCI layout. */
-export interface LayoutImage {
-  readonly mediaType?: string;
-  readonly digest: string;
-  readonly annotations?: Readonly<Record<string, string>>;
-}
+/** An entry in the index of an OCI layout. */
+export type LayoutImage = Descriptor;
 
-/** The annotation with the full name, such as docker.io/library/nginx:1.26. */
+/** The annotation with the full image name, such as docker.io/library/nginx:1.26. */
 export const nameAnnotation = 'io.containerd.image.name';
 
 /** Marks an image that the user loaded. */
@@ -25,11 +22,22 @@ export function imageName({ annotations }: LayoutImage): string {
   return annotations?.[nameAnnotation] ?? '';
 }
 
+/** Returns the text of an index.json that lists these images. */
+export function encodeIndex(manifests: readonly LayoutImage[]): string {
+  return JSON.stringify({ schemaVersion: 2, mediaType: indexType, manifests });
+}
+
+export function decodeIndex(text: string): readonly LayoutImage[] {
+  return (JSON.parse(text) as { readonly manifests: readonly LayoutImage[] }).manifests;
+}
+
 export function layoutImages(layout: string): readonly LayoutImage[] {
-  const { manifests } = JSON.parse(readFileSync(path.join(layout, 'index.json'), 'utf8')) as {
-    readonly manifests: readonly LayoutImage[];
-  };
-  return manifests;
+  return decodeIndex(readFileSync(path.join(layout, 'index.json'), 'utf8'));
+}
+
+/** Returns a hexadecimal hash that identifies the set of images in a layout. */
+export function layoutHash(layout: string): string {
+  return digestOf(readFileSync(path.join(layout, 'index.json'))).replace('sha256:', '');
 }
 
 /**

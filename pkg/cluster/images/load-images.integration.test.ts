@@ -5,6 +5,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { imageName, layoutImages } from './layout-index.ts';
 import { sampleImage, sampleLayoutFiles, tarOf, writeSampleLayout } from '../testing/sample-images.ts';
+import { OciLayout } from './oci-layout.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import { describeLoaded, loadImages, type LoadOptions } from './load-images.ts';
 import { digestOf, type OciManifest } from './oci.ts';
@@ -89,7 +90,8 @@ test.each(['manifest', 'index'] as const)(
       write('oci.tar.zst', execFileSync('zstd', { input: tarOf(files) })),
     ])
       expect(await load([source])).toEqual([{ name: 'localhost/nginx:latest', digest, replacedOn: [] }]);
-    execFileSync(path.join(__dirname, '../../../deploy/images/write-index.sh'), [layout]);
+    await new OciLayout(layout).writeIndex();
+    await new OciLayout(layout).pruneBlobs();
     for (const reference of ['latest', digest])
       expect(
         new ImageCatalog(layout).find({ registry: 'localhost', repository: 'nginx', kind: 'manifests', reference }),

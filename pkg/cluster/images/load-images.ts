@@ -1,15 +1,16 @@
 import { existsSync } from 'node:fs';
-import { link, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { create } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
 import { nameAnnotation } from './layout-index.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 import { addToLayout } from './add-to-layout.ts';
 import type { Environment } from './host-user.ts';
-import { blobFile } from './oci.ts';
+import { ociArchive } from './image-archives.ts';
+import { OciLayout } from './oci-layout.ts';
+import { hostPlatform } from './oci.ts';
 import { readImages, type StagedImage } from './read-images.ts';
 
 type Node = Pick<ClusterNode, 'name' | 'isUp' | 'exec'>;
@@ -65,25 +66,16 @@ async function idsOn(node: Node): Promise<ReadonlyMap<string, string>> {
   );
 }
 
-/** Writes an OCI archive of images whose blobs are in `work`/staged. */
-async function writeArchive(work: string, images: readonly StagedImage[]): Promise<string> {
-  const [blobs, file] = [path.join(work, 'blobs/sha256'), path.join(work, 'images.tar')];
-  await mkdir(blobs, { recursive: true });
-  const digests = images.flatMap(({ indexes, manifest, parts }) => [
-    ...[...indexes, manifest].map(({ digest }) => digest),
-    ...parts,
-  ]);
-  for (const digest of new Set(digests))
-    await link(blobFile(path.join(work, 'staged'), digest), blobFile(blobs, digest));
+/** Writes an OCI archive of images whose blobs are in `staging`, and returns its path. */
+async function writeArchive(staging: OciLayout, images: readonly StagedImage[]): Promise<string> {
   const manifests = images.flatMap(({ name, indexes, manifest }) => {
     const top = indexes[0] ?? manifest;
     // A pull also names an image by its digest.
     const pinned = `${name.replace(/(:[^:/]+|@.+)$/, '')}@${top.digest}`;
     return [...new Set([name, pinned])].map((each) => ({ ...top, annotations: { [nameAnnotation]: each } }));
   });
-  await writeFile(path.join(work, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
-  await writeFile(path.join(work, 'oci-layout'), '{"imageLayoutVersion":"1.0.0"}');
-  await create({ file, cwd: work, portable: true }, ['oci-layout', 'index.json', 'blobs']);
+  const file = path.join(staging.directory, 'images.tar');
+  await writeFile(file, ociArchive(staging, manifests));
   return file;
 }
 
@@ -110,8 +102,9 @@ async function deliver(
 
 async function loadStaged(options: LoadOptions, work: string): Promise<readonly LoadedImage[]> {
   const { sources, nodes, delivery, env = process.env, progress = () => undefined } = options;
-  const architecture = options.architecture ?? (process.arch === 'arm64' ? 'arm64' : 'amd64');
-  const blobs = path.join(work, 'staged');
+  const architecture = options.architecture ?? hostPlatform().architecture;
+  const staging = new OciLayout(work);
+  const { blobs } = staging;
   const byName = new Map<string, StagedImage>();
   // Every source is read first, so that a bad one changes nothing.
   for (const source of sources) {
@@ -126,7 +119,7 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
       for (const { name } of images) await crictl(node, 'pull', name);
     };
   } else {
-    const file = await writeArchive(work, images);
+    const file = await writeArchive(staging, images);
     send = (node) => delivery.importArchive(node.name, file);
   }
   progress(`copying to ${nodes.map(({ name }) => name).join(', ') || 'the cluster'}`);

@@ -63,3 +63,8 @@ export function childrenOf({ manifests, config, layers = [] }: OciManifest): rea
 export function mediaTypeOf(manifest: OciManifest): string {
   return manifest.mediaType ?? (manifest.manifests === undefined ? manifestType : indexType);
 }
+
+/** Returns the platform of the images that nodes on this host run. */
+export function hostPlatform(): { readonly architecture: string; readonly os: string } {
+  return { architecture: process.arch === 'arm64' ? 'arm64' : 'amd64', os: 'linux' };
+}

@@ -1,19 +1,24 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { findExecutable } from '../host/find-executable.ts';
-import { requireUsableHost } from '../drivers/namespaces/host-checks.ts';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { errorCode } from '../../base/errors.ts';
+import { replaceFile } from '../../base/replace-file.ts';
 import { ClusterError } from '../cluster-error.ts';
+import { requireUsableHost } from '../drivers/namespaces/host-checks.ts';
 import { claimDirectories } from '../host/state-directory.ts';
+import { OciLayout } from '../images/oci-layout.ts';
 import type { Progress } from '../progress.ts';
-import { mustRun } from '../host/run-command.ts';
 import { buildRootfs } from './build-rootfs.ts';
+import { commandFiles } from './bundle-files.ts';
+import { busyboxSource, provideBusybox } from './busybox.ts';
+import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
 import { download, fetchPackages, packageSources } from './fetch-packages.ts';
+import { fingerprint } from './fingerprint.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
 import { pinnedPackages } from './package-list.ts';
+import { currentRootfs } from './rootfs.ts';
 import { takeSharedCache } from './shared-cache.ts';
+import { buildBusyboxImages, buildNginxImages } from './workload-images.ts';
 
 export interface ImageBuild {
   readonly stateDirectory: string;
@@ -22,15 +27,12 @@ export interface ImageBuild {
   readonly progress: Progress;
 }
 
-const busyboxSource = {
-  path: 'pool/main/b/busybox/busybox_1.35.0.orig.tar.bz2',
-  sha256: 'faeeb244c35a348a334f4a59e44626ee870fb07b6884d68c10ae8bc19f83a694',
-};
+const imageSuites = ['trixie', 'bookworm', 'bullseye'] as const;
 
-/** Downloads what the nginx and busybox images are made of. A newer nginx stands in for one that is unpublished. */
+/** Downloads the inputs of the nginx and busybox images. Only the newest Debian release is required. */
 async function fetchImagePackages(debs: string, deployDirectory: string): Promise<void> {
   const sources = packageSources(process.env);
-  for (const suite of ['trixie', 'bookworm', 'bullseye'] as const) {
+  for (const suite of imageSuites) {
     const [directory, pinned] = [path.join(debs, suite), pinnedPackages(deployDirectory, suite)];
     const gone = path.join(directory, '.gone');
     if (existsSync(gone) || (await fetchPackages(directory, { suite, pinned }, sources, () => undefined))) continue;
@@ -44,23 +46,65 @@ async function fetchImagePackages(debs: string, deployDirectory: string): Promis
   await download(sources.mirror, busyboxSource, debs, sources);
 }
 
-/** For COXSWAIN_BUSYBOX=source. This is the one step that uses the host's compiler. */
-async function compileBusybox(cache: string, scripts: string, detail: (text: string) => void): Promise<void> {
-  const script = path.join(scripts, 'build-busybox.sh');
-  const source = path.join(cache, 'debs', path.basename(busyboxSource.path));
-  const program = `${cache}/busybox-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 12)}`;
-  const hasTools = ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined);
-  if (existsSync(program) || !existsSync(source) || !hasTools || !existsSync('/usr/include/stdio.h')) return;
-  detail('compiling busybox');
-  await mustRun(script, [source, program], { fix: 'unset COXSWAIN_BUSYBOX to use the bundled compiler' });
+/** Like Promise.all, but waits for all tasks before it throws, so that none writes to the cache afterwards. */
+async function finishAll(tasks: readonly Promise<void>[]): Promise<void> {
+  for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason;
+}
+
+function inputFingerprint(cache: string, { deployDirectory, bundle }: ImageBuild): string {
+  const packages = [...imageSuites, path.basename(busyboxSource.path)].map((name) => path.join(cache, 'debs', name));
+  const files = fingerprint([path.join(deployDirectory, 'images'), bundle, ...commandFiles(bundle), ...packages]);
+  return [componentVersion(), process.env['COXSWAIN_BUSYBOX'], realpathSync(currentRootfs(cache)), files].join(' ');
+}
+
+function outputFingerprint(cache: string): string {
+  const names = readdirSync(cache).filter((name) => /^layout$|^busybox-|\.inputs$/.test(name));
+  return fingerprint([...names.sort().map((name) => path.join(cache, name)), baseLayerFile(cache)]);
+}
+
+/** Rebuilds the images whose inputs have changed. No registry is needed. */
+async function updateImages(cache: string, build: ImageBuild, progress: (detail: string) => void): Promise<void> {
+  const { deployDirectory, bundle } = build;
+  if (!existsSync(bundle))
+    throw new ClusterError('missing-program', `${bundle} does not exist`, 'install Coxswain again');
+  // Taken before the build, so that an input that changes meanwhile causes another build.
+  const inputs = inputFingerprint(cache, build);
+  const [stateFile, state] = [path.join(cache, 'state'), (): string => `${inputs}\n${outputFingerprint(cache)}\n`];
+  if (existsSync(stateFile) && readFileSync(stateFile, 'utf8') === state()) return;
+
+  const layout = new OciLayout(path.join(cache, 'layout'));
+  const isIntact = (await layout.removeDamagedRefs()) && (await layout.refs()).length > 0;
+  for (const name of await readdir(cache))
+    if (/^(state|package\.inputs|\.build-\w+)$/.test(name) || (!isIntact && name.endsWith('.inputs')))
+      await rm(path.join(cache, name), { recursive: true });
+  const busybox = await provideBusybox(cache, deployDirectory, progress);
+  const [rootfs, work] = [realpathSync(currentRootfs(cache)), await mkdtemp(path.join(cache, '.build-'))];
+  try {
+    const context = { cache, deployDirectory, bundle, rootfs, work, layout, busybox, progress };
+    const builders = [buildComponentImages, buildPauseImage, buildBusyboxImages, buildNginxImages];
+    await finishAll(builders.map(async (buildImage) => buildImage(context)));
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+  await layout.withLock(async () => {
+    await layout.writeIndex();
+    await layout.pruneBlobs();
+  });
+  await replaceFile(stateFile, state(), { mode: 0o644 });
+}
+
+function explainFullDisk(cache: string, cause: unknown): never {
+  if (errorCode(cause) !== 'ENOSPC' && errorCode(cause) !== 'EDQUOT') throw cause;
+  throw new ClusterError('disk-full', `no space left in ${cache}`, 'check that the disk has 2 GB free', { cause });
 }
 
 /**
  * Provides the nodes' root filesystem and the built-in images in the state directory's cache, and returns the images'
  * OCI layout. They come from the node package if it is installed. Otherwise whatever is out of date is built.
  */
-export async function buildImages({ stateDirectory, deployDirectory, bundle, progress }: ImageBuild): Promise<string> {
-  // Before anything is downloaded.
+export async function buildImages(build: ImageBuild): Promise<string> {
+  const { stateDirectory, deployDirectory, bundle, progress } = build;
+  // Checked before anything is downloaded.
   requireUsableHost(['kernel', 'user namespaces']);
   const cache = path.join(stateDirectory, 'cache');
   const [debs, layout] = [path.join(cache, 'debs'), path.join(cache, 'layout')];
@@ -73,20 +117,11 @@ export async function buildImages({ stateDirectory, deployDirectory, bundle, pro
     await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache));
     return layout;
   }
-  await progress.phase('root filesystem and packages', async (detail) => {
-    const results = await Promise.allSettled([
-      buildRootfs({ cache, deployDirectory, progress: detail }),
-      fetchImagePackages(debs, deployDirectory),
-    ]);
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
-  });
-  const scripts = path.join(deployDirectory, 'images');
-  await progress.phase('images', async (detail) => {
-    if (process.env['COXSWAIN_BUSYBOX'] === 'source') await compileBusybox(cache, scripts, detail);
-    await toolboxFor(cache).mustRun([path.join(scripts, 'build-images.sh'), cache, bundle], {
-      onLine: detail,
-      fix: 'check that the disk has 2 GB free',
-    });
-  });
+  await progress.phase('root filesystem and packages', (detail) =>
+    finishAll([buildRootfs({ cache, deployDirectory, progress: detail }), fetchImagePackages(debs, deployDirectory)]),
+  );
+  await progress.phase('images', (detail) =>
+    updateImages(path.resolve(cache), build, detail).catch((err: unknown) => explainFullDisk(cache, err)),
+  );
   return layout;
 }

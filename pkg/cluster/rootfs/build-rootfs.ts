@@ -3,10 +3,10 @@ import { constants, statSync } from 'node:fs';
 import { chmod, copyFile, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../cluster-error.ts';
-import { runCommand } from '../host/run-command.ts';
 import { fetchPackages, packageSources } from './fetch-packages.ts';
-import { groupSuites, hostArchitecture, pinnedPackages, type PackageGroup } from './package-list.ts';
-import { installRootfs, withOwnLibraries } from './rootfs.ts';
+import { groupSuites, pinnedPackages, type PackageGroup } from './package-list.ts';
+import { linkedLibraries } from './rootfs-files.ts';
+import { installRootfs } from './rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 
@@ -63,12 +63,8 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
 
 /** Whether the running Node.js needs only libraries that the root filesystem has. The builds of nodejs.org do. */
 async function fitsOwnNode(rootfs: string): Promise<boolean> {
-  const [loader] = withOwnLibraries(rootfs, '');
-  const libraries = ['--inhibit-cache', '--library-path', `./usr/lib/${hostArchitecture().triplet}`];
-  const list = ['-c', 'cd "$0" && exec "$@"', rootfs, loader, ...libraries, '--list', process.execPath];
-  const { code, stdout, stderr } = await runCommand('/bin/sh', list, { env: { LD_PRELOAD: undefined } });
-  const found = [...stdout.matchAll(/^\s*[^/\s]\S* => (.*)$/gm)].map(([, file = '']) => file);
-  return code === 0 && stderr === '' && found.every((file) => file.startsWith('./usr/lib/'));
+  const { files: libraries, errors } = await linkedLibraries(rootfs, process.execPath);
+  return errors === '' && libraries.every((file) => file.startsWith('./usr/lib/'));
 }
 
 async function addNode(rootfs: string, build: RootfsBuild): Promise<void> {

@@ -1,8 +1,13 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
-import { link, mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { ClusterError } from '../cluster-error.ts';
 import { mustRun } from '../host/run-command.ts';
+import { imageName } from '../images/layout-index.ts';
+import { linkOrCopy, OciLayout } from '../images/oci-layout.ts';
+import { blobFile } from '../images/oci.ts';
+import { bundleRelease } from './bundle-files.ts';
+import { baseLayerFile } from './component-images.ts';
 import { installRootfs } from './rootfs.ts';
 
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
@@ -14,14 +19,6 @@ export interface NodePackage {
 }
 
 export const nodePackageName = `coxswain-node-linux-${process.arch}`;
-
-/** The build writes a hash of the sources to the bundle's second line. */
-async function bundleRelease(bundle: string): Promise<string | undefined> {
-  if (!existsSync(bundle)) return undefined;
-  const handle = await open(bundle);
-  const { buffer } = await handle.read(Buffer.alloc(256), 0, 256, 0).finally(() => handle.close());
-  return /^\/\/release=(.*)$/m.exec(buffer.toString())?.[1];
-}
 
 /** Where npm puts a package that is installed with this one, globally or in a project. */
 function installedBeside(deployDirectory: string): string | undefined {
@@ -64,37 +61,22 @@ export async function unpackNodePackage({ directory, release, rootfs }: NodePack
     for (const name of await readdir(cache)) if (/^state$|\.inputs$/.test(name)) await rm(path.join(cache, name));
     await rm(fresh, { recursive: true, force: true });
     await extract('images.tar', fresh);
-    await mergeLayout(path.join(fresh, 'layout'), path.join(cache, 'layout'));
-    await linkBaseLayer(cache);
+    await mergeLayout(path.join(fresh, 'layout'), cache);
     await rm(fresh, { recursive: true });
     await writeFile(stamp, release);
   };
   await Promise.all([installRootfs(cache, rootfs, (target) => extract('rootfs.tar', target)), extractImages()]);
 }
 
-/** The image of Docker nodes begins with the first layer of the control plane's image, and expects it under this name. */
-async function linkBaseLayer(cache: string): Promise<void> {
-  const [refs, base] = [path.join(cache, 'layout/refs'), path.join(cache, 'coxswain-base.tar.gz')];
-  const blob = (digest = ''): string => path.join(cache, 'layout/blobs', digest.replace(':', '/'));
-  const read = <T>(file: string): T => JSON.parse(readFileSync(file, 'utf8')) as T;
-  const ref = (await readdir(refs)).find((name) => /^docker\.io_library_coxswain_[\d.]+\.json$/.test(name)) ?? '';
-  const { layers } = read<{ layers: { digest: string }[] }>(
-    blob(read<{ digest: string }>(path.join(refs, ref)).digest),
-  );
-  await rm(base, { force: true });
-  await link(blob(layers[0]?.digest), base);
-}
-
-/** Moves the images of one OCI layout into another, which keeps those that have other names, such as loaded ones. */
-async function mergeLayout(from: string, to: string): Promise<void> {
-  for (const part of ['blobs/sha256', 'refs']) {
-    await mkdir(path.join(to, part), { recursive: true });
-    for (const name of await readdir(path.join(from, part)))
-      await rename(path.join(from, part, name), path.join(to, part, name));
-  }
-  const refs = (await readdir(path.join(to, 'refs'))).filter((name) => name.endsWith('.json')).sort();
-  const manifests = refs.map((name): unknown => JSON.parse(readFileSync(path.join(to, 'refs', name), 'utf8')));
-  const index = { schemaVersion: 2, mediaType: 'application/vnd.oci.image.index.v1+json', manifests };
-  await writeFile(path.join(from, 'index.json'), JSON.stringify(index));
-  for (const name of ['oci-layout', 'index.json']) await rename(path.join(from, name), path.join(to, name));
+/** Adds the package's images to the cache's layout, which keeps its other images, such as loaded ones. */
+async function mergeLayout(directory: string, cache: string): Promise<void> {
+  const [source, layout] = [new OciLayout(directory), new OciLayout(path.join(cache, 'layout'))];
+  const images = await source.refs();
+  await layout.copyImages(source, images);
+  await layout.withLock(() => layout.writeIndex());
+  const controlPlane = images.find((image) => imageName(image).startsWith('docker.io/library/coxswain:'));
+  const [base] = controlPlane === undefined ? [] : layout.layersOf(controlPlane);
+  if (base === undefined)
+    throw new ClusterError('bad-file', `${nodePackageName} lacks the control plane image`, 'install it again');
+  await linkOrCopy(blobFile(layout.blobs, base.descriptor.digest), baseLayerFile(cache));
 }

@@ -1,9 +1,14 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream } from 'node:fs';
 import { open, readdir, stat } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { isMainThread } from 'node:worker_threads';
 import { findExecutable } from '../host/find-executable.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { mustRun } from '../host/run-command.ts';
+import { checkResult } from '../host/run-command.ts';
 import { inParallel } from './in-parallel.ts';
 
 /** Nodes need none of these. The copyright files in /usr/share/doc stay, because the result is redistributed. */
@@ -34,6 +39,38 @@ export function missingUnpackTools(): readonly string[] {
   return [...(findExecutable('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];
 }
 
+/** Children inherit the umask when they are spawned, and tar applies it to the modes in the archive. */
+function withStandardUmask<T>(start: () => T): T {
+  if (!isMainThread) return start();
+  const previous = process.umask(0o022);
+  try {
+    return start();
+  } finally {
+    process.umask(previous);
+  }
+}
+
+async function unpackPackage(file: string, target: string): Promise<void> {
+  const [offset, bytes] = await locateData(file);
+  const hasDpkg = findExecutable('dpkg-deb') !== undefined;
+  const decompressor = hasDpkg ? spawn('dpkg-deb', ['--fsys-tarfile', file]) : spawn('xz', ['-dc']);
+  decompressor.stdin.on('error', () => undefined);
+  if (hasDpkg) decompressor.stdin.end();
+  else createReadStream(file, { start: offset, end: offset + bytes - 1 }).pipe(decompressor.stdin);
+  const exclusions = excludedFiles.map((pattern) => `--exclude=./usr/${pattern}`);
+  const flags = ['-xf', '-', '-C', target, '--no-same-owner', '--no-same-permissions', ...exclusions];
+  const tar = withStandardUmask(() => spawn('tar', flags, { stdio: [decompressor.stdout, 'ignore', 'pipe'] }));
+  // tar has its own descriptor. With this one closed, the decompressor stops if tar fails.
+  decompressor.stdout.destroy();
+  const results = await Promise.all(
+    [tar, decompressor].map(async (child) => {
+      const [stderr] = await Promise.all([text(child.stderr), once(child, 'exit')]);
+      return { command: [child.spawnfile, file], code: child.exitCode ?? 128, stdout: '', stderr };
+    }),
+  );
+  for (const result of results) checkResult(result.command, result, 'check that the disk has 2 GB free');
+}
+
 /** Extracts the files of all packages in `directory`. They belong to the caller, and lose their setuid bits. */
 export async function unpackPackages(
   directory: string,
@@ -44,17 +81,11 @@ export async function unpackPackages(
   const files = await Promise.all(
     names.map(async (name) => ({ file: path.join(directory, name), ...(await stat(path.join(directory, name))) })),
   );
-  const hasDpkg = findExecutable('dpkg-deb') !== undefined;
-  const read = hasDpkg ? 'dpkg-deb --fsys-tarfile "$0"' : 'tail -c "+$(($2 + 1))" "$0" | head -c "$3" | xz -dc';
-  const exclusions = excludedFiles.map((pattern) => `--exclude='./usr/${pattern}'`).join(' ');
-  const script = `umask 022; ${read} | tar -xf - -C "$1" --no-same-owner --no-same-permissions ${exclusions}`;
   let count = 0;
   // The largest first, so that no CPU waits for one of them at the end.
   const ordered = files.sort((a, b) => b.size - a.size).map(({ file }) => file);
   await inParallel(ordered, availableParallelism(), async (file) => {
-    await mustRun('/bin/sh', ['-c', script, file, target, ...(await locateData(file)).map(String)], {
-      fix: 'check that the disk has 2 GB free',
-    });
+    await unpackPackage(file, target);
     progress(`unpacked ${++count} of ${ordered.length} packages`);
   });
 }

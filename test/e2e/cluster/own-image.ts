@@ -1,23 +1,17 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { mustRun } from '../../../pkg/cluster/host/run-command.ts';
+import { Layer } from '../../../pkg/cluster/images/layer.ts';
+import { OciLayout } from '../../../pkg/cluster/images/oci-layout.ts';
 import { repository } from './cluster.ts';
 
-const images = path.join(repository, 'deploy/images');
-
-/** An OCI layout below `folder` with an image that has a text of its own, and runs. */
+/** Writes an OCI layout below `folder` with a runnable image whose file /text contains `text`. */
 async function layoutOf(folder: string, name: string, text: string): Promise<string> {
-  const [layout, root, config] = [path.join(folder, text), path.join(folder, 'root'), path.join(folder, 'config.json')];
-  mkdirSync(path.join(root, 'bin'), { recursive: true });
-  writeFileSync(path.join(root, 'text'), text);
-  const packed = path.join(repository, '.coxswain/cache/debs/trixie');
-  const unpack = 'dpkg-deb --fsys-tarfile "$0"/busybox-static*.deb | tar -xO --wildcards "*bin/busybox" > "$1"';
-  const program = path.join(root, 'bin/busybox');
-  await mustRun('bash', ['-euo', 'pipefail', '-c', `${unpack}; chmod 755 "$1"`, packed, program]);
-  writeFileSync(config, '{"Cmd":["/bin/busybox","sleep","3600"]}');
-  await mustRun(path.join(images, 'add-image.sh'), [layout, config, root, '--', name]);
-  await mustRun(path.join(images, 'write-index.sh'), [layout]);
-  return layout;
+  const [layout, layer] = [new OciLayout(path.join(folder, text)), new Layer()];
+  layer.addFile('text', text);
+  layer.addCopy('bin/busybox', path.join(repository, '.coxswain/cache/rootfs/usr/bin/busybox'), 0o755);
+  await layout.addImage([name], { Cmd: ['/bin/busybox', 'sleep', '3600'] }, [await layout.addLayer(layer)]);
+  await layout.writeIndex();
+  return layout.directory;
 }
 
 /** Brings such an image into the cluster, and returns what "make image" says. */

@@ -15,11 +15,12 @@ coxswain() { node dist/coxswain/start.cjs "$@"; }
 unified_alone() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
 in_lab() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
 on_machine() { in_lab nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
-boot_machine() { in_lab "$PWD/deploy/node/join.sh" "$PWD/deploy/node/node-up.sh" /srv/lab m-k8s 192.168.1.10; }
+sandbox() { node dist/sandbox.cjs "$1" /srv/lab "${@:2}"; }
+boot_machine() { sandbox boot-node m-k8s 192.168.1.10; }
 one_machine() {
   mkdir -p /srv/lab/nodes/m-k8s/var-lib; touch /srv/lab/hosts
   cp -a .coxswain/cache/containerd/root /srv/lab/nodes/m-k8s/var-lib/containerd
-  deploy/node/lab-up.sh /srv/lab && boot_machine
+  sandbox start && boot_machine
 }
 one_container() {
   on_machine setsid -f "$PWD/deploy/node/supervise.sh" /var/log/containerd.log - containerd
@@ -29,10 +30,13 @@ one_container() {
   head "$folder"/{memory.max,cgroup.procs}
   [ "$(< "$folder/memory.max")" = 67108864 ] && [ -n "$(< "$folder/cgroup.procs")" ]
 }
-boot_again() { in_lab kill -KILL "$(< /srv/lab/nodes/m-k8s/pid)"; boot_machine && on_machine true; }
+boot_again() {
+  local pid; pid=$(< /srv/lab/nodes/m-k8s/pid)
+  in_lab kill -KILL "$pid"; while in_lab test -e "/proc/$pid"; do sleep 0.1; done
+  boot_machine && on_machine true
+}
 no_lab() {
-  local pid; pid=$(< /srv/lab/pid); kill -KILL "$pid"; while [ -e "/proc/$pid" ]; do sleep 0.1; done
-  (. deploy/node/cgroups.sh; sweep_cgroups "$(< /srv/lab/cgroup)"); rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
+  sandbox stop; rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
 # Each call goes on where the last one gave up: this machine has one processor, and its system calls are slow.
 up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }

@@ -20,7 +20,7 @@ for host in "$@"; do
   began=$SECONDS code=0
   unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" 2>&1 | tee "$log" || code=$?
   # Of a cluster that ended with its host, these stay.
-  bash -c '. deploy/node/cgroups.sh; sweep_cgroups'
+  node --import tsx test/support/sandbox.ts sweep
   faults=
   grep -q 'Response from .*: Welcome to nginx' "$log" || faults+=', no page'
   ! grep -n -i -E 'error|warn|not found|cannot' "$log" || faults+=', errors in the output'

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
+import { writeFileCommand } from '../write-file-command.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
@@ -109,9 +110,7 @@ export class DockerNode implements ClusterNode {
   }
 
   async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
-    const script =
-      'umask 077; dir=$(dirname "$0"); new=$dir/.new.$$; mkdir -p "$dir" && cat > "$new" && chmod "$1" "$new" && mv "$new" "$0"';
-    await this.mustExec(['sh', '-c', script, file, mode.toString(8)], { input: content });
+    await this.mustExec(writeFileCommand(file, mode), { input: content });
   }
 
   readFile(file: string): Promise<string> {

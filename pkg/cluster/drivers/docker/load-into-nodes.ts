@@ -1,6 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
-import { imageName, type LayoutImage } from '../../images/layout-index.ts';
+import { decodeIndex, encodeIndex, imageName, type LayoutImage } from '../../images/layout-index.ts';
 import { isControlPlane } from '../../topology.ts';
 import type { DockerNode } from './docker-node.ts';
 import { listedImages, markLoaded } from './served-images.ts';
@@ -15,12 +15,12 @@ async function serve(control: DockerNode, loaded: readonly LoadedImage[]): Promi
   // A node of an earlier release has no such registry.
   if (code !== 0) return;
   const isLoaded = (image: LayoutImage): boolean => loaded.some(({ name }) => name === imageName(image));
-  const before = (JSON.parse(stdout) as { readonly manifests: readonly LayoutImage[] }).manifests;
+  const before = decodeIndex(stdout);
   const added = listedImages(await control.mustExec([...ctrImages, 'ls']))
     .filter(isLoaded)
     .map(markLoaded);
   const manifests = [...added, ...before.filter((image) => !isLoaded(image))];
-  await control.writeFile(servedIndex, JSON.stringify({ schemaVersion: 2, manifests }));
+  await control.writeFile(servedIndex, encodeIndex(manifests));
 }
 
 export async function loadIntoNodes(

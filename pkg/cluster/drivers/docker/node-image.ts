@@ -1,19 +1,14 @@
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, readdirSync, readFileSync } from 'node:fs';
-import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
+import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type Docker from 'dockerode';
 import type { ImageInspectInfo } from 'dockerode';
-import { containerdConfig } from '../../config/containerd-config.ts';
-import { nodeImageSettings } from '../../images/built-in-images.ts';
-import { ImageStore } from '../namespaces/image-store.ts';
-import { imageName, type LayoutImage } from '../../images/layout-index.ts';
-import { toolboxFor } from '../namespaces/toolbox.ts';
+import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import { mustRun } from '../../host/run-command.ts';
 import { nodeImage } from '../../topology.ts';
 import { buildInContainer, type BuildEngine } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
+import { nodeImageScripts, writeNodeArchive } from './node-archive.ts';
 
 /** Where the image of a node is built: by this machine's programs, or in a container. */
 export type BuildPlace = 'host' | 'container';
@@ -34,14 +29,6 @@ export type ImageEngine = BuildEngine & Pick<Docker, 'loadImage'>;
 
 /** Under this label the image names what it was made of. */
 const inputsLabel = 'io.coxswain.inputs';
-
-const ownImages =
-  /^(docker\.io\/library\/(busybox|coxswain(-ingress)?|nginx)|registry\.k8s\.io\/(coredns\/coredns|pause)):/;
-
-/** Whether an image comes with the project. Docker would take the marks of deleted files in others for its own. */
-export function isPackagedImage(name: string): boolean {
-  return ownImages.test(name);
-}
 
 /** Whether Docker has the image of this very build. */
 export async function hasNodeImage(
@@ -81,27 +68,8 @@ export async function buildNodeArchive(
   parts: Omit<NodeImageParts, 'buildIn'>,
   progress: (detail: string) => void,
 ): Promise<string> {
-  const layout = await onlyOwn(await parts.layout(), path.join(parts.cacheDirectory, 'node-layout'));
-  const store = new ImageStore(path.join(parts.cacheDirectory, 'containerd'));
-  await store.prepare(layout, progress);
-  progress('building the image of a node');
-  await toolboxFor(parts.cacheDirectory).mustRun(
-    [
-      path.join(parts.deployDirectory, 'node/docker/build-node.sh'),
-      parts.cacheDirectory,
-      parts.bundle,
-      store.template,
-      nodeImage,
-      inputsOf(parts),
-      path.join(layout, 'index.json'),
-      nodeImageSettings({ layout, offline: false }),
-    ],
-    {
-      input: containerdConfig({ restrictOomScoreAdjust: true, ociRuntime: 'crun' }),
-      fix: 'check that the disk has 2 GB free',
-    },
-  );
-  return path.join(parts.cacheDirectory, 'node.tar');
+  const labels = { [inputsLabel]: inputsOf(parts) };
+  return writeNodeArchive({ ...parts, layout: await parts.layout(), labels }, progress);
 }
 
 /** Throws before anything is built where what is asked for is impossible. */
@@ -115,25 +83,11 @@ export function buildPlace(asked?: BuildPlace): BuildPlace {
   );
 }
 
-/** The same layout if it has no images of users; otherwise one without them. */
-async function onlyOwn(layout: string, target: string): Promise<string> {
-  const index = JSON.parse(readFileSync(path.join(layout, 'index.json'), 'utf8')) as {
-    readonly manifests: readonly LayoutImage[];
-  };
-  const manifests = index.manifests.filter((image) => isPackagedImage(imageName(image)));
-  if (manifests.length === index.manifests.length) return layout;
-  await rm(target, { recursive: true, force: true });
-  await mkdir(target, { recursive: true });
-  await mustRun('cp', ['-al', path.join(layout, 'blobs'), target]);
-  await cp(path.join(layout, 'oci-layout'), path.join(target, 'oci-layout'));
-  await writeFile(path.join(target, 'index.json'), JSON.stringify({ ...index, manifests }));
-  return target;
-}
-
 /** Gives Docker an archive of images, as `docker load` does. */
 async function loadArchive(docker: ImageEngine, archive: NodeJS.ReadableStream): Promise<void> {
   await followEngine(docker, await docker.loadImage(archive, { quiet: true })).catch((cause: unknown) => {
-    throw new Error(`Docker does not take the image: ${(cause as Error).message}`, { cause });
+    const message = `Docker failed to load the node image: ${errorMessage(cause)}`;
+    throw new ClusterError('command-failed', message, 'check that Docker has 2 GB of free disk space', { cause });
   });
 }
 
@@ -148,16 +102,13 @@ async function inspectNodeImage(docker: ImageEngine): Promise<ImageInspectInfo |
 
 function inputsOf({ deployDirectory, bundle }: Pick<NodeImageParts, 'deployDirectory' | 'bundle'>): string {
   const hash = createHash('sha256');
-  const folders = [path.join(deployDirectory, 'node/docker'), path.join(deployDirectory, 'images')];
-  const files = folders
-    .filter((folder) => existsSync(folder))
-    .flatMap((folder) =>
-      readdirSync(folder, { withFileTypes: true })
-        // Archives of npm come without tests.
-        .filter((entry) => entry.isFile() && !entry.name.endsWith('.test.ts'))
-        .map(({ name }) => path.join(folder, name))
-        .sort(),
-    );
+  const images = path.join(deployDirectory, 'images');
+  // The npm archive has no tests.
+  const names = existsSync(images) ? readdirSync(images).filter((name) => !name.endsWith('.test.ts')) : [];
+  const files = [
+    ...names.sort().map((name) => path.join(images, name)),
+    ...nodeImageScripts.map((name) => path.join(deployDirectory, 'node', name)),
+  ].filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile());
   for (const file of [bundle, ...files]) hash.update(readFileSync(file));
   return hash.digest('hex');
 }

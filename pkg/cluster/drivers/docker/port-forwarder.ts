@@ -97,12 +97,9 @@ export class PortForwarder {
     void control.stopped().then(() => stopped.abort());
     const relay = new RelayClient(() => control.openStream(['coxswain', 'cluster', 'relay']));
     try {
-      // The API server rejects the administrator until kubeadm has finished.
-      const script =
-        'cd /etc/kubernetes; until [ -e admin.conf ] && [ ! -e tmp/kubeadm-progress.json ]; do sleep 0.5; done; cat admin.conf';
-      const { code, stdout } = await control.exec(['sh', '-c', script]);
-      if (code !== 0) return;
-      await replaceFile(this.#file('kubeconfig'), withServer(stdout, apiServer), { mode: 0o600 });
+      const kubeconfig = await waitForAdminKubeconfig(control, signal);
+      if (kubeconfig === undefined) return;
+      await replaceFile(this.#file('kubeconfig'), withServer(kubeconfig, apiServer), { mode: 0o600 });
       const options = {
         kubeconfig: this.#file('kubeconfig'),
         stateFile: this.#file('ports.json'),
@@ -116,4 +113,17 @@ export class PortForwarder {
       rmSync(this.#file('pid'), { force: true });
     }
   }
+}
+
+/** Waits for kubeadm to finish, because the API server rejects the administrator until then. Undefined on abort. */
+async function waitForAdminKubeconfig(node: DockerNode, signal: AbortSignal): Promise<string | undefined> {
+  const [kubeconfig, progress] = ['/etc/kubernetes/admin.conf', '/etc/kubernetes/tmp/kubeadm-progress.json'];
+  while (!signal.aborted) {
+    const { code } = await node.exec(['test', '-e', kubeconfig, '-a', '!', '-e', progress]);
+    if (code === 0) return node.readFile(kubeconfig);
+    // Any other code means that the container has stopped.
+    if (code !== 1) break;
+    await delay(500);
+  }
+  return undefined;
 }

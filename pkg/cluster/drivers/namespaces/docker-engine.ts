@@ -1,24 +1,29 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { dockerArchive } from '../../images/image-archives.ts';
+import { layoutHash, layoutImages } from '../../images/layout-index.ts';
+import { OciLayout } from '../../images/oci-layout.ts';
 import { addPackages } from '../../rootfs/build-rootfs.ts';
 import { pauseImage } from '../../topology.ts';
 import { seedImages } from './seed-images.ts';
 import type { NodeService } from './services.ts';
+import { withTemporaryDaemon } from './temporary-daemon.ts';
 import { standardPath, toolboxFor } from './toolbox.ts';
 
 const registry = '192.168.1.1:5000';
 export const dockerCriSocket = 'unix:///run/cri-dockerd.sock';
 
-/** iptables belongs to kube-proxy: with Docker's rules, the machine would drop what is forwarded between pods. */
-const flags = ['--live-restore', '--iptables=false', `--insecure-registry=${registry}`];
+const socket = '/run/docker.sock';
 
-/**
- * Up to version 24 an engine makes itself hard to end when memory is short, and what it starts with it. Later ones have no
- * such flag, and refuse to start with it.
- */
-const startEngine = `score=--oom-score-adjust; dockerd --help | grep -q -e $score && score=$score=0 || score=; exec dockerd --host=unix:///run/docker.sock ${flags.join(' ')} $score`;
+/** kube-proxy manages iptables. Docker's own rules would drop traffic that is forwarded between pods. */
+const dockerd = [
+  'dockerd',
+  `--host=unix://${socket}`,
+  '--live-restore',
+  '--iptables=false',
+  `--insecure-registry=${registry}`,
+];
 
 export interface DockerEngineOptions {
   /** deploy/ of this project. */
@@ -62,28 +67,25 @@ export class DockerEngine {
 
   /** Loads all images unless the store has exactly them. Returns the digest that names this set. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
-    const digest = createHash('sha256')
-      .update(readFileSync(path.join(layout, 'index.json')))
-      .digest('hex');
+    const digest = layoutHash(layout);
     const stamp = path.join(this.#store, 'digest');
     if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return digest;
     progress('loading images into Docker');
     await rm(this.#store, { recursive: true, force: true });
     const fresh = path.join(this.#store, 'fresh');
     await mkdir(fresh, { recursive: true });
-    // In namespaces of its own: its state and mounts end with it.
-    const script = `set -o pipefail
-mount -t tmpfs tmpfs /run
-(${startEngine} --data-root="$0" --bridge=none) >"$0.log" 2>&1 & pid=$!
-for i in $(seq 1 1000); do docker -H unix:///run/docker.sock version >/dev/null 2>&1 && break; kill -0 $pid || break; sleep 0.05; done
-"$1" "$2" | docker -H unix:///run/docker.sock load --quiet || { tail -5 "$0.log" >&2; exit 1; }
-kill $pid; wait $pid; true`;
-    const archive = path.join(this.#options.deployDirectory, 'images', 'docker-archive.sh');
-    const unshare = ['unshare', '-m', '-n', '-p', '-f', '--kill-child', '--mount-proc', '--'];
-    await toolboxFor(fresh).mustRun(
-      ['env', `PATH=${this.#options.bin}:${standardPath}`, ...unshare, 'bash', '-c', script, fresh, archive, layout],
-      { fix: 'check that the disk has 2 GB free' },
-    );
+    const docker = ['docker', `--host=unix://${socket}`];
+    const daemon = {
+      toolbox: toolboxFor(fresh),
+      command: [...dockerd, `--data-root=${fresh}`, '--bridge=none'],
+      socket,
+      probe: [...docker, 'version'],
+      logFile: `${fresh}.log`,
+      searchPath: `${this.#options.bin}:${standardPath}`,
+    };
+    await withTemporaryDaemon(daemon, async (run) => {
+      await run([...docker, 'load', '--quiet'], dockerArchive(new OciLayout(layout), layoutImages(layout)));
+    });
     await rename(fresh, path.join(this.#store, 'root'));
     await writeFile(stamp, digest);
     return digest;
@@ -98,10 +100,10 @@ kill $pid; wait $pid; true`;
 
 /** What systemd starts on a machine with Docker. */
 export const dockerServices: readonly NodeService[] = [
-  { name: 'docker', command: ['sh', '-c', startEngine] },
+  { name: 'docker', command: dockerd },
   {
     name: 'cri-docker',
-    condition: '/run/docker.sock',
+    condition: socket,
     command: ['coxswain', 'cri-docker', `--pod-infra-container-image=${pauseImage}`, `--image-mirror=${registry}`],
   },
 ];

@@ -1,7 +1,7 @@
-import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { layoutHash } from '../../images/layout-index.ts';
 import { importImages } from './import-images.ts';
 import { seedImages } from './seed-images.ts';
 import { toolboxFor } from './toolbox.ts';
@@ -24,15 +24,9 @@ export class ImageStore {
     return path.join(this.#directory, 'root');
   }
 
-  static digest(layout: string): string {
-    return createHash('sha256')
-      .update(readFileSync(path.join(layout, 'index.json')))
-      .digest('hex');
-  }
-
   /** Imports the layout unless the template holds exactly it. Returns the digest that names this set of images. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
-    const digest = ImageStore.digest(layout);
+    const digest = layoutHash(layout);
     const stamp = path.join(this.#directory, 'digest');
     if (existsSync(path.join(this.template, database)) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest)
       return digest;

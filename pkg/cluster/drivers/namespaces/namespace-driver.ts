@@ -1,7 +1,6 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { errorCode } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
@@ -17,14 +16,14 @@ import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
 import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../topology.ts';
-import { delegatedScope, delegationProblem } from './cgroup-support.ts';
+import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from './host-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from './image-store.ts';
-import { NamespaceNode, type SandboxPaths } from './namespace-node.ts';
+import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
-import { bootProcesses, sandboxHasCgroups, sandboxPid, nodePids } from './sandbox-process.ts';
+import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { containerd, prepareBoot } from './services.ts';
 import { startScript } from './start-script.ts';
 import { Toolbox } from './toolbox.ts';
@@ -53,9 +52,6 @@ export interface NamespaceDriverOptions {
   /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
 }
-
-const sweep = `set -e; . "$0/cgroups.sh"; . "$0/bridge-filter.sh"
-sweep_cgroups "$(cat "$1/cgroup" 2>/dev/null)"; unload_bridge_filter`;
 
 /** In the lab's directory: the flags with which a cluster of release 1.36.0 began. Newer clusters have none. */
 export const creationFlagsFile = 'begun.json';
@@ -249,7 +245,7 @@ export class NamespaceDriver implements NodeDriver {
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
     const restored = new RestoredImages(path.join(this.#paths.root, savedDirectory), this.#images.template, images);
     const boot = async (node: NamespaceNode): Promise<void> => {
-      if (node.isUp) return node.mend(hosts);
+      if (node.isUp) return node.repair(hosts);
       progress(`booting ${node.name}`);
       const disk = path.join(this.#paths.root, 'nodes', node.name, 'var-lib', runtime);
       if (runtime === 'docker') await this.#docker.seed(disk, digest);
@@ -291,8 +287,8 @@ export class NamespaceDriver implements NodeDriver {
       throw new ClusterError('missing-program', `${this.#options.bundle} does not exist`, 'install Coxswain again');
     await mkdir(this.#paths.bin, { recursive: true });
     const bundle = path.join(this.#paths.bin, 'coxswain.cjs');
+    // A build writes new files, so a hard link keeps what the nodes are running.
     await rm(`${bundle}.new`, { force: true });
-    // A build writes new files, so links keep what machines are running.
     await linkOrCopy(this.#options.bundle, `${bundle}.new`);
     await rename(`${bundle}.new`, bundle);
     // Beside the bundle lie files that hold one program each; a bundle from elsewhere may come without them.
@@ -338,12 +334,7 @@ export class NamespaceDriver implements NodeDriver {
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
     await saveMounts(this.#paths.root, mounts);
-    const isDelegated = !isRoot() && delegationProblem() === undefined;
-    const script = [path.join(this.#paths.scripts, 'lab-up.sh'), this.#paths.root];
-    await this.#toolbox.mustRun(isDelegated ? [...script, '--delegated'] : script, {
-      prefix: isDelegated ? delegatedScope() : [],
-      fix: 'run "coxswain doctor"',
-    });
+    await bootSandbox(this.#paths);
   }
 
   /** The administrator's kubeconfig on the control-plane machine, which a process inside the lab can use. */
@@ -355,11 +346,7 @@ export class NamespaceDriver implements NodeDriver {
 
   async halt(): Promise<void> {
     await this.#powerOff();
-    // systemd removes an ordinary user's cgroups.
-    if (!isRoot()) return;
-    await this.#toolbox.mustRun(['bash', '-c', sweep, this.#paths.scripts, this.#paths.root], {
-      fix: 'see "ps" for processes in state D, which wait for a disk',
-    });
+    await cleanUpSandbox(this.#paths.root);
   }
 
   async down({ purge }: { readonly purge: boolean }): Promise<void> {
@@ -377,35 +364,14 @@ export class NamespaceDriver implements NodeDriver {
 
   /** Ends every process of the lab; disks stay. */
   async #powerOff(): Promise<void> {
-    const pid = this.#labPid;
     this.#network.stop();
-    // Without cgroups, nothing else finds a lab whose boot was interrupted.
-    for (const each of pid === undefined ? bootProcesses(this.#paths.root) : [pid]) killIfRunning(each);
-    const deadline = Date.now() + 15_000;
-    while (pid !== undefined && existsSync(`/proc/${pid}`) && Date.now() < deadline)
-      await new Promise((resolve) => {
-        setTimeout(resolve, 20);
-      });
-    if (pid !== undefined && existsSync(`/proc/${pid}`))
-      throw new ClusterError(
-        'timeout',
-        `the lab's first process (${pid}) does not end`,
-        'see "ps" for processes in state D',
-      );
+    await killSandbox(this.#paths.root);
   }
 }
 
 /** Nodes see the scripts at their real path only. */
 function realPath(directory: string): string {
   return existsSync(directory) ? realpathSync(directory) : directory;
-}
-
-function killIfRunning(pid: number): void {
-  try {
-    process.kill(pid, 'SIGKILL');
-  } catch (err) {
-    if (errorCode(err) !== 'ESRCH') throw err;
-  }
 }
 
 async function linkOrCopy(from: string, to: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import path from 'node:path';
@@ -8,11 +8,17 @@ import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
 import type { NodeSpec } from '../../topology.ts';
+import { writeFileCommand } from '../write-file-command.ts';
+import { bootNode } from './boot.ts';
 import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
-import { sandboxHasCgroups, sandboxPid, nodePids } from './sandbox-process.ts';
+import { poll } from './poll.ts';
+import { listDirectory, signalProcess } from './proc.ts';
+import { hostPidOfNode, nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from './toolbox.ts';
 import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 
+const home = '/var/lib/root';
+const adminKubeconfig = '/etc/kubernetes/admin.conf';
 const namespaces = { mnt: 'mount', net: 'net', pid: 'pid', uts: 'uts', ipc: 'ipc', cgroup: 'cgroup' };
 
 /**
@@ -51,23 +57,9 @@ function environment(bin: string): Readonly<Record<string, string | undefined>> 
     PATH: `${bin}:${standardPath}`,
     // The root filesystem has no other locale.
     LANG: 'C.UTF-8',
-    KUBECONFIG: '/etc/kubernetes/admin.conf',
-    HOME: '/var/lib/root',
+    KUBECONFIG: adminKubeconfig,
+    HOME: home,
   };
-}
-
-/** kubectl works from the start, and a file that is copied to ~/.kube/config takes precedence. */
-const shellProfile = `cd; unset KUBECONFIG
-[ ! -e /etc/kubernetes/admin.conf ] || export KUBECONFIG=~/.kube/config:/etc/kubernetes/admin.conf
-exec "$@"`;
-
-export interface SandboxPaths {
-  /** .coxswain/lab */
-  readonly root: string;
-  /** deploy/node */
-  readonly scripts: string;
-  /** Programs that every machine finds on its PATH. */
-  readonly bin: string;
 }
 
 /** One node of the lab: a set of namespaces whose first process's pid, as the lab counts, lies in nodes/NAME/pid. */
@@ -143,9 +135,12 @@ export class NamespaceNode implements ClusterNode {
 
   /** Runs a command, by default an interactive shell, on this process's terminal. Returns its exit code. */
   async shell(command: readonly string[] = []): Promise<number> {
-    const wanted = ['bash', '--norc', '-c', shellProfile, 'bash', ...(command.length > 0 ? command : ['bash', '-i'])];
+    const wanted = ['env', `--chdir=${home}`, '--', ...(command.length > 0 ? command : ['bash', '-i'])];
     const [program, ...args] = enterCommand(this.#paths, this.#livingPids, wanted);
-    const child = spawn(program, args, { stdio: 'inherit', env: environment(this.#paths.bin) });
+    // kubectl works from the start, and a file that the user copies to ~/.kube/config takes precedence.
+    const hasAdmin = existsSync(this.pathFromHere(adminKubeconfig));
+    const KUBECONFIG = hasAdmin ? `${home}/.kube/config:${adminKubeconfig}` : undefined;
+    const child = spawn(program, args, { stdio: 'inherit', env: { ...environment(this.#paths.bin), KUBECONFIG } });
     const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals];
     return code ?? 128 + constants.signals[signal];
   }
@@ -187,8 +182,7 @@ export class NamespaceNode implements ClusterNode {
       await chmod(seen, mode);
       return;
     }
-    const script = 'umask 077; mkdir -p "$(dirname "$0")" && cat > "$0" && chmod "$1" "$0"';
-    await this.#mustRun(this.#livingPids, ['sh', '-c', script, file, mode.toString(8)], { input: content });
+    await this.#mustRun(this.#livingPids, writeFileCommand(file, mode), { input: content });
   }
 
   async readFile(file: string): Promise<string> {
@@ -204,42 +198,44 @@ export class NamespaceNode implements ClusterNode {
   }
 
   /**
-   * Starts services whose supervisor was killed, as by "pkill -f kubelet", but none that "systemctl stop" has ended, and
-   * tells the names of machines that have come since its boot: `hosts` has the lines for /etc/hosts.
+   * Restarts services whose supervisor was killed, as by "pkill -f kubelet", but not those that "systemctl stop" has
+   * stopped. Also adds the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted.
    */
-  async mend(hosts: string): Promise<void> {
-    const script = `while read -r host; do grep -qxF "$host" /etc/hosts || echo "$host" >> /etc/hosts; done <<< "\${0%$'\\n'}"
-cd /run/services; for name in *; do [ -e "$name/stopped" ] || systemctl start "$name"; done`;
-    await this.exec(['bash', '-c', script, hosts]);
+  async repair(hosts: string): Promise<void> {
+    const present = (await this.readFile('/etc/hosts').catch(() => '')).split('\n');
+    const missing = hosts.split('\n').filter((line) => line !== '' && !present.includes(line));
+    if (missing.length > 0) await this.exec(['tee', '--append', '/etc/hosts'], { input: `${missing.join('\n')}\n` });
+    const services = this.pathFromHere('/run/services');
+    const wanted = listDirectory(services).filter((name) => !existsSync(path.join(services, name, 'stopped')));
+    if (wanted.length > 0) await this.exec(['systemctl', 'start', ...wanted]);
   }
 
   async powerOff(): Promise<void> {
     const pids = this.#pids;
     if (pids === undefined) return;
-    const [lab, pid] = pids;
-    // Its link goes first: the kernel would close the connections of the dying processes in due form.
-    const script = 'ip link set "v-$0" down; kill -KILL "$1"';
-    await this.#run([lab], ['sh', '-c', script, this.name, String(pid)]);
-    const deadline = Date.now() + 10_000;
-    while (this.isUp && Date.now() < deadline)
-      await new Promise((resolve) => {
-        setTimeout(resolve, 10);
-      });
+    // The link goes down first. Otherwise the kernel would close the killed processes' connections gracefully.
+    await this.#run([pids[0]], ['ip', 'link', 'set', `v-${this.name}`, 'down']);
+    const init = hostPidOfNode(pids);
+    if (init !== undefined) signalProcess(init, 'SIGKILL');
+    await poll(() => !this.isUp, 10_000);
   }
 
   async setLink(isUp: boolean): Promise<void> {
-    const lab = sandboxPid(this.#paths.root);
-    if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
-    const set = ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down'];
-    await this.#mustRun([lab], set);
+    await this.#mustRun([this.#sandboxPid], ['ip', 'link', 'set', `v-${this.name}`, isUp ? 'up' : 'down']);
   }
 
   async powerOn(): Promise<void> {
     if (this.isUp) return;
-    const lab = sandboxPid(this.#paths.root);
-    if (lab === undefined) throw new ClusterError('not-up', 'the lab is not up', 'run "coxswain start"');
+    const { name, ip } = this;
+    const sandbox = this.#sandboxPid;
     await this.#prepareBoot(this.#disk);
-    const boot = [path.join(this.#paths.scripts, 'node-up.sh'), this.#paths.root, this.name, this.ip];
-    await this.#mustRun([lab], boot);
+    const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
+    await bootNode({ paths: this.#paths, name, ip, sandbox, runInSandbox });
+  }
+
+  get #sandboxPid(): number {
+    const pid = sandboxPid(this.#paths.root);
+    if (pid === undefined) throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+    return pid;
   }
 }

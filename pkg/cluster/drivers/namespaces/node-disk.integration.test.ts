@@ -3,16 +3,15 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, writeFile
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { linkTestRootfs } from '../../rootfs/rootfs.fixture.ts';
+import { bootSandbox } from './boot.ts';
 import { saveMounts } from './host-mounts.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { NamespaceNode } from './namespace-node.ts';
-import { Toolbox } from './toolbox.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "it's [a], state:"));
 const inState = (name: string): string => path.join(stateDirectory, name);
 const paths = { root: inState('lab'), scripts: path.join(deployDirectory, 'node'), bin: inState('bin') };
-const toolbox = new Toolbox(stateDirectory);
 // Without services: no container runtime starts.
 const [one, two] = [1, 2].map(
   (n) =>
@@ -40,7 +39,7 @@ beforeAll(async () => {
     { hostPath: inState('fixed'), nodePath: '/mnt/read only', readOnly: true },
     { hostPath: inState('single'), nodePath: '/etc/new/single', readOnly: true },
   ]);
-  await toolbox.mustRun([path.join(paths.scripts, 'lab-up.sh'), paths.root]);
+  await bootSandbox(paths);
   await Promise.all([one.powerOn(), two.powerOn()]);
 }, 300_000);
 

@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
 import { sandboxPid } from './sandbox-process.ts';
@@ -23,8 +24,8 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
       () => Promise.resolve(),
     );
     try {
-      await expect(node.setLink(false)).rejects.toThrow('the lab is not up');
-      spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
+      await expect(node.setLink(false)).rejects.toThrow('the cluster is not running');
+      await bootSandbox({ root, scripts });
       const inLab = (command: string): string => {
         const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [sandboxPid(root) ?? 0], ['sh', '-c', command]));
         expect(stderr.toString()).toBe('');

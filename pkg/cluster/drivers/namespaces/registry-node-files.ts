@@ -1,6 +1,5 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { shellQuote } from '../../../base/persistent-shell.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
@@ -43,7 +42,11 @@ export async function checkNetworkSettings(
 }
 
 /** Returns a container runtime's services, changed so that they pull through the uplink process. */
-export function withUplink(services: readonly NodeService[], network: NetworkSettings): readonly NodeService[] {
+export function withUplink(
+  services: readonly NodeService[],
+  network: NetworkSettings,
+  scripts: string,
+): readonly NodeService[] {
   if (!pullsFromOutside(network)) return services;
   const mirrorFlags = network.mirrors.flatMap((mirror) => {
     const { protocol, host, href } = mirrorApi(mirror);
@@ -52,10 +55,8 @@ export function withUplink(services: readonly NodeService[], network: NetworkSet
   });
   return services.map((service) => {
     if (service.name === 'cri-docker') return { ...service, command: [...service.command, '--image-mirror-optional'] };
-    // Docker's command is a shell script that ends with the daemon's flags.
-    const flags = service.name === 'docker' ? mirrorFlags.map((flag) => ` ${shellQuote(flag)}`).join('') : '';
-    const command = [...service.command.slice(0, -1), `${service.command.at(-1) ?? ''}${flags}`];
-    return { ...service, command: ['sh', '-c', `. /etc/${proxyFile}; exec "$@"`, service.name, ...command] };
+    const command = [...service.command, ...(service.name === 'docker' ? mirrorFlags : [])];
+    return { ...service, command: [path.join(scripts, 'with-env.sh'), `/etc/${proxyFile}`, ...command] };
   });
 }
 

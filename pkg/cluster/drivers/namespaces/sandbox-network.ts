@@ -4,6 +4,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { connect, createServer, type Server } from 'node:net';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import { defaultSettings, type NetworkSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
@@ -11,8 +12,8 @@ import type { ForwardedPort } from '../../node.ts';
 import { apiPort, isControlPlane, type NodeSpec } from '../../topology.ts';
 import { tunFix, tunProblem } from './host-checks.ts';
 import { isListening } from './is-listening.ts';
-import type { SandboxPaths } from './namespace-node.ts';
-import { sandboxPid, uplinkPid } from './sandbox-process.ts';
+import { startOutboundAccess } from './outbound-access.ts';
+import { sandboxPid, uplinkPid, type SandboxPaths } from './sandbox-process.ts';
 import { DashboardPort } from './dashboard-port.ts';
 import {
   pullsFromOutside,
@@ -24,7 +25,6 @@ import {
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
 import type { NodeService } from './services.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
-import { toolboxFor } from './toolbox.ts';
 
 /** What the network needs to know about its cluster. */
 export interface NetworkedCluster {
@@ -141,7 +141,7 @@ export class SandboxNetwork {
   /** Returns the container runtime's services, with the environment that they need to pull images. */
   runtimeServices(services: readonly NodeService[]): readonly NodeService[] {
     const config = readRegistryConfig(this.#paths.root);
-    return config === undefined ? services : withUplink(services, config.network);
+    return config === undefined ? services : withUplink(services, config.network, this.#paths.scripts);
   }
 
   /**
@@ -183,12 +183,15 @@ export class SandboxNetwork {
 
   /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
   async #connectOutward({ clusterRanges = [] }: NetworkSettings): Promise<void> {
-    const { root, scripts } = this.#paths;
-    const command = [path.join(scripts, 'uplink.sh'), root, String(this.#labPid), ...clusterRanges];
-    const result = tunProblem() ?? (await toolboxFor(root).run(command));
-    if (typeof result !== 'string' && result.code === 0) return rm(this.#file('network-notice'), { force: true });
-    const cause = typeof result === 'string' ? `${result}; ${tunFix}` : result.stderr.trim();
-    await writeFile(this.#file('network-notice'), `nodes pull images, but pods have no outbound access: ${cause}`);
+    const notice = this.#file('network-notice');
+    const report = (cause: string): Promise<void> =>
+      writeFile(notice, `nodes pull images, but pods have no outbound access: ${cause}`);
+    const problem = tunProblem();
+    if (problem !== undefined) return report(`${problem}; ${tunFix}`);
+    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, clusterRanges).then(
+      () => rm(notice, { force: true }),
+      (err: unknown) => report(errorMessage(err)),
+    );
   }
 
   /** Ends the processes that run outside the cluster's PID namespace. Call it before that namespace is killed. */

@@ -2,6 +2,7 @@ import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
 
@@ -52,7 +53,7 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
 (canBoot ? test : test.skip)(
   'a lab whose start was killed before it had written its number ends with "down" (needs root)',
   async () => {
-    spawnSync(path.join(scripts, 'lab-up.sh'), [root]);
+    await bootSandbox({ root, scripts });
     const pid = sandboxPid(root) ?? 0;
     expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
     rmSync(path.join(root, 'pid'));

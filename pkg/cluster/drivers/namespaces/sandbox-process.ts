@@ -1,22 +1,28 @@
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { realpathSync } from 'node:fs';
 import path from 'node:path';
+import { sandboxCgroupPrefix } from './cgroups.ts';
+import { childPids, listDirectory, readValue } from './proc.ts';
 
-function firstLine(file: string): string {
-  try {
-    return readFileSync(file, 'utf8').trim();
-  } catch {
-    return '';
-  }
+export interface SandboxPaths {
+  /** The sandbox's directory, .coxswain/lab. */
+  readonly root: string;
+  /** deploy/node */
+  readonly scripts: string;
+  /** The directory of commands on every node's PATH. */
+  readonly bin: string;
 }
 
 /**
- * Whether a process, given as its folder in some /proc, is in this cgroup or below it. Each line of the file is
- * "number:controllers:path".
+ * Returns the full path of the cgroup `name` if a process is in it or below it. `process` is a directory in a proc file
+ * system. Each line of its `cgroup` file is "ID:CONTROLLERS:PATH".
  */
-function isInGroup(process: string, group: string): boolean {
-  return firstLine(path.join(process, 'cgroup'))
-    .split('\n')
-    .some((line) => `${line.split(':').slice(2).join(':')}/`.includes(`/${group}/`));
+export function enclosingCgroup(process: string, name: string): string | undefined {
+  for (const line of readValue(path.join(process, 'cgroup')).split('\n')) {
+    const cgroup = `${line.split(':').slice(2).join(':')}/`;
+    const index = cgroup.indexOf(`/${name}/`);
+    if (index >= 0) return `${cgroup.slice(0, index)}/${name}`;
+  }
+  return undefined;
 }
 
 function isSameDirectory(a: string, b: string): boolean {
@@ -27,52 +33,67 @@ function isSameDirectory(a: string, b: string): boolean {
   }
 }
 
-/** Without cgroups, the first process of a lab or a node is recognized by its arguments. */
-function isInit(process: string, kind: 'lab' | 'node', root: string, name = ''): boolean {
-  const words = firstLine(path.join(process, 'cmdline')).split('\0');
-  const script = words.findIndex((word) => word.endsWith('/inside.sh'));
-  if (script < 0 || !words.includes('/usr/bin/tini-static')) return false;
-  const [itsKind, itsRoot = '', itsName = ''] = words.slice(script + 1);
-  return itsKind === kind && itsName === name && isSameDirectory(itsRoot, root);
+/** Recognizes the PID 1 of a sandbox, or of its node `name`, by its command line. This also works without cgroups. */
+function isInit(process: string, root: string, name?: string): boolean {
+  const args = readValue(path.join(process, 'cmdline')).split('\0');
+  const script = args.findIndex((arg) => arg.endsWith(name === undefined ? '/init-sandbox.sh' : '/init-node.sh'));
+  if (script < 0 || !args.includes('/usr/bin/tini-static')) return false;
+  return isSameDirectory(args[script + 1] ?? '', root) && (name === undefined || args[script + 2] === name);
+}
+
+/** Returns the name of the cgroup that the sandbox in this directory was last started with. */
+export function sandboxCgroup(root: string): string | undefined {
+  const name = readValue(path.join(root, 'cgroup'));
+  return name.startsWith(sandboxCgroupPrefix) && !name.includes('/') ? name : undefined;
 }
 
 /**
- * The first process of the lab in this folder, or undefined when it does not run. A number alone proves nothing: the file
- * outlives a reboot, and numbers are used again. The lab's cgroup has a name that no other one ever has.
+ * Returns the PID 1 of the sandbox in this directory, or undefined if it is not running. The PID file survives a reboot
+ * and PIDs are reused, so the process must also be in the sandbox's cgroup, whose name is unique.
  */
 export function sandboxPid(root: string): number | undefined {
-  const [pid, group] = [Number(firstLine(path.join(root, 'pid'))), firstLine(path.join(root, 'cgroup'))];
-  if (!(pid > 0 && group.startsWith('coxswain-lab.'))) return undefined;
-  return isInGroup(`/proc/${pid}`, group) || isInit(`/proc/${pid}`, 'lab', root) ? pid : undefined;
+  const [pid, cgroup] = [Number(readValue(path.join(root, 'pid'))), sandboxCgroup(root)];
+  if (!(pid > 0) || cgroup === undefined) return undefined;
+  return enclosingCgroup(`/proc/${pid}`, cgroup) !== undefined || isInit(`/proc/${pid}`, root) ? pid : undefined;
 }
 
-/** Whether the running lab has cgroups of its own, so that its nodes can enforce limits. */
+/** Whether the running sandbox has its own cgroups, so that its nodes can enforce resource limits. */
 export function sandboxHasCgroups(root: string): boolean {
   const pid = sandboxPid(root);
-  return pid !== undefined && isInGroup(`/proc/${pid}`, firstLine(path.join(root, 'cgroup')));
+  return pid !== undefined && enclosingCgroup(`/proc/${pid}`, sandboxCgroup(root) ?? '') !== undefined;
 }
 
-/** The lab's first process and the one that started it, also when the boot was interrupted before its ID was written. */
+/** Finds the sandbox's PID 1 and its launcher, even if the start was interrupted before the PID file was written. */
 export function bootProcesses(root: string): readonly number[] {
-  return (process.platform === 'linux' ? readdirSync('/proc') : [])
-    .filter((name) => /^\d+$/.test(name) && isInit(`/proc/${name}`, 'lab', root))
+  return listDirectory('/proc')
+    .filter((name) => /^\d+$/.test(name) && isInit(`/proc/${name}`, root))
     .map(Number);
 }
 
-/** The first process of a machine, as the lab counts, and the lab's; undefined when one of them does not run. */
-export function nodePids(root: string, name: string): readonly [lab: number, node: number] | undefined {
-  const lab = sandboxPid(root);
-  const pid = Number(firstLine(path.join(root, 'nodes', name, 'pid')));
-  const group = `${firstLine(path.join(root, 'cgroup'))}/${name}`;
-  if (lab === undefined || !(pid > 0)) return undefined;
-  const process = `/proc/${lab}/root/proc/${pid}`;
-  return isInGroup(process, group) || isInit(process, 'node', root, name) ? [lab, pid] : undefined;
+/** Returns the PID 1 of the sandbox, and that of a node in the sandbox's PID namespace, if both are running. */
+export function nodePids(root: string, name: string): readonly [sandbox: number, node: number] | undefined {
+  const sandbox = sandboxPid(root);
+  const pid = Number(readValue(path.join(root, 'nodes', name, 'pid')));
+  if (sandbox === undefined || !(pid > 0)) return undefined;
+  const process = `/proc/${sandbox}/root/proc/${pid}`;
+  const isInCgroup = enclosingCgroup(process, `${sandboxCgroup(root)}/${name}`) !== undefined;
+  return isInCgroup || isInit(process, root, name) ? [sandbox, pid] : undefined;
 }
 
-/** The process that gives a lab its uplink. Podman has one of the same name for each of its networks. */
+/** Translates the result of `nodePids` to the host's PID of the node's PID 1, a grandchild of the sandbox's. */
+export function hostPidOfNode([sandbox, node]: readonly [number, number]): number | undefined {
+  const pidsOf = (pid: number): readonly string[] =>
+    /^NSpid:\s+(.*)$/m.exec(readValue(`/proc/${pid}/status`))?.[1]?.split(/\s+/) ?? [];
+  const depth = pidsOf(sandbox).length;
+  return childPids(sandbox)
+    .flatMap((launcher) => childPids(launcher))
+    .find((pid) => pidsOf(pid)[depth - 1] === String(node));
+}
+
+/** Returns the sandbox's slirp4netns process. Podman runs processes of the same name. */
 export function uplinkPid(root: string): number | undefined {
-  const pid = Number(firstLine(path.join(root, 'uplink.pid')));
-  const words = pid > 0 ? firstLine(`/proc/${pid}/cmdline`).split('\0') : [];
-  const isOurs = words.includes('uplink0') && words.includes(firstLine(path.join(root, 'pid')));
-  return isOurs && words[0] === 'slirp4netns' ? pid : undefined;
+  const pid = Number(readValue(path.join(root, 'uplink.pid')));
+  const args = pid > 0 ? readValue(`/proc/${pid}/cmdline`).split('\0') : [];
+  const isOurs = args.includes('uplink0') && args.includes(readValue(path.join(root, 'pid')));
+  return isOurs && args[0] === 'slirp4netns' ? pid : undefined;
 }

@@ -7,10 +7,7 @@ import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { rejectHostLinks } from '../../snapshot/host-paths.ts';
 import { isControlPlane, type NodeSpec } from '../../topology.ts';
-import { isRoot } from './user-namespace.ts';
-
-const kubeletCommand =
-  'exec kubelet --config=/var/lib/kubelet/config.yaml --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf --kubeconfig=/etc/kubernetes/kubelet.conf $(. /var/lib/kubelet/kubeadm-flags.env; echo "$KUBELET_KUBEADM_ARGS")';
+import { isInUserNamespace, isRoot } from './user-namespace.ts';
 
 /** A program that runs for as long as its machine is on. */
 export interface NodeService {
@@ -22,12 +19,12 @@ export interface NodeService {
 
 export const containerd: NodeService = { name: 'containerd', command: ['containerd'] };
 /** Starts once kubeadm has configured it. */
-function kubelet({ hasCgroups }: BootOptions): NodeService {
+function kubelet({ hasCgroups, scripts }: BootOptions): NodeService {
   const flags = rootlessKubeletFlags({ inUserNamespace: !isRoot(), hasCgroups });
   return {
     name: 'kubelet',
     condition: '/var/lib/kubelet/kubeadm-flags.env',
-    command: ['sh', '-c', [kubeletCommand, ...flags].join(' ')],
+    command: [path.join(scripts, 'kubelet.sh'), ...flags],
   };
 }
 
@@ -59,7 +56,7 @@ export function canLowerOomScore(status: string): boolean {
 
 function runtimeConfig({ hasCgroups }: BootOptions): string {
   // Capabilities in a user namespace do not count for this.
-  const isInitialNamespace = readFileSync('/proc/self/uid_map', 'utf8').includes('4294967295');
+  const isInitialNamespace = !isInUserNamespace('self');
   return containerdConfig({
     restrictOomScoreAdjust: !(isInitialNamespace && canLowerOomScore(readFileSync('/proc/self/status', 'utf8'))),
     ociRuntime: isRoot() ? 'crun' : 'crun-rootless',

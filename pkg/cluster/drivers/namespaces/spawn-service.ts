@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
-import { enterCommand, type SandboxPaths } from './namespace-node.ts';
-import { sandboxPid } from './sandbox-process.ts';
+import { enterCommand } from './namespace-node.ts';
+import { sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { standardPath, Toolbox, type Command } from './toolbox.ts';
 import { isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
 

@@ -70,3 +70,9 @@ export function hasSingleId(pid: number): boolean {
   const file = `/proc/${pid}/uid_map`;
   return existsSync(file) && /^\s*\d+\s+\d+\s+1\s*$/.test(readFileSync(file, 'utf8'));
 }
+
+/** Whether a process is in a user namespace other than the initial one, which maps all IDs. */
+export function isInUserNamespace(pid: number | 'self'): boolean {
+  const file = `/proc/${pid}/uid_map`;
+  return existsSync(file) && !readFileSync(file, 'utf8').includes('4294967295');
+}

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { shellQuote } from '../../../base/persistent-shell.ts';
+import { writeFileCommand } from '../write-file-command.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { runCommand } from '../../host/run-command.ts';
@@ -63,8 +64,7 @@ export class VagrantNode implements ClusterNode {
   }
 
   async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
-    const script = 'umask 077; mkdir -p "$(dirname "$0")" && cat > "$0" && chmod "$1" "$0"';
-    await this.#must(['sh', '-c', script, file, mode.toString(8)], { input: content });
+    await this.#must(writeFileCommand(file, mode), { input: content });
   }
 
   readFile(file: string): Promise<string> {

@@ -3,40 +3,37 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 
-/**
- * Four network namespaces stand in for the world: a node, the lab, the machine that the lab runs on, and an internet
- * with one page and one name. Nothing leaves them.
- */
+/** Four network namespaces simulate a node, its sandbox, the host, and an internet with one name and one server. */
 const world = `
 set -euo pipefail
-root=$0 here=$1 node=$2
+root=$0 repository=$1 node=$2
 pids=; trap 'kill $pids $(cat "$root/uplink.pid" 2>/dev/null) 2>/dev/null || true' EXIT
-place() { # place NAME: a network and mount namespace with loopback; its first process is in $NAME
-  unshare -n -m --propagation private sleep 60 & local pid=$!; pids="$pids $pid"
+place() { # place NAME: creates a network and mount namespace, and stores the PID of its process in $NAME
+  unshare -n -m --propagation private sleep 600 & local pid=$!; pids="$pids $pid"
   until [ "$(readlink /proc/$pid/ns/net)" != "$(readlink /proc/self/ns/net)" ] && [ "$(cat /proc/$pid/comm)" = sleep ]; do sleep 0.02; done
   nsenter -t $pid -n ip link set lo up; printf -v "$1" %s $pid
 }
 at() { local pid=$1; shift; nsenter -t "$pid" -n -m "$@"; }
-place internet; place host; place lab; place machine
+place internet; place host; place sandbox; place worker
 at $internet ip link add up0 type veth peer name eth0 netns $host
 at $internet ip addr add 203.0.113.1/24 dev up0; at $internet ip link set up0 up
 at $host ip addr add 203.0.113.2/24 dev eth0; at $host ip link set eth0 up; at $host ip route add default via 203.0.113.1
 echo 'nameserver 203.0.113.1' > "$root/resolv.conf"; at $host mount --bind "$root/resolv.conf" /etc/resolv.conf
-at $lab ip link add lab0 type veth peer name eth0 netns $machine
-at $lab ip addr add 192.168.1.1/24 dev lab0; at $lab ip link set lab0 up; at $lab sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
-at $machine ip addr add 192.168.1.101/24 dev eth0; at $machine ip link set eth0 up; at $machine ip route add default via 192.168.1.1
+at $sandbox ip link add lab0 type veth peer name eth0 netns $worker
+at $sandbox ip addr add 192.168.1.1/24 dev lab0; at $sandbox ip link set lab0 up; at $sandbox sh -c 'echo 1 > /proc/sys/net/ipv4/ip_forward'
+at $worker ip addr add 192.168.1.101/24 dev eth0; at $worker ip link set eth0 up; at $worker ip route add default via 192.168.1.1
 nsenter -t $internet -n "$node" -e '
-  require("node:http").createServer((ask, answer) => answer.end("a page for " + ask.socket.remoteAddress)).listen(80, "203.0.113.1");
+  require("node:http").createServer((request, response) => response.end("hello " + request.socket.remoteAddress)).listen(80, "203.0.113.1");
   const socket = require("node:dgram").createSocket("udp4");
-  socket.on("message", (ask, from) => {
-    const question = ask.subarray(12, ask.indexOf(0, 12) + 5);
-    const head = Buffer.from([ask[0], ask[1], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0]);
+  socket.on("message", (request, from) => {
+    const question = request.subarray(12, request.indexOf(0, 12) + 5);
+    const head = Buffer.from([request[0], request[1], 0x81, 0x80, 0, 1, 0, 1, 0, 0, 0, 0]);
     const record = Buffer.from([0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 9, 0, 4, 203, 0, 113, 1]);
     socket.send(Buffer.concat([head, question, record]), from.port, from.address);
   }).bind(53, "203.0.113.1", () => console.log("serving"));' > "$root/served" & pids="$pids $!"
 until [ -s "$root/served" ]; do sleep 0.02; done
-at $host "$here/uplink.sh" "$root" $lab
-at $machine "$node" -e '
+at $host env -C "$repository" "$node" --import tsx test/support/sandbox.ts outbound-access "$root" $sandbox
+at $worker "$node" -e '
   const resolver = new (require("node:dns").promises.Resolver)({ timeout: 1000, tries: 5 });
   resolver.setServers(["10.0.2.3"]);
   resolver.resolve4("example.org").then(async ([address]) => console.log(address, await (await fetch("http://" + address)).text()));'
@@ -46,17 +43,18 @@ echo "rules on the host: $(at $host iptables-save 2>/dev/null | grep -c -- -A ||
 const usable = spawnSync('sh', ['-c', 'command -v slirp4netns && unshare -n true']).status === 0;
 
 (usable ? test : test.skip)(
-  'machines of the lab reach what the host reaches, by its resolvers, and the host stays as it was',
+  'nodes reach what the host reaches, through its resolvers, and the host gets no firewall rule',
   () => {
     const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
     try {
-      const { stdout, stderr } = spawnSync('bash', ['-c', world, root, __dirname, process.execPath], {
-        timeout: 50_000,
-      });
-      expect([String(stdout), String(stderr)]).toEqual([
-        '203.0.113.1 a page for 203.0.113.2\nrules on the host: 0\n',
-        '',
-      ]);
+      const { stdout, stderr } = spawnSync(
+        'bash',
+        ['-c', world, root, path.resolve(__dirname, '../../../..'), process.execPath],
+        {
+          timeout: 110_000,
+        },
+      );
+      expect([String(stdout), String(stderr)]).toEqual(['203.0.113.1 hello 203.0.113.2\nrules on the host: 0\n', '']);
     } finally {
       rmSync(root, { recursive: true, force: true });
     }

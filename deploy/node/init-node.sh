@@ -1,0 +1,121 @@
+#!/bin/bash
+# Usage: init-node.sh ROOT NAME IP
+#
+# Initializes a node: assembles its file system, configures its network, and starts its services. Creates /run/.ready
+# when it is done. pkg/cluster/drivers/namespaces/boot.ts writes its inputs to ROOT/nodes/NAME.
+#
+# This is shell because it runs as the child of PID 1 and calls pivot_root, which would break a running Node.js. It
+# prefers builtins, because every process that it starts slows down each boot.
+set -euo pipefail
+root=$1 name=$2 ip=$3
+node=$root/nodes/$name
+new_root=/run/disk
+. "${0%/*}/cgroups.sh"
+
+# The node's directory is out of reach after pivot_root, so everything is read first.
+directories=() cgroup_links=() share_sources=() share_targets=() share_options=()
+# shellcheck source=/dev/null
+. "$node/boot.env"
+hosts=$(< "$root/hosts")
+services=
+if [ -e "$node/services" ]; then services=$(< "$node/services"); fi
+
+mount_disk() {
+  mkdir -p "${directories[@]/#/"$node/"}"
+  [ -d "$node/var-lib/root" ] || mkdir -m 700 "$node/var-lib/root"
+  mount --all --fstab "$node/fstab"
+  link_cgroups $new_root "${cgroup_links[@]}"
+}
+
+# Shared paths wait in the node's /run until after pivot_root, so that a symbolic link on the node's disk cannot
+# redirect a mount into the host's directories.
+stage_shares() {
+  local index staged
+  mkdir $new_root/run/shares
+  for index in "${!share_sources[@]}"; do
+    staged=$new_root/run/shares/$index
+    [ -d "${share_sources[index]}" ] || : > "$staged"
+    mount --mkdir -o "${share_options[index]}" -- "${share_sources[index]}" "$staged"
+  done
+}
+
+switch_root() {
+  cd $new_root
+  pivot_root . .
+  umount --lazy .
+  cd /
+  hash -r
+}
+
+mount_shares() {
+  local index staged target
+  for index in "${!share_targets[@]}"; do
+    staged=/run/shares/$index target=${share_targets[index]}
+    if [ ! -d "$staged" ] && [ ! -e "$target" ]; then
+      mkdir -p "${target%/*}/"
+      : > "$target"
+    fi
+    if [ -e "$target" ]; then mount --move "$staged" "$target"; else mount --mkdir --move "$staged" "$target"; fi
+  done
+}
+
+configure_system() {
+  local id line
+  mkdir -p /run/lock /run/netns /etc/kubernetes/manifests /etc/cni/net.d
+  hostname "$name"
+  echo "$name" > /etc/hostname
+  if [ ! -s /etc/machine-id ]; then
+    read -r id < /proc/sys/kernel/random/uuid
+    echo "${id//-/}" > /etc/machine-id
+  fi
+  while read -r line; do
+    [[ $'\n'$(< /etc/hosts)$'\n' == *$'\n'"$line"$'\n'* ]] || echo "$line" >> /etc/hosts
+  done <<< "$hosts"
+  mount --make-rshared /
+}
+
+configure_network() {
+  # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
+  local idle
+  exec {idle}<> <(:)
+  until [ -e /sys/class/net/eth0 ]; do read -r -t 0.01 -u "$idle" || true; done
+  exec {idle}<&-
+  ip -batch - << END
+link set lo up
+addr add $ip/24 dev eth0
+link set eth0 up
+route add default via 192.168.1.1
+END
+  echo 1 > /proc/sys/net/ipv4/ip_forward
+  echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+  if [ -e /proc/sys/net/bridge ]; then
+    echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
+  else
+    # Without br_netfilter, a reply between pods on the same node would bypass the Service's address translation.
+    iptables -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
+    iptables -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
+  fi
+  # Pods must not reach the cluster's registry, which pulls with the user's credentials. Packets for Service addresses
+  # that do not exist must not leave the node.
+  iptables-restore --noflush -w << 'END'
+*mangle
+-A FORWARD -d 192.168.1.1/32 -p tcp --dport 5000 -j DROP
+COMMIT
+*filter
+:COXSWAIN-GUARD - [0:0]
+-A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
+-A OUTPUT -o eth0 -j COXSWAIN-GUARD
+-A FORWARD -o eth0 -j COXSWAIN-GUARD
+COMMIT
+END
+}
+
+mount_disk
+stage_shares
+switch_root
+mount_shares
+configure_system
+configure_network
+eval "$services"
+echo > /run/.ready
+exec sleep infinity

@@ -1,0 +1,117 @@
+import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
+import { persistentPaths } from './copy-disks.ts';
+import { unusableImages } from './import-images.ts';
+import { encodeFstab, legacyDiskPaths, readCgroupLayout, systemMounts } from './mount-table.ts';
+import { listDirectory, readValue } from './proc.ts';
+
+let directory = '';
+beforeEach(() => {
+  directory = mkdtempSync(path.join(tmpdir(), 'boot-'));
+});
+afterEach(() => rmSync(directory, { recursive: true }));
+
+/** Creates files, and directories for names that end with a slash. */
+function create(...names: readonly string[]): void {
+  for (const name of names) {
+    mkdirSync(path.join(directory, name.endsWith('/') ? name : path.dirname(name)), { recursive: true });
+    if (!name.endsWith('/')) writeFileSync(path.join(directory, name), '1');
+  }
+}
+
+describe('br_netfilter', () => {
+  let host: BridgeFilterHost;
+  let hasOtherBridges = false;
+  const sysctls = (): readonly string[] =>
+    listDirectory(host.sysctls).map((name) => readValue(path.join(host.sysctls, name)));
+  beforeEach(() => {
+    hasOtherBridges = false;
+    host = {
+      marker: path.join(directory, 'marker'),
+      sysctls: path.join(directory, 'bridge'),
+      run(command) {
+        if (command === 'rmmod') rmSync(this.sysctls, { recursive: true });
+        else if (!existsSync(this.sysctls)) create('bridge/bridge-nf-call-ip6tables', 'bridge/bridge-nf-call-iptables');
+        return Promise.resolve(true);
+      },
+      hasOtherBridges: () => Promise.resolve(hasOtherBridges),
+    };
+  });
+
+  test("has no effect on the host's bridges, and is unloaded with the cluster", async () => {
+    await loadBridgeFilter(host);
+    expect(sysctls()).toEqual(['0', '0']);
+    await unloadBridgeFilter(host);
+    expect(listDirectory(directory)).toEqual([]);
+  });
+
+  test('is left alone if it was loaded already', async () => {
+    await host.run('modprobe');
+    await loadBridgeFilter(host);
+    await unloadBridgeFilter(host);
+    expect(sysctls()).toEqual(['1', '1']);
+  });
+
+  test('stays loaded while another namespace has a bridge, or if filtering was turned on since', async () => {
+    await loadBridgeFilter(host);
+    hasOtherBridges = true;
+    await unloadBridgeFilter(host);
+    expect(sysctls()).toEqual(['0', '0']);
+    hasOtherBridges = false;
+    create('bridge/bridge-nf-call-iptables');
+    await unloadBridgeFilter(host);
+    expect([sysctls(), existsSync(host.marker)]).toEqual([['0', '1'], false]);
+  });
+
+  test('is turned off by the next start if loading was interrupted', async () => {
+    await host.run('modprobe');
+    writeFileSync(host.marker, 'loading\n');
+    await loadBridgeFilter(host);
+    expect(sysctls()).toEqual(['0', '0']);
+  });
+});
+
+test('an fstab escapes whitespace and backslashes', () => {
+  expect(encodeFstab([['/a b\\c\td\n', '/e', 'none', 'bind']])).toBe('/a\\040b\\134c\\011d\\012 /e none bind 0 0\n');
+});
+
+test('cgroup v1 hierarchies are mounted as on the host, and links between controllers are kept', () => {
+  create('cpu,cpuacct/', 'systemd/', 'unified/');
+  symlinkSync('cpu,cpuacct', path.join(directory, 'cpu'));
+  const layout = readCgroupLayout(directory);
+  expect(layout).toMatchObject({ links: new Map([['cpu', 'cpu,cpuacct']]) });
+  expect(systemMounts('m-k8s', layout).slice(3)).toEqual([
+    ['cgroup', '/sys/fs/cgroup/cpu,cpuacct', 'cgroup', 'cpu,cpuacct,X-mount.mkdir'],
+    ['cgroup', '/sys/fs/cgroup/systemd', 'cgroup', 'none,name=systemd,X-mount.mkdir'],
+    ['cgroup2', '/sys/fs/cgroup/unified', 'cgroup2', 'X-mount.mkdir'],
+  ]);
+  create('cgroup.controllers');
+  expect(readCgroupLayout(directory)).toEqual({ version: 'v2' });
+});
+
+test("a 1.36.0 node's additional disks are mounted, except for empty, linked and system directories", () => {
+  create('disk/%/upper/file', 'disk/%tmp/upper/file', 'disk/%boot/upper/', 'home/user/', 'root/');
+  create('disk/%usr/upper/bin/tool', 'disk/%usr/upper/local/bin/tool', 'disk/%usr/upper/local/etc/file');
+  symlinkSync('/etc', path.join(directory, 'disk/%usr/upper/link'));
+  expect(legacyDiskPaths(directory).map(({ target }) => target)).toEqual(['/tmp', '/usr/local/etc', '/home']);
+});
+
+test("a copy of the disks leaves out containerd's data, IP allocations and overlay work directories", () => {
+  const kept = ['etc/upper', 'disk/%/upper', 'srv', 'var-log', 'var-lib/.hidden', 'var-lib/etcd'];
+  const skipped = ['etc/work', 'disk/%/work', 'var-lib/containerd', 'var-lib/containerd.images', 'var-lib/cni'];
+  create(...[...kept, ...skipped].map((name) => `m-k8s/${name}/`), 'm-k8s/pid');
+  mkdirSync(Buffer.concat([Buffer.from(`${directory}/m-k8s/var-lib/`), Buffer.from([0xff])]));
+  expect(persistentPaths(directory)).toEqual([...kept, 'var-lib/\xff'].map((name) => `m-k8s/${name}`));
+  rmSync(Buffer.concat([Buffer.from(`${directory}/m-k8s/var-lib/`), Buffer.from([0xff])]), { recursive: true });
+});
+
+test('images that ctr reports as incomplete or not unpacked are unusable', () => {
+  const table = `REF TYPE DIGEST STATUS SIZE UNPACKED
+a:1 type sha256:a complete (2/2) 1.0 MiB/1.0 MiB true
+b:1 type sha256:b complete (2/2) 1.0 MiB/1.0 MiB false
+c:1 type sha256:c incomplete (1/2) 1.0 KiB/1.0 MiB true
+`;
+  expect(unusableImages(table)).toEqual(['b:1', 'c:1']);
+});

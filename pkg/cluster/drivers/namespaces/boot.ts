@@ -1,0 +1,188 @@
+import { existsSync } from 'node:fs';
+import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
+import path from 'node:path';
+import { shellQuote } from '../../../base/persistent-shell.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import { currentRootfs } from '../../rootfs/rootfs.ts';
+import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
+import { delegatedScope, delegationProblem } from './cgroup-support.ts';
+import { canCreateCgroups, cgroupRoot, newSandboxCgroup, removeCgroupTree, sweepCgroups } from './cgroups.ts';
+import { savedMounts } from './host-mounts.ts';
+import {
+  diskDirectories,
+  encodeFstab,
+  hostMountPaths,
+  legacyDiskPaths,
+  nodeMounts,
+  readCgroupLayout,
+  readOnlyPaths,
+  systemMounts,
+  type CgroupLayout,
+} from './mount-table.ts';
+import { poll } from './poll.ts';
+import { childPids, isRunning, listDirectory, readValue, signalProcess } from './proc.ts';
+import { bootProcesses, sandboxCgroup, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
+import { Toolbox } from './toolbox.ts';
+import { isInUserNamespace, isRoot } from './user-namespace.ts';
+
+// This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
+
+/** The CPU weight of one ordinary process. */
+const processWeight = 1024;
+const bootTimeoutMs = 120_000;
+
+/** Replaces a file without following a symbolic link. Other users may read it, whatever the umask. */
+export async function writeStateFile(file: string, content: string): Promise<void> {
+  await rm(file, { force: true });
+  await writeFile(file, content, { flag: 'wx' });
+  await chmod(file, 0o644);
+}
+
+/** Returns the arguments of `ln` that init scripts need to recreate the links between cgroup v1 controllers. */
+function cgroupLinks(layout: CgroupLayout): readonly string[] {
+  return layout.version === 'v1' ? [...layout.links].flatMap(([name, target]) => [target, name]) : [];
+}
+
+interface Boot {
+  /** What is booting, for error messages. */
+  readonly subject: string;
+  /** The unshare process, whose child becomes PID 1. */
+  readonly launcher: number;
+  /** The proc file system in which `launcher` is valid. */
+  readonly proc: string;
+  readonly log: string;
+}
+
+async function waitDuringBoot<T>({ subject, launcher, proc, log }: Boot, check: () => T | undefined): Promise<T> {
+  const fail = (code: 'boot-failed' | 'timeout', problem: string): never => {
+    throw new ClusterError(code, `${subject} ${problem}: ${readValue(log)}`, 'run "coxswain doctor"');
+  };
+  const result = await poll(
+    () => check() || (isRunning(launcher, proc) ? undefined : fail('boot-failed', 'failed to boot')),
+    bootTimeoutMs,
+  );
+  return result ?? fail('timeout', 'did not boot in time');
+}
+
+/** Returns the ID of the new PID 1, once its namespaces exist. */
+function waitForInit(boot: Boot): Promise<number> {
+  const { launcher, proc } = boot;
+  return waitDuringBoot(boot, () =>
+    childPids(launcher, proc).find((pid) => readValue(`${proc}/${pid}/comm`) === 'tini-static'),
+  );
+}
+
+/**
+ * Starts a cluster's sandbox: mount, network, PID, UTS, IPC and cgroup namespaces with the bridge lab0 at 192.168.1.1,
+ * and no route to the outside. Killing its PID 1 stops everything in it.
+ */
+export async function bootSandbox({ root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>): Promise<void> {
+  const toolbox = new Toolbox(path.dirname(root));
+  const file = (name: string): string => path.join(root, name);
+  // This also kills an earlier sandbox of this directory whose start was interrupted.
+  await sweepCgroups(sandboxCgroup(root));
+  const cgroup = newSandboxCgroup();
+  await writeStateFile(file('cgroup'), `${cgroup}\n`);
+  if (isRoot() && !isInUserNamespace('self')) await loadBridgeFilter(bridgeFilterHost(toolbox));
+  const nodePidFiles = listDirectory(file('nodes')).map((name) => `nodes/${name}/pid`);
+  for (const name of ['pid', 'ready', 'uplink.pid', 'ports.json', ...nodePidFiles])
+    await rm(file(name), { force: true });
+
+  const isDelegated = !isRoot() && delegationProblem() === undefined;
+  const cgroups: CgroupLayout = isDelegated || canCreateCgroups() ? readCgroupLayout(cgroupRoot) : { version: 'none' };
+  await writeStateFile(file('fstab'), encodeFstab(systemMounts('lab', cgroups)));
+  // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
+  const weight = processWeight * availableParallelism();
+  const command = [
+    ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), file('lab.log'), cgroup, `${weight}`],
+    ...[path.join(scripts, 'init-sandbox.sh'), root, ...cgroupLinks(cgroups)],
+  ];
+  const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'run "coxswain doctor"' };
+  const launcher = Number(await toolbox.mustRun(command, options));
+  const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log: file('lab.log') };
+  const pid = await waitForInit(boot);
+  await waitDuringBoot(boot, () => existsSync(file('ready')));
+  await writeStateFile(file('pid'), `${pid}\n`);
+}
+
+/** Kills all processes of a sandbox and its nodes. Their disks remain. */
+export async function killSandbox(root: string): Promise<void> {
+  const pid = sandboxPid(root);
+  // Without cgroups, only the command line identifies a sandbox whose start was interrupted.
+  for (const each of pid === undefined ? bootProcesses(root) : [pid]) signalProcess(each, 'SIGKILL');
+  if (pid === undefined || (await poll(() => !existsSync(`/proc/${pid}`), 15_000, 20))) return;
+  throw new ClusterError(
+    'timeout',
+    `the cluster's init process (PID ${pid}) did not exit`,
+    'check with "ps" for processes in state D, which are waiting for a disk',
+  );
+}
+
+/** Removes what a stopped sandbox has left on the host. systemd removes the cgroups of a rootless one. */
+export async function cleanUpSandbox(root: string): Promise<void> {
+  if (!isRoot()) return;
+  await sweepCgroups(sandboxCgroup(root));
+  await unloadBridgeFilter(bridgeFilterHost(new Toolbox(path.dirname(root))));
+}
+
+export interface NodeBoot {
+  readonly paths: SandboxPaths;
+  readonly name: string;
+  readonly ip: string;
+  /** The sandbox's PID 1. */
+  readonly sandbox: number;
+  /** Runs a command in the sandbox and returns its output. Throws if it fails. */
+  readonly runInSandbox: (command: readonly string[]) => Promise<string>;
+}
+
+/** Writes the files that init-node.sh reads: the fstab, and its other settings as Bash arrays. */
+async function writeBootFiles({ paths, name, sandbox }: NodeBoot, cgroups: CgroupLayout): Promise<void> {
+  const [directory, cache] = [path.join(paths.root, 'nodes', name), path.join(paths.root, '../cache')];
+  const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
+  const shared = [
+    ...legacyDiskPaths(directory),
+    ...hostMountPaths(savedMounts(paths.root)),
+    // Coxswain's own files come last, so that no other mount hides them.
+    ...readOnlyPaths([path.join(paths.scripts, '../..'), paths.bin, path.join(cache, 'node-docker')]),
+  ];
+  const arrays = {
+    directories: diskDirectories,
+    cgroup_links: cgroupLinks(cgroups),
+    share_sources: shared.map(({ source }) => source),
+    share_targets: shared.map(({ target }) => target),
+    share_options: shared.map(({ readOnly }) => (readOnly ? 'rbind,ro=recursive' : 'rbind')),
+  };
+  const lines = Object.entries(arrays).map(([key, values]) => `${key}=(${values.map(shellQuote).join(' ')})\n`);
+  await writeStateFile(path.join(directory, 'fstab'), encodeFstab(nodeMounts(disk)));
+  await writeStateFile(path.join(directory, 'boot.env'), lines.join(''));
+}
+
+/** Boots a node in the sandbox, with its own namespaces and cgroup, and eth0 attached to the sandbox's bridge. */
+export async function bootNode(node: NodeBoot): Promise<void> {
+  const { paths, name, ip, sandbox, runInSandbox } = node;
+  const [directory, sandboxRoot] = [path.join(paths.root, 'nodes', name), `/proc/${sandbox}/root`];
+  await mkdir(directory, { recursive: true });
+  await rm(path.join(directory, 'pid'), { force: true });
+  const cgroups: CgroupLayout = sandboxHasCgroups(paths.root)
+    ? readCgroupLayout(`${sandboxRoot}${cgroupRoot}`)
+    : { version: 'none' };
+  // The cgroup of an earlier boot delegates controllers to its children, so it cannot take a process.
+  if (cgroups.version === 'v2') await removeCgroupTree(`${sandboxRoot}${cgroupRoot}/${name}`);
+  await writeBootFiles(node, cgroups);
+
+  // All nodes share the host's CPUs and depend on the control plane, so it gets a higher weight than the workers.
+  const weight = name.startsWith('m') ? 8 * processWeight : processWeight;
+  const [log, init] = [path.join(directory, 'boot.log'), path.join(paths.scripts, 'init-node.sh')];
+  const command = [path.join(paths.scripts, 'launch.sh'), log, name, `${weight}`, init, paths.root, name, ip];
+  const boot = { subject: name, launcher: Number(await runInSandbox(command)), proc: `${sandboxRoot}/proc`, log };
+  const pid = await waitForInit(boot);
+  const link = `v-${name}`;
+  // The kernel removes the link of an earlier boot asynchronously, so it may vanish before this command runs.
+  if (existsSync(`${sandboxRoot}/sys/class/net/${link}`))
+    await runInSandbox(['ip', 'link', 'del', link]).catch(() => undefined);
+  const peer = ['peer', 'name', 'eth0', 'netns', `${pid}`];
+  await runInSandbox(['ip', 'link', 'add', link, 'up', 'master', 'lab0', 'type', 'veth', ...peer]);
+  await waitDuringBoot(boot, () => existsSync(`${boot.proc}/${pid}/root/run/.ready`));
+  await writeStateFile(path.join(directory, 'pid'), `${pid}\n`);
+}

@@ -1,0 +1,52 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
+import { addToSandboxCgroup, freezerOf } from './cgroups.ts';
+import { copyDisks } from './copy-disks.ts';
+import { poll } from './poll.ts';
+import { sandboxCgroup } from './sandbox-process.ts';
+
+const repository = path.resolve(__dirname, '../../../..');
+const canBoot =
+  process.getuid?.() === 0 && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
+
+(canBoot ? test : test.skip)(
+  'a copy of the disks is consistent, and the cluster resumes even if the copy is killed (needs root)',
+  async () => {
+    const state = mkdtempSync(path.join(tmpdir(), 'copy disks '));
+    const paths = { root: path.join(state, 'lab'), scripts: path.join(repository, 'deploy/node') };
+    const nodes = path.join(paths.root, 'nodes');
+    mkdirSync(path.join(nodes, 'w1-k8s/srv'), { recursive: true });
+    const size = (directory: string, name: string): number =>
+      statSync(path.join(directory, 'w1-k8s/srv', name), { throwIfNoEntry: false })?.size ?? 0;
+    const isWriting = (before = size(nodes, 'b')): Promise<unknown> => poll(() => size(nodes, 'b') > before, 60_000);
+    await bootSandbox(paths);
+    // It appends a byte to one file and then to the other, forever.
+    const writer = spawn('bash', ['-c', 'while :; do echo >> a; echo >> b; done'], { cwd: `${nodes}/w1-k8s/srv` });
+    try {
+      const cgroup = sandboxCgroup(paths.root) ?? '';
+      addToSandboxCgroup(cgroup, writer.pid ?? 0);
+      for (const copy of ['1', '2', '3'].map((name) => path.join(state, name))) {
+        expect(await isWriting()).toBe(true);
+        await copyDisks(paths, copy);
+        expect(size(copy, 'b')).toBeGreaterThan(0);
+        expect([0, 1]).toContain(size(copy, 'a') - size(copy, 'b'));
+      }
+      const pausing = spawn(process.execPath, ['--import', 'tsx', 'test/support/sandbox.ts', 'pause', paths.root], {
+        cwd: repository,
+      });
+      await once(pausing.stdout, 'data');
+      expect(freezerOf(cgroup).isFrozen()).toBe(true);
+      pausing.kill('SIGKILL');
+      expect(await isWriting()).toBe(true);
+    } finally {
+      writer.kill('SIGKILL');
+      await killSandbox(paths.root);
+      await cleanUpSandbox(paths.root);
+      rmSync(state, { recursive: true, force: true });
+    }
+  },
+);

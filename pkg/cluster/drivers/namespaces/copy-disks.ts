@@ -1,0 +1,110 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { extractTar, tarCreateFlags } from '../../../base/extract-tar.ts';
+import { ClusterError } from '../../cluster-error.ts';
+import { freezeCgroup, freezerOf } from './cgroups.ts';
+import { poll } from './poll.ts';
+import { childPids, processState, signalProcess } from './proc.ts';
+import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
+import { toolboxFor } from './toolbox.ts';
+
+type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
+
+/** Sends SIGSTOP to the descendants of a process, parents first. Returns whether all of them had stopped already. */
+function stopDescendants(pid: number, beforeStop: (pid: number) => void): boolean {
+  let hadStopped = true;
+  for (const child of childPids(pid)) {
+    // A process that its pod has stopped is not reported, so it stays stopped.
+    if (!['T', 't', 'Z', 'X', undefined].includes(processState(child))) {
+      beforeStop(child);
+      signalProcess(child, 'SIGSTOP');
+      hadStopped = false;
+    }
+    if (!stopDescendants(child, beforeStop)) hadStopped = false;
+  }
+  return hadStopped;
+}
+
+async function stopProcessTree(pid: number, beforeStop: (pid: number) => void): Promise<void> {
+  // A process stops when it next leaves the kernel, and may have forked by then.
+  if (await poll(() => stopDescendants(pid, beforeStop), 30_000, 1)) return;
+  throw new ClusterError(
+    'timeout',
+    "the cluster's processes could not be paused",
+    'check with "ps" for processes in state D, which are waiting for a disk',
+  );
+}
+
+/** Runs `work` while all processes of a sandbox are paused. They resume even if this process is killed. */
+export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promise<T>): Promise<T> {
+  const pid = sandboxPid(root);
+  if (pid === undefined) throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
+  const cgroup = enclosingCgroup(`/proc/${pid}`, sandboxCgroup(root) ?? '');
+  const freezer = cgroup === undefined ? undefined : freezerOf(cgroup);
+  // It acts when its input closes, and runs in its own session, which Ctrl+C does not reach.
+  const resumer = spawn(path.join(scripts, 'resume.sh'), freezer ? [freezer.controlFile, freezer.thawValue] : [], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'inherit'],
+  });
+  await once(resumer, 'spawn');
+  const exited = once(resumer, 'exit');
+  try {
+    if (cgroup === undefined) await stopProcessTree(pid, (stopped) => resumer.stdin.write(`${stopped}\n`));
+    else await freezeCgroup(cgroup);
+    return await work();
+  } finally {
+    resumer.stdin.end();
+    await exited;
+  }
+}
+
+/**
+ * Lists the paths below `nodes` that a copy includes. Names are in Latin-1, which preserves bytes that are not UTF-8.
+ * containerd's data is left out. So are the IP address allocations of its pods, which nothing would ever release.
+ */
+export function persistentPaths(nodes: string): readonly string[] {
+  const onHost = (name: string): Buffer => Buffer.concat([Buffer.from(`${nodes}/`), Buffer.from(name, 'latin1')]);
+  const exists = (name: string): boolean => lstatSync(onHost(name), { throwIfNoEntry: false }) !== undefined;
+  const list = (name: string): readonly string[] =>
+    existsSync(onHost(`${name}/`)) ? readdirSync(onHost(name), 'latin1').map((entry) => path.join(name, entry)) : [];
+  const except = (names: readonly string[], excluded: readonly string[]): readonly string[] =>
+    names.filter((name) => !excluded.includes(path.basename(name)));
+  return list('.').flatMap((node) => [
+    ...[`${node}/etc`, `${node}/cni`, ...list(`${node}/disk`)].map((overlay) => `${overlay}/upper`).filter(exists),
+    ...['mnt', 'srv', 'home', 'root', 'var-log'].map((name) => `${node}/${name}`).filter(exists),
+    ...except(list(`${node}/etc`), ['upper', 'work']),
+    ...except(list(`${node}/var-lib`), ['containerd', 'containerd.images', 'cni']),
+  ]);
+}
+
+/**
+ * Copies the nodes' disks, as they are at one instant, to the new directory `target`. Returns for how many milliseconds
+ * the cluster was paused.
+ */
+export async function copyDisks(paths: Paths, target: string): Promise<number> {
+  const toolbox = toolboxFor(paths.root);
+  const [nodes, listFile, archive] = [path.join(paths.root, 'nodes'), `${target}.list`, `${target}.tar`];
+  await mkdir(target);
+  const start = performance.now();
+  const isCopied = await whilePaused(paths, async () => {
+    const names = persistentPaths(nodes).map((name) => `${name}\0`);
+    await writeFile(listFile, names.join(''), 'latin1');
+    const inNodes = ['env', `--chdir=${nodes}`, 'LC_ALL=C'];
+    const cp = ['cp', '--archive', '--parents', '--sparse=always', '--reflink=auto', `--target-directory=${target}`];
+    if ((await toolbox.run([...inNodes, 'xargs', '--null', `--arg-file=${listFile}`, ...cp])).code === 0) return true;
+    // cp fails on the very deep trees that pods can create. tar copes with those, and reports any other problem.
+    await toolbox.remove(target);
+    await toolbox.mustRun([...inNodes, 'tar', ...tarCreateFlags, `--file=${archive}`, '--null', '-T', listFile]);
+    return false;
+  });
+  const pausedMs = Math.round(performance.now() - start);
+  if (!isCopied) {
+    await mkdir(target);
+    await extractTar(createReadStream(archive), target, { wrap: (command) => toolbox.command(command) });
+  }
+  for (const file of [listFile, archive]) await rm(file, { force: true });
+  return pausedMs;
+}

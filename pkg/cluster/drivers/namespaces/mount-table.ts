@@ -1,0 +1,165 @@
+import { lstatSync, readlinkSync, statSync } from 'node:fs';
+import path from 'node:path';
+import type { HostMount } from '../../config/cluster-settings.ts';
+import { cgroupRoot, isUnified } from './cgroups.ts';
+import { listDirectory } from './proc.ts';
+
+/** One line of an fstab. */
+export type Mount = readonly [source: string, target: string, type: string, options: string];
+
+/** The cgroup file systems that a sandbox or a node mounts. */
+export type CgroupLayout =
+  /** The process may not create cgroups. */
+  | { readonly version: 'none' }
+  | { readonly version: 'v2' }
+  /** systemd mounts some controllers together, and creates a symbolic link for each of them. */
+  | { readonly version: 'v1'; readonly hierarchies: readonly string[]; readonly links: ReadonlyMap<string, string> };
+
+/** A path that is bind-mounted from the sandbox into a node. */
+export interface SharedPath {
+  readonly source: string;
+  readonly target: string;
+  readonly readOnly: boolean;
+}
+
+/** The node's root directory until it calls pivot_root. */
+export const newRoot = '/run/disk';
+// The node's directory and the root filesystem are mounted here first, because a path in an overlay's options cannot
+// contain a comma or a colon.
+const diskMount = '/run/own';
+const rootfsMount = '/run/rootfs';
+
+export function encodeFstab(mounts: readonly Mount[]): string {
+  const escape = (field: string): string =>
+    field.replace(/[\\ \t\n]/g, (character) => `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`);
+  return mounts.map((fields) => `${fields.map(escape).join(' ')} 0 0\n`).join('');
+}
+
+/** Reads the layout of the cgroup file systems that are mounted at `root`. */
+export function readCgroupLayout(root: string): CgroupLayout {
+  if (isUnified(root)) return { version: 'v2' };
+  const entries = listDirectory(root).map((name) => ({ name, stats: lstatSync(path.join(root, name)) }));
+  const links = entries.filter(({ stats }) => stats.isSymbolicLink());
+  return {
+    version: 'v1',
+    hierarchies: entries.filter(({ stats }) => stats.isDirectory()).map(({ name }) => name),
+    links: new Map(links.map(({ name }) => [name, readlinkSync(path.join(root, name))])),
+  };
+}
+
+function cgroupMounts(name: string, layout: CgroupLayout): readonly Mount[] {
+  // Container runtimes expect a cgroup file system, even one that they cannot use.
+  if (layout.version === 'none') return [[name, cgroupRoot, 'cgroup2', 'ro']];
+  if (layout.version === 'v2') return [['cgroup2', cgroupRoot, 'cgroup2', 'defaults']];
+  const hierarchies = layout.hierarchies.map((hierarchy): Mount => {
+    const target = `${cgroupRoot}/${hierarchy}`;
+    if (hierarchy === 'unified') return ['cgroup2', target, 'cgroup2', 'X-mount.mkdir'];
+    return ['cgroup', target, 'cgroup', `${hierarchy === 'systemd' ? 'none,name=systemd' : hierarchy},X-mount.mkdir`];
+  });
+  return [[name, cgroupRoot, 'tmpfs', 'mode=755'], ...hierarchies];
+}
+
+/**
+ * Returns /run, /sys and the cgroups. `mount -a` skips a mount whose source and target exist already, so `name` is used
+ * as the source to tell a node's file systems from the sandbox's.
+ */
+export function systemMounts(name: string, cgroups: CgroupLayout): readonly Mount[] {
+  return [[name, '/run', 'tmpfs', 'mode=755'], [name, '/sys', 'sysfs', 'defaults'], ...cgroupMounts(name, cgroups)];
+}
+
+export interface NodeDisk {
+  readonly name: string;
+  /** The node's directory, which holds everything that survives a power-off. */
+  readonly directory: string;
+  readonly rootfs: string;
+  readonly cgroups: CgroupLayout;
+  readonly inUserNamespace: boolean;
+}
+
+/** The overlays of a node: mount point, directory in the root filesystem, and directory with the node's changes. */
+const overlays = {
+  root: ['/', '', 'disk/%'],
+  etc: ['/etc', '/etc', 'etc'],
+  // Pod networks such as Flannel add their plugins here.
+  cni: ['/opt/cni/bin', '/usr/lib/cni', 'cni'],
+} as const;
+
+/** These are not overlays, so that the container runtime and pods can create their own overlays in them. */
+const plainDirectories = { 'var-lib': '/var/lib', 'var-log': '/var/log', mnt: '/mnt', srv: '/srv' };
+
+/** The directories below a node's directory that must exist before it boots. */
+export const diskDirectories: readonly string[] = [
+  ...Object.values(overlays).flatMap(([, , changes]) => [`${changes}/upper`, `${changes}/work`]),
+  ...['mnt', 'srv', 'var-lib/kubelet', 'var-lib/cni', 'var-log/pods'],
+];
+
+/** Returns the mounts that assemble a node's file system at `newRoot`. */
+export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }: NodeDisk): readonly Mount[] {
+  const overlay = ([target, lower, changes]: readonly [string, string, string]): Mount => {
+    const upper = `${diskMount}/${changes}`;
+    const options = [`lowerdir=${rootfsMount}${lower}`, `upperdir=${upper}/upper`, `workdir=${upper}/work`];
+    if (inUserNamespace) options.push('userxattr');
+    if (target === '/') options.push('X-mount.mkdir');
+    return ['overlay', target, 'overlay', options.join(',')];
+  };
+  const bind = (source: string, target: string): Mount => [source, target, 'none', 'bind'];
+  // The second nodes use iptables-nft and the others iptables-legacy, so that both back ends are always exercised.
+  const legacyIptables = /^.2-k8s$/.test(name)
+    ? []
+    : [bind(`${rootfsMount}/usr/sbin/xtables-legacy-multi`, '/usr/sbin/xtables-nft-multi')];
+  const inNode: readonly Mount[] = [
+    overlay(overlays.root),
+    ['/dev', '/dev', 'none', 'rbind'],
+    ['proc', '/proc', 'proc', 'defaults'],
+    overlay(overlays.etc),
+    overlay(overlays.cni),
+    ...Object.entries(plainDirectories).map(([source, target]) => bind(`${diskMount}/${source}`, target)),
+    ...legacyIptables,
+    ...systemMounts(name, cgroups),
+  ];
+  return [
+    [directory, diskMount, 'none', 'bind,X-mount.mkdir'],
+    [`${rootfs}/.`, rootfsMount, 'none', 'bind,ro,X-mount.mkdir'],
+    ...inNode.map(([source, target, type, options]): Mount => [source, `${newRoot}${target}`, type, options]),
+  ];
+}
+
+const mergedDirectories = new Set(['/usr', '/usr/local', '/var', '/opt']);
+const systemDirectories = /^\/(usr\/(s?bin|lib.*|share|local\/bin)|var\/(lib|log|run)|opt\/cni)$/;
+
+function legacyPaths(source: string, target: string): readonly SharedPath[] {
+  const stats = lstatSync(source, { throwIfNoEntry: false });
+  const entries = stats?.isDirectory() === true ? listDirectory(source) : [];
+  if (mergedDirectories.has(target))
+    return entries.flatMap((name) => legacyPaths(path.join(source, name), `${target}/${name}`));
+  const hasContent = entries.length > 0 || stats?.isFile() === true;
+  return hasContent && !systemDirectories.test(target) ? [{ source, target, readOnly: false }] : [];
+}
+
+/**
+ * Returns what a node of release 1.36.0 wrote outside its root overlay, unless it would hide files that nodes need.
+ * Those nodes had an overlay over each of the host's file systems, and their own /home and /root.
+ */
+export function legacyDiskPaths(directory: string): readonly SharedPath[] {
+  const disks = listDirectory(path.join(directory, 'disk')).filter((name) => /^%./.test(name));
+  return [
+    ...disks.flatMap((name) => legacyPaths(path.join(directory, 'disk', name, 'upper'), name.replaceAll('%', '/'))),
+    ...['/home', '/root'].flatMap((target) => legacyPaths(path.join(directory, target), target)),
+  ];
+}
+
+/** The sandbox has its own /run and /usr, and sees the host's root at /.host. */
+export function hostMountPaths(mounts: readonly HostMount[]): readonly SharedPath[] {
+  return mounts.map(({ hostPath, nodePath, readOnly }) => ({
+    source: `/.host${hostPath}`,
+    target: nodePath,
+    readOnly,
+  }));
+}
+
+/** Returns read-only mounts, at the same paths as on the host, for those of the directories that exist. */
+export function readOnlyPaths(directories: readonly string[]): readonly SharedPath[] {
+  return directories
+    .filter((directory) => statSync(directory, { throwIfNoEntry: false })?.isDirectory())
+    .map((directory) => ({ source: directory, target: directory, readOnly: true }));
+}

@@ -1,0 +1,70 @@
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { readdir, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { findExecutable } from '../host/find-executable.ts';
+import { mustRun } from '../host/run-command.ts';
+import { currentRootfs } from './rootfs.ts';
+
+export const busyboxSource = {
+  path: 'pool/main/b/busybox/busybox_1.35.0.orig.tar.bz2',
+  sha256: 'faeeb244c35a348a334f4a59e44626ee870fb07b6884d68c10ae8bc19f83a694',
+};
+
+/** A static BusyBox for the built-in images. */
+export interface Busybox {
+  readonly executable: string;
+  /** The same with the nslookup of BusyBox 1.28, which the Kubernetes documentation relies on. */
+  readonly legacyExecutable: string | undefined;
+  readonly applets: readonly string[];
+}
+
+/** The name of a script's output includes the script's hash, so that a change to the script causes a rebuild. */
+function outputOf(script: string, prefix: string): string {
+  return `${prefix}-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 12)}`;
+}
+
+async function chooseExecutable(cache: string, scripts: string, progress: (detail: string) => void): Promise<string> {
+  const choice = process.env['COXSWAIN_BUSYBOX'];
+  const source = path.join(cache, 'debs', path.basename(busyboxSource.path));
+  const [gccScript, tccScript] = [path.join(scripts, 'build-busybox.sh'), path.join(scripts, 'build-busybox-tcc.sh')];
+  const optimized = outputOf(gccScript, path.join(cache, 'busybox'));
+  const hasCompiler = (): boolean =>
+    ['gcc', 'make', 'bzip2'].every((name) => findExecutable(name) !== undefined) && existsSync('/usr/include/stdio.h');
+  if (choice === 'source' && !existsSync(optimized) && existsSync(source) && hasCompiler()) {
+    progress('compiling busybox');
+    await mustRun(gccScript, [source, optimized], { fix: 'unset COXSWAIN_BUSYBOX to use the bundled compiler' });
+  }
+  if (existsSync(optimized)) return optimized;
+
+  const debian = path.join(currentRootfs(cache), 'usr/bin/busybox');
+  if (choice === 'debian' || !existsSync(source)) return debian;
+  const quick = outputOf(tccScript, path.join(cache, 'busybox-tcc'));
+  if (!existsSync(quick) && !existsSync(`${quick}.failed`)) {
+    for (const name of await readdir(cache)) if (name.startsWith('busybox-tcc-')) await rm(path.join(cache, name));
+    progress('compiling busybox');
+    const { code, stderr } = await toolboxFor(cache).run([tccScript, source, quick]);
+    if (code !== 0) await writeFile(`${quick}.failed`, stderr);
+  }
+  return existsSync(quick) ? quick : debian;
+}
+
+/**
+ * Returns the best available BusyBox: one that the host's gcc compiled (COXSWAIN_BUSYBOX=source), one that the root
+ * filesystem's tcc compiles in seconds, or Debian's (COXSWAIN_BUSYBOX=debian), which lacks a third of the applets.
+ */
+export async function provideBusybox(
+  cache: string,
+  deployDirectory: string,
+  progress: (detail: string) => void,
+): Promise<Busybox> {
+  const executable = await chooseExecutable(cache, path.join(deployDirectory, 'images'), progress);
+  const legacy = `${executable}-1.28`;
+  const names = (await mustRun(executable, ['--list'])).split('\n');
+  return {
+    executable,
+    legacyExecutable: existsSync(legacy) ? legacy : undefined,
+    applets: names.filter((name) => name !== '' && name !== 'busybox'),
+  };
+}

@@ -1,0 +1,156 @@
+import { constants, existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { copyFile, readFile, rm } from 'node:fs/promises';
+import path from 'node:path';
+import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { Layer } from '../images/layer.ts';
+import { imageName, loadedAnnotation } from '../images/layout-index.ts';
+import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci-layout.ts';
+import { blobFile } from '../images/oci.ts';
+import { pauseImage } from '../topology.ts';
+import { addCoxswainCommand, bundleRelease, commandFiles, withMatchingCodeCaches } from './bundle-files.ts';
+import {
+  addBusybox,
+  addMergedUsr,
+  addSystemFiles,
+  buildIfChanged,
+  pathVariable,
+  tryInLayer,
+  type ImageBuildContext,
+} from './image-build.ts';
+import { hostArchitecture } from './package-list.ts';
+import { copyFromRoot, librariesOf, libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { stripSymbols } from './strip-symbols.ts';
+
+const node = 'usr/local/bin/node';
+const networkTools = [
+  ...['xtables-legacy-multi', 'xtables-nft-multi', 'nft', 'conntrack', 'tc', 'ipset', 'ipvsadm'].map(
+    (name) => `usr/sbin/${name}`,
+  ),
+  'usr/bin/ip',
+];
+/** These commands run on nodes and not in pods. In the image, the combined bundle starts them, more slowly. */
+const nodeOnlyCommands = new Set('cluster cri-docker crictl etcdctl kubeadm kubelet page single-node'.split(' '));
+
+/** Returns the file with the first layer of the component images, which the Docker node image and the .deb reuse. */
+export function baseLayerFile(cache: string): string {
+  return path.join(cache, 'coxswain-base.tar.gz');
+}
+
+export function componentVersion(): string {
+  return process.env['COXSWAIN_VERSION'] || '1.36.0';
+}
+
+export function buildPauseImage(context: ImageBuildContext): Promise<void> {
+  const { deployDirectory, layout } = context;
+  const name = process.arch === 'arm64' ? 'pause-arm64.elf.base64' : 'pause.elf.base64';
+  const executable = Buffer.from(readFileSync(path.join(deployDirectory, 'images', name), 'utf8'), 'base64');
+  return buildIfChanged(context, 'pause', [executable], async () => {
+    const layer = new Layer();
+    layer.addFile('pause', executable, 0o755);
+    const config = { Entrypoint: ['/pause'], WorkingDir: '/', Env: ['PATH=/'] };
+    await layout.addImage([pauseImage], config, [await layout.addLayer(layer)]);
+  });
+}
+
+/** Lists the executables and libraries of the base layer, apart from Node.js itself. */
+export async function baseLayerBinaries(rootfs: string): Promise<readonly string[]> {
+  const roots = [...networkTools, `${libraryDirectory()}/libjemalloc.so.2`];
+  return [
+    ...roots,
+    `${libraryDirectory()}/${hostArchitecture().loader}`,
+    ...(await librariesOf(rootfs, [...roots, node])),
+  ];
+}
+
+/** Debian's Node.js loads some of its built-in modules from /usr/share/nodejs. Its shared library names them. */
+async function externalNodeModules(rootfs: string, binaries: readonly string[]): Promise<readonly string[]> {
+  const library = binaries.find((name) => path.basename(name).startsWith('libnode.so'));
+  if (library === undefined) return [];
+  const names = (await readFile(resolveInRoot(rootfs, library), 'latin1')).match(/usr\/share\/nodejs\/[\w/.-]+\.js/g);
+  return [...new Set(names)].filter((name) => existsSync(resolveInRoot(rootfs, name)));
+}
+
+function addIptables(layer: Layer, rootfs: string): void {
+  const extensions = `${libraryDirectory()}/xtables`;
+  for (const entry of readdirSync(path.join(rootfs, extensions), { withFileTypes: true })) {
+    const name = `${extensions}/${entry.name}`;
+    if (entry.isSymbolicLink()) layer.addSymlink(name, readlinkSync(path.join(rootfs, name)));
+    else layer.addCopy(name, path.join(rootfs, name));
+  }
+  for (const family of ['iptables', 'ip6tables'])
+    for (const verb of ['', '-save', '-restore']) {
+      layer.addSymlink(`usr/sbin/${family}${verb}`, 'xtables-nft-multi');
+      for (const backend of ['nft', 'legacy'])
+        layer.addSymlink(`usr/sbin/${family}-${backend}${verb}`, `xtables-${backend}-multi`);
+    }
+}
+
+/** Builds the layer with Node.js and the network tools. Returns undefined if the cache has it already. */
+async function buildBaseLayer(context: ImageBuildContext): Promise<StoredLayer | undefined> {
+  const { cache, rootfs, layout, work } = context;
+  if (!existsSync(baseLayerFile(cache))) await rm(path.join(cache, 'coxswain-base.inputs'), { force: true });
+  let stored: StoredLayer | undefined;
+  await buildIfChanged(context, 'coxswain-base', [path.basename(rootfs)], async () => {
+    const layer = new Layer();
+    addSystemFiles(layer);
+    addMergedUsr(layer);
+    const binaries = await baseLayerBinaries(rootfs);
+    copyFromRoot(layer, rootfs, binaries);
+    for (const name of await externalNodeModules(rootfs, binaries)) layer.addCopy(name, resolveInRoot(rootfs, name));
+    const stripped = path.join(work, 'node');
+    await copyFile(resolveInRoot(rootfs, node), stripped, constants.COPYFILE_FICLONE);
+    await stripSymbols(stripped);
+    layer.addCopy(node, stripped, 0o755);
+    addIptables(layer, rootfs);
+    addBusybox(layer, 'usr/bin', context.busybox);
+    await tryInLayer(context, layer, [`/${node}`, '--version'], 'install Node.js from https://nodejs.org');
+    stored = await layout.addLayer(layer);
+    await linkOrCopy(blobFile(layout.blobs, stored.descriptor.digest), baseLayerFile(cache));
+    // Release 1.36.0 kept the layer uncompressed.
+    await rm(path.join(cache, 'coxswain-base.tar'), { force: true });
+  });
+  return stored;
+}
+
+async function ingressLayer({ rootfs, deployDirectory }: ImageBuildContext): Promise<Layer> {
+  const [libraries, inBase] = await Promise.all([librariesOf(rootfs, ['usr/sbin/haproxy']), baseLayerBinaries(rootfs)]);
+  const layer = new Layer();
+  copyFromRoot(layer, rootfs, ['usr/sbin/haproxy', ...libraries.filter((name) => !inBase.includes(name))]);
+  layer.addCopy('usr/local/bin/run-haproxy', path.join(deployDirectory, 'images/haproxy.sh'), 0o755);
+  return layer;
+}
+
+/** Builds the control plane image, the same layers under the name of CoreDNS, and the ingress controller's image. */
+export async function buildComponentImages(context: ImageBuildContext): Promise<void> {
+  const { cache, bundle, deployDirectory, layout, rootfs, work } = context;
+  const newBase = await buildBaseLayer(context);
+  const [version, release] = [componentVersion(), await bundleRelease(bundle)];
+  // kubeadm asks for the tag with its own release. The tags of earlier builds are removed.
+  const addImage = async (name: string, config: ContainerConfig, layers: readonly StoredLayer[]): Promise<void> => {
+    await layout.removeRefs(
+      (image) => imageName(image).startsWith(`${name}-`) && !image.annotations?.[loadedAnnotation],
+    );
+    const names = [name, ...(release === undefined ? [] : [`${name}-${release}`])];
+    await layout.addImage(names, { ...config, Env: [pathVariable] }, layers);
+  };
+  const files = commandFiles(bundle).filter((file) => !nodeOnlyCommands.has(path.parse(file).name));
+  const scripts = ['coxswain.sh', 'haproxy.sh'].map((name) => path.join(deployDirectory, 'images', name));
+  const sources = [bundle, ...files.filter((file) => file.endsWith('.cjs')), ...scripts];
+  const inputs = [path.basename(rootfs), version, ...(await Promise.all(sources.map((file) => readFile(file))))];
+  await buildIfChanged(context, 'coxswain', inputs, async () => {
+    const commands = new Layer();
+    const compiled = await withMatchingCodeCaches(files, path.join(work, 'commands'), toolboxFor(cache));
+    addCoxswainCommand(commands, context, compiled);
+    const layers = [newBase ?? (await layout.addLayerFile(baseLayerFile(cache))), await layout.addLayer(commands)];
+    await addImage(`docker.io/library/coxswain:${version}`, { Entrypoint: ['coxswain'] }, layers);
+    await addImage(
+      'registry.k8s.io/coredns/coredns:v1.14.2',
+      { Entrypoint: ['coxswain', 'cluster-dns'], WorkingDir: '/', ExposedPorts: { '53/tcp': {}, '53/udp': {} } },
+      layers,
+    );
+    await addImage(`docker.io/library/coxswain-ingress:${version}`, { Entrypoint: ['run-haproxy'] }, [
+      ...layers,
+      await layout.addLayer(await ingressLayer(context)),
+    ]);
+  });
+}

@@ -1,0 +1,119 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { ClusterError } from '../cluster-error.ts';
+import { Layer } from '../images/layer.ts';
+import {
+  addBusybox,
+  addMergedUsr,
+  addSystemFiles,
+  buildIfChanged,
+  pathVariable,
+  tryInLayer,
+  type ImageBuildContext,
+} from './image-build.ts';
+import { hostArchitecture } from './package-list.ts';
+import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
+import { unpackPackages } from './unpack-packages.ts';
+
+/**
+ * The Debian releases whose nginx is packaged, oldest first, with additional tags. Debian no longer publishes the
+ * versions that tutorials use, so an available version stands in for each. Versions that tutorials upgrade between
+ * (1.14.2 to 1.16.1, 1.15.12 to 1.16.0) stay distinct. The Server header shows the real version.
+ */
+const nginxSuites = [
+  { suite: 'bullseye', ownTags: ['1.18.0', '1.18'], aliases: ['1.14.2', '1.14', '1.15.12'] },
+  { suite: 'bookworm', ownTags: ['1.22.1', '1.22'], aliases: ['1.16.0', '1.16.1'] },
+  { suite: 'trixie', ownTags: [], aliases: ['latest'] },
+];
+
+/** The libraries that nginx and bash load in any of these releases. */
+const nginxLibraries = [
+  ...['libc.so.6', 'libdl.so.2', 'libpthread.so.0', 'libm.so.6', 'librt.so.1', 'libnss_files.so.2', 'libnss_dns.so.2'],
+  ...['libresolv.so.2', 'libcrypt.so.1', 'libpcre.so.3', 'libpcre2-8.so.0', 'libssl.so.1.1', 'libcrypto.so.1.1'],
+  ...['libssl.so.3', 'libcrypto.so.3', 'libz.so.1', 'libzstd.so.1', 'libtinfo.so.6'],
+];
+
+/** Maps each available release to its additional tags. A release takes over the tags of older, unavailable ones. */
+export function nginxTags(isAvailable: (suite: string) => boolean): ReadonlyMap<string, readonly string[]> {
+  const tags = new Map<string, readonly string[]>();
+  let inherited: readonly string[] = [];
+  for (const { suite, ownTags, aliases } of nginxSuites) {
+    if (isAvailable(suite)) tags.set(suite, [...inherited, ...aliases]);
+    inherited = tags.has(suite) ? [] : [...inherited, ...aliases, ...ownTags];
+  }
+  return tags;
+}
+
+export function buildBusyboxImages(context: ImageBuildContext): Promise<void> {
+  const { layout, busybox } = context;
+  const addImage = async (tags: readonly string[], executable: string): Promise<void> => {
+    const layer = new Layer();
+    addSystemFiles(layer);
+    addBusybox(layer, 'bin', { ...busybox, executable });
+    const names = tags.map((tag) => `docker.io/library/busybox:${tag}`);
+    await layout.addImage(names, { Cmd: ['sh'], Env: ['PATH=/bin'] }, [await layout.addLayer(layer)]);
+  };
+  return buildIfChanged(context, 'busybox', [], async () => {
+    await addImage(['1.37', '1.35', '1.35.0', 'latest'], busybox.executable);
+    await addImage(['1.28'], busybox.legacyExecutable ?? busybox.executable);
+  });
+}
+
+function nginxLayer(packages: string, config: Readonly<Record<string, Buffer>>, context: ImageBuildContext): Layer {
+  // Releases before Debian 13 install some files outside /usr.
+  const find = (name: string): string | undefined =>
+    [name, name.replace(/^usr\//, '')].map((each) => resolveInRoot(packages, each)).find((file) => existsSync(file));
+  const layer = new Layer();
+  addSystemFiles(layer);
+  addMergedUsr(layer);
+  const libraries = [hostArchitecture().loader, ...nginxLibraries].map((name) => `${libraryDirectory()}/${name}`);
+  for (const name of ['usr/sbin/nginx', 'usr/bin/bash', ...libraries]) {
+    const source = find(name);
+    if (source !== undefined) layer.addCopy(name, source, 0o755);
+  }
+  for (const name of ['etc/nginx/mime.types', 'usr/share/nginx/html/index.html'])
+    layer.addCopy(name, resolveInRoot(packages, name));
+  for (const [name, content] of Object.entries(config)) layer.addFile(name, content);
+  layer.addDirectory('var/lib/nginx');
+  layer.addSymlink('var/log/nginx/access.log', '/dev/stdout');
+  layer.addSymlink('var/log/nginx/error.log', '/dev/stderr');
+  addBusybox(layer, 'usr/bin', context.busybox);
+  return layer;
+}
+
+async function buildNginxImage(context: ImageBuildContext, suite: string, aliases: readonly string[]): Promise<void> {
+  const { cache, deployDirectory, layout, work } = context;
+  const debs = path.join(cache, 'debs', suite);
+  const files = readdirSync(debs).filter((name) => name.endsWith('.deb'));
+  const version = files.map((name) => /^nginx(?:-light)?_([\d.]+)-/.exec(name)?.[1]).find(Boolean);
+  const fix = `delete ${debs} and run the command again`;
+  if (version === undefined) throw new ClusterError('bad-file', `${debs} has no nginx package`, fix);
+  const tags = [version, version.replace(/\.\d+$/, ''), ...aliases];
+  const config = {
+    'etc/nginx/nginx.conf': readFileSync(path.join(deployDirectory, 'images/nginx.conf')),
+    'etc/nginx/conf.d/default.conf': readFileSync(path.join(deployDirectory, 'images/nginx-default.conf')),
+  };
+  await buildIfChanged(context, `nginx-${version}`, [...tags, ...files.sort(), ...Object.values(config)], async () => {
+    const packages = path.join(work, suite);
+    await mkdir(packages);
+    await unpackPackages(debs, packages, () => undefined);
+    const layer = nginxLayer(packages, config, context);
+    await tryInLayer(context, layer, ['/usr/sbin/nginx', '-v'], fix);
+    await layout.addImage(
+      tags.map((tag) => `docker.io/library/nginx:${tag}`),
+      {
+        Cmd: ['nginx', '-g', 'daemon off;'],
+        ExposedPorts: { '80/tcp': {} },
+        StopSignal: 'SIGQUIT',
+        Env: [pathVariable, `NGINX_VERSION=${version}`],
+      },
+      [await layout.addLayer(layer)],
+    );
+  });
+}
+
+export async function buildNginxImages(context: ImageBuildContext): Promise<void> {
+  const tags = nginxTags((suite) => existsSync(path.join(context.cache, 'debs', suite, '.complete')));
+  for (const [suite, aliases] of tags) await buildNginxImage(context, suite, aliases);
+}

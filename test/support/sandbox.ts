@@ -1,0 +1,38 @@
+// Lets shell scripts and tests in other namespaces use the sandbox of the namespaces driver. ROOT is STATE/lab.
+//
+//   node --import tsx test/support/sandbox.ts start ROOT | stop ROOT | sweep
+//   node --import tsx test/support/sandbox.ts boot-node ROOT NAME IP | outbound-access ROOT PID | pause ROOT
+import { mkdirSync } from 'node:fs';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
+import { sweepCgroups } from '../../pkg/cluster/drivers/namespaces/cgroups.ts';
+import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts';
+import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
+import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';
+import { packageDirectory } from '../../pkg/cluster/host/package-directory.ts';
+
+const [verb = '', directory = '', name = '', ip = ''] = process.argv.slice(2);
+const root = path.resolve(directory);
+const paths = { root, scripts: path.join(packageDirectory(), 'deploy/node'), bin: path.join(root, '../bin') };
+
+const commands: Readonly<Record<string, () => Promise<void>>> = {
+  start() {
+    mkdirSync(root, { recursive: true });
+    return bootSandbox(paths);
+  },
+  stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),
+  sweep: () => sweepCgroups(),
+  'boot-node': () => new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve()).powerOn(),
+  'outbound-access': () => startOutboundAccess(root, Number(name), []),
+  /** Pauses the sandbox until standard input closes. */
+  pause: () =>
+    whilePaused(paths, async () => {
+      process.stdout.write('paused\n');
+      await text(process.stdin);
+    }),
+};
+
+const command = commands[verb];
+if (command === undefined) throw new Error(`unknown command "${verb}"; use ${Object.keys(commands).join(', ')}`);
+void command();
