@@ -73,7 +73,7 @@ const serial = [
     timeoutMs: 180_000,
     exclude: [hasSuffix],
     globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
-    setupFilesAfterEnv: ['<rootDir>/test/e2e/cluster/prepare-cluster.ts'],
+    setupFilesAfterEnv: ['<rootDir>/test/e2e/cluster/use-cluster.ts'],
     globalTeardown: '<rootDir>/test/e2e/cluster/tear-down.ts',
   }),
 ];
@@ -92,6 +92,6 @@ module.exports = {
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
   ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
   ...(named.some(({ displayName }) => displayName === 'lab') && {
-    testSequencer: '<rootDir>/test/e2e/cluster/by-name.cjs',
+    testSequencer: '<rootDir>/test/e2e/cluster/sequencer.cjs',
   }),
 };

@@ -7,7 +7,7 @@ const clusters = 'test/docs/clusters.e2e.test.ts';
 const etcd = 'test/docs/etcd.integration.test.ts';
 const embedded = 'test/docs/embedded.test.ts';
 const guides = 'test/docs/guide.e2e.test.ts';
-const running = 'test/e2e/cluster/2-pages.test.ts';
+const running = 'test/e2e/cluster/documentation.test.ts';
 const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
@@ -19,8 +19,8 @@ const images = 'test/support/registries/own-images.e2e.test.ts';
  */
 export const examples: Readonly<Record<string, string | Readonly<Record<string, string | Untested>>>> = {
   'README.md': {
-    'make demo': 'test/platforms/hosts/newcomer.sh',
-    'make status': 'test/platforms/hosts/newcomer.sh',
+    'make demo': 'test/platforms/hosts/new-user.sh',
+    'make status': 'test/platforms/hosts/new-user.sh',
     'coxswain create dev': clusters,
     '--install-links': installed,
     "from 'coxswain/testing'": installed,
@@ -36,7 +36,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/networking.md': { 'kubectl expose': running, 'kubectl get ingress': running },
   'docs/storage.md': {
     'kind: VolumeSnapshot': running,
-    'kind: VolumeGroupSnapshot': 'test/e2e/cluster/2-storage.test.ts',
+    'kind: VolumeGroupSnapshot': 'test/e2e/cluster/storage.test.ts',
   },
   'docs/testing.md': {
     'go test': { reason: 'needs Go; envtest.integration.test.ts repeats the steps of the envtest library' },
@@ -58,7 +58,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'vagrant halt': { reason: 'needs Vagrant; "make vagrant-test" runs these commands' },
     'vagrant box add': { reason: 'needs Vagrant; "make vagrant-test" builds and adds the same box' },
     'apt install': { reason: 'changes the host; "make vagrant-test" installs the package in VMs' },
-    '--upload-certs': 'test/e2e/cluster/5-control-plane.test.ts',
+    '--upload-certs': 'test/e2e/cluster/control-plane.test.ts',
     'coxswain etcd --name': etcd,
     'snapshot restore': etcd,
   },

@@ -15,7 +15,7 @@ if [ -n "$quick" ]; then
   if [ -d .coxswain/cache/debs ]; then cp -a .coxswain/cache/debs "$given/.coxswain/cache/"; fi
 fi
 mount -t overlay overlay -o "lowerdir=$root,upperdir=$folder/written,workdir=$folder/work" "$folder/root"
-cp test/platforms/hosts/newcomer.sh "$folder/root/usr/local/bin/newcomer"; cd "$folder/root"; mkdir -p old repository srv/clones
+cp test/platforms/hosts/new-user.sh "$folder/root/usr/local/bin/newcomer"; cd "$folder/root"; mkdir -p old repository srv/clones
 mount --rbind /dev dev; mount -t proc proc proc; mount --rbind /sys sys; mount -t tmpfs -o mode=755 run run
 mount -t tmpfs -o mode=1777,nosuid,nodev tmp tmp
 mount --bind "$folder/repository.git" repository

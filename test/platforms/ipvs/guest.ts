@@ -21,7 +21,7 @@ import {
   startApi,
   startProxy,
   stopProxy,
-} from './machine.ts';
+} from './virtual-machine.ts';
 import { tryModes } from './modes.ts';
 
 /** Pods on this node are behind the bridge cni0, the client is on the machine's other network. */

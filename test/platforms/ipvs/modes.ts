@@ -13,7 +13,7 @@ import {
   startApi,
   startProxy,
   stopProxy,
-} from './machine.ts';
+} from './virtual-machine.ts';
 
 const ip = '10.96.0.82';
 const affinitySeconds = 12;

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { checkLinearizable } from '../../simulation/linearizability.ts';
 import { eventually } from './cluster.ts';
 import type { ClientResult } from './etcd-client.ts';
-import { EtcdMachines, type EtcdMachine } from './etcd-machines.ts';
+import { EtcdMachines, type EtcdMachine } from './etcd-hosts.ts';
 
 const mebibyte = 1024 * 1024;
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { eventually, json, kubectl, readyPods, tryKubectl, type PodRow } from './cluster.ts';
-import { loadImage } from './own-image.ts';
+import { loadImage } from './load-image.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'images-'));
 

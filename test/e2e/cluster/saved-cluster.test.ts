@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { apply, driver, eventually, kubectl, readyPods, stateDirectory } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
-import { loadImage } from './own-image.ts';
+import { loadImage } from './load-image.ts';
 
 // A folder, a port and a name of its own, as on another machine; images come from the first cluster's cache.
 const home = mkdtempSync(path.join(tmpdir(), 'saved cluster '));
