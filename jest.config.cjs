@@ -70,10 +70,9 @@ const serial = [
   // test/e2e/cri/run.sh provides the node.
   project('cri', [directory('cri')], { timeoutMs: 90_000, exclude: [hasSuffix] }),
   project('lab', [directory('lab')], {
-    timeoutMs: 180_000,
+    timeoutMs: 300_000,
     exclude: [hasSuffix],
     globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
-    setupFilesAfterEnv: ['<rootDir>/test/e2e/cluster/use-cluster.ts'],
     globalTeardown: '<rootDir>/test/e2e/cluster/tear-down.ts',
   }),
 ];

@@ -3,7 +3,10 @@ import { request } from 'node:https';
 import { describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
 import { createCertificate } from '../../../pkg/pki/certificates.ts';
-import { driver, kubeconfig, kubectl, machine, tryKubectl } from './cluster.ts';
+import { driver, kubeconfig, kubectl, clusterNode, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 interface Kubeconfig {
   readonly clusters: readonly [{ readonly cluster: { readonly 'certificate-authority-data': string } }];
@@ -151,7 +154,7 @@ describe('invalid input is answered like upstream does, and nothing crashes', ()
   });
 
   test('an expired client certificate', async () => {
-    const control = machine('m-k8s');
+    const control = clusterNode('m-k8s');
     const authority = {
       certPem: await control.readFile('/etc/kubernetes/pki/ca.crt'),
       keyPem: await control.readFile('/etc/kubernetes/pki/ca.key'),

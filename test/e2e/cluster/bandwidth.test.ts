@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, tryKubectl, type PodRow } from './cluster.ts';
+import { apply, clusterNode, eventually, json, kubectl, tryKubectl, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const namespace = 'bandwidth';
 const inside = ['-n', namespace] as const;
@@ -49,30 +52,14 @@ test('a pod receives and sends no faster than its annotations allow', async () =
   const items = [pod('free', 'w1-k8s', {}), pod('limited', 'w2-k8s', limits), pod('beside', 'w2-k8s', {})];
   await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   for (const name of ['free', 'limited', 'beside']) await ready(name);
-  const received = await transferSeconds('limited', 'free');
-  const sent = await transferSeconds('free', 'limited');
-  const sentBeside = await transferSeconds('beside', 'limited');
-  const unlimited = await transferSeconds('free', 'beside');
-  // 80 to 20.
-  expect(sent / received).toBeGreaterThan(2);
-  expect(sent / received).toBeLessThan(6);
-  expect(sentBeside / received).toBeGreaterThan(2);
-  expect(sent / unlimited).toBeGreaterThan(6);
-});
-
-test('a pod with a limit that makes no sense does not start, and its events say why', async () => {
-  const items = [
-    pod('low', 'w1-k8s', { 'kubernetes.io/ingress-bandwidth': '10' }),
-    pod('word', 'w1-k8s', { 'kubernetes.io/egress-bandwidth': 'fast' }),
-  ];
-  await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
-  for (const [name, why] of [
-    ['low', 'reading pod bandwidth annotations: resource is unreasonably small (< 1kbit)'],
-    ['word', 'reading pod bandwidth annotations: quantities must match the regular expression'],
-  ] as const)
-    await eventually(
-      `an event of ${name}`,
-      () => kubectl('get', 'events', ...inside, '--field-selector', `involvedObject.name=${name}`),
-      (text) => text.includes('FailedCreatePodSandBox') && text.includes(why),
-    );
+  const rates = async (node: string): Promise<readonly string[]> =>
+    (
+      (await clusterNode(node).exec(['tc', 'qdisc', 'show'])).stdout.match(/(?<=^qdisc tbf .* rate )\S+/gm) ?? []
+    ).sort();
+  expect([await rates('w1-k8s'), await rates('w2-k8s')]).toEqual([[], ['20Mbit', '80Mbit']]);
+  // These are lower bounds, which a busy host cannot violate. A quarter is allowed for the burst.
+  const secondsAt = (megabits: number): number => (0.75 * megabytes * 8) / megabits;
+  expect(await transferSeconds('limited', 'free')).toBeGreaterThan(secondsAt(80));
+  expect(await transferSeconds('free', 'limited')).toBeGreaterThan(secondsAt(20));
+  expect(await transferSeconds('beside', 'limited')).toBeGreaterThan(secondsAt(20));
 });

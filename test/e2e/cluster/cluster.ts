@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
@@ -27,23 +27,12 @@ export function runCluster(command: 'up' | 'down', ...flags: readonly string[]):
     encoding: 'utf8',
   });
   process.stderr.write(stderr);
-  if (status !== 0) throw new Error(`"coxswain cluster ${command}" ended with ${status ?? signal}: ${stderr}`);
+  if (status !== 0) throw new Error(`"coxswain cluster ${command}" exited with code ${status ?? signal}: ${stderr}`);
 }
 
-/** Says what earlier test files have done to the cluster. A new cluster has no such file. */
-export const conditionFile = path.join(repository, '.cache/lab-condition');
-
-/** Replaces the cluster with a new one. RUNTIME=docker selects the nodes' container runtime. */
-export function recreateCluster(): void {
-  const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
-  runCluster('down', runtime);
-  runCluster('up', runtime);
-  rmSync(conditionFile, { force: true });
-}
-
-export function machine(name: string): NamespaceNode {
+export function clusterNode(name: string): NamespaceNode {
   const found = driver.nodes().find((row) => row.name === name);
-  if (found === undefined) throw new Error(`the lab has no machine ${name} that is up`);
+  if (found === undefined) throw new Error(`the cluster has no running node ${name}`);
   return found;
 }
 
@@ -56,13 +45,13 @@ export function tryKubectl(args: readonly string[], input?: string): Promise<Com
 export async function kubectl(...args: readonly string[]): Promise<string> {
   const result = await tryKubectl(args);
   if (result.code !== 0)
-    throw new Error(`kubectl ${args.join(' ')} ended with ${result.code}: ${result.stderr}${result.stdout}`);
+    throw new Error(`kubectl ${args.join(' ')} exited with code ${result.code}: ${result.stderr}${result.stdout}`);
   return result.stdout;
 }
 
 export async function apply(manifest: string): Promise<string> {
   const result = await tryKubectl(['apply', '-f', '-'], manifest);
-  if (result.code !== 0) throw new Error(`kubectl apply ended with ${result.code}: ${result.stderr}`);
+  if (result.code !== 0) throw new Error(`kubectl apply exited with code ${result.code}: ${result.stderr}`);
   return result.stdout;
 }
 
@@ -71,29 +60,29 @@ export async function json<T>(...args: readonly string[]): Promise<T> {
 }
 
 /**
- * Calls `ask` repeatedly until its result satisfies the condition. Throws after the timeout, with what `telling` takes
+ * Calls `check` repeatedly until its result satisfies the condition. Throws after the timeout, with what `summarize` takes
  * out of the last result.
  */
 export async function eventually<T>(
   what: string,
-  ask: () => Promise<T>,
-  satisfied: (answer: T) => boolean,
-  timeoutMs = 90_000,
-  telling: (answer: T) => unknown = (answer) => answer,
+  check: () => Promise<T>,
+  satisfied: (result: T) => boolean,
+  timeoutMs = 120_000,
+  summarize: (result: T) => unknown = (result) => result,
 ): Promise<T> {
   const deadline = Date.now() + timeoutMs;
-  let last = 'no answer';
+  let last = 'no result';
   while (Date.now() < deadline) {
     try {
-      const answer = await ask();
-      if (satisfied(answer)) return answer;
-      last = JSON.stringify(telling(answer), undefined, 1)?.slice(0, 4000) ?? 'nothing';
+      const result = await check();
+      if (satisfied(result)) return result;
+      last = JSON.stringify(summarize(result), undefined, 1)?.slice(0, 4000) ?? 'nothing';
     } catch (err) {
       last = err instanceof Error ? err.message : String(err);
     }
     await delay(250);
   }
-  throw new Error(`not within ${timeoutMs / 1000} s: ${what}; last: ${last}`);
+  throw new Error(`timed out after ${timeoutMs / 1000} s waiting for: ${what}; last result: ${last}`);
 }
 
 export interface PodRow {
@@ -133,7 +122,7 @@ export function readyPods(
   selector: string,
   count: number,
   namespace = 'default',
-  timeoutMs = 90_000,
+  timeoutMs = 120_000,
 ): Promise<readonly PodRow[]> {
   return eventually(
     `${count} ready pods of ${selector}`,
@@ -155,7 +144,7 @@ export async function readyNode(name: string, timeoutMs = 120_000): Promise<void
       timeoutMs,
     );
   } catch (err) {
-    const { stdout } = await machine(name).exec([
+    const { stdout } = await clusterNode(name).exec([
       'tail',
       '-n',
       '10',
@@ -168,7 +157,7 @@ export async function readyNode(name: string, timeoutMs = 120_000): Promise<void
 
 /** Runs curl on a machine of the lab, because addresses of the cluster must never be contacted from outside. */
 export async function curl(from: string, url: string, ...flags: readonly string[]): Promise<CommandResult> {
-  return machine(from).exec(['curl', '-sS', '--max-time', '5', ...flags, url]);
+  return clusterNode(from).exec(['curl', '-sS', '--max-time', '5', ...flags, url]);
 }
 
 /**
@@ -176,7 +165,7 @@ export async function curl(from: string, url: string, ...flags: readonly string[
  * never on the host.
  */
 async function pidsOf(node: string, pattern: string): Promise<readonly string[]> {
-  const { stdout } = await machine(node).exec([
+  const { stdout } = await clusterNode(node).exec([
     'sh',
     '-c',
     'for p in /proc/[0-9]*; do c=$(tr "\\0" " " < $p/cmdline 2>/dev/null); case "$c" in *"$0"*) echo "${p#/proc/} $c";; esac; done',
@@ -198,7 +187,7 @@ async function pidsOf(node: string, pattern: string): Promise<readonly string[]>
 export async function killOne(node: string, pattern: string): Promise<void> {
   const [found] = await pidsOf(node, pattern);
   if (found === undefined) throw new Error(`nothing on ${node} runs "${pattern}"`);
-  const { code } = await machine(node).exec(['kill', '-KILL', found]);
+  const { code } = await clusterNode(node).exec(['kill', '-KILL', found]);
   if (code !== 0) throw new Error(`process ${found} of ${node} could not be ended`);
   await eventually(
     `${pattern} on ${node} has a new process`,

@@ -1,13 +1,16 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { blockOf } from '../../docs/code-blocks.ts';
-import { eventually, machine, runCluster } from './cluster.ts';
+import { eventually, clusterNode, runCluster } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
 
-const address = machine('m-k8s').ip;
+useCluster('destructive');
+
+const address = clusterNode('m-k8s').ip;
 const etcdFiles = '/etc/kubernetes/pki/etcd';
 
 /** stdout of a command on a machine; throws with what it said when it fails. */
 async function run(name: string, ...command: readonly string[]): Promise<string> {
-  const { code, stdout, stderr } = await machine(name).exec(command);
+  const { code, stdout, stderr } = await clusterNode(name).exec(command);
   if (code !== 0) throw new Error(`${command.join(' ')} on ${name} ended with ${code}: ${stdout}${stderr}`);
   return stdout;
 }
@@ -31,7 +34,7 @@ async function voters(): Promise<readonly string[]> {
 async function killAt(name: string, line: string, command: readonly string[]): Promise<void> {
   const pid = '/run/kubeadm-test.pid';
   let killing: Promise<unknown> | undefined;
-  const { code, stdout, stderr } = await machine(name).exec(
+  const { code, stdout, stderr } = await clusterNode(name).exec(
     ['sh', '-c', `echo $$ > ${pid}; exec "$0" "$@"`, ...command],
     {
       onLine: (said) => {
@@ -45,7 +48,7 @@ async function killAt(name: string, line: string, command: readonly string[]): P
 
 // The other suites find their cluster as it was.
 afterAll(async () => {
-  for (const name of ['w2-k8s', 'w1-k8s', 'm-k8s']) await machine(name).exec(['kubeadm', 'reset', '--force']);
+  for (const name of ['w2-k8s', 'w1-k8s', 'm-k8s']) await clusterNode(name).exec(['kubeadm', 'reset', '--force']);
   runCluster('up');
 }, 300_000);
 
@@ -68,7 +71,7 @@ test('a control plane grows by a machine and shrinks again, with kubeadm killed 
   expect(await voters()).toEqual(['m-k8s', 'w1-k8s']);
   await eventually(
     'both nodes are Ready',
-    () => run('w1-k8s', 'kubectl', `--server=https://${machine('w1-k8s').ip}:6443`, 'get', 'nodes'),
+    () => run('w1-k8s', 'kubectl', `--server=https://${clusterNode('w1-k8s').ip}:6443`, 'get', 'nodes'),
     (text) => (text.match(/ Ready +control-plane /g) ?? []).length === 2,
   );
 

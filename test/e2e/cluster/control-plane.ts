@@ -1,4 +1,4 @@
-import { machine } from './cluster.ts';
+import { clusterNode } from './cluster.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
 /** The command on m-k8s, with the credentials of its etcd. */
@@ -6,7 +6,7 @@ export const etcdctl = `ETCDCTL_API=3 etcdctl --endpoints=https://127.0.0.1:2379
 
 /** Runs a script on m-k8s and returns its output; rejects when a command of it fails. */
 export async function onControlPlane(script: string): Promise<string> {
-  const { code, stdout, stderr } = await machine('m-k8s').exec(['sh', '-ec', script]);
+  const { code, stdout, stderr } = await clusterNode('m-k8s').exec(['sh', '-ec', script]);
   if (code !== 0) throw new Error(`${script}: ${stderr}${stdout}`);
   return stdout;
 }

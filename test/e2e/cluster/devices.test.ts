@@ -6,12 +6,15 @@ import {
   eventually,
   json,
   kubectl,
-  machine,
+  clusterNode,
   readyPods,
   repository,
   stateDirectory,
   tryKubectl,
 } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const bundle = path.join(stateDirectory, 'device-driver.mjs');
 const driver = 'gadget.test';
@@ -61,7 +64,7 @@ spec:
   - {name: bundle, hostPath: {path: ${bundle}, type: File}}
   - {name: kubelet, hostPath: {path: /var/lib/kubelet, type: Directory}}
 `);
-}, 120_000);
+});
 
 afterAll(async () => {
   // The driver must be there until the last device is free.
@@ -184,7 +187,7 @@ ${claimant('claimant', 'whole')}`);
   expect(await kubectl('get', 'pod', 'claimant', '-o', 'jsonpath={.spec.nodeName}')).toBe('w1-k8s');
   const claim = await kubectl('get', 'resourceclaim', '-o', 'jsonpath={.items[0].metadata.name}');
   const file = `/var/lib/kubelet/plugins/${driver}/${claim}`;
-  expect((await machine('w1-k8s').exec(['cat', file])).stdout).toBe('prepared');
+  expect((await clusterNode('w1-k8s').exec(['cat', file])).stdout).toBe('prepared');
   await kubectl('delete', 'pod', 'claimant');
   await eventually(
     'the claim goes with its pod',
@@ -204,7 +207,7 @@ test('pods share a device until its capacity is used up', async () => {
     [{ device: 'disk', consumedCapacity: { space: '4Gi' } }],
     [{ device: 'disk', consumedCapacity: { space: '5Gi' } }],
   ]);
-  expect((await machine('w1-k8s').exec(['cat', '/var/lib/kubelet/dra_manager_state'])).stdout).toContain(
+  expect((await clusterNode('w1-k8s').exec(['cat', '/var/lib/kubelet/dra_manager_state'])).stdout).toContain(
     first[0]?.shareID,
   );
   await apply(claimant('disk-3', 'shared', space('2Gi')));
@@ -233,7 +236,7 @@ test('a pod waits until the driver has attached its device, and gets another one
 test('a DeviceTaintRule evicts the pods of its devices, where the cluster has the feature', async () => {
   const folder = '/etc/kubernetes/manifests';
   const shell = async (script: string): Promise<void> => {
-    const { code, stderr } = await machine('m-k8s').exec(['sh', '-c', script]);
+    const { code, stderr } = await clusterNode('m-k8s').exec(['sh', '-c', script]);
     expect([code, stderr]).toEqual([0, '']);
   };
   const add = (name: string, flag: string): Promise<void> =>

@@ -1,6 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { image } from '../../../pkg/kubeadm/config/constants.ts';
 import { apply, eventually, kubectl, readyPods, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 /** A new name for each run, because the last namespace may still be terminating. */
 const namespace = `names-${Date.now().toString(36)}`;

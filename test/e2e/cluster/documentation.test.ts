@@ -5,7 +5,10 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { shellQuote } from '../../../pkg/base/persistent-shell.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
-import { apply, eventually, kubeconfig, kubectl, machine, readyPods, repository, tryKubectl } from './cluster.ts';
+import { apply, eventually, kubeconfig, kubectl, clusterNode, readyPods, repository, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -20,7 +23,7 @@ async function run(commands: string): Promise<string> {
 
 async function runOn(name: string, commands: string): Promise<string> {
   const env = { KUBECONFIG: '/etc/kubernetes/admin.conf' };
-  const { code, stdout, stderr } = await machine(name).exec(['bash', '-euo', 'pipefail', '-c', commands], { env });
+  const { code, stdout, stderr } = await clusterNode(name).exec(['bash', '-euo', 'pipefail', '-c', commands], { env });
   if (code !== 0) throw new Error(`the commands ended with ${code}: ${stdout}${stderr}`);
   return stdout;
 }

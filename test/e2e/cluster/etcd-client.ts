@@ -15,7 +15,7 @@ import {
 
 /**
  * A separate program, because clients and members run in other network namespaces. It reads and writes at full speed
- * until its stdin is closed, then writes the results to a file.
+ * until its stdin is closed, then writes the results to a file. It prints one byte per entry in `acknowledged`.
  */
 export interface ClientConfig {
   readonly endpoints: readonly string[];
@@ -139,6 +139,7 @@ class Clients {
     try {
       const response = await connection.call<PutResponse>('Put', { key: Buffer.from(key), value: Buffer.from(value) });
       this.#acknowledged.push({ key, value, revision: Number(response.header?.revision) });
+      process.stdout.write('.');
       this.#recordWrite();
       return true;
     } catch (err) {

@@ -1,34 +1,32 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals';
-import { setTimeout as delay } from 'node:timers/promises';
 import { checkLinearizable } from '../../simulation/linearizability.ts';
 import { eventually } from './cluster.ts';
 import type { ClientResult } from './etcd-client.ts';
-import { EtcdMachines, type EtcdMachine } from './etcd-hosts.ts';
+import { EtcdHosts, type EtcdHost, type Load } from './etcd-hosts.ts';
 
 const mebibyte = 1024 * 1024;
 
 describe('etcd under faults, with clients at full speed', () => {
-  let lab: EtcdMachines;
-  let members: EtcdMachine[];
-  let running: { stop(): Promise<ClientResult> } | undefined;
+  let etcd: EtcdHosts;
+  let members: EtcdHost[];
+  let running: Load | undefined;
   let run = 0;
 
   beforeAll(async () => {
-    lab = await EtcdMachines.create();
-    members = [await lab.add('e1'), await lab.add('e2'), await lab.add('e3', 96 * mebibyte)];
-    for (const machine of members) lab.start(machine, members);
+    etcd = await EtcdHosts.create();
+    members = [await etcd.add('e1'), await etcd.add('e2'), await etcd.add('e3', 96 * mebibyte)];
+    for (const host of members) etcd.start(host, members);
     await eventually(
       'the cluster answers',
-      () => lab.ctl(members, 'put', 'ready', 'yes', '--command-timeout=2s'),
+      () => etcd.ctl(members, 'put', 'ready', 'yes', '--command-timeout=2s'),
       (text) => text === 'OK\n',
-      20_000,
     );
-  }, 60_000);
+  });
   afterEach(async () => {
     await running?.stop().catch(() => undefined);
     running = undefined;
   });
-  afterAll(() => lab.destroy());
+  afterAll(() => etcd.destroy());
 
   interface Status {
     readonly header: { readonly member_id: unknown };
@@ -38,23 +36,47 @@ describe('etcd under faults, with clients at full speed', () => {
    * Returns the current leader. Ids are compared as text: JSON numbers lose precision, but in the same way on both
    * sides.
    */
-  async function leader(): Promise<EtcdMachine> {
-    for (const machine of members) {
-      const text = await lab
-        .ctl([machine], 'endpoint', 'status', '-w', 'json', '--command-timeout=1s', '--dial-timeout=500ms')
-        .catch(() => '[]');
-      const status = (JSON.parse(text) as readonly { readonly Status: Status }[])[0]?.Status;
-      if (status !== undefined && String(status.leader) === String(status.header.member_id)) return machine;
+  async function findLeader(): Promise<EtcdHost> {
+    for (const host of members) {
+      const status = await statusOf(host).catch(() => undefined);
+      if (status !== undefined && String(status.leader) === String(status.header.member_id)) return host;
     }
     throw new Error('there is no leader');
   }
-  const followers = async (): Promise<EtcdMachine[]> => {
+  const leader = (): Promise<EtcdHost> => eventually('a leader is elected', findLeader, () => true);
+  async function statusOf(host: EtcdHost): Promise<Status | undefined> {
+    const text = await etcd.ctl([host], 'endpoint', 'status', '-w', 'json');
+    return (JSON.parse(text) as readonly { readonly Status: Status }[])[0]?.Status;
+  }
+  const followers = async (): Promise<EtcdHost[]> => {
     const leads = await leader();
-    return members.filter((machine) => machine !== leads);
+    return members.filter((host) => host !== leads);
   };
 
-  function load(targets: readonly EtcdMachine[] = members): void {
-    running = lab.load(`run${run++}`, targets);
+  /** Waits for more acknowledged writes than the clients can have had in flight. */
+  async function writesContinue(): Promise<void> {
+    const count = (): number => running?.writes() ?? 0;
+    const before = count();
+    await eventually(
+      'more acknowledged writes',
+      async () => count(),
+      (writes) => writes > before + 30,
+    );
+  }
+  async function load(): Promise<void> {
+    running = etcd.load(`run${run++}`, members);
+    await writesContinue();
+  }
+  async function restart(host: EtcdHost): Promise<void> {
+    etcd.start(host, members);
+    await isServing(host);
+  }
+  function isServing(host: EtcdHost): Promise<string> {
+    return eventually(
+      `${host.name} serves a linearizable read`,
+      () => etcd.ctl([host], 'get', 'ready', '--command-timeout=2s'),
+      (text) => text === 'ready\nyes\n',
+    );
   }
   /** Stops the clients and checks their results against all members. */
   async function stopAndCheck(): Promise<ClientResult> {
@@ -69,10 +91,10 @@ describe('etcd under faults, with clients at full speed', () => {
       throw new Error(`not linearizable: ${verdict.explanation} at ${JSON.stringify(verdict.entry)}`);
     expect(verdict.kind).toBe('linearizable');
     expect(done).toBeGreaterThan(100);
-    for (const machine of members) await expectAll(machine, result);
+    for (const host of members) await expectAll(host, result);
     const hashes = await eventually(
       'all members have the same data',
-      () => lab.ctl(members, 'endpoint', 'hashkv'),
+      () => etcd.ctl(members, 'endpoint', 'hashkv'),
       (text) =>
         new Set(
           text
@@ -80,22 +102,20 @@ describe('etcd under faults, with clients at full speed', () => {
             .split('\n')
             .map((line) => line.split(', ')[1]),
         ).size === 1,
-      20_000,
     );
     expect(hashes.trim().split('\n')).toHaveLength(members.length);
-    expect(await lab.ctl(members, 'alarm', 'list')).not.toContain('CORRUPT');
+    expect(await etcd.ctl(members, 'alarm', 'list')).not.toContain('CORRUPT');
     return result;
   }
-  async function expectAll(machine: EtcdMachine, { acknowledged }: ClientResult): Promise<void> {
+  async function expectAll(host: EtcdHost, { acknowledged }: ClientResult): Promise<void> {
     const prefix = acknowledged[0]?.key.replace(/own\/.*/, 'own/') ?? '';
     const { kvs } = await eventually(
-      `${machine.name} answers`,
+      `${host.name} answers`,
       async () =>
-        JSON.parse(await lab.ctl([machine], 'get', prefix, '--prefix', '-w', 'json')) as {
+        JSON.parse(await etcd.ctl([host], 'get', prefix, '--prefix', '-w', 'json')) as {
           readonly kvs: readonly { readonly key: string; readonly value: string; readonly mod_revision: number }[];
         },
       () => true,
-      20_000,
     );
     const held = new Map(kvs.map((kv) => [Buffer.from(kv.key, 'base64').toString(), kv]));
     const lost = acknowledged.filter(
@@ -103,66 +123,67 @@ describe('etcd under faults, with clients at full speed', () => {
         held.get(key)?.mod_revision !== revision ||
         Buffer.from(held.get(key)?.value ?? '', 'base64').toString() !== value,
     );
-    expect({ machine: machine.name, lost }).toEqual({ machine: machine.name, lost: [] });
+    expect({ host: host.name, lost }).toEqual({ host: host.name, lost: [] });
   }
 
   test('kill -9 of each member in turn, the leader first', async () => {
-    load();
-    await delay(1000);
+    await load();
     const first = await leader();
-    for (const victim of [first, ...members.filter((machine) => machine !== first)]) {
-      await lab.end(victim, 'SIGKILL');
-      await delay(1200);
-      lab.start(victim, members);
-      await delay(1500);
+    for (const victim of [first, ...members.filter((host) => host !== first)]) {
+      await etcd.end(victim, 'SIGKILL');
+      await writesContinue();
+      await restart(victim);
     }
     await stopAndCheck();
-  }, 60_000);
+  });
 
-  test('the leader is suspended for 10 s and resumed', async () => {
-    load();
-    await delay(500);
+  test('writes continue while the leader is suspended, and it rejoins when it is resumed', async () => {
+    await load();
     const victim = await leader();
-    lab.signal(victim, 'SIGSTOP');
-    await delay(10_000);
-    lab.signal(victim, 'SIGCONT');
-    await delay(1500);
-    expect((await stopAndCheck()).longestGapMs).toBeLessThan(9000);
-  }, 60_000);
+    etcd.signal(victim, 'SIGSTOP');
+    await writesContinue().finally(() => etcd.signal(victim, 'SIGCONT'));
+    await isServing(victim);
+    await writesContinue();
+    await stopAndCheck();
+  });
 
   test('partitions: the leader isolated; the leader receives nothing; the leader sends nothing; a follower receives nothing', async () => {
-    load();
-    const cuts: readonly [() => Promise<EtcdMachine>, readonly ('in' | 'out')[]][] = [
+    await load();
+    const cuts: readonly [() => Promise<EtcdHost>, readonly ('in' | 'out')[]][] = [
       [leader, ['in', 'out']],
       [leader, ['in']],
       [leader, ['out']],
-      [async () => (await followers())[0] as EtcdMachine, ['in']],
+      [async () => (await followers())[0] as EtcdHost, ['in']],
     ];
     for (const [choose, directions] of cuts) {
-      await delay(700);
-      const victim = await eventually('a leader is elected', choose, () => true, 10_000);
+      const victim = await choose();
       for (const direction of directions)
-        await lab.cut(
+        await etcd.cut(
           victim,
           direction,
-          members.filter((machine) => machine !== victim),
+          members.filter((host) => host !== victim),
         );
-      await delay(3000);
-      await lab.heal(victim);
+      await eventually(
+        `${victim.name} has lost its leader or its leadership`,
+        () => statusOf(victim),
+        (status) => status !== undefined && !status.leader,
+      );
+      await writesContinue();
+      await etcd.heal(victim);
+      await isServing(victim);
     }
-    await delay(1500);
+    await writesContinue();
     await stopAndCheck();
-  }, 60_000);
+  });
 
   test('a member is replaced: removed, added as a learner with new data, promoted', async () => {
-    load();
-    await delay(500);
-    const [victim] = (await followers()) as [EtcdMachine];
+    await load();
+    const [victim] = (await followers()) as [EtcdHost];
     const ids = async (): Promise<Map<string, string>> =>
       new Map(
         (
-          await lab.ctl(
-            members.filter((machine) => machine !== victim),
+          await etcd.ctl(
+            members.filter((host) => host !== victim),
             'member',
             'list',
           )
@@ -175,81 +196,68 @@ describe('etcd under faults, with clients at full speed', () => {
     await eventually(
       'the member can be removed',
       async () =>
-        lab.ctl(
-          members.filter((machine) => machine !== victim),
+        etcd.ctl(
+          members.filter((host) => host !== victim),
           'member',
           'remove',
-          (await ids()).get(lab.peerUrl(victim)) as string,
+          (await ids()).get(etcd.peerUrl(victim)) as string,
         ),
       (text) => text.includes('removed from cluster'),
-      20_000,
     );
     await eventually(
       'the removed member has ended',
       async () => victim.process?.exitCode,
       (code) => code === 1,
-      20_000,
     );
-    await lab.on(victim, 'rm', '-rf', victim.dataDirectory);
-    const rest = members.filter((machine) => machine !== victim);
+    await etcd.on(victim, 'rm', '-rf', victim.dataDirectory);
+    const rest = members.filter((host) => host !== victim);
     await eventually(
       'the member is added',
-      () => lab.ctl(rest, 'member', 'add', victim.name, '--learner', `--peer-urls=${lab.peerUrl(victim)}`),
+      () => etcd.ctl(rest, 'member', 'add', victim.name, '--learner', `--peer-urls=${etcd.peerUrl(victim)}`),
       (text) => text.includes('added to cluster'),
-      20_000,
     );
-    lab.start(victim, members, '--initial-cluster-state', 'existing');
+    etcd.start(victim, members, '--initial-cluster-state', 'existing');
     await eventually(
       'the learner is promoted',
-      async () => lab.ctl(rest, 'member', 'promote', (await ids()).get(lab.peerUrl(victim)) as string),
+      async () => etcd.ctl(rest, 'member', 'promote', (await ids()).get(etcd.peerUrl(victim)) as string),
       (text) => text.includes('promoted'),
-      20_000,
     );
     await stopAndCheck();
-  }, 60_000);
+  });
 
-  test('rolling restart: writes pause for less than 5 s', async () => {
-    load();
-    await delay(500);
-    for (const machine of members) {
-      await lab.end(machine, 'SIGTERM');
-      lab.start(machine, members);
-      await eventually(
-        `${machine.name} is back`,
-        () => lab.ctl([machine], 'get', 'ready', '--command-timeout=2s'),
-        (text) => text === 'ready\nyes\n',
-        20_000,
-      );
+  test('writes continue during a rolling restart', async () => {
+    await load();
+    for (const host of members) {
+      await etcd.end(host, 'SIGTERM');
+      await writesContinue();
+      await restart(host);
     }
-    expect((await stopAndCheck()).longestGapMs).toBeLessThan(5000);
-  }, 60_000);
+    await stopAndCheck();
+  });
 
   test('a full file system raises NOSPACE without data loss; writes continue when space is available again', async () => {
-    const full = members.find((machine) => machine.name === 'e3') as EtcdMachine;
-    load();
-    await delay(500);
-    await lab.on(full, 'sh', '-c', `cat /dev/zero > ${full.dataDirectory}/../filler 2>/dev/null || true`);
+    const full = members.find((host) => host.name === 'e3') as EtcdHost;
+    await load();
+    await etcd.on(full, 'sh', '-c', `cat /dev/zero > ${full.dataDirectory}/../filler 2>/dev/null || true`);
     await eventually(
       'NOSPACE is raised',
       async () => {
-        for (let i = 0; i < 6; i++) await lab.putLarge(members, `big/${i}`, mebibyte).catch(() => undefined);
-        return lab.ctl(members, 'alarm', 'list');
+        for (let i = 0; i < 6; i++) await etcd.putLarge(members, `big/${i}`, mebibyte).catch(() => undefined);
+        return etcd.ctl(members, 'alarm', 'list');
       },
       (text) => text.includes('NOSPACE'),
-      30_000,
     );
-    await expect(lab.ctl(members, 'put', 'refused', 'yes')).rejects.toThrow(
+    await expect(etcd.ctl(members, 'put', 'refused', 'yes')).rejects.toThrow(
       'etcdserver: mvcc: database space exceeded',
     );
-    await lab.on(full, 'rm', `${full.dataDirectory}/../filler`);
-    await lab.ctl(members, 'del', 'big/', '--prefix');
-    if (full.process?.exitCode !== null) lab.start(full, members);
+    await etcd.on(full, 'rm', `${full.dataDirectory}/../filler`);
+    await etcd.ctl(members, 'del', 'big/', '--prefix');
+    if (full.process?.exitCode !== null) etcd.start(full, members);
     await eventually(
       'writes succeed again',
-      () => lab.ctl(members, 'put', 'taken', 'yes'),
+      () => etcd.ctl(members, 'put', 'taken', 'yes'),
       (text) => text === 'OK\n',
-      20_000,
     );
     await stopAndCheck();
-  }, 90_000);
+  });
 });

@@ -27,7 +27,13 @@ function holdNamespaces(...flags: readonly string[]): Promise<Holder> {
   });
 }
 
-export interface EtcdMachine {
+export interface Load {
+  /** Returns how many of the clients' writes to their own keys have been acknowledged so far. */
+  writes(): number;
+  stop(): Promise<ClientResult>;
+}
+
+export interface EtcdHost {
   readonly name: string;
   readonly address: string;
   readonly dataDirectory: string;
@@ -36,15 +42,15 @@ export interface EtcdMachine {
 }
 
 /** Runs etcd members in separate network and mount namespaces, connected by an isolated bridge. */
-export class EtcdMachines {
+export class EtcdHosts {
   readonly directory: string;
   readonly #hub: Holder;
-  readonly machines: EtcdMachine[] = [];
+  readonly hosts: EtcdHost[] = [];
   private constructor(directory: string, hub: Holder) {
     this.directory = directory;
     this.#hub = hub;
   }
-  static async create(): Promise<EtcdMachines> {
+  static async create(): Promise<EtcdHosts> {
     const directory = mkdtempSync(path.join(tmpdir(), 'etcd-lab-'));
     const bundle = (entry: string, name: string): void => {
       buildSync({
@@ -60,11 +66,11 @@ export class EtcdMachines {
     try {
       bundle('../../../cmd/etcd/main.ts', 'etcd.cjs');
       bundle('etcd-client.ts', 'client.cjs');
-      const machines = new EtcdMachines(directory, await holdNamespaces('--net'));
-      await machines.#inHub('ip', 'link', 'add', 'br0', 'type', 'bridge');
-      await machines.#inHub('ip', 'addr', 'add', `${network}.254/24`, 'dev', 'br0');
-      await machines.#inHub('ip', 'link', 'set', 'br0', 'up');
-      return machines;
+      const hosts = new EtcdHosts(directory, await holdNamespaces('--net'));
+      await hosts.#inHub('ip', 'link', 'add', 'br0', 'type', 'bridge');
+      await hosts.#inHub('ip', 'addr', 'add', `${network}.254/24`, 'dev', 'br0');
+      await hosts.#inHub('ip', 'link', 'set', 'br0', 'up');
+      return hosts;
     } catch (cause) {
       rmSync(directory, { recursive: true, force: true });
       throw cause;
@@ -72,45 +78,36 @@ export class EtcdMachines {
   }
 
   /** Adds a machine. With `diskBytes` its data directory is on a file system of that size. */
-  async add(name: string, diskBytes?: number): Promise<EtcdMachine> {
+  async add(name: string, diskBytes?: number): Promise<EtcdHost> {
     const holder = await holdNamespaces('--net', '--mount', '--propagation', 'private');
-    const address = `${network}.${11 + this.machines.length}`;
-    const machine: EtcdMachine = {
+    const address = `${network}.${11 + this.hosts.length}`;
+    const host: EtcdHost = {
       name,
       address,
       holder,
       dataDirectory: path.join(this.directory, name, 'data'),
       process: undefined,
     };
-    const link = `v${this.machines.length}`;
-    this.machines.push(machine);
+    const link = `v${this.hosts.length}`;
+    this.hosts.push(host);
     await this.#inHub('ip', 'link', 'add', link, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', holder.pid);
     await this.#inHub('ip', 'link', 'set', link, 'master', 'br0', 'up');
-    await this.on(machine, 'ip', 'addr', 'add', `${address}/24`, 'dev', 'eth0');
-    await this.on(machine, 'ip', 'link', 'set', 'eth0', 'up');
-    mkdirSync(path.dirname(machine.dataDirectory), { recursive: true });
+    await this.on(host, 'ip', 'addr', 'add', `${address}/24`, 'dev', 'eth0');
+    await this.on(host, 'ip', 'link', 'set', 'eth0', 'up');
+    mkdirSync(path.dirname(host.dataDirectory), { recursive: true });
     if (diskBytes !== undefined)
-      await this.on(
-        machine,
-        'mount',
-        '-t',
-        'tmpfs',
-        '-o',
-        `size=${diskBytes}`,
-        'tmpfs',
-        path.dirname(machine.dataDirectory),
-      );
-    return machine;
+      await this.on(host, 'mount', '-t', 'tmpfs', '-o', `size=${diskBytes}`, 'tmpfs', path.dirname(host.dataDirectory));
+    return host;
   }
   #inHub(...command: readonly string[]): Promise<string> {
     return mustRun('nsenter', ['--target', this.#hub.pid, '--net', '--', ...command]);
   }
   /** Runs a command on the machine and returns its output. */
-  on(machine: EtcdMachine, ...command: readonly string[]): Promise<string> {
-    return mustRun('nsenter', ['--target', machine.holder.pid, '--net', '--mount', '--', ...command]);
+  on(host: EtcdHost, ...command: readonly string[]): Promise<string> {
+    return mustRun('nsenter', ['--target', host.holder.pid, '--net', '--mount', '--', ...command]);
   }
   /** Runs etcdctl in the network namespace of the clients. */
-  ctl(machines: readonly EtcdMachine[], ...args: readonly string[]): Promise<string> {
+  ctl(hosts: readonly EtcdHost[], ...args: readonly string[]): Promise<string> {
     return mustRun(
       'nsenter',
       [
@@ -120,41 +117,41 @@ export class EtcdMachines {
         '--',
         'etcdctl',
         '--endpoints',
-        machines.map(({ address }) => `${address}:${clientPort}`).join(),
+        hosts.map(({ address }) => `${address}:${clientPort}`).join(),
         ...args,
       ],
       { env: { ETCDCTL_API: '3' } },
     );
   }
   /** Writes a value that is too large for a command line. */
-  putLarge(machines: readonly EtcdMachine[], key: string, bytes: number): Promise<string> {
-    const endpoints = machines.map(({ address }) => `${address}:${clientPort}`).join();
+  putLarge(hosts: readonly EtcdHost[], key: string, bytes: number): Promise<string> {
+    const endpoints = hosts.map(({ address }) => `${address}:${clientPort}`).join();
     return mustRun(
       'nsenter',
       ['--target', this.#hub.pid, '--net', '--', 'etcdctl', '--endpoints', endpoints, 'put', key],
       { env: { ETCDCTL_API: '3' }, input: 'x'.repeat(bytes) },
     );
   }
-  peerUrl({ address }: EtcdMachine): string {
+  peerUrl({ address }: EtcdHost): string {
     return `http://${address}:${peerPort}`;
   }
 
-  start(machine: EtcdMachine, members: readonly EtcdMachine[], ...flags: readonly string[]): void {
-    const clientUrl = `http://${machine.address}:${clientPort}`;
+  start(host: EtcdHost, members: readonly EtcdHost[], ...flags: readonly string[]): void {
+    const clientUrl = `http://${host.address}:${clientPort}`;
     const child = spawn(
       'nsenter',
       [
         '--target',
-        machine.holder.pid,
+        host.holder.pid,
         '--net',
         '--mount',
         '--',
         process.execPath,
         path.join(this.directory, 'etcd.cjs'),
         '--name',
-        machine.name,
+        host.name,
         '--data-dir',
-        machine.dataDirectory,
+        host.dataDirectory,
         '--initial-cluster',
         members.map((one) => `${one.name}=${this.peerUrl(one)}`).join(),
         '--listen-client-urls',
@@ -162,9 +159,9 @@ export class EtcdMachines {
         '--advertise-client-urls',
         clientUrl,
         '--listen-peer-urls',
-        this.peerUrl(machine),
+        this.peerUrl(host),
         '--initial-advertise-peer-urls',
-        this.peerUrl(machine),
+        this.peerUrl(host),
         '--heartbeat-interval',
         '50',
         '--election-timeout',
@@ -181,16 +178,16 @@ export class EtcdMachines {
       ],
       { stdio: ['ignore', 'ignore', 'pipe'] },
     );
-    child.stderr?.pipe(createWriteStream(path.join(this.directory, `${machine.name}.log`), { flags: 'a' }));
-    machine.process = child;
+    child.stderr?.pipe(createWriteStream(path.join(this.directory, `${host.name}.log`), { flags: 'a' }));
+    host.process = child;
   }
-  signal(machine: EtcdMachine, signal: NodeJS.Signals): void {
-    machine.process?.kill(signal);
+  signal(host: EtcdHost, signal: NodeJS.Signals): void {
+    host.process?.kill(signal);
   }
   /** Sends the signal and resolves when the process has exited. */
-  async end(machine: EtcdMachine, signal: NodeJS.Signals): Promise<void> {
-    const { process: child } = machine;
-    machine.process = undefined;
+  async end(host: EtcdHost, signal: NodeJS.Signals): Promise<void> {
+    const { process: child } = host;
+    host.process = undefined;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const gone = new Promise((resolve) => {
       child.once('exit', resolve);
@@ -198,14 +195,14 @@ export class EtcdMachines {
     child.kill(signal);
     await gone;
   }
-  log(machine: EtcdMachine): string {
-    return readFileSync(path.join(this.directory, `${machine.name}.log`), 'utf8');
+  log(host: EtcdHost): string {
+    return readFileSync(path.join(this.directory, `${host.name}.log`), 'utf8');
   }
   /** Drops packets that the machine receives from the others (in), or sends to them (out). */
-  async cut(machine: EtcdMachine, direction: 'in' | 'out', others: readonly EtcdMachine[]): Promise<void> {
+  async cut(host: EtcdHost, direction: 'in' | 'out', others: readonly EtcdHost[]): Promise<void> {
     for (const { address } of others) {
       await this.on(
-        machine,
+        host,
         'iptables',
         '-w',
         ...(direction === 'in' ? ['-A', 'INPUT', '-s', address] : ['-A', 'OUTPUT', '-d', address]),
@@ -214,12 +211,12 @@ export class EtcdMachines {
       );
     }
   }
-  async heal(machine: EtcdMachine): Promise<void> {
-    await this.on(machine, 'iptables', '-w', '-F');
+  async heal(host: EtcdHost): Promise<void> {
+    await this.on(host, 'iptables', '-w', '-F');
   }
 
   /** Starts clients that run at full speed; `stop` ends them and returns their results. */
-  load(run: string, targets: readonly EtcdMachine[]): { stop(): Promise<ClientResult> } {
+  load(run: string, targets: readonly EtcdHost[]): Load {
     const resultFile = path.join(this.directory, `${run}.json`);
     const config: ClientConfig = {
       endpoints: targets.map(({ address }) => `${address}:${clientPort}`),
@@ -239,12 +236,15 @@ export class EtcdMachines {
         path.join(this.directory, 'client.cjs'),
         JSON.stringify(config),
       ],
-      { stdio: ['pipe', 'inherit', 'inherit'] },
+      { stdio: ['pipe', 'pipe', 'inherit'] },
     );
+    let writes = 0;
+    child.stdout.on('data', (chunk: Buffer) => (writes += chunk.length));
     const gone = new Promise<number | null>((resolve) => {
       child.once('exit', resolve);
     });
     return {
+      writes: () => writes,
       stop: async () => {
         child.stdin?.end();
         const code = await gone;
@@ -256,8 +256,8 @@ export class EtcdMachines {
 
   /** Stops all processes. Namespaces, mounts and links are removed with the processes that hold them. */
   async destroy(): Promise<void> {
-    await Promise.all(this.machines.map((machine) => this.end(machine, 'SIGKILL')));
-    for (const { process: holder } of [...this.machines.map((machine) => machine.holder), this.#hub]) {
+    await Promise.all(this.hosts.map((host) => this.end(host, 'SIGKILL')));
+    for (const { process: holder } of [...this.hosts.map((host) => host.holder), this.#hub]) {
       const gone = new Promise((resolve) => {
         holder.once('exit', resolve);
       });

@@ -1,6 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { eventually, kubectl, readyPods, tryKubectl } from './cluster.ts';
 import { etcdctl, onControlPlane } from './control-plane.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 const manifest = '/etc/kubernetes/manifests/etcd.yaml';
 

@@ -4,6 +4,9 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { kubeconfig, kubectl, repository, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const program = path.join(repository, '.cache/clients/helm');
 

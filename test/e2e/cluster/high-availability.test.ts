@@ -6,13 +6,16 @@ import {
   driver,
   eventually,
   kubectl,
-  machine,
+  clusterNode,
   readyPods,
   runCluster,
   stateDirectory,
   tryKubectl,
 } from './cluster.ts';
 import { Writer } from './writer.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('custom');
 
 /** More of them for a median: FAILOVERS=10. */
 const failovers = Number(process.env['FAILOVERS'] ?? 3);
@@ -22,14 +25,14 @@ const pki = '/etc/kubernetes/pki/etcd';
 /** Names of the machines whose etcd answers and votes, asked on one of them. */
 async function voters(on: string): Promise<readonly string[]> {
   const etcdctl = `ETCDCTL_API=3 etcdctl --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
-  const { stdout } = await machine(on).exec(['sh', '-c', `${etcdctl} endpoint health --cluster 2>&1`]);
-  return names.filter((name) => stdout.includes(`${machine(name).ip}:2379 is healthy`));
+  const { stdout } = await clusterNode(on).exec(['sh', '-c', `${etcdctl} endpoint health --cluster 2>&1`]);
+  return names.filter((name) => stdout.includes(`${clusterNode(name).ip}:2379 is healthy`));
 }
 
 /** The machine that has the address at which clients ask. */
 async function holder(): Promise<string | undefined> {
-  for (const name of names.filter((one) => machine(one).isUp)) {
-    const { stdout } = await machine(name).exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'eth0']);
+  for (const name of names.filter((one) => clusterNode(one).isUp)) {
+    const { stdout } = await clusterNode(name).exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'eth0']);
     if (stdout.includes(` ${driver.sharedAddress}/`)) return name;
   }
   return undefined;
@@ -60,20 +63,20 @@ beforeAll(async () => {
 
 afterAll(() => {
   if (process.env['KEEP_CLUSTER'] !== '1') runCluster('down');
-}, 60_000);
+});
 
 test('any one machine is lost while clients write: what was acknowledged stays, and it comes back whole', async () => {
   const takenMs: number[] = [];
   const writer = new Writer(`w${Date.now()}`);
   for (let round = 0; round < failovers; round++) {
-    await writer.nextMs(30_000);
+    await writer.nextMs(120_000);
     const lost = round % 2 === 0 ? ((await holder()) ?? 'm-k8s') : (names[round % 3] as string);
-    await machine(lost).powerOff();
-    const ms = await writer.nextMs(60_000);
+    await clusterNode(lost).powerOff();
+    const ms = await writer.nextMs(120_000);
     takenMs.push(ms);
     process.stdout.write(`${lost} lost: the next write was acknowledged after ${(ms / 1000).toFixed(1)} s\n`);
     expect(await holder()).not.toBe(lost);
-    await machine(lost).powerOn();
+    await clusterNode(lost).powerOn();
     await healthy();
   }
   await writer.stop();
@@ -89,14 +92,14 @@ test('two machines are lost: pods and reads go on, writes say what is missing, a
   await kubectl('expose', 'deployment', 'steady', '--port=80');
   const pods = await readyPods('app=steady', 3);
   const last = 'm3-k8s';
-  await Promise.all(names.filter((name) => name !== last).map((name) => machine(name).powerOff()));
-  await eventually('the machine that is left has the address', holder, (name) => name === last, 20_000);
+  await Promise.all(names.filter((name) => name !== last).map((name) => clusterNode(name).powerOff()));
+  await eventually('the machine that is left has the address', holder, (name) => name === last);
 
   const here = pods.filter(({ spec }) => spec.nodeName === last).map(({ status }) => status.podIP);
   expect(here).not.toEqual([]);
   for (const ip of here) expect((await curl(last, `http://${ip}/`)).stdout).toContain('Welcome to nginx');
   const cached = '/api/v1/namespaces/default/pods?resourceVersion=0';
-  const read = await eventually('a read from the cache', () => kubectl('get', '--raw', cached), Boolean, 30_000);
+  const read = await eventually('a read from the cache', () => kubectl('get', '--raw', cached), Boolean);
   expect(read).toContain('steady-');
   const write = await tryKubectl(['create', 'configmap', 'never', '--request-timeout=15s']);
   expect(write.code).not.toBe(0);
@@ -105,7 +108,7 @@ test('two machines are lost: pods and reads go on, writes say what is missing, a
   await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (said += text));
   expect(said).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
 
-  for (const name of names) await machine(name).powerOn();
+  for (const name of names) await clusterNode(name).powerOn();
   await healthy();
   await readyPods('app=steady', 3);
 }, 600_000);

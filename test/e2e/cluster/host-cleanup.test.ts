@@ -98,13 +98,13 @@ test('a cluster that has run, and was asked by "status", leaves nothing on the h
 test.each([
   ['while the lab boots', () => existsSync(path.join(root, 'cgroup')), undefined],
   ['while its machines boot, and one of them is killed, too', () => nodePids(root, 'm-k8s') !== undefined, 'm-k8s'],
-])('a start that is killed %s leaves nothing on the host after "down"', async (_, reached, machine) => {
+])('a start that is killed %s leaves nothing on the host after "down"', async (_, reached, nodeName) => {
   const before = host();
   await upAndKill(reached);
-  if (machine !== undefined)
+  if (nodeName !== undefined)
     await driver
       .nodes()
-      .find(({ name }) => name === machine)
+      .find(({ name }) => name === nodeName)
       ?.powerOff();
   const { status, stderr } = spawnSync('nsenter', cluster('down'), options);
   expect([status, stderr]).toEqual([0, '']);

@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { afterAll, expect, test } from '@jest/globals';
-import { apply, kubectl, machine, readyPods, tryKubectl } from './cluster.ts';
+import { apply, kubectl, clusterNode, readyPods, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const name = `lab-test-${process.pid}`;
 const folders = ['', '/home', '/mnt', '/opt', '/srv', '/tmp', '/usr/local', '/var/data'].map(
@@ -30,7 +33,7 @@ spec:
   await readyPods(`app=${name}`, 2);
   const files = folders.map((folder) => `${folder}/written`);
   for (const node of ['w1-k8s', 'w2-k8s'])
-    expect((await machine(node).exec(['cat', ...files])).stdout).toBe(`${node}\n`.repeat(folders.length));
+    expect((await clusterNode(node).exec(['cat', ...files])).stdout).toBe(`${node}\n`.repeat(folders.length));
   expect(folders.filter((folder) => existsSync(folder))).toEqual([]);
   await kubectl('delete', 'daemonset', name);
-}, 120_000);
+});

@@ -1,5 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, machine, readyPods, tryKubectl, type PodRow } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, readyPods, tryKubectl, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 function pod(name: string, reference: string, mount: string): string {
   return `apiVersion: v1
@@ -17,7 +20,7 @@ spec:
 
 /** Returns the runtime's snapshots for image volumes. */
 async function views(): Promise<string> {
-  return (await machine('w1-k8s').exec(['sh', '-c', 'ctr -n k8s.io snapshots ls | grep volume/ || true'])).stdout;
+  return (await clusterNode('w1-k8s').exec(['sh', '-c', 'ctr -n k8s.io snapshots ls | grep volume/ || true'])).stdout;
 }
 
 afterAll(async () => {

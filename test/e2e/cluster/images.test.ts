@@ -4,6 +4,9 @@ import path from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { eventually, json, kubectl, readyPods, tryKubectl, type PodRow } from './cluster.ts';
 import { loadImage } from './load-image.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const folder = mkdtempSync(path.join(tmpdir(), 'images-'));
 

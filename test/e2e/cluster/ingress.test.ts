@@ -1,7 +1,21 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createSelfSigned } from '../../../pkg/pki/certificates.ts';
-import { apply, curl, eventually, json, killOne, kubectl, machine, pods, readyPods, tryKubectl } from './cluster.ts';
+import {
+  apply,
+  curl,
+  eventually,
+  json,
+  killOne,
+  kubectl,
+  clusterNode,
+  pods,
+  readyPods,
+  tryKubectl,
+} from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 interface Addressed {
   readonly status: {
@@ -101,12 +115,12 @@ async function page(address: string, path: string, host: string, ...flags: reado
 /** Asks without a pause, on a machine; gives how many requests were sent and the answers that were not 200. */
 function keepAsking(address: string): { stop(): Promise<{ sent: number; failed: readonly string[] }> } {
   const script = `i=0; while [ ! -e /tmp/edge-stop ]; do i=$((i+1)); c=$(curl -s -o /dev/null --max-time 20 -H 'Host: myapp.example.com' -w '%{http_code}' http://${address}/api); [ "$c" = 200 ] || echo "$c"; done; echo "sent $i"`;
-  const running = Array.from({ length: asks }, () => machine('w2-k8s').exec(['sh', '-c', script]));
+  const running = Array.from({ length: asks }, () => clusterNode('w2-k8s').exec(['sh', '-c', script]));
   return {
     stop: async () => {
-      await machine('w2-k8s').exec(['touch', '/tmp/edge-stop']);
+      await clusterNode('w2-k8s').exec(['touch', '/tmp/edge-stop']);
       const lines = (await Promise.all(running)).flatMap(({ stdout }) => stdout.trim().split('\n'));
-      await machine('w2-k8s').exec(['rm', '/tmp/edge-stop']);
+      await clusterNode('w2-k8s').exec(['rm', '/tmp/edge-stop']);
       const counts = lines.filter((line) => line.startsWith('sent ')).map((line) => Number(line.slice(5)));
       return {
         sent: counts.reduce((sum, count) => sum + count, 0),

@@ -6,13 +6,16 @@ import {
   json,
   killOne,
   kubectl,
-  machine,
+  clusterNode,
   pods,
   readyNode,
   readyPods,
   tryKubectl,
   type PodRow,
 } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 /** Returns the ids and restart counts of all containers, which must not change when another process is killed. */
 function fingerprint(rows: readonly PodRow[]): readonly string[] {
@@ -128,7 +131,7 @@ describe('kill -9 each process in turn', () => {
     };
     await kubectl('patch', 'deployment', 'steady', '-p', JSON.stringify(patch));
     await kubectl('rollout', 'status', 'deployment/steady', '--timeout=120s');
-    await machine('w2-k8s').powerOff();
+    await clusterNode('w2-k8s').powerOff();
     await eventually(
       'w2-k8s is NotReady',
       () => kubectl('get', 'node', 'w2-k8s'),
@@ -141,7 +144,7 @@ describe('kill -9 each process in turn', () => {
       (rows) => rows.filter((row) => isReady(row) && row.spec.nodeName === 'w1-k8s').length === 4,
       120_000,
     );
-    await machine('w2-k8s').powerOn();
+    await clusterNode('w2-k8s').powerOn();
     await readyNode('w2-k8s');
     await eventually(
       'no surplus pods',

@@ -7,6 +7,9 @@ import { namespaceOf, type Lesson } from '../../../pkg/dashboard/lessons/lesson.
 import { isSolved } from '../../../pkg/dashboard/lessons/testing/is-solved.ts';
 import { machines } from '../../../pkg/dashboard/lessons/topics/nodes.ts';
 import { eventually, kubectl, readyNode, readyPods, repository, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 /** `make shell`, into which a test types as a learner does: what one line defines, the next one knows. */
 class Shell {
@@ -112,9 +115,9 @@ test('a lost quorum: the API server names etcd, and nothing is kept until the me
   const attempt = await begin('lost-quorum');
   const create = ['create', 'configmap', 'decided', `--namespace=${attempt.begun.namespace}`];
   try {
-    // By then a running kubelet would have started the members anew, and the lesson would have solved itself.
-    for (const end = Date.now() + 110_000; Date.now() < end; )
-      expect((await tryKubectl([...create, '--request-timeout=20s'])).code).toBe(1);
+    // A running kubelet would restart the members, and the lesson would solve itself.
+    expect(await attempt.shell.type('systemctl is-active kubelet')).toContain('inactive');
+    expect((await tryKubectl([...create, '--request-timeout=20s'])).code).toBe(1);
     expect(await attempt.follow(0)).toContain('[-]etcd failed');
   } finally {
     await attempt.follow(1);

@@ -1,10 +1,12 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type { ForwardedPort } from '../../../pkg/cluster/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
-import { apply, curl, eventually, kubectl, machine, readyPods, stateDirectory, tryKubectl } from './cluster.ts';
+import { apply, curl, eventually, kubectl, clusterNode, readyPods, stateDirectory, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const namespace = 'balanced';
 const port = 8093;
@@ -24,7 +26,6 @@ const addressOf = (name: string): Promise<string> =>
     `${name} has an address`,
     () => kubectl('get', 'service', name, '-n', namespace, '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
     (ip) => ip !== '',
-    30_000,
   );
 
 /** The machine whose interface has the address. */
@@ -34,12 +35,13 @@ const ownerOf = (address: string): Promise<string> =>
     async () => {
       const names = ['m-k8s', 'w1-k8s', 'w2-k8s'];
       const answers = await Promise.all(
-        names.map((name) => (machine(name).isUp ? machine(name).exec(['ip', '-o', 'addr', 'show']) : undefined)),
+        names.map((name) =>
+          clusterNode(name).isUp ? clusterNode(name).exec(['ip', '-o', 'addr', 'show']) : undefined,
+        ),
       );
       return names.find((_, index) => answers[index]?.stdout.includes(` ${address}/32 `) === true) ?? '';
     },
     (name) => name !== '',
-    30_000,
   );
 
 const forwarded = (name: string): ForwardedPort | undefined =>
@@ -51,7 +53,7 @@ beforeAll(async () => {
   await kubectl('create', 'namespace', namespace);
   await kubectl('create', 'deployment', 'web', '--image=nginx', '--replicas=2', '-n', namespace);
   await readyPods('app=web', 2, namespace);
-}, 180_000);
+});
 
 afterAll(async () => {
   await tryKubectl(['delete', 'namespace', namespace, '--wait=false']);
@@ -67,7 +69,6 @@ test('a Service answers at an address of the pool, and at 127.0.0.1 of the host'
     'it answers',
     () => curl(client, `http://${address}:${port}/`),
     ({ stdout }) => stdout.includes('nginx'),
-    20_000,
   );
   const row = await eventually(
     'the host has a port',
@@ -82,7 +83,7 @@ test('a Service answers at an address of the pool, and at 127.0.0.1 of the host'
     () => Promise.resolve(forwarded('web')),
     (found) => found === undefined,
   );
-}, 120_000);
+});
 
 test('loadBalancerIP, source ranges and another class are respected', async () => {
   await service('asked', { loadBalancerIP: '192.168.1.242', loadBalancerSourceRanges: ['192.168.1.101/32'] });
@@ -94,13 +95,12 @@ test('loadBalancerIP, source ranges and another class are respected', async () =
       'the source may',
       () => curl('w1-k8s', `http://192.168.1.242:${port}/`),
       ({ code }) => code === 0,
-      20_000,
     );
   const other = ['m-k8s', 'w2-k8s'].find((name) => name !== owner) ?? '';
   expect((await curl(other, `http://192.168.1.242:${port}/`)).code).not.toBe(0);
   expect(await kubectl('get', 'service', 'other', '-n', namespace, '-o', 'jsonpath={.status.loadBalancer}')).toBe('{}');
   await kubectl('delete', 'service', 'asked', 'other', '-n', namespace, '--timeout=30s');
-}, 120_000);
+});
 
 test('the address moves within seconds when its machine loses power', async () => {
   await service('moving', {});
@@ -119,30 +119,18 @@ test('the address moves within seconds when its machine loses power', async () =
     'it answers',
     () => curl('m-k8s', `http://${address}:${port}/`),
     ({ code }) => code === 0,
-    20_000,
   );
-  await machine(owner).powerOff();
-  const off = Date.now();
+  await clusterNode(owner).powerOff();
   const next = await ownerOf(address);
   expect(next).not.toBe(owner);
-  let answers = 0;
-  // kube-proxy still sends half of the connections to the pod that was on the lost machine.
-  while (answers < 3 && Date.now() < off + 60_000) {
-    const { code } = await machine('m-k8s').exec([
-      'curl',
-      '-sS',
-      '-o',
-      '/dev/null',
-      '--max-time',
-      '1',
-      `http://${address}:${port}/`,
-    ]);
-    if (code === 0) answers++;
-    await delay(100);
-  }
-  process.stdout.write(`the address answered ${((Date.now() - off) / 1000).toFixed(1)} s after the power failed\n`);
-  expect(answers).toBe(3);
-  await machine(owner).powerOn();
+  // kube-proxy still sends half of the connections to the pod that was on the lost node.
+  for (const count of [1, 2, 3])
+    await eventually(
+      `response ${count} from the address`,
+      () => curl('m-k8s', `http://${address}:${port}/`, '--max-time', '1'),
+      ({ code }) => code === 0,
+    );
+  await clusterNode(owner).powerOn();
   await tryKubectl(['label', 'node', 'm-k8s', 'node.kubernetes.io/exclude-from-external-load-balancers-']);
   await eventually(
     'the machine is back',

@@ -1,5 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
-import { apply, eventually, kubectl, machine, pods, readyPods, tryKubectl } from './cluster.ts';
+import { apply, eventually, kubectl, clusterNode, pods, readyPods, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 const count = 100;
 const startMs = 900_000;
@@ -12,7 +15,7 @@ const membersMetricsPorts: readonly number[] = [2381, 2481, 2581];
 async function leaders(): Promise<readonly string[]> {
   return Promise.all(
     membersMetricsPorts.map(async (port) => {
-      const { stdout } = await machine('m-k8s').exec([
+      const { stdout } = await clusterNode('m-k8s').exec([
         'curl',
         '-sS',
         '--max-time',

@@ -1,5 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { eventually, kubectl, machine } from './cluster.ts';
+import { eventually, kubectl, clusterNode } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 /** What the dashboards and alerts of the usual Prometheus stack ask of each program, beside metrics of the process. */
 const clients = ['rest_client_requests_total', 'rest_client_request_duration_seconds_bucket'];
@@ -46,7 +49,7 @@ const asked = {
 const curlAsAdmin = `sed -nE 's/^ *client-(certificate|key)-data: *"?([^"]*)"?$/\\2/p' /etc/kubernetes/admin.conf |
   while read -r pem; do base64 -d <<< "$pem"; done > /run/admin.pem; curl -sk --cert /run/admin.pem "$0"`;
 const read = async (port: number, scheme: 'http' | 'https', page: string): Promise<string> =>
-  (await machine('m-k8s').exec(['bash', '-c', curlAsAdmin, `${scheme}://127.0.0.1:${port}/${page}`])).stdout;
+  (await clusterNode('m-k8s').exec(['bash', '-c', curlAsAdmin, `${scheme}://127.0.0.1:${port}/${page}`])).stdout;
 const scrape = (port: number, scheme: 'http' | 'https' = 'https'): Promise<string> => read(port, scheme, 'metrics');
 const sources: Readonly<Record<keyof typeof asked, () => Promise<string>>> = {
   'kube-apiserver': () => kubectl('get', '--raw', '/metrics'),

@@ -1,7 +1,10 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parse, stringify } from 'yaml';
-import { apply, eventually, json, kubectl, machine, readyPods } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, readyPods } from './cluster.ts';
 import { limitsScript, readLimits } from './cgroup-limits.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 interface Condition {
   readonly type: string;
@@ -28,7 +31,7 @@ const conditionOf = ({ status }: Row, type: string): Condition | undefined =>
   status.conditions.find((condition) => condition.type === type);
 
 async function shell(script: string): Promise<string> {
-  const { stdout, stderr } = await machine(node).exec(['bash', '-c', script]);
+  const { stdout, stderr } = await clusterNode(node).exec(['bash', '-c', script]);
   return stdout + stderr;
 }
 
@@ -65,9 +68,9 @@ beforeAll(async () => {
     shutdownGracePeriod: '20s',
     shutdownGracePeriodCriticalPods: '10s',
   };
-  const text = await machine(node).readFile(config);
-  await machine(node).writeFile(`${config}.kept`, text);
-  await machine(node).writeFile(config, stringify({ ...(parse(text) as object), ...fields }));
+  const text = await clusterNode(node).readFile(config);
+  await clusterNode(node).writeFile(`${config}.kept`, text);
+  await clusterNode(node).writeFile(config, stringify({ ...(parse(text) as object), ...fields }));
   await shell('systemctl restart kubelet');
 });
 
@@ -128,10 +131,10 @@ test('poweroff ends the pods first; after the next start the pods of the node ru
   });
   await eventually(
     'it is off',
-    async () => machine(node).isUp,
+    async () => clusterNode(node).isUp,
     (isUp) => !isUp,
   );
-  await machine(node).powerOn();
+  await clusterNode(node).powerOn();
   await nodeIs('is ready again', isReady);
   const nodes = await json<{ readonly items: readonly unknown[] }>('get', 'nodes');
   await readyPods('k8s-app=kube-proxy', nodes.items.length, 'kube-system');

@@ -1,6 +1,9 @@
 import { existsSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, machine, readyPods, runCluster } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, readyPods, runCluster } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('custom');
 
 /**
  * A pod network that comes as published ones do: a DaemonSet copies its plugin to /opt/cni/bin, writes its
@@ -73,7 +76,7 @@ beforeAll(() => {
 
 afterAll(() => {
   if (process.env['KEEP_CLUSTER'] !== '1') runCluster('down');
-}, 60_000);
+});
 
 test('a cluster without our pod network takes another one by its manifest', async () => {
   const { items } = await json<{ readonly items: readonly NodeRow[] }>('get', 'nodes');
@@ -108,6 +111,6 @@ test('a cluster without our pod network takes another one by its manifest', asyn
     () => kubectl('logs', 'asks'),
     (page) => page.includes('Welcome to nginx!'),
   );
-  expect((await machine('w1-k8s').exec(['ls', '/opt/cni/bin'])).stdout).toContain(plugin);
+  expect((await clusterNode('w1-k8s').exec(['ls', '/opt/cni/bin'])).stdout).toContain(plugin);
   expect(existsSync(`/opt/cni/bin/${plugin}`)).toBe(false);
 });

@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, machine, tryKubectl, type PodRow } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, tryKubectl, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const namespace = 'pods';
 const inside = ['-n', namespace] as const;
@@ -82,7 +85,7 @@ test('the log of a crashed container is available during CrashLoopBackOff, also 
     ({ status }) => status.containerStatuses?.[0]?.state?.waiting?.reason === 'CrashLoopBackOff',
   );
   expect(await kubectl('logs', 'crash', '--previous', ...inside)).toBe('why it died\n');
-  const { stdout } = await machine('w1-k8s').exec([
+  const { stdout } = await clusterNode('w1-k8s').exec([
     'sh',
     '-c',
     `cat /var/log/containers/crash_${namespace}_main-*.log`,

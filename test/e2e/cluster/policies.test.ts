@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { apply, eventually, kubectl, machine, readyPods, tryKubectl, type PodRow } from './cluster.ts';
+import { apply, eventually, kubectl, clusterNode, readyPods, tryKubectl, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const page = 'httpd -f -p 3306 -h /etc';
 const namespaces = ['shop', 'prod', 'test'];
@@ -60,7 +63,6 @@ async function becomes(expected: boolean, namespace: string, pod: string, target
     `${namespace}/${pod} to ${target} is ${expected}`,
     () => reaches(namespace, pod, target),
     (is) => is === expected,
-    30_000,
   );
 }
 
@@ -88,7 +90,7 @@ beforeAll(async () => {
   db = (await readyPods('name=db', 1, 'shop'))[0] as PodRow;
   await readyPods('name', 2, 'prod');
   await readyPods('name', 1, 'test');
-}, 180_000);
+});
 
 afterAll(async () => {
   await tryKubectl(['delete', 'namespace', ...namespaces]);
@@ -122,20 +124,20 @@ test("the course's db-policy admits only the pods that it names, at their port, 
   expect(await reaches('prod', 'api-pod', service)).toBe(true);
   expect(await reaches('prod', 'api-pod', address(db))).toBe(true);
   // The kubelet's probes and everything else on the pod's own node.
-  const own = await machine('w1-k8s').exec(['curl', '-sS', '--max-time', '2', `http://${address(db)}:3306/passwd`]);
+  const own = await clusterNode('w1-k8s').exec(['curl', '-sS', '--max-time', '2', `http://${address(db)}:3306/passwd`]);
   expect(own.code).toBe(0);
   expect(
-    (await machine('w2-k8s').exec(['curl', '-sS', '--max-time', '2', `http://${address(db)}:3306/passwd`])).code,
+    (await clusterNode('w2-k8s').exec(['curl', '-sS', '--max-time', '2', `http://${address(db)}:3306/passwd`])).code,
   ).not.toBe(0);
   await kubectl('label', 'namespace', 'test', 'name=prod');
   await becomes(true, 'test', 'api-pod', service);
-}, 120_000);
+});
 
 test('an established connection stops when a policy forbids it, and goes on when it is gone', async () => {
   await kubectl('delete', 'networkpolicy', '--all', '-n', 'shop');
   await becomes(true, 'prod', 'other', address(db));
-  const lines = async (): Promise<number> =>
-    Number(await kubectl('exec', '-n', 'prod', 'other', '--', 'sh', '-c', 'wc -l < /tmp/echo'));
+  const lines = async (file = '/tmp/echo'): Promise<number> =>
+    Number(await kubectl('exec', '-n', 'prod', 'other', '--', 'sh', '-c', `wc -l < ${file}`));
   await kubectl(
     'exec',
     '-n',
@@ -144,19 +146,22 @@ test('an established connection stops when a policy forbids it, and goes on when
     '--',
     'sh',
     '-c',
-    `(while echo x; do sleep 0.1; done | nc ${address(db)} 3307 > /tmp/echo) < /dev/null 2> /dev/null > /dev/null &`,
+    `(while echo x; do sleep 0.1; done | tee /tmp/sent | nc ${address(db)} 3307 > /tmp/echo) < /dev/null 2> /dev/null > /dev/null &`,
   );
   await eventually('the echo is running', lines, (count) => count > 5);
   await policy('closed', { podSelector: {} });
   await becomes(false, 'prod', 'other', address(db));
   const before = await lines();
-  await new Promise((resolve) => {
-    setTimeout(resolve, 1_000);
-  });
+  const sent = await lines('/tmp/sent');
+  await eventually(
+    'the client has sent ten more lines',
+    () => lines('/tmp/sent'),
+    (count) => count >= sent + 10,
+  );
   expect(await lines()).toBe(before);
   await kubectl('delete', 'networkpolicy', 'closed', '-n', 'shop');
   await eventually('the echo goes on', lines, (count) => count > before + 5);
-}, 120_000);
+});
 
 test('a policy holds for the first packet of a new pod, and what it allows works at once', async () => {
   const target = address((await readyPods('name=other', 1, 'prod'))[0]);
@@ -185,7 +190,6 @@ test('a policy holds for the first packet of a new pod, and what it allows works
       `${name} has tried`,
       () => kubectl('logs', '-n', 'shop', name),
       (log) => log.includes('done'),
-      40_000,
     );
   const logs = await Promise.all(['a', 'b', 'c', 'd'].map((name) => kubectl('logs', '-n', 'shop', name)));
   expect(logs.map((log) => log.match(/allowed|forbidden|done/g))).toEqual(logs.map(() => ['allowed', 'done']));
@@ -196,7 +200,7 @@ test('without policies there are no rules', async () => {
   for (const name of ['w1-k8s', 'w2-k8s'])
     await eventually(
       `${name} has no table`,
-      () => machine(name).exec(['nft', 'list', 'tables']),
+      () => clusterNode(name).exec(['nft', 'list', 'tables']),
       ({ stdout }) => !stdout.includes('coxswain-policy'),
     );
-}, 120_000);
+});

@@ -5,6 +5,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
 import { driver, eventually, stateDirectory } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 // Beside the first cluster, with its images.
 const home = mkdtempSync(path.join(tmpdir(), 'quick cluster '));
@@ -53,7 +56,6 @@ const webAnswers = (): Promise<unknown> =>
     'the Service answers by its name',
     () => inKeeper('for i in 1 2 3 4 5 6 7 8; do wget -qO- -T 2 http://web/ || exit 1; done').catch(() => ''),
     (text) => text.split('Welcome to nginx!').length >= 9,
-    20_000,
   );
 const restarts = (): Promise<string> =>
   kubectl('get', 'pods', '-l', 'app=web', '-o', 'jsonpath={.items[*].status.containerStatuses[0].restartCount}');
@@ -67,12 +69,12 @@ beforeAll(async () => {
   await kubectl('rollout', 'status', 'deployment/keeper', '--timeout=30s');
   await kubectl('rollout', 'status', 'daemonset/web', '--timeout=30s');
   await inKeeper('echo first > /data/file');
-}, 120_000);
+});
 
 afterAll(() => {
   cluster('down', '--purge', `--state-dir=${state}`);
   rmSync(home, { recursive: true, force: true });
-}, 60_000);
+});
 
 test('a quick cluster of two nodes has names, Services between them and load balancers', async () => {
   expect((await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n')).toEqual(['node/m-k8s', 'node/w1-k8s']);
@@ -81,9 +83,8 @@ test('a quick cluster of two nodes has names, Services between them and load bal
     'the load balancer answers',
     () => kubectl('get', 'service', 'web', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
     (address) => /^192\.168\.1\.2\d\d$/.test(address),
-    10_000,
   );
-}, 60_000);
+});
 
 test('each node writes under its own name', () => {
   for (const node of ['m-k8s', 'w1-k8s'])
@@ -101,9 +102,8 @@ test('an API server in a pod answers through this one', async () => {
     'the use of both nodes is known',
     () => kubectl('get', '--raw', '/apis/metrics.k8s.io/v1beta1/nodes').catch(() => ''),
     (text) => text.includes('"m-k8s"') && text.includes('"w1-k8s"'),
-    40_000,
   );
-}, 60_000);
+});
 
 test('switched off and on again, it has its objects, volumes and credentials', async () => {
   const credentials = path.join(home, 'former/kubeconfig');
@@ -116,7 +116,7 @@ test('switched off and on again, it has its objects, volumes and credentials', a
   expect(await former('get', 'configmap', 'late', '-o', 'jsonpath={.data.a}')).toBe('b');
   expect(await inKeeper('cat /data/file')).toBe('first\n');
   await webAnswers();
-}, 60_000);
+});
 
 test('when its process is killed, another one goes on with the state that was written, and pods run on', async () => {
   const before = await restarts();
@@ -128,7 +128,6 @@ test('when its process is killed, another one goes on with the state that was wr
     'the state is on the disk',
     () => Promise.resolve(readFileSync(written).equals(whole)),
     (isOld) => !isOld,
-    30_000,
   );
   must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'pkill', '-KILL', '-x', 'single-node');
   await eventually(
@@ -141,12 +140,11 @@ test('when its process is killed, another one goes on with the state that was wr
         'jsonpath={.items[*].metadata.name} {..conditions[?(@.type=="Ready")].status}',
       ).catch(() => ''),
     (text) => /\bkept\b.*True True$/.test(text),
-    40_000,
   );
   expect(await restarts()).toBe(before);
   await webAnswers();
   expect(must('up', `--state-dir=${state}`)).toMatch(/up in/);
-}, 120_000);
+});
 
 test('a file brings it back, and a reset as well', async () => {
   must('save', file, `--state-dir=${state}`);
@@ -158,7 +156,7 @@ test('a file brings it back, and a reset as well', async () => {
   must('reset', `--state-dir=${state}`);
   expect(await inKeeper('cat /data/file')).toBe('first\n');
   expect(await kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
-}, 90_000);
+});
 
 test('a program has the cluster of a file for as long as it needs it', async () => {
   const own = path.join(home, 'own');
@@ -170,7 +168,7 @@ test('a program has the cluster of a file for as long as it needs it', async () 
     expect(await there('get', 'deployment', 'keeper', '-o', 'jsonpath={.status.readyReplicas}')).toBe('1');
   }
   expect(existsSync(path.join(own, 'lab'))).toBe(false);
-}, 60_000);
+});
 
 test('a cluster stays what it was made as', () => {
   expect(cluster('up', '--quick', `--state-dir=${stateDirectory}`)).toEqual([

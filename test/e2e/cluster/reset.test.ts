@@ -1,16 +1,19 @@
 import { expect, test } from '@jest/globals';
-import { json, kubectl, machine, readyNode, readyPods } from './cluster.ts';
+import { json, kubectl, clusterNode, readyNode, readyPods } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 /** kubeadm reset restores a worker's original state; joining again with token and hash makes it a working node. */
 test('a worker is reset and joins again', async () => {
-  const worker = machine('w2-k8s');
+  const worker = clusterNode('w2-k8s');
   await kubectl('drain', 'w2-k8s', '--ignore-daemonsets', '--timeout=60s');
   await kubectl('delete', 'node', 'w2-k8s');
   expect((await worker.exec(['kubeadm', 'reset'])).code).toBe(2);
   expect((await worker.exec(['kubeadm', 'reset', '--force'])).code).toBe(0);
   expect((await worker.exec(['ctr', '-n', 'k8s.io', 'tasks', 'list', '-q'])).stdout.trim()).toBe('');
   expect((await worker.exec(['ls', '/etc/kubernetes/pki'])).stdout).toBe('');
-  const command = (await machine('m-k8s').exec(['kubeadm', 'token', 'create', '--print-join-command'])).stdout
+  const command = (await clusterNode('m-k8s').exec(['kubeadm', 'token', 'create', '--print-join-command'])).stdout
     .trim()
     .split(' ');
   const wrong = await worker.exec([

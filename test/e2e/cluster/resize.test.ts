@@ -1,6 +1,9 @@
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { apply, eventually, json, killOne, kubectl, machine, tryKubectl } from './cluster.ts';
+import { apply, eventually, json, killOne, kubectl, clusterNode, tryKubectl } from './cluster.ts';
 import { type CgroupLimits, limitsScript, readLimits } from './cgroup-limits.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 type List = Readonly<Partial<Record<'cpu' | 'memory', string>>>;
 interface Resources {
@@ -206,7 +209,7 @@ describe('in-place resize of running pods', () => {
     const expected = { memoryBytes: 150 * 2 ** 20, cpuQuota: 20_000 };
     expect(await limitsOf('whole', 'main')).toMatchObject(expected);
     const script = limitsScript(`kubepods/burstable/pod${row.metadata.uid}`);
-    const { stdout } = await machine(nodeName).exec(['sh', '-c', script]);
+    const { stdout } = await clusterNode(nodeName).exec(['sh', '-c', script]);
     expect(readLimits(stdout)).toMatchObject(expected);
   });
 

@@ -5,6 +5,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { apply, driver, eventually, kubectl, readyPods, stateDirectory } from './cluster.ts';
 import { cluster, kubectlOf, must, withImages } from './cluster-command.ts';
 import { loadImage } from './load-image.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 // A folder, a port and a name of its own, as on another machine; images come from the first cluster's cache.
 const home = mkdtempSync(path.join(tmpdir(), 'saved cluster '));
@@ -51,13 +54,13 @@ beforeAll(async () => {
   withImages(other);
   // The other cluster has it from the file alone.
   await loadImage(home, 'docker.io/library/later:1', 'later');
-}, 120_000);
+});
 
 afterAll(async () => {
   cluster('down', '--purge', `--state-dir=${other}`);
   rmSync(home, { recursive: true, force: true });
   await kubectl('delete', 'namespace', namespace, '--wait=false');
-}, 120_000);
+});
 
 test('a cluster comes back from its file in another folder, while the first goes on', async () => {
   expect(must('save', file, `--state-dir=${stateDirectory}`)).toMatch(/\d+\.\d MB, cluster paused for \d+ ms/);
@@ -70,7 +73,6 @@ test('a cluster comes back from its file in another folder, while the first goes
     'the volume has its data',
     () => there(...inPod('cat /data/file')),
     (text) => text === 'saved\n',
-    30_000,
   );
   expect(await kubectl('-n', namespace, ...greeting)).toBe('changed');
   // Controllers and the scheduler work, too: they don't wait for leaders of before.
@@ -81,12 +83,12 @@ test('a cluster comes back from its file in another folder, while the first goes
     (text) => text === '2',
     12_000,
   );
-}, 120_000);
+});
 
 test('an image that no pod had when the cluster was saved is there for those that want it later', async () => {
   await there('run', 'later', '--image=later:1', '--image-pull-policy=Always');
   await there('wait', '--for=condition=Ready', '--timeout=30s', 'pod/later');
-}, 60_000);
+});
 
 test('the same file opened twice leaves what has changed alone, and a reset brings it back', async () => {
   await there('patch', 'configmap', 'words', '-p', '{"data":{"greeting":"mine"}}');
@@ -94,7 +96,7 @@ test('the same file opened twice leaves what has changed alone, and a reset brin
   expect(await there(...greeting)).toBe('mine');
   must('reset', `--state-dir=${other}`);
   expect(await there(...greeting)).toBe('saved');
-}, 120_000);
+});
 
 test('workers join and leave a cluster that runs, but not with the data of a volume', async () => {
   const nodes = async (): Promise<readonly string[]> => (await there('get', 'nodes', '-o', 'name')).trim().split('\n');
@@ -104,7 +106,7 @@ test('workers join and leave a cluster that runs, but not with the data of a vol
   expect(await nodes()).toEqual(['node/m-k8s', 'node/w1-k8s', 'node/w2-k8s']);
   const [text, status] = cluster('up', '--workers=0', `--state-dir=${other}`);
   expect([text, status]).toEqual([expect.stringMatching(/it stores the data of .*saved\/data/), 1]);
-}, 120_000);
+});
 
 test('what is no whole file with a cluster is refused, and leaves nothing', () => {
   const [half, fresh] = [path.join(home, 'half.tar'), path.join(home, 'fresh')];

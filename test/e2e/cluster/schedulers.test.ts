@@ -1,5 +1,8 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { apply, eventually, kubectl, readyPods } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const namespace = 'kube-system';
 const name = 'my-scheduler';

@@ -1,6 +1,7 @@
-import { isClusterUp, recreateCluster } from './cluster.ts';
+import { isClusterUp } from './cluster.ts';
+import { recreateCluster } from './use-cluster.ts';
 
-/** Starts a new cluster, unless KEEP_CLUSTER=1 is set and one is already running. */
+/** Builds the images and starts a new cluster, unless KEEP_CLUSTER=1 is set and one is already running. */
 export default function setUp(): void {
   if (process.env['KEEP_CLUSTER'] !== '1' || !isClusterUp()) recreateCluster();
 }

@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, machine, readyPods, tryKubectl } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, readyPods, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const folders = '/var/lib/coxswain/volumes';
 const labels = '{test: snapshots}';
@@ -47,7 +50,7 @@ beforeAll(async () => {
   await apply(podWithClaim('rows'));
   await readyPods('run=rows', 1);
   await write('rows', 'first');
-}, 120_000);
+});
 
 afterAll(async () => {
   const all = 'pod,pvc,volumesnapshot';
@@ -79,7 +82,7 @@ test('a snapshot has what the claim had, and other claims start with its data or
 });
 
 test('a deleted snapshot leaves the disk; a retained one stays and can be bound again', async () => {
-  const node = machine(await field('pod', 'rows', '.spec.nodeName'));
+  const node = clusterNode(await field('pod', 'rows', '.spec.nodeName'));
   const exists = async ({ metadata }: Snapshot): Promise<boolean> =>
     (await node.exec(['test', '-e', `${folders}/snapshot-${metadata.uid}/rows`])).code === 0;
   await apply(`apiVersion: snapshot.storage.k8s.io/v1

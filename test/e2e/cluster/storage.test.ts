@@ -9,13 +9,16 @@ import {
   json,
   kubeconfig,
   kubectl,
-  machine,
+  clusterNode,
   readyNode,
   readyPods,
   repository,
   stateDirectory,
   tryKubectl,
 } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const folders = '/var/lib/coxswain/volumes';
 
@@ -67,8 +70,8 @@ spec:
     await readyPods('app=db', 2);
     expect(await read('db-0', '/data/rows')).toBe('first\n');
     const node = await nodeOf('db-0');
-    await machine(node).powerOff();
-    await machine(node).powerOn();
+    await clusterNode(node).powerOff();
+    await clusterNode(node).powerOn();
     await readyNode(node);
     await eventually(
       'the data is there after the reboot',
@@ -86,7 +89,7 @@ spec:
       () => claim('data-db-0'),
       ({ status }) => status.capacity?.storage === '2Gi',
     );
-    const node = machine(await nodeOf('db-0'));
+    const node = clusterNode(await nodeOf('db-0'));
     const folder = `${folders}/${grown.spec.volumeName ?? ''}`;
     expect((await node.exec(['cat', `${folder}/rows`])).stdout).toBe('first\n');
     await kubectl('delete', 'statefulset', 'db');
@@ -122,7 +125,7 @@ spec:
 });
 
 test('volumes of the node: a folder, a read-only tree, memory, a claim for one pod', async () => {
-  await machine('w1-k8s').exec([
+  await clusterNode('w1-k8s').exec([
     'sh',
     '-c',
     'mkdir -p /var/lib/kinds/below && mount -t tmpfs tmpfs /var/lib/kinds/below',
@@ -151,8 +154,8 @@ spec:
 `);
   await readyPods('run=kinds', 1);
   await kubectl('exec', 'kinds', '--', 'touch', '/data/here', '/data/below/x', '/own/x');
-  expect((await machine('w1-k8s').exec(['test', '-e', '/var/lib/kinds/here'])).code).toBe(0);
-  expect((await machine('w2-k8s').exec(['test', '-e', '/var/lib/kinds/here'])).code).toBe(1);
+  expect((await clusterNode('w1-k8s').exec(['test', '-e', '/var/lib/kinds/here'])).code).toBe(0);
+  expect((await clusterNode('w2-k8s').exec(['test', '-e', '/var/lib/kinds/here'])).code).toBe(1);
   const written = await tryKubectl(['exec', 'kinds', '--', 'touch', '/tree/below/y']);
   expect(written.stderr).toContain('Read-only file system');
   expect(await kubectl('exec', 'kinds', '--', 'cat', '/proc/mounts')).toMatch(/ \/memory tmpfs .*size=65536k/);
@@ -162,7 +165,7 @@ spec:
     () => kubectl('get', 'pvc,pv', '-o', 'name'),
     (names) => names === '',
   );
-  await machine('w1-k8s').exec(['umount', '/var/lib/kinds/below']);
+  await clusterNode('w1-k8s').exec(['umount', '/var/lib/kinds/below']);
 });
 
 interface GroupContent {
@@ -197,7 +200,7 @@ describe('a storage driver', () => {
   async function call<T>(service: 'Controller' | 'GroupController', method: string, request: object): Promise<T> {
     const socket = `/var/lib/kubelet/plugins/${driver}/csi.sock`;
     const args = ['node', caller, socket, service, method, JSON.stringify(request)];
-    const { code, stdout, stderr } = await machine('w1-k8s').exec(args);
+    const { code, stdout, stderr } = await clusterNode('w1-k8s').exec(args);
     if (code !== 0) throw new Error(`${method} failed: ${stderr}`);
     return JSON.parse(stdout) as T;
   }
@@ -293,7 +296,7 @@ spec:
       () => kubectl('get', 'csinode', 'w1-k8s', '-o', 'jsonpath={.spec.drivers}'),
       (text) => text.includes(driver),
     );
-  }, 120_000);
+  });
 
   afterAll(async () => {
     const all = ['pod/on-disk', 'pod/on-device', 'pod/inline', 'pvc/disk', 'pvc/device', 'pv/disk', 'pv/device'];
@@ -352,7 +355,7 @@ spec:
     );
     expect(await read('on-disk', '/v/.driver/expand')).toContain('"required_bytes":"2147483648"');
     await kubectl('delete', 'pod', 'on-disk');
-    expect((await machine('w1-k8s').exec(['cat', '/var/lib/csi-test/disk/.driver/unstage'])).stdout).toBe('{}');
+    expect((await clusterNode('w1-k8s').exec(['cat', '/var/lib/csi-test/disk/.driver/unstage'])).stdout).toBe('{}');
     await eventually(
       'it is detached',
       () => kubectl('get', 'volumeattachments', '-o', 'name'),
@@ -373,7 +376,7 @@ spec:
     await attach('device');
     await readyPods('run=on-device', 1);
     await kubectl('exec', 'on-device', '--', 'sh', '-c', 'test -b /dev/disk && echo written > /dev/disk');
-    const image = await machine('w1-k8s').exec(['head', '-c', '8', '/var/lib/csi-test/device.img']);
+    const image = await clusterNode('w1-k8s').exec(['head', '-c', '8', '/var/lib/csi-test/device.img']);
     expect(image.stdout).toBe('written\n');
     await kubectl('delete', 'pod', 'on-device');
   });
@@ -381,7 +384,7 @@ spec:
   test('snapshots of several volumes are taken and removed as a group, and each can be restored', async () => {
     const folder = '/var/lib/csi-test';
     const write = 'for v in rows log; do mkdir -p $0/$v; echo "first $v" > $0/$v/text; done';
-    await machine('w1-k8s').exec(['sh', '-c', write, folder]);
+    await clusterNode('w1-k8s').exec(['sh', '-c', write, folder]);
     await apply(`${volumeAndClaim('rows', 'Filesystem')}${volumeAndClaim('log', 'Filesystem')}`);
     await kubectl('label', 'pvc', 'rows', 'log', 'app=ledger');
     await apply(`apiVersion: groupsnapshot.storage.k8s.io/v1
@@ -426,7 +429,7 @@ deletionPolicy: Delete
       members,
       (all) => all.length === 2 && all.every((one) => one.status?.readyToUse === true),
     );
-    await machine('w1-k8s').exec(['sh', '-c', 'echo second > $0/rows/text', folder]);
+    await clusterNode('w1-k8s').exec(['sh', '-c', 'echo second > $0/rows/text', folder]);
     const ofRows = ready.find(({ spec }) => spec.source.persistentVolumeClaimName === 'rows');
     const bound = ofRows?.status?.boundVolumeSnapshotContentName ?? '';
     const handle = await kubectl('get', 'volumesnapshotcontent', bound, '-o', 'jsonpath={.status.snapshotHandle}');
@@ -434,7 +437,7 @@ deletionPolicy: Delete
       name: 'restored',
       volume_content_source: { snapshot: { snapshot_id: handle } },
     });
-    expect((await machine('w1-k8s').exec(['cat', `${folder}/restored/text`])).stdout).toBe('first rows\n');
+    expect((await clusterNode('w1-k8s').exec(['cat', `${folder}/restored/text`])).stdout).toBe('first rows\n');
 
     await kubectl('delete', 'volumegroupsnapshot', 'ledger', '--wait=false');
     await eventually(
@@ -471,6 +474,8 @@ spec:
     await readyPods('run=inline', 1);
     expect(await read('inline', '/v/.driver/publish')).toContain('"csi.storage.k8s.io/ephemeral":"true"');
     await kubectl('delete', 'pod', 'inline');
-    expect((await machine('w1-k8s').exec(['sh', '-c', 'ls /var/lib/csi-test | grep csi- || true'])).stdout).toBe('');
+    expect((await clusterNode('w1-k8s').exec(['sh', '-c', 'ls /var/lib/csi-test | grep csi- || true'])).stdout).toBe(
+      '',
+    );
   });
 });

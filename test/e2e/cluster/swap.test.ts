@@ -2,7 +2,10 @@ import { copyFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { existsSync } from 'node:fs';
 import { afterAll, expect, test } from '@jest/globals';
-import { apply, eventually, json, kubectl, machine, readyPods, repository, type PodRow } from './cluster.ts';
+import { apply, eventually, json, kubectl, clusterNode, readyPods, repository, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const upstream = process.env['KUBELET_BIN'] ?? path.join(repository, '.cache/clients/kubelet');
 const node = 'w1-k8s';
@@ -38,7 +41,7 @@ const containers = (rows: readonly PodRow[]): readonly unknown[] =>
     .sort();
 
 async function shell(script: string): Promise<void> {
-  const { code, stderr } = await machine(node).exec(['bash', '-c', script]);
+  const { code, stderr } = await clusterNode(node).exec(['bash', '-c', script]);
   expect([code, stderr]).toEqual([0, '']);
 }
 

@@ -1,9 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { eventually, kubectl, machine, tryKubectl } from './cluster.ts';
+import { eventually, kubectl, clusterNode, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 /** What a shell on a machine prints, its errors too; never throws. */
 async function shell(name: string, script: string): Promise<string> {
-  const { stdout, stderr } = await machine(name).exec(['bash', '-c', script]);
+  const { stdout, stderr } = await clusterNode(name).exec(['bash', '-c', script]);
   return stdout + stderr;
 }
 
@@ -23,7 +26,7 @@ test('a machine has an environment of its own, and nothing of that of the user w
   expect(variables.filter((line) => line === 'HOME=/var/lib/root')).toHaveLength(2);
   const known = /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|MALLOC_ARENA_MAX)=|^$/;
   expect(variables.filter((line) => !known.test(line))).toEqual([]);
-}, 60_000);
+});
 
 test('a stopped kubelet: the node is NotReady, systemctl and journalctl say why, and a start mends it', async () => {
   expect(await shell('w1-k8s', 'service kubelet status')).toContain('Active: active (running)');
@@ -79,7 +82,7 @@ test('an expired certificate: kubectl and kubeadm say so, and a renewal mends it
   expect(await shell('m-k8s', 'kubeadm certs check-expiration')).toMatch(/admin\.conf .*<?(invalid|expired)/i);
   expect(await shell('m-k8s', renew)).toContain('renewed');
   expect(await shell('m-k8s', `kubectl --kubeconfig=${conf} get nodes`)).toContain('w1-k8s');
-}, 120_000);
+});
 
 test("a wrong token: join names the cause, and the token that 'kubeadm token create' prints works", async () => {
   const join = (token: string): string =>
@@ -113,7 +116,7 @@ test('a lost quorum: a write fails and the health page names etcd; it goes on wh
     () => tryKubectl(['create', 'configmap', `again-${Date.now()}`, '--request-timeout=5s']),
     ({ code }) => code === 0,
   );
-}, 180_000);
+});
 
 test("the notes' first steps: kubectl by a copied kubeconfig, in a home directory that is the machine's own", async () => {
   const script =
@@ -124,4 +127,4 @@ test("the notes' first steps: kubectl by a copied kubeconfig, in a home director
   expect(await shell('w1-k8s', 'ls -d /etc/kubernetes/manifests; etcdctl version; etcdutl version; crictl ps')).toMatch(
     /manifests[^]*etcdctl version[^]*etcdutl version[^]*kube-proxy/,
   );
-}, 120_000);
+});

@@ -11,12 +11,15 @@ import {
   json,
   kubeconfig,
   kubectl,
-  machine,
+  clusterNode,
   pods,
   readyPods,
   repository,
   tryKubectl,
 } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('new');
 
 /**
  * Follows the course's Vagrant notes in order, with real kubectl and real containers. Each step builds on the previous
@@ -56,7 +59,7 @@ describe('the course, from nodes to roll-backs', () => {
   test("etcdctl works against the cluster's etcd", async () => {
     const pki = '/etc/kubernetes/pki/etcd';
     const etcdctl = (...words: readonly string[]) =>
-      machine('m-k8s').exec(
+      clusterNode('m-k8s').exec(
         [
           'etcdctl',
           '--endpoints=https://127.0.0.1:2379,https://127.0.0.1:2479,https://127.0.0.1:2579',
@@ -176,7 +179,6 @@ describe('the course, from nodes to roll-backs', () => {
           'the forwarded port',
           () => runCommand('curl', ['-sS', '--max-time', '3', `http://127.0.0.1:${port}/`]),
           (answer) => answer.stdout.includes('Welcome to nginx!'),
-          20_000,
         );
       } finally {
         forward.kill('SIGINT');
@@ -317,7 +319,7 @@ describe('the course, roll-outs', () => {
     for (const row of await pods('app=rollout-nginx')) {
       const [runtime, id = '?'] = row.status.containerStatuses?.[0]?.containerID?.split('://') ?? [];
       const list = runtime === 'docker' ? ['docker', 'ps', '--no-trunc'] : ['ctr', '-n', 'k8s.io', 'tasks', 'list'];
-      const { stdout } = await machine(row.spec.nodeName ?? '').exec(list);
+      const { stdout } = await clusterNode(row.spec.nodeName ?? '').exec(list);
       expect(stdout.split('\n').find((line) => line.startsWith(id))).toMatch(/RUNNING|Up /);
     }
   });

@@ -1,7 +1,10 @@
 import { copyFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { eventually, kubectl, machine, readyPods } from './cluster.ts';
+import { eventually, kubectl, clusterNode, readyPods } from './cluster.ts';
 import { etcdctl, onControlPlane } from './control-plane.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('destructive');
 
 const manifests = '/etc/kubernetes/manifests';
 const parked = '/var/lib/parked';
@@ -44,7 +47,7 @@ test("a running cluster moves to upstream's etcd and back", async () => {
   await park('etcd', '^etcd-');
   // Nodes have none of the host's programs.
   for (const name of ['etcd', 'etcdctl'])
-    copyFileSync(`/usr/bin/${name}`, machine('m-k8s').pathFromHere(`/usr/bin/${name}`));
+    copyFileSync(`/usr/bin/${name}`, clusterNode('m-k8s').pathFromHere(`/usr/bin/${name}`));
   await onControlPlane(`
     address=$(sed -n 's#.*--advertise-client-urls=https://\\(.*\\):2379#\\1#p' ${parked}/etcd.yaml)
     cluster=$(sed -n 's#.*--initial-cluster=##p' ${parked}/etcd.yaml | head -1)

@@ -1,20 +1,46 @@
-// Runs before each test file, and gives it the cluster that it expects, whichever files ran before it.
-//
-// The number in a file's name says what it does to the shared cluster:
-//   1-course-walk  needs a new cluster
-//   1, 2 or none   clean up after themselves
-//   3 to 5         damage the cluster, so the next file gets a new one
-//   6 and above    create their own cluster
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { conditionFile, isClusterUp, recreateCluster } from './cluster.ts';
+import { driver, isClusterUp, repository, runCluster } from './cluster.ts';
 
-const name = path.basename(expect.getState().testPath ?? '');
-const number = Number.parseInt(name, 10) || 2;
-const condition = existsSync(conditionFile) ? readFileSync(conditionFile, 'utf8') : 'new';
-const isSuitable = name.startsWith('1-course-walk') ? condition === 'new' : condition !== 'damaged';
+/** What a test file needs from the cluster in .coxswain, and how it leaves that cluster. */
+export type ClusterUse =
+  /** Needs a cluster that no other file has used, and cleans up after itself. */
+  | 'new'
+  /** Needs a healthy cluster, and cleans up after itself. */
+  | 'shared'
+  /** Needs a healthy cluster, and may damage it. */
+  | 'destructive'
+  /** Replaces the cluster with one of its own. */
+  | 'custom';
+
+type Condition = 'new' | 'used' | 'damaged';
+
+const conditionFile = path.join(repository, '.cache/cluster-condition');
 const isKept = process.env['KEEP_CLUSTER'] === '1';
 
-if (number < 6 && !(isClusterUp() && (isSuitable || isKept))) recreateCluster();
-mkdirSync(path.dirname(conditionFile), { recursive: true });
-writeFileSync(conditionFile, number < 3 ? 'used' : 'damaged');
+function recordCondition(condition: Condition): void {
+  mkdirSync(path.dirname(conditionFile), { recursive: true });
+  writeFileSync(conditionFile, condition);
+}
+
+/** RUNTIME=docker selects the nodes' container runtime. */
+export function recreateCluster(): void {
+  const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
+  recordCondition('damaged');
+  runCluster('down', runtime);
+  runCluster('up', runtime);
+  recordCondition('new');
+}
+
+/**
+ * Call this at the top of a test file. It provides the cluster that the file needs, whichever files ran before it. With
+ * KEEP_CLUSTER=1, any running cluster is used.
+ */
+export function useCluster(use: ClusterUse): void {
+  const condition = existsSync(conditionFile) ? readFileSync(conditionFile, 'utf8') : 'damaged';
+  // A test that failed halfway may have left a node powered off.
+  const isHealthy = condition !== 'damaged' && driver.nodes().every(({ isUp }) => isUp);
+  const isSuitable = use === 'new' ? condition === 'new' : isHealthy;
+  if (use !== 'custom' && !(isClusterUp() && (isSuitable || isKept))) recreateCluster();
+  recordCondition(use === 'new' || use === 'shared' ? 'used' : 'damaged');
+}

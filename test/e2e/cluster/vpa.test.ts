@@ -4,6 +4,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { quantityToMilli } from '../../../pkg/api/quantity.ts';
 import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
 import { apply, eventually, json, kubectl, repository, tryKubectl } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const manifest = path.join(repository, 'deploy/add-ons/vpa.yaml');
 /** What an idle container is given. */
@@ -14,12 +17,12 @@ beforeAll(async () => {
   expect(text).toContain('[coxswain, vpa]');
   await apply(text.replace('[coxswain, vpa]', '[coxswain, vpa, --interval=10s]'));
   await kubectl('rollout', 'status', '-n', 'kube-system', 'deployment/vpa-admission-controller', '--timeout=120s');
-}, 150_000);
+});
 
 afterAll(async () => {
   await tryKubectl(['delete', 'deployment', '-l', 'suite=vpa', '--grace-period=0', '--force']);
   await kubectl('delete', '-f', manifest);
-}, 120_000);
+});
 
 async function deploy(name: string, updateMode: string, resources: object): Promise<void> {
   const labels = { suite: 'vpa', app: name };
@@ -71,11 +74,10 @@ test('with mode Off kubectl shows a recommendation, and the pods stay', async ()
     'a recommendation',
     () => kubectl('get', 'vpa', 'vpa-off', '--no-headers'),
     (text) => text.includes('True'),
-    90_000,
   );
   expect(row).toMatch(/^vpa-off +Off +\d+m +262144k +True/);
   expect(uidsOf(await podsOf('vpa-off'))).toEqual(before);
-}, 180_000);
+});
 
 test('running pods are replaced by ones that request what is recommended', async () => {
   await deploy('vpa-recreate', 'Recreate', {});
@@ -93,4 +95,4 @@ test('an autoscaler that cannot work is refused', async () => {
   const spec = { targetRef: { kind: 'Deployment', name: 'x' }, updatePolicy: { updateMode: 'InPlace' } };
   const object = { apiVersion: 'autoscaling.k8s.io/v1', kind: 'VerticalPodAutoscaler', metadata: { name: 'x' }, spec };
   await expect(apply(JSON.stringify(object))).rejects.toThrow('InPlace is not supported');
-}, 60_000);
+});

@@ -1,5 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { apply, eventually, json, kubectl, pods, readyPods, type PodRow } from './cluster.ts';
+import { useCluster } from './use-cluster.ts';
+
+useCluster('shared');
 
 const namespace = 'workloads';
 const inNamespace = ['-n', namespace] as const;

@@ -6,7 +6,7 @@ import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { kubeconfig } from './cluster.ts';
 
-const writeMs = 1_000;
+const writeMs = 2_000;
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
 /** Creates one ConfigMap after the other, as long as it is told to, and remembers which were acknowledged. */
