@@ -1,27 +1,29 @@
-// Bundles the page that shows a cluster into dist/page: static files that any web server may serve. Called by build-programs.mjs.
+// Bundles the dashboard into dist/page as static files. Called by build-programs.mjs.
 import { build } from 'esbuild';
 import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
-/** One file beside the programs goes wherever they go. `pkg/dashboard/files` reads it. */
+/**
+ * Packs the dashboard into one file next to the bundles, so that it is copied with them. The dashboard server reads it.
+ */
 function packPage() {
   const packed = readdirSync('dist/page').map((name) => [
     name,
     gzipSync(readFileSync(`dist/page/${name}`), { level: 9 }).toString('base64'),
   ]);
-  // Other clones may have links to the old one.
+  // Other clones may have hard links to the old file.
   rmSync('dist/coxswain/page.json', { force: true });
   writeFileSync('dist/coxswain/page.json', JSON.stringify(Object.fromEntries(packed)));
 }
 
-/** Where this release's sources can be read, up to the path of a file. Empty where nobody has said it. */
+/** Returns the base URL for links to this release's source files, or '' if none is configured. */
 function sourceAddress() {
   const { SOURCE_ADDRESS, GITHUB_SERVER_URL, GITHUB_REPOSITORY, GITHUB_SHA } = process.env;
   if (SOURCE_ADDRESS !== undefined) return SOURCE_ADDRESS.replace(/\/$/, '');
   return GITHUB_SHA === undefined ? '' : `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}/blob/${GITHUB_SHA}`;
 }
 
-/** kube-proxy's renderer runs in the page, too, and browsers have no hash that answers at once. */
+/** The dashboard runs kube-proxy's rule renderer, which needs a synchronous hash that browsers lack. */
 export const pageAlias = { 'node:crypto': './pkg/dashboard/routing/browser-crypto.ts' };
 
 export async function buildPage() {

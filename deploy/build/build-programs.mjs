@@ -18,7 +18,7 @@ const bundleNames = { dashboard: 'page', playground: 'play' };
 const directoryOf = new Map(directories.map((directory) => [bundleNames[directory] ?? directory, directory]));
 const programs = [...directoryOf.keys()];
 
-/** The entry of one program's file. Called as coxswain.cjs is, with the program's name before its flags. */
+/** Generates the entry point of a single command's bundle. Like coxswain.cjs, it takes the command's name first. */
 const entries = {
   name: 'entries',
   setup({ onResolve, onLoad }) {

@@ -25,8 +25,8 @@ test('every bundled package is a runtime dependency and has a notice', () => {
   );
 });
 
-// One other character makes V8 store the text with two bytes per character, which is 4 MB more per process. esbuild
-// escapes them everywhere except in regular expressions: write \uXXXX there.
+// A single non-ASCII character makes V8 use two bytes per character, which costs 4 MB per process. esbuild escapes such
+// characters except in regular expressions, so write \uXXXX there.
 test('the bundles are ASCII', () => {
   const bundles = readdirSync(path.join(repository, 'dist/coxswain')).filter((name) => name.endsWith('.cjs'));
   expect(bundles).toContain('kubelet.cjs');

@@ -1,4 +1,5 @@
-// build.mjs [programs|library]   Bundles into dist/ what the command coxswain runs, and what `import ... from 'coxswain'` gives; by default both.
+// Usage: build.mjs [programs|library]
+// Bundles the coxswain command, the library exports, or by default both, into dist/.
 const [part] = process.argv.slice(2);
 const builds = [];
 if (part !== 'library') builds.push(import('./build-programs.mjs').then(({ buildPrograms }) => buildPrograms()));

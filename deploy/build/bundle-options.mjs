@@ -13,14 +13,14 @@ export const nodeBundle = {
   // THIRD-PARTY-NOTICES.txt has the licenses.
   legalComments: 'none',
   logLevel: 'warning',
-  // Optional parts of packages that run without them.
+  // Optional dependencies of bundled packages.
   external: ['supports-color', 'cpu-features', 'bufferutil', 'utf-8-validate', '*.node'],
   plugins: [etcd3Protos],
   // The source of the worker thread in pkg/etcd/token/bcrypt-worker.ts.
   define: { bcryptSource: JSON.stringify(readFileSync(createRequire(import.meta.url).resolve('bcryptjs'), 'utf8')) },
 };
 
-/** Maps to files and lines. The sources themselves would triple the size of the package. */
+/** Source maps omit the source text, which would triple the size of the package. */
 export const sourceMap = { sourcemap: 'linked', sourcesContent: false };
 
 /** Identifiers keep their names, so stack traces are readable without a source map. */

@@ -14,14 +14,14 @@ function valueOf(expression: string, given: object): unknown {
   return runInNewContext(`${code}; evaluate()`, { ...given });
 }
 
-test('objects come out as the syntax would make them', () => {
+test('compiled object spread gives the same results as the native syntax', () => {
   const given = { x: { a: 1, b: 2 }, nothing: undefined };
   expect(valueOf('({ ...x, b: 3, c: 4 })', given)).toEqual({ a: 1, b: 3, c: 4 });
   expect(valueOf('({ b: 3, ...x, ...nothing, ...(nothing && { d: 5 }) })', given)).toEqual({ b: 2, a: 1 });
   expect(Object.keys(valueOf('({ b: 3, ...x })', given) as object)).toEqual(['b', 'a']);
 });
 
-test('a member __proto__ of an object that somebody sent stays a member', () => {
+test('a __proto__ key in received data stays an own property', () => {
   const sent = JSON.parse('{"__proto__":{"polluted":"yes"},"a":"1"}') as object;
   const copy = valueOf('({ ...sent, b: "2" })', { sent }) as Record<string, unknown>;
   expect(JSON.stringify(copy)).toBe('{"__proto__":{"polluted":"yes"},"a":"1","b":"2"}');

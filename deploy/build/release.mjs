@@ -1,9 +1,9 @@
-// release.mjs   Prints which programs a build of these sources makes, by this node: "RELEASE VERSION PLATFORM PROCESSOR".
+// Prints "RELEASE NODE-VERSION PLATFORM ARCH", which identifies a build of these sources by this Node.js.
 import { createHash } from 'node:crypto';
 import { readFileSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** The same for the same sources: it tells the images of two releases apart. */
+/** Returns a hash of the sources. It distinguishes the images of different builds. */
 export function release() {
   const hash = createHash('sha256');
   for (const folder of ['cmd', 'pkg', 'deploy'])
@@ -13,7 +13,7 @@ export function release() {
   return hash.update(readFileSync('package-lock.json')).digest('hex').slice(0, 10);
 }
 
-/** What V8 compiled fits one build of node. */
+/** A V8 code cache is valid for only one build of Node.js. */
 export const nodeVersion = `${process.version} ${process.platform} ${process.arch}`;
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) process.stdout.write(`${release()} ${nodeVersion}\n`);

@@ -27,7 +27,7 @@ const environment = (): NodeJS.ProcessEnv => ({
 const share = (args: readonly string[], env = environment()): number | null =>
   spawnSync(script, args, { env, cwd: folder }).status;
 
-/** A folder as one clone builds it, in which every file has the same words. */
+/** Creates a directory in which every file has the same content. */
 function build(name: string, words: string, files = 3): string {
   const built = path.join(folder, name);
   mkdirSync(path.join(built, 'deep'), { recursive: true });
@@ -39,7 +39,7 @@ const wordsIn = (name: string): readonly string[] => {
   return [...new Set(readdirSync(deep).map((file) => readFileSync(path.join(deep, file), 'utf8')))];
 };
 
-test('a clone gets a copy of what another one has built last, until it is forgotten', () => {
+test('a clone gets a copy of the last stored entry until it is removed', () => {
   expect(share(['take', 'images', 'second'])).toBe(1);
   build('first', 'old');
   expect(share(['keep', 'images', 'first'])).toBe(0);
@@ -72,7 +72,7 @@ test.each(['777', '770', '702', '1777'])('a cache with mode %s is not used', (mo
   expect(existsSync(path.join(folder, 'second'))).toBe(false);
 });
 
-test('clones that come at once, and some that are killed, leave a whole folder', async () => {
+test('concurrent and killed writers leave a complete directory', async () => {
   for (const name of ['a', 'b', 'c', 'd']) build(name, name, 400);
   const keep = (name: string, killedMs?: number): Promise<unknown> => {
     const child = spawn(script, ['keep', 'images', name], { env: environment(), cwd: folder, stdio: 'ignore' });
@@ -88,7 +88,7 @@ test('clones that come at once, and some that are killed, leave a whole folder',
   expect(readdirSync(path.join(folder, 'later/deep'))).toHaveLength(400);
 });
 
-test('a cache that cannot be used loses the sharing alone', () => {
+test('an unusable cache only disables sharing', () => {
   build('first', 'words');
   writeFileSync(path.join(folder, 'file'), '');
   const env = { PATH: process.env['PATH'], XDG_CACHE_HOME: path.join(folder, 'file') };

@@ -25,7 +25,7 @@ function start(name: string): Started {
   return JSON.parse(stdout) as Started;
 }
 
-test('a program starts by start.cjs, or from a bundle that has none beside it', () => {
+test('a command starts through start.cjs, or from the combined bundle if that is missing', () => {
   expect(start('etcd').slice(0, 3)).toEqual([bundle, ['etcd', '--flag=a b'], '']);
   mkdirSync(path.join(folder, 'coxswain'));
   copyFileSync(bundle, path.join(folder, 'coxswain/start.cjs'));
@@ -39,7 +39,7 @@ test('kube-apiserver has an allocator that returns memory', () => {
   expect(start('kube-apiserver')[2]).toBe(library);
 });
 
-test("Node's own list of authorities is read by programs that may need it, and by no others", () => {
+test('only components that may need the built-in CAs of Node.js load them', () => {
   const rows = ['etcd', 'kube-scheduler', 'kube-apiserver', 'cluster-dns'].map((name) => [
     name,
     start(name)[3].includes('--use-openssl-ca'),

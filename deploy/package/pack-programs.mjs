@@ -1,4 +1,5 @@
-// pack-programs.mjs   Writes what the npm package has in place of the built programs and of the library: dist/programs.br and dist/testing/library.br.
+// Compresses the command bundles and the testing library for the npm package, into dist/programs.br and
+// dist/testing/library.br.
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { brotliCompressSync, constants } from 'node:zlib';
@@ -7,15 +8,16 @@ const dist = path.resolve(import.meta.dirname, '../../dist');
 
 function compress(file, bytes) {
   const { BROTLI_PARAM_QUALITY, BROTLI_PARAM_LGWIN, BROTLI_PARAM_SIZE_HINT } = constants;
-  // Programs repeat one another: the window, 16 MB, reaches over the largest. The best quality, 11, would take minutes.
+  // The bundles repeat each other, and the 16 MB window spans the largest one. The highest quality, 11, would take
+  // minutes.
   const params = { [BROTLI_PARAM_QUALITY]: 9, [BROTLI_PARAM_LGWIN]: 24, [BROTLI_PARAM_SIZE_HINT]: bytes.length };
   writeFileSync(`${file}.new`, brotliCompressSync(bytes, { params }));
   renameSync(`${file}.new`, file);
 }
 
 /**
- * Compiled code is of this V8 alone. An empty file in its place says that there should be some: V8 refuses it, and whatever
- * builds machines compiles anew, because `node-version` is no version.
+ * Code caches are specific to this V8, so they are packed as empty placeholders. V8 rejects those, and the image build
+ * recompiles them because `node-version` matches no Node.js.
  */
 function contentOf(name) {
   if (name.endsWith('.cache')) return Buffer.alloc(0);

@@ -13,7 +13,7 @@ test("containerd's sandbox image is the one in the package", () => {
   expect(read('etc/containerd/coxswain.toml')).toContain(`sandbox_image = "${pauseImage}"`);
 });
 
-test('plugins of pod networks are looked for where published manifests install them', () => {
+test('containerd looks for CNI plugins where published manifests install them', () => {
   const folder = 'bin_dir = "/opt/cni/bin"';
   expect(read('etc/containerd/coxswain.toml')).toContain(folder);
   expect(read('usr/lib/systemd/system/containerd.service.d/10-coxswain.conf')).toContain(
@@ -22,7 +22,7 @@ test('plugins of pod networks are looked for where published manifests install t
   expect(containerdConfig({ restrictOomScoreAdjust: false })).toContain(folder);
 });
 
-test('the kubelet starts with the files that kubeadm writes, and when it has written them', () => {
+test('the kubelet starts once kubeadm has written its files, and uses them', () => {
   const unit = read('usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf');
   for (const file of [
     kubeadmPaths.kubeletConfig,

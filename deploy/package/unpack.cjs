@@ -1,4 +1,5 @@
-// unpack.cjs   The npm package holds the programs in one compressed file, a twentieth of their size: whoever imports the library for tests needs none of them.
+// The npm package holds the command bundles in one compressed file, a twentieth of their size, because users of the
+// testing library do not need them.
 const { createHash } = require('node:crypto');
 const { existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } = require('node:fs');
 const { homedir } = require('node:os');
@@ -6,11 +7,11 @@ const path = require('node:path');
 const { brotliDecompressSync } = require('node:zlib');
 
 const own = path.resolve(__dirname, '../..');
-/** Unpacked last. */
+/** This entry is unpacked last, so its presence shows that unpacking is complete. */
 const last = 'coxswain';
 const isWhole = (root) => existsSync(path.join(root, 'dist', last));
 
-/** Makes the files under another name first, so that a process that is killed or overtaken leaves no half of them. */
+/** Unpacks into a temporary directory first, so that a killed or concurrent process leaves no partial files. */
 function unpack(packed, root) {
   const dist = path.join(root, 'dist');
   const work = path.join(dist, `.unpacking-${process.pid}`);
@@ -29,7 +30,7 @@ function unpack(packed, root) {
     for (const entry of [...[...entries].filter((name) => name !== last), last])
       if (!existsSync(path.join(dist, entry))) renameSync(path.join(work, entry), path.join(dist, entry));
   } catch (err) {
-    // Another process may have been faster.
+    // Another process may have finished first.
     if (!isWhole(root)) throw err;
   } finally {
     rmSync(work, { recursive: true, force: true });
@@ -37,8 +38,8 @@ function unpack(packed, root) {
 }
 
 /**
- * Returns the folder of an installation with all programs: this package, or where this user may not write to it, a copy in
- * the user's own cache.
+ * Returns the directory of an unpacked installation: this package, or a copy in the user's cache if the package is
+ * read-only.
  */
 exports.installation = () => {
   if (isWhole(own)) return own;

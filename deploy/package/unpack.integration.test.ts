@@ -31,7 +31,7 @@ beforeEach(() => {
     'dist/testing/library.cjs': '',
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);
-  // As npm installs it: packed, and without the programs.
+  // Creates the package as npm installs it, with only the compressed bundles.
   execFileSync(process.execPath, [path.join(folder, 'deploy/package/pack-programs.mjs')]);
   for (const name of ['coxswain', 'coxswain.cjs']) rmSync(path.join(folder, 'dist', name), { recursive: true });
 });
@@ -40,19 +40,19 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 const run = (script: string, more: object = {}): string =>
   execFileSync(process.execPath, [path.join(folder, 'deploy/package', script), 'etcd'], { encoding: 'utf8', ...more });
 
-test('the first command unpacks the programs beside it, and the next ones find them', () => {
+test('the first command unpacks the bundles, and later commands reuse them', () => {
   const dist = path.join(folder, 'dist');
   expect(run('command.cjs')).toBe(`start etcd ${dist}/coxswain\n`);
   rmSync(path.join(dist, 'programs.br'));
   expect(run('program.cjs')).toBe('all etcd\n');
   expect(readdirSync(dist).toSorted()).toEqual(['coxswain', 'coxswain.cjs', 'testing']);
-  // Whatever builds machines compiles for its own node, as after a build elsewhere.
+  // The image build then recompiles the code caches for its own Node.js.
   expect(execFileSync('cat', [`${dist}/coxswain/etcd.cache`, `${dist}/coxswain/node-version`]).toString()).toBe(
     'none\n',
   );
 });
 
-test('a package without its programs says so', () => {
+test('a package without its bundles reports the missing file', () => {
   rmSync(path.join(folder, 'dist/programs.br'));
   expect(() => run('command.cjs', { stdio: 'pipe' })).toThrow('programs.br is missing: install the package again');
 });

@@ -20,11 +20,11 @@ export function builtInTest(layout: string): (image: LayoutImage) => boolean {
 
 export interface NodeImageOptions {
   readonly layout: string;
-  /** The cluster asks no registry. */
+  /** Whether the cluster contacts no registry. */
   readonly offline: boolean;
-  /** Where the kubelet asks for the host's logins, and the key that it sends. */
+  /** The endpoint from which the kubelet gets the host's registry credentials, and the key that it sends. */
   readonly credentials?: { readonly url: string; readonly key: string } | undefined;
-  /** The file's present text. A node keeps the images of the release that created it. */
+  /** The file's current content. A node keeps the images of the release that created it. */
   readonly previous?: string | undefined;
 }
 

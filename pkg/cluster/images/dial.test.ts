@@ -11,7 +11,7 @@ afterEach(() => {
   for (const server of servers.splice(0)) server.close();
 });
 
-/** Starts a server that answers each chunk with the next reply, and closes after the last. */
+/** Starts a server that responds to each chunk with the next reply, and closes after the last. */
 async function scripted(
   ...replies: readonly (string | readonly number[])[]
 ): Promise<{ port: number; heard: Buffer[] }> {
@@ -47,7 +47,7 @@ test('a port of the loopback is reached only when the user configured it', async
   socket.destroy();
 });
 
-test('an HTTP proxy gets the login, and its refusal is reported', async () => {
+test('an HTTP proxy gets the credentials, and a rejection is reported', async () => {
   const willing = await scripted('HTTP/1.1 200 OK\r\n\r\nhello');
   expect(await text((await open('https://r.test', `http://u:p%40@127.0.0.1:${willing.port}`)).socket)).toBe('hello');
   expect(String(willing.heard[0])).toMatch(new RegExp(`^CONNECT r.test:443 [^]+Basic ${btoa('u:p@')}`));
@@ -55,7 +55,7 @@ test('an HTTP proxy gets the login, and its refusal is reported', async () => {
   await expect(open('https://r.test', `127.0.0.1:${port}`)).rejects.toThrow('answered 403 Blocked for r.test:443');
 });
 
-test('a SOCKS5 proxy gets the login and the name', async () => {
+test('a SOCKS5 proxy gets the credentials and the host name', async () => {
   const { port, heard } = await scripted([5, 2], [1, 0], [5, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...Buffer.from('hello')]);
   expect(await text((await open('https://r.test', `socks5://u:p@127.0.0.1:${port}`)).socket)).toBe('hello');
   expect(heard.map((chunk) => chunk.toString('latin1'))).toEqual([

@@ -7,7 +7,7 @@ import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
 import type { Environment } from './host-user.ts';
 
-/** The host's loopback, and the addresses at which clouds hand out the host's credentials. */
+/** The host's loopback addresses, and the cloud metadata services that hand out the host's credentials. */
 const hostOnly = new BlockList();
 hostOnly.addSubnet('127.0.0.0', 8);
 hostOnly.addSubnet('0.0.0.0', 8);
@@ -18,7 +18,7 @@ hostOnly.addSubnet('::', 127, 'ipv6');
 hostOnly.addSubnet('fe80::', 10, 'ipv6');
 hostOnly.addAddress('fd00:ec2::254', 'ipv6');
 
-/** Whether a name or an address is one that only the host's own programs may reach. It looks no name up. */
+/** Whether only the host's own processes may reach a name or an address. Names are not resolved. */
 export function isHostOnly(hostname: string): boolean {
   const family = isIP(hostname);
   if (family === 0) return isLoopback(hostname) || hostname === 'metadata.google.internal';
@@ -49,9 +49,9 @@ const guardedLookup: LookupFunction = (hostname, options, callback) => {
 };
 
 export interface DialOptions {
-  /** Has the proxy variables. */
+  /** The environment with the proxy variables. */
   readonly env: Environment;
-  /** Ends the attempt, but not a connection that was made. */
+  /** Aborts the attempt, but not an established connection. */
   readonly signal: AbortSignal;
   /** The user configured this target, so it may be on the host's loopback. */
   readonly isTrusted: boolean;
@@ -106,7 +106,7 @@ async function tunnelByHttp(socket: Socket, proxy: URL, target: URL, signal: Abo
     Buffer,
   ];
   if (statusCode !== 200)
-    throw new DialError('proxy', `the proxy ${proxy.host} answered ${statusCode} ${statusMessage} for ${authority}`);
+    throw new DialError('proxy', `the proxy ${proxy.host} responded with ${statusCode} ${statusMessage} for ${authority}`);
   if (head.length > 0) socket.unshift(head);
 }
 
@@ -134,8 +134,8 @@ async function tunnelBySocks(socket: Socket, proxy: URL, target: URL, signal: Ab
 }
 
 /**
- * Opens a TCP connection to a URL's host, as the host's own programs would: by its resolver, and through its proxy. For
- * an http: target, `via` names an HTTP proxy that the connection ends at, and that expects absolute URLs.
+ * Opens a TCP connection to a URL's host through the host's resolver and proxy. For an http: target, `via` names an
+ * HTTP proxy at which the connection ends, and which expects absolute URLs.
  */
 export async function dial(
   target: URL,
@@ -158,7 +158,7 @@ export async function dial(
   }
 }
 
-/** Passes bytes both ways. When one side closes, the other closes after it has sent what it still holds. */
+/** Copies data in both directions. When one side closes, the other is closed after its buffered data is sent. */
 export function splice(first: Duplex, second: Duplex): void {
   for (const [from, to] of [
     [first, second],

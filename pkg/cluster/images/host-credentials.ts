@@ -107,8 +107,8 @@ export async function hostCredentials(
 }
 
 /**
- * Returns all of the user's logins as the text of a config.json without helpers, which a kubelet reads from
- * /var/lib/kubelet/config.json. This is for nodes that cannot ask the host at each pull.
+ * Returns all of the user's credentials as a config.json without helpers, which a kubelet reads from
+ * /var/lib/kubelet/config.json. This is for nodes that cannot query the host on each pull.
  */
 export async function hostDockerConfig(user: HostUser): Promise<string> {
   const servers = (await readConfigs(user)).flatMap((config) =>

@@ -47,7 +47,7 @@ export function invokingUser(env: Environment, isRoot = isHostRoot(), passwdFile
   return {
     home,
     ids: { uid, gid },
-    // sudo removes what helpers need to find themselves and the user's keyring.
+    // sudo removes the variables that credential helpers need to find their executables and the user's keyring.
     env: {
       XDG_RUNTIME_DIR: runtime,
       DBUS_SESSION_BUS_ADDRESS: `unix:path=${runtime}/bus`,

@@ -2,12 +2,12 @@ import { ClusterError } from '../cluster-error.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
 
 export interface HostsOptions {
-  /** The cluster's own registry, which is asked before all others. */
+  /** The cluster's own registry, which is tried first. */
   readonly own: string;
   /** Sent to `own`, and to mirrors whose URL begins with it. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly mirrors: readonly RegistryMirror[];
-  /** The registry that an image names is never asked. */
+  /** If true, the registry that an image names is never contacted. */
   readonly offline: boolean;
 }
 
@@ -23,8 +23,8 @@ export function mirrorApi({ registry, url }: RegistryMirror): URL {
   if (api.username !== '' || api.search !== '')
     throw new ClusterError(
       'boot-failed',
-      `the URL of the mirror of ${registry} has a login or a query`,
-      'leave them out; a mirror receives the credentials of the registry that it mirrors',
+      `the URL of the mirror for ${registry} contains credentials or a query`,
+      'remove them; a mirror receives the credentials of the registry that it mirrors',
     );
   const base = api.pathname.replace(/\/+$/, '');
   api.pathname = /\/v2(\/|$)/.test(base) ? base : `${base}/v2`;
@@ -32,7 +32,7 @@ export function mirrorApi({ registry, url }: RegistryMirror): URL {
 }
 
 /**
- * Returns containerd's registry configuration, by path below /etc/containerd/certs.d. containerd asks the hosts in
+ * Returns containerd's registry configuration, by path below /etc/containerd/certs.d. containerd tries the hosts in
  * order, and then `server`, which defaults to the registry that the image names.
  */
 export function hostsFiles({ own, headers = {}, mirrors, offline }: HostsOptions): Readonly<Record<string, string>> {

@@ -19,7 +19,7 @@ interface Entry {
   readonly origin: ImageOrigin;
 }
 
-/** An event holds 1,024 characters. */
+/** Keeps the message within the 1,024 characters of an event. */
 const namesMax = 20;
 const indexDepthMax = 8;
 
@@ -97,7 +97,9 @@ export class ImageCatalog {
     return undefined;
   }
 
-  /** Says that an image is absent, and names the other tags of its repository, or else the other repositories. */
+  /**
+   * Returns the message for a missing image. It lists the other tags of its repository, or else the other repositories.
+   */
   describeAbsent({ registry = 'docker.io', repository, reference }: Wanted): string {
     const short = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
     const name = short(`${registry}/${repository}`);

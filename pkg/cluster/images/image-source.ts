@@ -42,7 +42,7 @@ async function readArchive(archive: Readable, blobs: string): Promise<SourceFile
   return (name) => files.get(memberName(name)) ?? files.get(links.get(memberName(name)) ?? '');
 }
 
-/** Runs a program and gives its output to `read`. Throws with the program's last line when it fails. */
+/** Runs a command and passes its output to `read`. Throws with the last line of its error output if it fails. */
 export async function readOutput<Result>(
   [program = '', ...args]: readonly string[],
   env: Environment,
@@ -61,7 +61,7 @@ export async function readOutput<Result>(
   return result.value;
 }
 
-/** Returns the compression of a file, by its first bytes. The name is also that of its program. */
+/** Detects a file's compression from its first bytes. The result is also the name of the decompressor. */
 export async function compressionOf(file: string): Promise<'gzip' | 'zstd' | 'xz' | 'bzip2' | undefined> {
   const handle = await open(file);
   const { buffer } = await handle.read(Buffer.alloc(4), 0, 4, 0).finally(() => handle.close());

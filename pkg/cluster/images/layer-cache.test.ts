@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Returns what a node gets when it asks for a blob of REGISTRY/REPOSITORY. */
+/** Returns the cache's response when a node requests a blob of REGISTRY/REPOSITORY. */
 async function ask(node: string, name: string, { digest, mediaType }: SampleBlob): Promise<Buffer | undefined> {
   const [registry = '', repository = ''] = name.split('/');
   const kind = mediaType?.includes('manifest') === true ? 'manifests' : 'blobs';

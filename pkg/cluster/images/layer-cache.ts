@@ -10,7 +10,7 @@ import type { Content, Wanted } from './registry-api.ts';
 
 type Blob = Wanted & { readonly registry: string };
 
-/** A download that a node's containerd has begun. */
+/** A download that a node's containerd has started. */
 interface Download {
   /** The node's content store. */
   readonly store: string;
@@ -127,7 +127,7 @@ export class LayerCache {
     if (isRequested) {
       const file = await open(onNode, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
       const copy = await writeBlob(this.#blobs(blob), file.createReadStream({ highWaterMark: 1024 * 1024 }), digest);
-      if (copy.digest !== digest) throw new Error("the node's copy has another digest");
+      if (copy.digest !== digest) throw new Error("the node's copy has a different digest");
     }
     await mkdir(path.dirname(this.#file(blob)), { recursive: true });
     await link(content, this.#file(blob)).catch((err: unknown) => {
@@ -136,14 +136,16 @@ export class LayerCache {
     if (blob.kind === 'manifests') await this.#adoptChildren(blob, store);
   }
 
-  /** containerd does not ask for a layer that it has from another image, but the next cluster may pull only this one. */
+  /**
+   * containerd does not request a layer that it has from another image, but the next cluster may pull only this image.
+   */
   async #adoptChildren(blob: Blob, store: string): Promise<void> {
     if ((await stat(this.#file(blob))).size > manifestBytesMax) return;
     const manifest = parseOciManifest(await readFile(this.#file(blob), 'utf8'));
     if (manifest === undefined || manifest.manifests !== undefined) return;
     for (const { digest, urls } of childrenOf(manifest)) {
       const child = { ...blob, kind: 'blobs', reference: digest } as const;
-      // A registry does not check that whoever pushes a manifest has the layers that it lists by URL.
+      // A registry does not verify that the client that pushes a manifest has the layers that it lists by URL.
       if (urls === undefined && !existsSync(this.#file(child))) this.#watch(child, store, false);
     }
   }

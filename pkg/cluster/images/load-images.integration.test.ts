@@ -35,7 +35,7 @@ function served(name: string): OciManifest | undefined {
   return read(tag);
 }
 
-/** A node whose crictl pulls from the layout, or only says so. */
+/** A fake node whose crictl pulls from the layout, or only pretends to. */
 function nodeOf(name: string, { pulls = true, isUp = true } = {}): LoadOptions['nodes'][number] {
   const ids = new Map<string, string | undefined>();
   const exec = ([, verb, image = '']: readonly string[]): Promise<{ code: number; stdout: string; stderr: string }> => {
@@ -109,7 +109,7 @@ test('a configuration without rootfs gets one', async () => {
   expect(readFileSync(stored, 'utf8')).toContain(`"diff_ids":["${digestOf(layer)}"]`);
 });
 
-test('a name is asked of Docker, and then of Podman', async () => {
+test('an image name is looked up in Docker, and then in Podman', async () => {
   const saved = write('saved.tar', dockerSave('', 'localhost/app:latest'));
   write('bin/docker', '#!/bin/sh\necho "No such image: $2" >&2; exit 1\n');
   write(

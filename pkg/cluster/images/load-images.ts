@@ -27,7 +27,7 @@ export interface LoadOptions {
   readonly sources: readonly string[];
   readonly nodes: readonly Node[];
   readonly delivery: ImageDelivery;
-  /** The nodes' architecture as Go spells it. The default is the host's. */
+  /** The nodes' architecture in GOARCH notation. Defaults to the host's. */
   readonly architecture?: string;
   readonly env?: Environment;
   readonly progress?: (detail: string) => void;
@@ -96,7 +96,7 @@ async function deliver(
     const hasId = (id: string): boolean => [...after.values()].includes(id);
     missing = missing.filter(({ name, id }) => (name.includes('@') ? !hasId(id) : after.get(name) !== id));
   }
-  if (missing.length > 0) throw new Error(`it does not have ${missing.map(({ name }) => name).join(', ')}`);
+  if (missing.length > 0) throw new Error(`missing ${missing.map(({ name }) => name).join(', ')}`);
   return new Set(images.filter(({ name, id }) => (before.get(name) ?? id) !== id).map(({ name }) => name));
 }
 

@@ -84,7 +84,7 @@ test('invalid pushes are rejected, and leave nothing behind', async () => {
   expect(readdirSync(path.join(folder, 'uploads'))).toEqual([]);
 });
 
-test('a web page is refused', async () => {
+test('requests from web pages are rejected', async () => {
   const statusWith = (headers: Record<string, string>): Promise<number | undefined> =>
     new Promise((resolve) => {
       get({ host: '127.0.0.1', port, path: '/v2/', headers, agent: false }, (answer) =>

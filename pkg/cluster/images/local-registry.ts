@@ -38,7 +38,7 @@ function sendJson(response: ServerResponse, value: object): void {
   response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(value));
 }
 
-/** Returns the part of a sorted list that the parameters `n` and `last` ask for, and links to the next part. */
+/** Returns the page of a sorted list that the parameters `n` and `last` select, and links to the next page. */
 function pageOf(
   names: readonly string[],
   { response, query }: Pick<Call, 'response' | 'query'>,
@@ -80,7 +80,7 @@ export class LocalRegistry implements Runnable {
     const hostname = URL.canParse(`http://${host}`) ? hostnameOf(new URL(`http://${host}`)) : 'in.valid';
     const isOwnName = isLoopback(hostname) || /^[^.]+$|^[\d.]+$|^host\.(docker|containers)\.internal$/.test(hostname);
     if (origin !== undefined || !isOwnName)
-      throw new RegistryError(403, 'DENIED', 'this registry answers only as localhost, and not to web pages');
+      throw new RegistryError(403, 'DENIED', 'this registry accepts only requests for localhost, and none from web pages');
     if (/^\/v2\/?$/.test(pathname)) return sendJson(response, {});
     if (pathname === '/v2/_catalog')
       return sendJson(response, {
@@ -191,7 +191,7 @@ export class LocalRegistry implements Runnable {
   async #finish(id: string, { hash }: Upload, digest: string): Promise<string> {
     try {
       const actual = `sha256:${hash.digest('hex')}`;
-      if (actual !== digest) throw new RegistryError(400, 'DIGEST_INVALID', `the content has the digest ${actual}`);
+      if (actual !== digest) throw new RegistryError(400, 'DIGEST_INVALID', `digest mismatch: the content has the digest ${actual}`);
       await rename(path.join(this.#uploadsDirectory, id), blobFile(this.#images.blobs, digest));
       return digest;
     } finally {

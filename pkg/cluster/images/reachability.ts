@@ -8,7 +8,7 @@ import { mirrorApi } from './hosts-files.ts';
 const probeMsMax = 15_000;
 /** How long after a probe's start a pull waits for it. */
 const patienceMs = 3_000;
-/** The same after a probe has stayed silent: a network that drops packets must not delay every pull. */
+/** The shorter wait after a probe has timed out, because a network that drops packets must not delay every pull. */
 const patienceAfterSilenceMs = 1_000;
 
 interface Probe {
@@ -29,7 +29,7 @@ export class Reachability {
     this.#ca = ca;
   }
 
-  /** Call it once while the cluster starts, so that the first pull does not wait for the answer. */
+  /** Call this once while the cluster starts, so that the first pull does not wait for the result. */
   async check(registry: string): Promise<boolean> {
     const { startedMs, result } = this.#running.get(registry) ?? this.#start(registry);
     const waitMs = startedMs + (this.#silent.has(registry) ? patienceAfterSilenceMs : patienceMs) - performance.now();
@@ -63,7 +63,7 @@ export class Reachability {
     const signal = AbortSignal.timeout(probeMsMax);
     const { socket } = await dial(target, { env: this.#env, signal, isTrusted, ca: this.#ca });
     try {
-      // Firewalls accept connections and then drop them. An untrusted certificate is for the pull to report.
+      // Some firewalls accept connections and then drop them. An untrusted certificate is left for the pull to report.
       if (target.protocol === 'https:') (await secure(socket, target, signal, { rejectUnauthorized: false })).destroy();
     } finally {
       socket.destroy();

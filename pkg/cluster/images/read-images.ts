@@ -40,7 +40,7 @@ export interface ReadOptions {
   /** Receives the blobs. */
   readonly blobs: string;
   readonly env: Environment;
-  /** As Go spells it: amd64 or arm64. */
+  /** In GOARCH notation: amd64 or arm64. */
   readonly architecture: string;
 }
 
@@ -53,7 +53,7 @@ class SourceReader {
   readonly #source: string;
   readonly #files: SourceFiles;
   readonly #options: ReadOptions;
-  /** By file: images of one source share most of their layers. */
+  /** Keyed by file, because the images of one source share most of their layers. */
   readonly #stored = new Map<string, Descriptor>();
   constructor(source: string, files: SourceFiles, options: ReadOptions) {
     this.#source = source;
@@ -90,7 +90,7 @@ class SourceReader {
   }
 
   async #text(file: string): Promise<string> {
-    if ((await stat(file)).size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest above 4 MiB`);
+    if ((await stat(file)).size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
     return readFile(file, 'utf8');
   }
 
@@ -121,7 +121,7 @@ class SourceReader {
   /** Returns the verified copy of a blob of a layout. */
   async #blob({ digest }: Descriptor): Promise<string> {
     const stored = await this.#store(this.#member(`blobs/${digest.replace(':', '/')}`));
-    if (stored.digest !== digest) throw sourceError(`${this.#source} is corrupt: ${digest} has other content`);
+    if (stored.digest !== digest) throw sourceError(`${this.#source} is corrupt: the content of ${digest} does not match its digest`);
     return blobFile(this.#options.blobs, digest);
   }
 

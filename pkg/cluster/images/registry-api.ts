@@ -38,12 +38,12 @@ export function isRepositoryName(name: string): boolean {
   return name.length <= 255 && name.split('/').every((part) => /^[a-z0-9]+(?:(?:\.|__?|-+)[a-z0-9]+)*$/.test(part));
 }
 
-/** Returns text that can stand in a status line, which is all that the answer to HEAD or CONNECT can say. */
+/** Makes a message safe for a status line, the only text that a response to HEAD or CONNECT can carry. */
 export function statusText(message: string): string {
   return message.replace(/[^ -~]+/g, ' ').slice(0, 900);
 }
 
-/** Returns a listener that answers with the error when `handle` throws. */
+/** Returns a request listener that sends an error response if `handle` throws. */
 export function registryListener(
   handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>,
 ): RequestListener {
@@ -63,7 +63,7 @@ export function registryListener(
   };
 }
 
-/** Answers GET or HEAD with a file. A client that resumes a download asks for a range. */
+/** Responds to GET or HEAD with a file. Supports the range requests of resumed downloads. */
 export async function sendContent(request: IncomingMessage, response: ServerResponse, content: Content): Promise<void> {
   const file = await open(content.file);
   try {

@@ -16,7 +16,7 @@ export interface RootfsBuild {
   readonly progress: (detail: string) => void;
 }
 
-/** What Debian's installer and the packages' scripts would write. Those scripts need root, so they do not run. */
+/** Files that Debian's installer and maintainer scripts would write. Those scripts need root, so they are not run. */
 const files: Readonly<Record<string, string>> = {
   'etc/passwd': 'root:x:0:0:root:/var/lib/root:/bin/bash\nnobody:x:65534:65534:nobody:/:/usr/sbin/nologin\n',
   'etc/group': 'root:x:0:\ntty:x:5:\nnogroup:x:65534:\n',
@@ -46,7 +46,7 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
     throw new ClusterError(
       'missing-program',
       `unpacking Debian packages for the nodes needs ${missing.join(' and ')}`,
-      `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} beside coxswain`,
+      `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} next to coxswain`,
     );
   const debs = path.join(build.cache, 'debs', group);
   const wanted = { suite: groupSuites[group], pinned: pinnedPackages(build.deployDirectory, group) };

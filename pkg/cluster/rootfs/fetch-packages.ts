@@ -13,9 +13,9 @@ import { hostArchitecture, packageName, parseIndex, type DebianFile } from './pa
 /** Base URLs of Debian archives. */
 export interface PackageSources {
   readonly mirror: string;
-  /** Has the releases that mirrors have dropped. */
+  /** Holds the releases that mirrors have dropped. */
   readonly archive: string;
-  /** Is trusted to name the successor of a pinned file that no longer exists, so it is an HTTPS URL. */
+  /** Trusted to name the successor of a pinned file that no longer exists, so it must be an HTTPS URL. */
   readonly index: string;
   /** For proxy variables. */
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -84,7 +84,7 @@ export async function currentPackages(
   }
 }
 
-/** The name and size of each package in a directory, after the checksums that they were fetched for. */
+/** Returns the text of `.complete`: the pinned checksums, and the name and size of each package in the directory. */
 async function inventory(directory: string, pinned: readonly DebianFile[]): Promise<string> {
   const names = (await readdir(directory)).filter((name) => name.endsWith('.deb')).sort();
   const rows = await Promise.all(names.map(async (name) => `${name} ${(await stat(path.join(directory, name))).size}`));
@@ -116,7 +116,7 @@ export async function fetchPackages(
       wanted = packages?.get(packageName(file)) ?? file;
       const base = packages === undefined ? sources.archive : sources.mirror;
       if (!(await download(base, wanted, directory, sources))) {
-        if (packages !== undefined) throw downloadError(`${base}/${wanted.path}`, 'the server answered 404');
+        if (packages !== undefined) throw downloadError(`${base}/${wanted.path}`, 'the server responded with 404');
         isPublished = false;
       }
     }

@@ -27,7 +27,7 @@ async function getOnce(url: URL, env: Environment): Promise<IncomingMessage> {
   const signal = AbortSignal.timeout(timeoutMs);
   const { socket: plain, via } = await dial(url, { env, signal, isTrusted: true, lookup });
   const socket = url.protocol === 'https:' ? await secure(plain, url, signal, {}) : plain;
-  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no answer for ${timeoutMs / 1000} s`)));
+  socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no response for ${timeoutMs / 1000} s`)));
   const headers = { host: url.host, ...(via && proxyLogin(via)) };
   const path = via === undefined ? url.pathname + url.search : url.href;
   return new Promise((resolve, reject) => {
@@ -47,9 +47,9 @@ export async function httpGet(address: string, env: Environment): Promise<Incomi
     response.destroy();
     if (statusCode === 404) return undefined;
     if (statusCode < 300 || statusCode >= 400 || headers.location === undefined)
-      throw new Error(`the server answered ${statusCode}`);
+      throw new Error(`the server responded with ${statusCode}`);
     const next = new URL(headers.location, url);
-    if (url.protocol === 'https:' && next.protocol !== 'https:') throw new Error('it redirects to plain HTTP');
+    if (url.protocol === 'https:' && next.protocol !== 'https:') throw new Error('the server redirects to plain HTTP');
     url = next;
   }
   throw new Error('too many redirects');

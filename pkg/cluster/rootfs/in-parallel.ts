@@ -1,4 +1,6 @@
-/** Calls `work` for each item, `width` at a time. After a failure it starts no more, and waits for those under way. */
+/**
+ * Calls `work` for each item, `width` at a time. After a failure, it starts no more calls and waits for running ones.
+ */
 export async function inParallel<T>(
   items: readonly T[],
   width: number,

@@ -13,7 +13,7 @@ import { installRootfs } from './rootfs.ts';
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
 export interface NodePackage {
   readonly directory: string;
-  /** Of the bundle that its images contain. */
+  /** The release of the bundle in its images. */
   readonly release: string;
   readonly rootfs: string;
 }

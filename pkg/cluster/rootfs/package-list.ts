@@ -57,7 +57,7 @@ export function packageName(file: DebianFile): string {
 }
 
 export interface IndexedPackage extends DebianFile {
-  /** Of alternatives, the first. */
+  /** Only the first of each group of alternatives. */
   readonly depends: readonly string[];
 }
 

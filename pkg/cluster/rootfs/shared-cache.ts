@@ -4,7 +4,7 @@ import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { cacheDirectory } from '../images/host-user.ts';
 
-/** What a build leaves in a cluster's cache. Images that a user loaded or pulled are not shared. */
+/** The build outputs in a cluster's cache. Images that a user loaded or pulled are not shared. */
 const built = /^(rootfs(-\w+)?|debs|layout|containerd|state|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
 
 const sharedImages = (): string => path.join(cacheDirectory(process.env), 'images');
@@ -48,19 +48,19 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
   }
 }
 
-/** Programs are run from the shared cache, so no other user may be able to write to it. */
+/** Executables are run from the shared cache, so other users must not be able to write to it. */
 function isOwn(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
   return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
 }
 
-/** Starts a new cluster's cache with what this user built last. */
+/** Seeds a new cluster's cache with this user's last build. */
 export async function takeSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (!existsSync(cache) && isOwn(path.dirname(shared))) await replaceWithLinks(shared, cache);
 }
 
-/** Offers what a cluster has built to this user's next clusters. */
+/** Stores a cluster's build outputs for this user's later clusters. */
 export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;

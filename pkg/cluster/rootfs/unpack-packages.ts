@@ -17,7 +17,7 @@ export const excludedFiles = [
   ...['lib/*/perl', 'lib/*/gconv', 'bin/containerd-shim', 'bin/containerd-shim-runc-v1'],
 ];
 
-/** Returns where data.tar.xz lies in a .deb, which is an ar archive. */
+/** Returns the position of data.tar.xz in a .deb, which is an ar archive. */
 async function locateData(file: string): Promise<readonly [offset: number, bytes: number]> {
   const handle = await open(file);
   try {
@@ -33,7 +33,7 @@ async function locateData(file: string): Promise<readonly [offset: number, bytes
   }
 }
 
-/** Names what the host lacks to unpack packages. Node.js cannot decompress xz. */
+/** Returns the tools for unpacking packages that the host lacks. Node.js cannot decompress xz. */
 export function missingUnpackTools(): readonly string[] {
   const hasXz = findExecutable('dpkg-deb') !== undefined || findExecutable('xz') !== undefined;
   return [...(findExecutable('tar') === undefined ? ['tar'] : []), ...(hasXz ? [] : ['xz'])];

@@ -11,10 +11,10 @@ import { buildInContainer, buildName } from './container-build.ts';
 let directory = '';
 let engine: Server;
 let docker: Docker;
-/** What the engine was asked for, as "METHOD path". */
+/** The requests that the engine received, as "METHOD path". */
 let asked: string[] = [];
 let bodies: Map<string, Buffer>;
-/** Answers that differ from those of an engine where all goes well. */
+/** Overrides for the engine's default, successful responses. */
 let answers: Readonly<Record<string, (response: ServerResponse) => void>> = {};
 
 const json =
@@ -87,7 +87,7 @@ async function build(): Promise<{ readonly archive: string; readonly said: reado
   return { archive, said };
 }
 
-test('hands on the archive that a container made, and removes the container', async () => {
+test('returns the archive that the container built, and removes the container', async () => {
   const { archive, said } = await build();
   expect(archive).toBe('content of node.tar');
   expect(said).toContain('images: image: pause');
@@ -104,7 +104,7 @@ test('hands on the archive that a container made, and removes the container', as
   expect(copied).toEqual(['dist/coxswain.cjs']);
 });
 
-test('pulls the base image when the engine has none, and says what to do when it cannot', async () => {
+test('pulls a missing base image, and suggests a fix if the pull fails', async () => {
   const missing = { 'GET /images/node:24-trixie-slim/json': json({ message: 'no such image' }, 404) };
   answers = { ...missing, 'POST /images/create': json({ status: 'Download complete' }) };
   await build();
@@ -116,7 +116,7 @@ test('pulls the base image when the engine has none, and says what to do when it
   });
 });
 
-test('says what apt-get said when containers have no network', async () => {
+test('reports the build output when containers have no network', async () => {
   answers = {
     'POST /build': (response) => {
       const rows = [
@@ -133,7 +133,7 @@ test('says what apt-get said when containers have no network', async () => {
   expect(asked).not.toContain('POST /containers/create');
 });
 
-test('a build that fails is told with its own cause and fix, and leaves no container', async () => {
+test('a failed build reports its own cause and fix, and leaves no container', async () => {
   answers = {
     'POST /containers/made/attach': (response) =>
       response.end('  !! packages\r\n\r\nfailed: no mirror answers\r\nfix:    set DEBIAN_MIRROR\r\n'),

@@ -8,37 +8,34 @@ import { create, Parser, type ReadEntry } from 'tar';
 import { ClusterError } from '../../cluster-error.ts';
 import { followEngine, type EngineRow } from './engine-progress.ts';
 
-/** Official, and for both processors. Its Node.js is the one that runs in the nodes. */
+/** An official image for amd64 and arm64. Nodes run its Node.js. */
 export const baseImage = 'node:24-trixie-slim';
-/** The base image with the programs of `builder.dockerfile`. */
+/** The image that `builder.dockerfile` builds. */
 export const builderImage = 'coxswain/node-builder:1.36.0';
 const home = '/opt/coxswain';
 const cache = '/var/lib/coxswain/cache';
 
 type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | 'remove' | 'start' | 'wait'>;
 
-/** What is asked of a Docker Engine's client, whose version may be another library's. */
+/** The subset of dockerode that a build uses. The client may come from another version of the library. */
 export interface BuildEngine extends Pick<Docker, 'buildImage' | 'getImage' | 'modem' | 'pull'> {
   createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
   getContainer(id: string): Pick<Container, 'remove'>;
 }
 
 export interface ContainerBuildParts {
-  /** Names the volume that keeps packages and parts. */
+  /** Identifies the volume that caches packages and layers. */
   readonly cacheDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
 }
 
-/** The name of a checkout's volume, and of the container that builds with it. */
+/** Returns the name of a cache directory's build container and volume. */
 export function buildName(cacheDirectory: string): string {
   return `coxswain-build-${createHash('sha256').update(cacheDirectory).digest('hex').slice(0, 12)}`;
 }
 
-/**
- * Builds the image of a node in a container, by the scripts that build it on Debian, and hands its archive for `docker
- * load` to `use`.
- */
+/** Builds the node image in a container, and passes its archive for `docker load` to `use`. */
 export async function buildInContainer(
   docker: BuildEngine,
   parts: ContainerBuildParts,
@@ -70,15 +67,15 @@ async function pullBase(docker: BuildEngine, progress: (detail: string) => void)
   } catch (cause) {
     throw new ClusterError(
       'missing-program',
-      `Docker cannot pull ${baseImage}, in which the image of a node is built: ${(cause as Error).message}`,
-      `see that "docker pull ${baseImage}" works: it needs a way to Docker Hub, or a mirror or proxy in Docker's settings`,
+      `Docker cannot pull ${baseImage}, which is needed to build the node image: ${(cause as Error).message}`,
+      `check that "docker pull ${baseImage}" works; it needs access to Docker Hub, or a mirror or proxy in Docker's settings`,
       { cause },
     );
   }
 }
 
 async function buildTools(docker: BuildEngine, context: string, progress: (detail: string) => void): Promise<void> {
-  progress('installing packages in a container');
+  progress('building the builder image');
   const said: string[] = [];
   const hear = ({ stream }: EngineRow): void => {
     if (stream !== undefined) said.push(stream);
@@ -93,8 +90,8 @@ async function buildTools(docker: BuildEngine, context: string, progress: (detai
     const last = said.join('').trim().split('\n').slice(-6).join('\n');
     throw new ClusterError(
       'command-failed',
-      `the packages that the build needs could not be installed in a container: ${(cause as Error).message}\n${last}`,
-      'see that containers reach deb.debian.org: "docker run --rm debian:13 apt-get update"',
+      `failed to build the builder image: ${(cause as Error).message}\n${last}`,
+      'check that containers can reach deb.debian.org: "docker run --rm debian:13 apt-get update"',
       { cause },
     );
   }
@@ -105,17 +102,17 @@ async function createBuilder(
   { cacheDirectory, bundle }: ContainerBuildParts,
 ): Promise<BuildContainer> {
   const name = buildName(cacheDirectory);
-  // A build that was interrupted may still run.
+  // An interrupted build may still be running.
   await isThere(docker.getContainer(name).remove({ force: true }));
   return docker.createContainer({
     name,
     Image: builderImage,
     Cmd: ['bash', 'deploy/node/docker/build-in-container.sh', path.basename(bundle)],
-    // As a person would see it: each step when it begins.
+    // With a terminal, the build prints each step when it starts.
     Tty: true,
     Env: Object.entries(proxies()).map(([key, value]) => `${key}=${value}`),
     HostConfig: {
-      // containerd unpacks images in mounts and namespaces of its own.
+      // containerd needs its own mounts and namespaces to unpack images.
       CapAdd: ['SYS_ADMIN'],
       SecurityOpt: ['apparmor=unconfined'],
       Mounts: [{ Type: 'volume', Source: name, Target: cache }],
@@ -123,7 +120,7 @@ async function createBuilder(
   });
 }
 
-/** As the docker command does with those of its own settings. */
+/** Returns the proxy and mirror variables to pass to the build, as the docker command does. */
 function proxies(): Readonly<Record<string, string>> {
   const names = ['http_proxy', 'https_proxy', 'no_proxy', 'HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'DEBIAN_MIRROR'];
   return Object.fromEntries(names.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : [])));
@@ -143,7 +140,7 @@ async function runToEnd(container: BuildContainer, progress: (detail: string) =>
   let text = '';
   output.on('data', (chunk: Buffer) => {
     text = (text + chunk.toString()).slice(-10_000);
-    // The last line, without the codes that write it over the one before.
+    // Reports the last line, without terminal control codes.
     const line = text.split(/[\r\n]+/).findLast((part) => part.trim() !== '') ?? '';
     progress(
       line
@@ -157,7 +154,7 @@ async function runToEnd(container: BuildContainer, progress: (detail: string) =>
   if (StatusCode !== 0) throw buildFailure(text, StatusCode);
 }
 
-/** `coxswain cluster` says "failed: CAUSE" and "fix: WHAT TO DO". */
+/** Parses the "failed: CAUSE" and "fix: ADVICE" lines that `coxswain cluster` prints. */
 function buildFailure(terminal: string, code: number): ClusterError {
   const output = terminal.replaceAll('\r\n', '\n');
   const own = /failed: ([^]*?)\nfix: +(.*)/.exec(output);
@@ -168,12 +165,12 @@ function buildFailure(terminal: string, code: number): ClusterError {
     .join('\n');
   return new ClusterError(
     'command-failed',
-    `the image of a node could not be built in a container, which ended with code ${code}: ${own?.[1] ?? last}`,
-    own?.[2] ?? 'the message above names the cause',
+    `the node image build exited with code ${code}: ${own?.[1] ?? last}`,
+    own?.[2] ?? 'see the error above',
   );
 }
 
-/** The contents of the one file in a tar archive, as they come. */
+/** Streams the content of the only file in a tar archive. */
 function onlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
   return new Promise((resolve, reject) => {
     let file: Readable | undefined;
@@ -192,7 +189,7 @@ function onlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
   });
 }
 
-/** Removes what builds in containers left of this checkout, and the image that they ran in. */
+/** Removes a cache directory's build container and volume, and the builder image. */
 export async function removeBuilds(
   docker: Pick<Docker, 'getContainer' | 'getImage' | 'getVolume'>,
   cacheDirectory: string,
@@ -203,7 +200,7 @@ export async function removeBuilds(
   await isThere(docker.getImage(builderImage).remove());
 }
 
-/** False when the engine knows no such thing. */
+/** Returns false if the engine responds with 404. */
 async function isThere(answer: Promise<unknown>): Promise<boolean> {
   try {
     await answer;

@@ -5,7 +5,7 @@ import { ClusterError } from '../../cluster-error.ts';
 import { apiPort } from '../../topology.ts';
 import { pushPort } from './node-files.ts';
 
-/** A node's boot mounts over these paths, or needs what its image has there. */
+/** A node mounts over these paths when it boots, or needs its image's files there. */
 const reservedPaths =
   /^\/((run|var\/run|proc|sys|usr\/lib\/coxswain|var\/lib\/containerd)(\/.*)?|usr|etc|var|var\/lib|)$/;
 
@@ -21,7 +21,7 @@ export function checkSettings(settings: ClusterSettings, created: ClusterSetting
     throw new ClusterError(
       'boot-failed',
       'the mounts and the registry port of Docker nodes are fixed when the cluster is created',
-      'leave out --mount and --registry, or delete the cluster and create it again',
+      'omit --mount and --registry, or delete the cluster and create it again',
     );
   if (network.offline && network.mirrors.length > 0)
     throw new ClusterError('boot-failed', 'offline nodes cannot reach a mirror', 'leave out --mirror or --offline');
@@ -32,7 +32,7 @@ export function checkSettings(settings: ClusterSettings, created: ClusterSetting
       throw new ClusterError(
         'boot-failed',
         `cannot mount at ${nodePath}: a node needs that path`,
-        'choose another one',
+        'choose another path',
       );
   }
 }

@@ -31,7 +31,7 @@ afterAll(async () => {
   await rm(directory ?? '', { recursive: true });
 });
 
-test('machines keep the port that they were made with', async () => {
+test('nodes keep the API port that they were created with', async () => {
   const driver = new DockerDriver({ stateDirectory: '/state', deployDirectory: '', bundle: '', hostPort: 6443 });
   const labels = { 'io.coxswain.machine': 'm-k8s', 'io.coxswain.ip': '172.18.0.10' };
   containers = [{ Id: 'a', State: 'running', Labels: { ...labels, 'io.coxswain.port': '7443' } }];
@@ -42,7 +42,7 @@ test('machines keep the port that they were made with', async () => {
   expect(driver.apiServer).toBe('https://127.0.0.1:6443');
 });
 
-test('a cluster keeps its number of workers until another one is asked for', async () => {
+test('a cluster keeps its number of workers until another number is requested', async () => {
   const options = { stateDirectory: '/state', deployDirectory: '', bundle: '', hostPort: 6443 };
   const names = (driver: DockerDriver): readonly string[] => driver.wanted.map(({ name }) => name);
   const driver = new DockerDriver(options);

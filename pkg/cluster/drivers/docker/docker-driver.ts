@@ -18,19 +18,19 @@ import { buildPlace, ensureNodeImage, hasNodeImage, type BuildPlace } from './no
 import { PortForwarder } from './port-forwarder.ts';
 
 export interface DockerDriverOptions {
-  /** Names the cluster: its containers bear this path as a label. */
+  /** Identifies the cluster. Its containers have this path as a label. */
   readonly stateDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
-  /** Where 127.0.0.1 listens for the API of a cluster that is made. */
+  /** The port on 127.0.0.1 for the API server of a new cluster. */
   readonly hostPort: number;
-  /** Undefined: those that the cluster was made with, or else the usual three. */
+  /** Defaults to the nodes of the existing cluster, or to three nodes. */
   readonly nodes?: readonly NodeSpec[] | undefined;
-  /** Where the image of a node is built when Docker has none of this build. */
+  /** Where to build the node image if Docker lacks the one for this release. */
   readonly buildIn?: BuildPlace | undefined;
   /** Without them, a cluster keeps those it was created with, and a new cluster gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
-  /** If it is not the default. Packets for this range never leave the nodes' network. */
+  /** Set if it differs from the default. Packets for this range never leave the nodes' network. */
   readonly podNetworkCidr?: string | undefined;
 }
 
@@ -49,16 +49,16 @@ interface ContainerPlan {
 const addressIn = (subnet: string, { ip }: Pick<NodeSpec, 'ip'>): string =>
   [...subnet.split('.').slice(0, 3), ip.split('.')[3]].join('.');
 
-/** Nodes that are containers of Docker or Podman, on a bridge network of their own. */
+/** Runs nodes as Docker or Podman containers on their own bridge network. */
 export class DockerDriver implements NodeDriver {
   readonly name = 'docker';
   readonly #options: DockerDriverOptions;
   #engine: Docker | undefined;
-  /** As the machines were made, which keep it. Known after the first look at them. */
+  /** The API port of the existing containers. Set when they are listed. */
   #port: number | undefined;
-  /** How many were asked for when the last machine was made. */
+  /** The number of workers that was requested when the newest node was created. */
   #workers: number | undefined;
-  /** Of the existing containers. Known after a look at them. */
+  /** The settings of the existing containers. Set when they are listed. */
   #created: ClusterSettings | undefined;
   readonly #forwarder: PortForwarder;
   constructor(options: DockerDriverOptions) {
@@ -74,7 +74,7 @@ export class DockerDriver implements NodeDriver {
     return `https://127.0.0.1:${this.#hostPort}`;
   }
 
-  /** Containers and networks have names of the whole engine. */
+  /** Container and network names must be unique in the engine. */
   get #prefix(): string {
     return this.#hostPort === apiPort ? 'coxswain' : `coxswain-${this.#hostPort}`;
   }
@@ -120,13 +120,13 @@ export class DockerDriver implements NodeDriver {
     return found.sort((a, b) => a.name.localeCompare(b.name));
   }
 
-  /** What `up` makes, as far as it is missing. Known after a look at the machines. */
+  /** The nodes that `up` creates if they are missing. Valid once the containers have been listed. */
   get wanted(): readonly NodeSpec[] {
     return this.#options.nodes ?? (this.#workers === undefined ? defaultNodeSpecs : nodeSpecsOf(1, this.#workers));
   }
 
   async hasImages(): Promise<boolean> {
-    // A build in a container makes them there.
+    // A build in a container builds the images itself.
     return (
       (await hasNodeImage(await this.#docker(), this.#options)) || buildPlace(this.#options.buildIn) === 'container'
     );
@@ -155,7 +155,7 @@ export class DockerDriver implements NodeDriver {
     else await this.#configure(nodes, plan);
     for (const node of nodes)
       if (!this.wanted.some(({ name }) => name === node.name))
-        node.warn('the docker driver cannot remove a worker: create the cluster again with fewer');
+        node.warn('the docker driver cannot remove workers; create the cluster again with fewer');
     progress('booting');
     const isBooting = control?.isUp === false;
     if (isBooting) await this.#forwarder.cleanUp();
@@ -213,8 +213,8 @@ export class DockerDriver implements NodeDriver {
         'boot-failed',
         `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
         /already in use/.test(errorMessage(cause))
-          ? 'another cluster has this API port: choose a different one with --api-port'
-          : '"coxswain doctor" checks the engine',
+          ? 'another cluster uses this API port; choose a different one with --api-port'
+          : 'run "coxswain doctor" to check the container engine',
         { cause },
       );
     }

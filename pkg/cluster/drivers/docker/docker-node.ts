@@ -31,7 +31,7 @@ export class DockerNode implements ClusterNode {
     this.#container = container;
   }
 
-  /** As of the last listing, or of the last command of this object. */
+  /** The state at the last listing or the last power operation. */
   get isUp(): boolean {
     return this.#isUp;
   }
@@ -67,7 +67,7 @@ export class DockerNode implements ClusterNode {
       stdout.end();
       stderr.end();
     };
-    // A command that exits early makes a write fail. Its exit code tells why.
+    // A write fails if the command exits early. Its exit code reports the cause.
     stream.on('end', end).on('close', end).on('error', end);
     return { run, stream, stdout, stderr };
   }
@@ -151,7 +151,7 @@ export class DockerNode implements ClusterNode {
       });
     const deadline = Date.now() + bootMs;
     for (;;) {
-      // The file holds the warnings of the boot. The command fails when the container has exited.
+      // The file contains the boot warnings. The command fails if the container has exited.
       const booted = await this.exec(['cat', '/run/booted']).catch(() => undefined);
       if (booted?.code === 0) {
         this.warn(...booted.stdout.split('\n').filter((line) => line !== ''));
@@ -167,16 +167,16 @@ export class DockerNode implements ClusterNode {
     const message = `cannot start the container of ${this.name}: ${errorMessage(cause)}`;
     return /address already in use|port is already allocated|ports are not available/i.test(message)
       ? new ClusterError('port-taken', message, 'free that port, or create the cluster with another one', { cause })
-      : new ClusterError('boot-failed', message, '"coxswain doctor" checks the engine', { cause });
+      : new ClusterError('boot-failed', message, 'run "coxswain doctor" to check the container engine', { cause });
   }
 
-  /** boot.sh prints "failed: CAUSE" and "fix: WHAT TO DO". */
+  /** Parses the "failed: CAUSE" and "fix: ADVICE" lines that boot.sh prints. */
   async #bootFailure(): Promise<ClusterError> {
     const log = (await this.#container.logs({ stderr: true, stdout: true, tail: 20 })).toString();
     const own = /failed: (.*)\n[^]*?fix: (.*)/.exec(log);
     return new ClusterError(
       'boot-failed',
-      `${this.name} does not boot: ${own?.[1] ?? log.trim()}`,
+      `${this.name} failed to boot: ${own?.[1] ?? log.trim()}`,
       own?.[2] ?? `read the node's log: docker logs ${this.#id}`,
     );
   }

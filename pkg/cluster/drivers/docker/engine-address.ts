@@ -10,7 +10,7 @@ import { ClusterError } from '../../cluster-error.ts';
 export interface EngineAddress {
   /** Such as unix:///var/run/docker.sock. */
   readonly url: string;
-  /** What chose it, such as `the Docker context "colima"`. */
+  /** The source of the address, such as `the Docker context "colima"`. */
   readonly origin: string;
   /** For dockerode. Empty for DOCKER_HOST, which dockerode reads by itself. */
   readonly options: DockerOptions;

@@ -1,17 +1,17 @@
 import type Docker from 'dockerode';
 
-/** A line of what an engine says while it pulls, builds or loads an image. */
+/** A progress message of a pull, build or load. */
 export interface EngineRow {
   readonly error?: string;
-  /** Of a build: what its commands print. */
+  /** Output of a build step. */
   readonly stream?: string;
-  /** Of a pull: a layer, and how far it is. */
+  /** The layer that a pull message refers to. */
   readonly id?: string;
   readonly status?: string;
   readonly progressDetail?: { readonly current?: number; readonly total?: number };
 }
 
-/** Resolves at the end of an engine's work; rejects with what the engine says of an error. */
+/** Resolves when the engine's operation ends, and rejects with the error that the engine reports. */
 export function followEngine(
   { modem }: Pick<Docker, 'modem'>,
   answer: NodeJS.ReadableStream,

@@ -4,13 +4,13 @@ import type { Environment } from '../../images/host-user.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { engineAddresses, type EngineAddress } from './engine-address.ts';
 
-/** What differs between the engines that serve Docker's API. */
+/** The properties in which engines that serve the Docker API differ. */
 export interface EngineFacts {
   readonly product: 'Docker' | 'Podman';
   readonly version: string;
   /** "linux" or "windows": the kind of containers that it runs. */
   readonly osType: string;
-  /** As Go spells it. */
+  /** The architecture in GOARCH notation. */
   readonly architecture: string;
   readonly isRootless: boolean;
   readonly cgroupVersion: string;

@@ -5,11 +5,11 @@ import { isControlPlane } from '../../topology.ts';
 import type { DockerNode } from './docker-node.ts';
 import { listedImages, markLoaded } from './served-images.ts';
 
-/** What the control plane's registry serves. Its blobs are those of that node's containerd. */
+/** The index of the control plane's registry, which serves blobs from that node's containerd. */
 const servedIndex = '/var/lib/coxswain/served/index.json';
 const ctrImages = ['ctr', '--namespace', 'k8s.io', 'images'];
 
-/** Lets the cluster's registry serve the images too: to pods whose pull policy is Always, and to later nodes. */
+/** Adds the images to the cluster's registry, for pods whose pull policy is Always and for nodes that join later. */
 async function serve(control: DockerNode, loaded: readonly LoadedImage[]): Promise<void> {
   const { code, stdout } = await control.exec(['cat', servedIndex]);
   // A node of an earlier release has no such registry.

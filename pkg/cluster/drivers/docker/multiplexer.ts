@@ -3,7 +3,7 @@ import { Duplex } from 'node:stream';
 /** A frame is a type (1 byte), a stream ID (4), a length (4) and a payload. */
 const frame = { open: 0, data: 1, end: 2, reset: 3, credit: 4 } as const;
 const headerBytes = 9;
-/** The most bytes of one stream that the other side has not consumed, apart from one chunk. */
+/** The limit on unconsumed bytes per stream. One chunk may exceed it. */
 const windowBytes = 512 * 1024;
 
 type Send = (type: number, payload?: Buffer) => void;
@@ -23,7 +23,7 @@ class MultiplexedStream extends Duplex {
       this.#owedBytes += payload.length;
       if (this.push(payload)) this._read();
     } else if (type === frame.end) this.push(null);
-    else if (type === frame.reset) this.destroy(new Error('the other side reset the stream'));
+    else if (type === frame.reset) this.destroy(new Error('the peer reset the stream'));
     else if (type === frame.credit) {
       this.#sentBytes -= payload.readUInt32BE();
       const resume = this.#resume;
@@ -88,15 +88,15 @@ export class Multiplexer {
       link.on('end', resolve).on('close', resolve).on('error', resolve);
     }).then(() => {
       link.destroy();
-      for (const stream of this.#streams.values()) stream.destroy(new Error('the link ended'));
+      for (const stream of this.#streams.values()) stream.destroy(new Error('the connection closed'));
     });
   }
 
-  /** Opens a stream. The other side gets `request` with it. */
+  /** Opens a stream, and sends `request` to the peer with it. */
   open(request: string): Duplex {
     const id = (this.#lastId = (this.#lastId + 1) >>> 0);
     const stream = this.#add(id);
-    if (this.#link.destroyed) stream.destroy(new Error('the link ended'));
+    if (this.#link.destroyed) stream.destroy(new Error('the connection closed'));
     else this.#send(id, frame.open, Buffer.from(request));
     return stream;
   }

@@ -1,9 +1,9 @@
 import type { EngineFacts } from './engine.ts';
 
 /**
- * What an engine must allow a node's container: its own mounts, cgroups and iptables. This is less than `--privileged`:
- * nothing that changes the host's clock, modules or limits. It does not confine root in a node, who can create device
- * files for the host's disks.
+ * The permissions that a node's container needs for its own mounts, cgroups and iptables. Unlike `--privileged`, they
+ * do not allow changes to the host's clock, modules or limits. They do not confine root in a node, which can create
+ * device files for the host's disks.
  */
 export const nodeContainer = {
   HostConfig: {

@@ -10,27 +10,27 @@ import { buildInContainer, type BuildEngine } from './container-build.ts';
 import { followEngine } from './engine-progress.ts';
 import { nodeImageScripts, writeNodeArchive } from './node-archive.ts';
 
-/** Where the image of a node is built: by this machine's programs, or in a container. */
+/** Where the node image is built. */
 export type BuildPlace = 'host' | 'container';
 
 export interface NodeImageParts {
-  /** Holds packages and built images between calls. */
+  /** Caches packages and built images between calls. */
   readonly cacheDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
   /** Returns an OCI layout with the cluster's images; called only when the image must be built. */
   readonly layout: () => Promise<string>;
-  /** Default: here, if this is Debian or Ubuntu, and root. */
+  /** Defaults to the host if it is Debian or Ubuntu and this process is root. */
   readonly buildIn?: BuildPlace | undefined;
 }
 
-/** What is asked of a Docker Engine's client, whose version may be another library's. */
+/** The subset of dockerode that this file uses. The client may come from another version of the library. */
 export type ImageEngine = BuildEngine & Pick<Docker, 'loadImage'>;
 
-/** Under this label the image names what it was made of. */
+/** This label holds the hash of the image's inputs. */
 const inputsLabel = 'io.coxswain.inputs';
 
-/** Whether Docker has the image of this very build. */
+/** Whether Docker has the node image for exactly this build. */
 export async function hasNodeImage(
   docker: ImageEngine,
   parts: Pick<NodeImageParts, 'deployDirectory' | 'bundle'>,
@@ -39,8 +39,8 @@ export async function hasNodeImage(
 }
 
 /**
- * Builds the image of a node and gives it to the Docker Engine, unless that has it already. Needs no image registry
- * where the build runs on this machine, and only the official image of Node.js where it runs in a container.
+ * Builds the node image and loads it into Docker, unless Docker has it already. A build on the host needs no registry.
+ * A build in a container needs only the official Node.js image.
  */
 export async function ensureNodeImage(
   docker: ImageEngine,
@@ -49,10 +49,10 @@ export async function ensureNodeImage(
 ): Promise<void> {
   if (await hasNodeImage(docker, parts)) return;
   const load = async (archive: NodeJS.ReadableStream): Promise<void> => {
-    progress('loading it into Docker');
+    progress('loading the node image into Docker');
     const former = await inspectNodeImage(docker);
     await loadArchive(docker, archive);
-    // It has lost its name. Docker keeps it while a machine uses it.
+    // The previous image is now untagged. Docker keeps it as long as a node uses it.
     if (former !== undefined)
       await docker
         .getImage(former.Id)
@@ -63,7 +63,7 @@ export async function ensureNodeImage(
   else await load(createReadStream(await buildNodeArchive(parts, progress)));
 }
 
-/** Returns the path of an archive for `docker load`, made of this machine's own programs. */
+/** Builds the node image on this host, and returns the path of its archive for `docker load`. */
 export async function buildNodeArchive(
   parts: Omit<NodeImageParts, 'buildIn'>,
   progress: (detail: string) => void,
@@ -72,18 +72,18 @@ export async function buildNodeArchive(
   return writeNodeArchive({ ...parts, layout: await parts.layout(), labels }, progress);
 }
 
-/** Throws before anything is built where what is asked for is impossible. */
+/** Chooses where to build. Throws if a build on the host is requested but not possible. */
 export function buildPlace(asked?: BuildPlace): BuildPlace {
   const isPossible = process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/dpkg-deb');
   if (asked !== 'host' || isPossible) return asked ?? (isPossible ? 'host' : 'container');
   throw new ClusterError(
     'not-root',
-    'without a container, the image of a node is built only on Debian or Ubuntu, as root',
-    'leave out BUILD=host (--build=host), or run the command with sudo on such a machine',
+    'building the node image without a container requires root on Debian or Ubuntu',
+    'omit --build=host (BUILD=host), or run the command with sudo on such a host',
   );
 }
 
-/** Gives Docker an archive of images, as `docker load` does. */
+/** Loads an image archive, as `docker load` does. */
 async function loadArchive(docker: ImageEngine, archive: NodeJS.ReadableStream): Promise<void> {
   await followEngine(docker, await docker.loadImage(archive, { quiet: true })).catch((cause: unknown) => {
     const message = `Docker failed to load the node image: ${errorMessage(cause)}`;

@@ -4,7 +4,7 @@ import { packageDirectory } from '../../host/package-directory.ts';
 import { Progress } from '../../progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 
-/** Builds the image of a node from this installation, unless Docker has it. Packages and parts are kept in `.coxswain`. */
+/** Builds this installation's node image unless Docker has it. Packages and layers are cached in `.coxswain`. */
 export async function ensurePackagedNodeImage(docker: ImageEngine, write: (text: string) => void): Promise<void> {
   const root = packageDirectory();
   const stateDirectory = path.resolve('.coxswain');

@@ -83,7 +83,7 @@ export class PortForwarder {
     for (const name of ['ports.json', 'pid', 'log', 'kubeconfig'] as const) rmSync(this.#file(name), { force: true });
   }
 
-  /** The body of the process. `nodes` begins with the control plane. */
+  /** Runs the forwarder. The first of `nodes` is the control plane. */
   async run(
     nodes: readonly DockerNode[],
     apiServer: string,

@@ -11,7 +11,7 @@ afterEach(() => {
   rmSync(root, { recursive: true });
 });
 
-/** What `requireControllers` says; undefined if nothing is missing. */
+/** Returns the error of `requireControllers`, or undefined if nothing is missing. */
 function complaint(): { readonly message: string; readonly fix: string } | undefined {
   try {
     requireControllers(root);
@@ -22,7 +22,7 @@ function complaint(): { readonly message: string; readonly fix: string } | undef
   }
 }
 
-test('a machine with one cgroup2 tree is taken if the tree has the controllers', () => {
+test('a cgroup v2 host is accepted if it has the required controllers', () => {
   const file = path.join(root, 'cgroup.controllers');
   writeFileSync(file, 'cpuset cpu io memory hugetlb pids rdma misc\n');
   expect(complaint()).toBeUndefined();
@@ -34,14 +34,14 @@ test('a machine with one cgroup2 tree is taken if the tree has the controllers',
   });
 });
 
-test('a machine with a hierarchy for each controller is taken if none is missing', () => {
+test('a cgroup v1 host is accepted if no hierarchy is missing', () => {
   for (const name of ['cpu', 'memory', 'unified']) mkdirSync(path.join(root, name));
   expect(complaint()?.message).toContain('no cgroup controller for pids');
   mkdirSync(path.join(root, 'pids'));
   expect(complaint()).toBeUndefined();
 });
 
-test('a machine without cgroups is told how to mount them', () => {
+test('a host without cgroups gets instructions for mounting them', () => {
   expect(complaint()).toEqual({
     message: `no cgroups are mounted at ${root}`,
     fix: `run "mount -t cgroup2 cgroup2 ${root}" as root`,

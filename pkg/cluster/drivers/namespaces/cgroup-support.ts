@@ -4,10 +4,10 @@ import path from 'node:path';
 import { findExecutable } from '../../host/find-executable.ts';
 import { ClusterError } from '../../cluster-error.ts';
 
-/** What pods are limited with. */
+/** The controllers that enforce pod limits. */
 const needed = ['cpu', 'memory', 'pids'];
 
-/** Throws when the machine mounts no cgroups below `root`, or its kernel lacks a controller that pods need. */
+/** Throws if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
 export function requireControllers(root = '/sys/fs/cgroup'): void {
   const unified = path.join(root, 'cgroup.controllers');
   const present = existsSync(unified)
@@ -23,15 +23,15 @@ export function requireControllers(root = '/sys/fs/cgroup'): void {
     );
   throw new ClusterError(
     'boot-failed',
-    `pods cannot be limited: this machine has no cgroup controller for ${missing.join(', ')}`,
-    `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, see that it gets all controllers`,
+    `cannot enforce pod limits: this host has no cgroup controller for ${missing.join(', ')}`,
+    `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, check that it has all controllers`,
   );
 }
 
 const runtimeDirectory = (): string => `/run/user/${process.getuid?.()}`;
 const userManager = (): string => `user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
 
-/** Says why systemd cannot give this user a cgroup with all controllers; undefined when it can. */
+/** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
 export function delegationProblem(root = '/sys/fs/cgroup'): string | undefined {
   if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
   const file = path.join(root, userManager(), 'cgroup.controllers');
@@ -54,7 +54,9 @@ export function delegatedScope(): readonly string[] {
   ];
 }
 
-/** Whether this process may move itself to a delegated cgroup. From a login session's own, only systemd can move it. */
+/**
+ * Whether this process may move itself to a delegated cgroup. Only systemd can move it out of a login session's cgroup.
+ */
 export function isBelowUserManager(): boolean {
   return readFileSync('/proc/self/cgroup', 'utf8').includes(`/${userManager()}/`);
 }

@@ -22,7 +22,7 @@ async function listen(): Promise<Server> {
   return server;
 }
 
-test('a lab that boots again has its page at the same address', async () => {
+test('the dashboard keeps its address when the cluster restarts', async () => {
   expect([page.port, page.address]).toEqual([undefined, undefined]);
   const server = await listen();
   const { address } = page;
@@ -33,7 +33,7 @@ test('a lab that boots again has its page at the same address', async () => {
   expect(page.address).toBe(address);
 });
 
-test('another port if somebody has taken it, and the same token', async () => {
+test('the dashboard moves to another port if its port is taken, and keeps its token', async () => {
   await listen();
   const [first, token] = [page.port, page.address?.split('#')[1]];
   await listen();
@@ -41,7 +41,7 @@ test('another port if somebody has taken it, and the same token', async () => {
   expect(page.address).toContain(token);
 });
 
-test('a file that cannot be read has no address', () => {
+test('there is no address if the state file is unreadable', () => {
   writeFileSync(page.file, '{');
   chmodSync(page.file, 0o600);
   expect(page.address).toBeUndefined();

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo, type Server } from 'node:net';
 
 export interface DashboardState {
   readonly port: number;
-  /** Whoever has it is the cluster's administrator. */
+  /** Grants cluster administrator access. */
   readonly token: string;
 }
 
@@ -18,8 +18,8 @@ function listenAt(port: number): Promise<Server | undefined> {
 }
 
 /**
- * Where a lab's page answers at 127.0.0.1 of this machine, and by which token. Both stay as long as the lab's folder does, so
- * that a browser that has the page open finds it again after "make stop" and "make up".
+ * The dashboard's port on the host's 127.0.0.1, and its token. Both persist in the cluster's directory, so that an open
+ * browser tab reconnects after the cluster restarts.
  */
 export class DashboardPort {
   readonly file: string;
@@ -27,7 +27,7 @@ export class DashboardPort {
     this.file = file;
   }
 
-  /** Undefined for users who may not read it, and for labs that never had a page. */
+  /** Undefined if this user may not read the file, or if the cluster never had a dashboard. */
   get #state(): DashboardState | undefined {
     try {
       return existsSync(this.file) ? (JSON.parse(readFileSync(this.file, 'utf8')) as DashboardState) : undefined;
@@ -45,11 +45,11 @@ export class DashboardPort {
     return state && `http://127.0.0.1:${state.port}/dashboard/#token=${state.token}`;
   }
 
-  /** Listens at the port that it had, or, if that is taken now, at any free one. */
+  /** Listens on the previous port, or on any free port if that is taken. */
   async listen(): Promise<Server> {
     const { port = 0, token = randomBytes(24).toString('base64url') } = this.#state ?? {};
     const server = (await listenAt(port)) ?? (await listenAt(0));
-    if (server === undefined) throw new Error('no port of 127.0.0.1 can be listened on');
+    if (server === undefined) throw new Error('cannot listen on any port of 127.0.0.1');
     const state: DashboardState = { port: (server.address() as AddressInfo).port, token };
     await writeFile(this.file, JSON.stringify(state), { mode: 0o600 });
     return server;

@@ -26,15 +26,15 @@ const dockerd = [
 ];
 
 export interface DockerEngineOptions {
-  /** deploy/ of this project. */
+  /** The installation's deploy directory. */
   readonly deployDirectory: string;
-  /** Keeps the engine's programs and its images. */
+  /** Holds the engine's binaries and images. */
   readonly cache: string;
-  /** Programs that every machine finds on its PATH. */
+  /** The directory of commands on every node's PATH. */
   readonly bin: string;
 }
 
-/** A Docker Engine on each machine, in place of containerd alone. Its images are loaded once, and shared by hard links. */
+/** Provides Docker as the nodes' container runtime. Images are loaded once, and shared through hard links. */
 export class DockerEngine {
   readonly #options: DockerEngineOptions;
   constructor(options: DockerEngineOptions) {
@@ -65,7 +65,7 @@ export class DockerEngine {
     }
   }
 
-  /** Loads all images unless the store has exactly them. Returns the digest that names this set. */
+  /** Loads the layout's images unless the store has exactly those. Returns the hash that identifies them. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
     const stamp = path.join(this.#store, 'digest');
@@ -93,12 +93,12 @@ export class DockerEngine {
 
   async seed(root: string, digest: string): Promise<void> {
     const isNew = await seedImages(path.join(this.#store, 'root'), root, digest);
-    // Each engine has an identity of its own.
+    // Each engine needs its own identity.
     if (isNew) for (const name of ['engine-id', 'key.json']) await rm(path.join(root, name), { force: true });
   }
 }
 
-/** What systemd starts on a machine with Docker. */
+/** The services of a node whose container runtime is Docker. */
 export const dockerServices: readonly NodeService[] = [
   { name: 'docker', command: dockerd },
   {

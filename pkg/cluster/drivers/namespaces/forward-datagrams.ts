@@ -1,20 +1,20 @@
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import type { Target } from './forward.ts';
 
-/** A client that is silent for this long gets a new flow, as connection tracking does with answered UDP. */
+/** A flow expires after this much idle time, like an established UDP entry in conntrack. */
 const idleMs = 120_000;
-/** The flow that began first ends when there are more. */
+/** Beyond this limit, the oldest flow is closed. */
 const flowsMax = 1_000;
 
-/** What one client sends, and the answers to it. */
+/** The datagrams of one client, and the replies to them. */
 export class Flow {
   readonly #ask: () => readonly Target[];
   readonly #answer: (data: Buffer) => void;
-  /** Those that have not refused yet. */
+  /** The targets that have not refused the flow yet. */
   #targets: readonly Target[] = [];
   #socket: Socket | undefined;
   #isConnected = false;
-  /** Sent again to the next machine if this one refuses it. */
+  /** Resent to the next target if the current one refuses it. */
   #last: Buffer | undefined;
   constructor(ask: () => readonly Target[], answer: (data: Buffer) => void) {
     this.#ask = ask;
@@ -28,7 +28,7 @@ export class Flow {
     const socket = createSocket(target.host.includes(':') ? 'udp6' : 'udp4');
     this.#socket = socket;
     socket.on('message', this.#answer);
-    // The machine is off, nothing listens there, or there is no route.
+    // The node is off, its port is closed, or there is no route.
     socket.on('error', () => {
       if (this.#socket !== socket) return;
       this.#socket = undefined;
@@ -36,7 +36,7 @@ export class Flow {
       socket.close();
       this.#open();
     });
-    // Not as an argument of `connect`, which calls it after a failure too.
+    // A callback passed to `connect` would also be called after a failure.
     socket.once('connect', () => {
       if (this.#socket !== socket) return;
       this.#isConnected = true;
@@ -45,7 +45,10 @@ export class Flow {
     socket.connect(target.port, target.host);
   }
 
-  /** Datagrams that come before there is a socket are lost but for the last. When all have refused, the next one tries again. */
+  /**
+   * Until the socket is connected, only the last datagram is kept. If all targets have refused, the next one starts
+   * over.
+   */
   send(data: Buffer): void {
     this.#last = data;
     if (this.#isConnected) this.#socket?.send(data);
@@ -62,7 +65,10 @@ export class Flow {
   }
 }
 
-/** Passes datagrams on to the first target that takes them, and answers back. `targets` is asked for each new client, and again when all refused. */
+/**
+ * Forwards datagrams to the first target that accepts them, and relays the replies. `targets` is called for each new
+ * client, and again after all targets have refused.
+ */
 export function passDatagrams(
   front: Socket,
   targets: () => readonly Target[],
@@ -87,7 +93,7 @@ export function passDatagrams(
     row.timer.refresh();
     row.flow.send(data);
   });
-  // An answer to a client that is gone.
+  // Sending a reply fails if the client is gone.
   front.on('error', () => undefined);
   front.on('close', () => {
     for (const key of [...flows.keys()]) end(key);

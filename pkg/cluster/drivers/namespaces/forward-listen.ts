@@ -4,7 +4,7 @@ import { closeSync, existsSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import path from 'node:path';
 
-/** The host's own network namespace, as a process inside the lab inherits it. */
+/** The inherited descriptor of the host's network namespace. */
 export const hostNetworkFd = 4;
 
 interface Opened {
@@ -14,7 +14,7 @@ interface Opened {
 
 export interface PortRequest {
   readonly protocol: 'TCP' | 'UDP';
-  /** The best first; 0 is any free port. */
+  /** Ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
 }
 
@@ -35,8 +35,8 @@ function bind(port: number): Promise<Socket> {
 }
 
 /**
- * Runs in the host's network namespace: opens one port for each text such as "53,8053,0/UDP", the first that is free, and
- * hands the sockets to the parent process.
+ * Runs in the host's network namespace. For each request, such as "53,8053,0/UDP", opens the first free port and passes
+ * its socket to the parent process.
  */
 export async function handOverPorts(requests: readonly string[]): Promise<void> {
   await sendPorts(requests, process);
@@ -44,8 +44,8 @@ export async function handOverPorts(requests: readonly string[]): Promise<void> 
 }
 
 /**
- * Nothing in a user namespace can return to the host's network namespace. So this process stays there, starts the
- * forwarder with `command` and the first `inherited` descriptors from 3 on, and opens ports for it.
+ * A process in a user namespace cannot return to the host's network namespace. This process therefore stays there,
+ * starts the forwarder with `command` and `inherited` descriptors starting at 3, and opens ports on its behalf.
  */
 export function servePorts(inherited: number, [program = '', ...args]: readonly string[]): void {
   const fds = Array.from({ length: inherited }, (_, index) => 3 + index);
@@ -67,7 +67,7 @@ async function sendPorts(requests: readonly string[], to: Partial<Pick<ChildProc
       await new Promise<void>((resolve, reject) => {
         to.send?.(message, socket as Server, {}, (err) => (err === null ? resolve() : reject(err)));
       });
-      // The parent has its own copy; this one would keep the process.
+      // The parent has its own copy, and this one would keep the process alive.
       socket.close();
       break;
     }
@@ -84,10 +84,10 @@ function requestText({ protocol, candidates }: PortRequest): string {
   return `${candidates.join(',')}/${protocol}`;
 }
 
-/** Answers carry no ID, so the parent gets one request at a time. */
+/** Responses carry no ID, so requests are sent one at a time. */
 let lastRequest: Promise<readonly (HostListener | undefined)[]> = Promise.resolve([]);
 
-/** The other side of `servePorts`. */
+/** The client of `servePorts`. */
 function askParent(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
   const opened = requests.map((): HostListener | undefined => undefined);
   return new Promise((resolve) => {
@@ -106,12 +106,12 @@ function askParent(requests: readonly PortRequest[]): Promise<readonly (HostList
 }
 
 /**
- * Opens ports on the host's 127.0.0.1 from inside the lab, by a short-lived process. Returns undefined where none of the
- * candidates is free.
+ * Opens ports on the host's 127.0.0.1 from inside the sandbox, through a short-lived process. The result is undefined
+ * for a request whose candidates are all taken.
  */
 export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
   if (process.send !== undefined) return (lastRequest = lastRequest.then(() => askParent(requests)));
-  // The build leaves a file that does nothing else: the bundle of all programs takes five times as long to start.
+  // This dedicated bundle starts five times as fast as the combined one.
   const small = path.join(__dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'cluster', 'listen'];
   const inherited = Array.from({ length: hostNetworkFd - 3 }, () => 'ignore' as const);
@@ -133,7 +133,7 @@ export function openHostPorts(requests: readonly PortRequest[]): Promise<readonl
         return;
       }
       for (const listener of opened) listener?.server.close();
-      reject(new Error(`no ports could be opened on the host: the process ended with code ${code}`));
+      reject(new Error(`failed to open ports on the host: the helper process exited with code ${code}`));
     });
   });
 }

@@ -1,4 +1,4 @@
-/** What the forwarder reads of a Service. */
+/** The fields of a Service that the forwarder reads. */
 export interface ServiceRow {
   readonly metadata: {
     readonly name?: string | undefined;
@@ -24,30 +24,31 @@ interface PortRow {
   readonly protocol?: string | undefined;
 }
 
-/** A port of a Service that shall answer at 127.0.0.1 of the host. */
+/** A Service port to publish on the host's 127.0.0.1. */
 export interface PlannedPort {
-  /** NAMESPACE/NAME of the Service and the port there. */
+  /** The Service, as NAMESPACE/NAME. */
   readonly service: string;
   readonly servicePort: number;
   readonly protocol: 'TCP' | 'UDP';
   readonly kind: 'NodePort' | 'LoadBalancer';
-  /** Ports of the host, the best first. 0 is any free one. */
+  /** Host ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
-  /** Where connections and datagrams go: the first that accepts. */
+  /** Traffic goes to the first target that accepts it. */
   readonly targets: readonly { readonly host: string; readonly port: number }[];
 }
 
 export const idOf = ({ service, servicePort, protocol, kind }: PlannedPort): string =>
   `${kind} ${service} ${servicePort}/${protocol}`;
 
-/** The Service of the cluster's ingress: pages at http://NAME.localhost come from it. */
+/** The ingress controller's Service, which serves http://NAME.localhost. */
 const ingressName = 'ingress';
-/** Added to a port that is taken: 80 becomes 8080, 443 becomes 8443. */
+/** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
 const insteadOffset = 8000;
 
 /**
- * Returns the TCP and UDP ports that the Services want on the host. A node port leads to the machines; a load balancer's port to
- * its address, or to the machines while it has none. The ingress chooses first, then the oldest Service.
+ * Returns the TCP and UDP ports to publish on the host. A node port is forwarded to the nodes. A load balancer's port
+ * is forwarded to its address, or to the nodes until it has one. The ingress controller has priority, followed by the
+ * oldest Service.
  */
 export function planPorts(services: readonly ServiceRow[], nodes: readonly string[]): readonly PlannedPort[] {
   const rank = ({ metadata }: ServiceRow): string =>

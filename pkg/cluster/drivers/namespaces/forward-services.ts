@@ -17,13 +17,13 @@ import type { HostListener, PortRequest } from './forward-listen.ts';
 import { planPorts, idOf, type PlannedPort, type ServiceRow } from './forward-plan.ts';
 
 export interface ServiceForwarderOptions {
-  /** The administrator's kubeconfig on the control-plane machine; it exists once the cluster does. */
+  /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
   readonly kubeconfig: string;
-  /** File with what is open, for `make status`. */
+  /** The file to which the published ports are written, for `coxswain status`. */
   readonly stateFile: string;
   readonly nodes: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
-  /** Passes on what arrives at a port, for a process that cannot reach the targets directly. */
+  /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
   readonly pass?: (server: HostListener['server'], targets: () => PlannedPort['targets']) => void;
 }
 
@@ -34,7 +34,7 @@ interface Open {
 
 const lookAgainMs = 500;
 
-/** Lets node ports and load balancers answer at 127.0.0.1 of the host, as their Services come and go. */
+/** Watches Services, and publishes their node ports and load balancers on the host's 127.0.0.1. */
 export class ServiceForwarder implements Runnable {
   readonly name = 'forward services';
   readonly #options: ServiceForwarderOptions;
@@ -66,7 +66,7 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  /** Returns undefined until kubeadm is done: before that, the API server refuses the administrator. */
+  /** Returns undefined until kubeadm has finished, because the API server rejects the administrator until then. */
   #config(): ClientConfig | undefined {
     if (existsSync(path.join(path.dirname(this.#options.kubeconfig), 'tmp/kubeadm-progress.json'))) return undefined;
     try {
@@ -106,8 +106,8 @@ export class ServiceForwarder implements Runnable {
       else if (server !== undefined) passOn(server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
-      if (open.listener?.port === candidates[0]) this.#deps.logger.info(fields, 'answers at 127.0.0.1 of the host');
-      else this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'the port is taken on the host');
+      if (open.listener?.port === candidates[0]) this.#deps.logger.info(fields, 'published port on the host');
+      else this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'port is already in use on the host');
     }
   }
 

@@ -22,7 +22,7 @@ async function connectToUplink(client: Socket): Promise<Socket> {
     }
 }
 
-/** Passes the nodes' connections to the cluster's registry on to the uplink process, which runs on the host's network. */
+/** Forwards the nodes' registry connections to the uplink process, which runs on the host's network. */
 export const uplinkForwarder: Runnable = {
   name: 'forward to the uplink',
   async run(signal) {

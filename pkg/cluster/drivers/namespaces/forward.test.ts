@@ -11,7 +11,7 @@ const service = (name: string, spec: ServiceRow['spec'], ip?: string): ServiceRo
   ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
 });
 
-test('node ports lead to the machines, load balancers to their address, and the ingress chooses first', () => {
+test('node ports go to the nodes, load balancers go to their address, and the ingress controller has priority', () => {
   const rows = planPorts(
     [
       service('web', { type: 'LoadBalancer', ports: [{ port: 80, nodePort: 30001 }] }, '192.168.1.200'),
@@ -45,7 +45,7 @@ function exchange(port: number, text: string): Promise<string> {
   });
 }
 
-test('a connection goes to the first target that accepts, and each side may end first', async () => {
+test('a connection goes to the first target that accepts it, and either side can close first', async () => {
   const echo = createServer({ allowHalfOpen: true }, (socket) => {
     let text = '';
     socket.on('data', (chunk: Buffer) => (text += chunk.toString()));
@@ -71,7 +71,7 @@ const bound = (socket: Socket): Promise<number> =>
     socket.bind(0, '127.0.0.1', () => resolve(socket.address().port));
   });
 
-test('datagrams go to the first target that takes them, and answers to the client that asked', async () => {
+test('datagrams go to the first target that accepts them, and replies go back to their client', async () => {
   const echo = createSocket('udp4');
   echo.on('message', (data, { port }) => echo.send(`got ${data.toString()}`, port, '127.0.0.1'));
   const unused = createSocket('udp4');

@@ -7,7 +7,7 @@ export interface Target {
   readonly port: number;
 }
 
-/** A machine that is off does not answer at all; the next one may. */
+/** A node that is off does not respond at all, so the next one is tried after this timeout. */
 const connectTimeoutMs = 1_000;
 
 /** Connects to the first target that accepts; rejects when none does. */
@@ -17,7 +17,7 @@ export async function connectFirst(targets: readonly Target[]): Promise<Socket> 
     try {
       return await new Promise<Socket>((resolve, reject) => {
         const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
-        // The last one gets the time that the system gives.
+        // The last target gets the operating system's timeout.
         const timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
         if (index === targets.length - 1) clearTimeout(timer);
         socket.once('error', (err) => {
@@ -35,9 +35,9 @@ export async function connectFirst(targets: readonly Target[]): Promise<Socket> 
   throw cause;
 }
 
-/** Passes a server's connections on. `targets` is asked for each of them. */
+/** Forwards a server's connections. `targets` is called for each connection. */
 export function passOn(server: Server, targets: () => readonly Target[]): void {
-  // Also for a server that another process has made.
+  // Set here because the server may come from another process.
   (server as { allowHalfOpen?: boolean }).allowHalfOpen = true;
   server.on('connection', (client) => {
     client.on('error', () => client.destroy());
@@ -57,10 +57,7 @@ export function passOn(server: Server, targets: () => readonly Target[]): void {
   });
 }
 
-/**
- * Passes TCP connections of a socket that this process inherited (from another network namespace) on to `host:port` of
- * its own.
- */
+/** Forwards TCP connections from an inherited socket in another network namespace to `host:port` in this one. */
 export class SocketForwarder implements Runnable {
   readonly name = 'forward';
   readonly #fd: number;

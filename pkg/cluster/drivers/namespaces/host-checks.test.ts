@@ -22,7 +22,7 @@ test.each([
   ['Ubuntu 24.04', {}, restricted, 'profile coxswain "/usr/bin/node"'],
   ['no user namespaces', {}, { 'user/max_user_namespaces': '0' }, 'max_user_namespaces='],
   ['root without controllers', { isRoot: true, cgroupProblem: { message: 'none', fix: 'mount them' } }, {}, 'mount'],
-])('%s cannot run nodes, and the fix is named', (_, facts, sysctls, fix) => {
+])('%s cannot run nodes, and the check suggests a fix', (_, facts, sysctls, fix) => {
   expect(checks(facts, sysctls)).toEqual([
     expect.objectContaining({ status: 'failed', fix: expect.stringContaining(fix) }),
   ]);

@@ -5,7 +5,7 @@ import { ClusterError } from '../../cluster-error.ts';
 import { requireControllers, delegationProblem } from './cgroup-support.ts';
 import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 
-/** What the checks need to know about the host. */
+/** The properties of the host that the checks use. */
 export interface HostFacts {
   readonly platform: string;
   readonly architecture: string;
@@ -33,7 +33,7 @@ function readIfThere(file: string): string | undefined {
   }
 }
 
-/** Says why slirp4netns could not create its interface; undefined when it can. */
+/** Returns why slirp4netns could not create its interface, or undefined if it can. */
 export function tunProblem(): string | undefined {
   try {
     closeSync(openSync('/dev/net/tun', 'r+'));
@@ -94,7 +94,7 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
   return { name, status: 'failed', detail: `Linux ${version} is older than 5.12`, fix };
 }
 
-/** The programs that Node.js starts inherit its profile. */
+/** Processes that Node.js starts inherit its profile. */
 function appArmorProfile(nodePath: string): string {
   return `abi <abi/4.0>, profile coxswain "${nodePath}" flags=(unconfined) { userns, }`;
 }

@@ -9,11 +9,11 @@ const check = (...nodePaths: readonly string[]): readonly string[] =>
     own,
   ).map(({ nodePath }) => nodePath);
 
-test('a parent is mounted before what lies below it', () => {
+test('a parent directory is mounted before its children', () => {
   expect(check('/src/app/', '/src', '/var/lib/data')).toEqual(['/src', '/src/app', '/var/lib/data']);
 });
 
-test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])('%s would hide what nodes need', (at) => {
+test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])('a mount at %s is rejected because it would hide files that nodes need', (at) => {
   expect(() => check(at)).toThrow('which nodes need');
 });
 

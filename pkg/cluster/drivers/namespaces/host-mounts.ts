@@ -4,7 +4,7 @@ import { replaceFile } from '../../../base/replace-file.ts';
 import type { HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
 
-/** In the lab's directory. deploy/node/inside.sh reads it whenever a node boots. */
+/** Stored in the sandbox's directory, and read whenever a node boots. */
 const mountsFile = 'mounts.json';
 
 /** A mount at or above one of these would hide what the node needs, or have all nodes write to the same files. */

@@ -6,7 +6,7 @@ import { importImages } from './import-images.ts';
 import { seedImages } from './seed-images.ts';
 import { toolboxFor } from './toolbox.ts';
 
-/** Below a containerd root: what it knows of images, written when the first one arrives. */
+/** containerd's metadata database, relative to its root. It is created with the first image. */
 const database = 'io.containerd.metadata.v1.bolt/meta.db';
 
 /**
@@ -19,12 +19,12 @@ export class ImageStore {
     this.#directory = directory;
   }
 
-  /** The containerd root that the others start from. */
+  /** The containerd root from which nodes are seeded. */
   get template(): string {
     return path.join(this.#directory, 'root');
   }
 
-  /** Imports the layout unless the template holds exactly it. Returns the digest that names this set of images. */
+  /** Imports the layout unless the template has exactly its images. Returns the hash that identifies them. */
   async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
     const digest = layoutHash(layout);
     const stamp = path.join(this.#directory, 'digest');
@@ -35,7 +35,7 @@ export class ImageStore {
     const fresh = path.join(this.#directory, 'fresh');
     await toolbox.remove(fresh);
     await importImages(fresh, { layout });
-    // The stamp goes first and comes last: an interruption in between leaves none.
+    // The stamp is removed first and written last, so an interrupted import leaves none.
     await rm(stamp, { force: true });
     await toolbox.remove(this.template);
     await rename(path.join(fresh, 'root'), this.template);
@@ -44,7 +44,7 @@ export class ImageStore {
     return digest;
   }
 
-  /** `template` is asked for only if the machine has no images yet. */
+  /** `template` is called only if the node has no images yet. */
   async seed(
     root: string,
     digest: string,

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads';
 import { freePort } from '../../../base/testing/free-ports.ts';
 import { isListening } from './is-listening.ts';
 
-test('a port whose server ends each connection at once is taken, also for a process that was busy meanwhile', async () => {
+test('a port is in use even if its server resets each connection while the client is busy', async () => {
   const port = await freePort();
   expect(await isListening(port)).toBe(false);
   const seen = new Int32Array(new SharedArrayBuffer(4));
@@ -16,7 +16,7 @@ test('a port whose server ends each connection at once is taken, also for a proc
   );
   await new Promise((resolve) => server.once('message', resolve));
   const answer = isListening(port);
-  // It begins with the next tick, and is made and reset before this thread hears of either.
+  // The connection starts on the next tick, and is accepted and reset before this thread sees either event.
   await new Promise((resolve) => process.nextTick(resolve));
   expect(Atomics.wait(seen, 0, 0, 60_000)).not.toBe('timed-out');
   const isTaken = await answer;

@@ -1,8 +1,8 @@
 import { connect } from 'node:net';
 
 /**
- * Whether something listens at a port of 127.0.0.1. What ends the connection at once listens, too: a forwarder does so while
- * there is no API server behind it.
+ * Whether a port on 127.0.0.1 has a listener. A reset connection counts, because the forwarder resets connections while
+ * the API server is down.
  */
 export function isListening(port: number): Promise<boolean> {
   return new Promise((resolve) => {

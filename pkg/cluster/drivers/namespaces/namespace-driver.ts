@@ -33,33 +33,35 @@ import { savedDirectory } from '../../snapshot/open-cluster.ts';
 import { RestoredImages } from '../../snapshot/restored-images.ts';
 
 export interface NamespaceDriverOptions {
-  /** Where the lab keeps its machines' disks, logs and pids. */
+  /** Holds the nodes' disks, logs and PID files. */
   readonly stateDirectory: string;
-  /** deploy/ of this project. */
+  /** The installation's deploy directory. */
   readonly deployDirectory: string;
-  /** dist/coxswain.cjs. A copy of it is what the machines run. */
+  /** The path of dist/coxswain.cjs. Nodes run a copy of it. */
   readonly bundle: string;
-  /** Where 127.0.0.1 listens for the API when the lab boots; unless said, where it did before, or 6443. */
+  /** The API server's port on 127.0.0.1, applied when the cluster boots. Defaults to the previous port, or 6443. */
   readonly hostPort?: number;
-  /** Which machines a lab has that is made; one that exists keeps its own. Three unless said, or one for a quick cluster. */
+  /** The nodes of a new cluster. Defaults to three, or to one for a quick cluster. */
   readonly nodes?: readonly NodeSpec[] | undefined;
-  /** The container runtime of machines that are made; containerd unless said. */
+  /** The container runtime of a new cluster. Defaults to containerd. */
   readonly runtime?: 'containerd' | 'docker';
-  /** Lets machines and pods use this machine's network, and pull images through it; decided when the lab boots. */
+  /** Enables outbound network access for nodes, pods and image pulls. Applied when the cluster boots. */
   readonly uplink?: boolean;
-  /** Flags of `coxswain single-node`, for a new cluster in one process instead of one that kubeadm makes. */
+  /** Flags for `coxswain single-node`. If set, a new cluster runs one process per node and does not use kubeadm. */
   readonly quick?: readonly string[] | undefined;
   /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
 }
 
-/** In the lab's directory: the flags with which a cluster of release 1.36.0 began. Newer clusters have none. */
+/**
+ * In the sandbox's directory: the flags that a cluster of release 1.36.0 was created with. Newer clusters have none.
+ */
 export const creationFlagsFile = 'begun.json';
 
-/** What people type on a machine of their own, and courses in their notes. */
+/** Commands that users and tutorials expect on a node. */
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];
 
-/** Three nodes on one Linux host, made of namespaces on a bridge. See README.md. */
+/** Runs nodes as Linux namespaces on one host, connected by a bridge in a sandbox. See pkg/cluster/README.md. */
 export class NamespaceDriver implements NodeDriver {
   readonly name = 'namespaces';
   readonly #options: NamespaceDriverOptions;
@@ -96,14 +98,14 @@ export class NamespaceDriver implements NodeDriver {
     return sandboxPid(this.#paths.root);
   }
 
-  /** A lab that is up keeps the port that it was booted with. */
+  /** A running cluster keeps the port that it was started with. */
   get hostPort(): number {
     const file = path.join(this.#paths.root, 'host-port');
     const own = existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined;
     return (this.#labPid === undefined ? (this.#options.hostPort ?? own) : own) ?? apiPort;
   }
 
-  /** A lab keeps the runtime that it was made with. */
+  /** A cluster keeps the runtime that it was created with. */
   get runtime(): 'containerd' | 'docker' {
     const file = path.join(this.#paths.root, 'runtime');
     if (!existsSync(file)) return this.#options.runtime ?? 'containerd';
@@ -126,7 +128,7 @@ export class NamespaceDriver implements NodeDriver {
     return path.join(this.#paths.root, 'machines.json');
   }
 
-  /** A lab keeps the machines that it was made with. */
+  /** A cluster keeps the nodes that it was created with. */
   get #specs(): readonly NodeSpec[] {
     return existsSync(this.#specsFile)
       ? (JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly NodeSpec[])
@@ -137,7 +139,7 @@ export class NamespaceDriver implements NodeDriver {
     return this.#specs.filter(isControlPlane).length > 1 ? sharedAddress : undefined;
   }
 
-  /** Set when the cluster is, or will be, one process: its flags. */
+  /** The flags of `coxswain single-node` if this is, or will be, a quick cluster. */
   get quick(): readonly string[] | undefined {
     return existsSync(this.#specsFile) ? quickFlags(this.#paths.root) : this.#options.quick;
   }
@@ -173,17 +175,17 @@ export class NamespaceDriver implements NodeDriver {
     );
   }
 
-  /** One process a machine, or kubeadm's many: a lab stays what it was made as. */
+  /** A kubeadm cluster cannot be converted to a quick cluster. */
   #refuseOtherKind(): void {
     if (this.#options.quick !== undefined && this.quick === undefined)
       throw new ClusterError(
         'boot-failed',
-        'there is a cluster that is not a quick one',
-        'omit --quick to go on with it; "coxswain delete" deletes it',
+        'the existing cluster is not a quick cluster',
+        'omit --quick to keep using it, or delete it with "coxswain delete"',
       );
   }
 
-  /** Workers come and go; the control plane of a lab stays as it was made. */
+  /** Workers can be added and removed, but the control plane nodes are fixed when the cluster is created. */
   #refuseOtherControlPlane(): void {
     const names = (specs: readonly NodeSpec[]): string => specs.map(({ name }) => name).join(', ');
     const { nodes = this.#specs } = this.#options;
@@ -191,12 +193,12 @@ export class NamespaceDriver implements NodeDriver {
     if (asked !== present)
       throw new ClusterError(
         'boot-failed',
-        `there is a cluster of other machines: ${names(this.#specs)}, not ${names(nodes)}`,
-        `pass --control-planes=${this.#specs.filter(isControlPlane).length}, or omit it and --workers, to go on with that cluster; "coxswain delete" deletes it`,
+        `the existing cluster has the nodes ${names(this.#specs)}, not ${names(nodes)}`,
+        `to keep using it, pass --control-planes=${this.#specs.filter(isControlPlane).length} or omit that flag and --workers; or delete it with "coxswain delete"`,
       );
   }
 
-  /** Those that are there, and those that are asked for: workers join a lab that exists, and leave it only when drained. */
+  /** The existing nodes plus the requested ones. A worker is removed only after it has been drained. */
   get #wantedSpecs(): readonly NodeSpec[] {
     const present = this.#specs;
     const others = (this.#options.nodes ?? []).filter(({ name }) => !present.some((spec) => spec.name === name));
@@ -214,7 +216,7 @@ export class NamespaceDriver implements NodeDriver {
     await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', node.name));
   }
 
-  /** Unpacks the images for the machines' containerd. */
+  /** Unpacks the images for the nodes' containerd. */
   async prepare(images: string, progress: (detail: string) => void): Promise<void> {
     if (this.runtime !== 'containerd') return;
     await this.#images.prepare(images, progress);
@@ -234,7 +236,7 @@ export class NamespaceDriver implements NodeDriver {
     if (runtime === 'docker') await this.#docker.installPrograms(progress);
     const store = runtime === 'docker' ? this.#docker : this.#images;
     const digest = await store.prepare(images, progress);
-    // What machines let their pods see depends on it, so that they boot again, with the disks that they have.
+    // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
     if (this.lacksUplink || hasOtherMounts || this.#needsNewerLab) await this.#powerOff();
     if (this.#labPid === undefined) await this.#bootLab(images, mounts, progress);
@@ -259,7 +261,7 @@ export class NamespaceDriver implements NodeDriver {
     return nodes;
   }
 
-  /** A lab that an earlier release has booted has the host's tools, which may be too old to boot another node. */
+  /** A sandbox that release 1.36.0 started uses the host's tools, which may be too old to boot another node. */
   get #needsNewerLab(): boolean {
     const pid = this.#labPid;
     if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
@@ -271,12 +273,12 @@ export class NamespaceDriver implements NodeDriver {
     if (!isRoot() && this.runtime === 'docker')
       throw new ClusterError(
         'not-root',
-        'nodes with a Docker Engine need root',
+        'the Docker runtime requires root',
         'run the command as root, or use the default runtime, containerd',
       );
   }
 
-  /** Callers that bring their own images have not built it. */
+  /** Callers that supply their own images have not built the root filesystem. */
   async #requireRootfs(progress: (detail: string) => void): Promise<void> {
     if (existsSync(currentRootfs(this.#cache))) return;
     await buildRootfs({ cache: this.#cache, deployDirectory: this.#options.deployDirectory, progress });
@@ -291,7 +293,7 @@ export class NamespaceDriver implements NodeDriver {
     await rm(`${bundle}.new`, { force: true });
     await linkOrCopy(this.#options.bundle, `${bundle}.new`);
     await rename(`${bundle}.new`, bundle);
-    // Beside the bundle lie files that hold one program each; a bundle from elsewhere may come without them.
+    // The per-command bundles are next to the combined one, which may also come without them.
     const [built, programs] = [this.#options.bundle.replace(/\.cjs$/, ''), path.join(this.#paths.bin, 'programs')];
     await rm(`${programs}.new`, { recursive: true, force: true });
     await mkdir(`${programs}.new`);
@@ -314,13 +316,13 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   async #bootLab(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
-    progress('booting the lab');
+    progress('starting the sandbox');
     await mkdir(this.#paths.root, { recursive: true });
     await removeUnusedRootfs(this.#cache);
     try {
       await this.#network.start(images, () => this.#createNamespaces(mounts));
     } catch (err) {
-      // The next call must not take it for one that is whole.
+      // Otherwise the next call would mistake the partly started sandbox for a working one.
       await this.#powerOff();
       throw err;
     }
@@ -337,7 +339,7 @@ export class NamespaceDriver implements NodeDriver {
     await bootSandbox(this.#paths);
   }
 
-  /** The administrator's kubeconfig on the control-plane machine, which a process inside the lab can use. */
+  /** The administrator's kubeconfig on the control plane node, at a path that processes in the sandbox can read. */
   get #adminFile(): string {
     const control = this.#specs.find(isControlPlane);
     const file = path.relative('/etc', this.quick === undefined ? adminFile : externalAdminFile);
@@ -362,14 +364,14 @@ export class NamespaceDriver implements NodeDriver {
     await removeEmpty(stateDirectory);
   }
 
-  /** Ends every process of the lab; disks stay. */
+  /** Kills all processes of the cluster. Disks are kept. */
   async #powerOff(): Promise<void> {
     this.#network.stop();
     await killSandbox(this.#paths.root);
   }
 }
 
-/** Nodes see the scripts at their real path only. */
+/** The scripts are mounted into nodes only at their real path. */
 function realPath(directory: string): string {
   return existsSync(directory) ? realpathSync(directory) : directory;
 }

@@ -22,8 +22,8 @@ const adminKubeconfig = '/etc/kubernetes/admin.conf';
 const namespaces = { mnt: 'mount', net: 'net', pid: 'pid', uts: 'uts', ipc: 'ipc', cgroup: 'cgroup' };
 
 /**
- * Returns the arguments of nsenter for a command in the lab, whose first process is the only one of `pids`, or on a
- * node, whose first process as the lab counts comes second. `join.sh` says why some hosts need it; it takes time.
+ * Returns the nsenter arguments for a command in the sandbox, or on a node. `pids` is the sandbox's PID 1, optionally
+ * followed by the node's in the sandbox's PID namespace. join.sh is slow, so it is used only on hosts that need it.
  */
 export function enter(scripts: string, pids: readonly number[], command: readonly string[]): readonly string[] {
   const user = joinUserNamespaceFlags(pids[0] ?? 0);
@@ -35,7 +35,7 @@ export function enter(scripts: string, pids: readonly number[], command: readonl
   return [...user, ...flags, '--', ...(joins ? [path.join(scripts, 'join.sh')] : []), ...command];
 }
 
-/** Returns the whole command line for `enter`, with an nsenter that the host need not have. */
+/** Returns the full command line for `enter`. It uses the root filesystem's nsenter, because the host may have none. */
 export function enterCommand(paths: SandboxPaths, pids: readonly number[], command: readonly string[]): Command {
   const nsenter = new Toolbox(path.dirname(paths.root)).nsenter(enter(paths.scripts, pids, command));
   if (isRoot() || !sandboxHasCgroups(paths.root) || isBelowUserManager()) return nsenter;
@@ -44,8 +44,8 @@ export function enterCommand(paths: SandboxPaths, pids: readonly number[], comma
 }
 
 /**
- * A node's own environment. Of this process's, whose proxies, credentials and NODE_OPTIONS are its user's, it gets the
- * terminal and what is meant for these programs.
+ * Returns the environment of commands on a node. Only TERM, TZ and COXSWAIN_* are inherited, so the user's proxies,
+ * credentials and NODE_OPTIONS stay on the host.
  */
 function environment(bin: string): Readonly<Record<string, string | undefined>> {
   const given = Object.entries(process.env).map(([name, value]): [string, string | undefined] => [
@@ -62,7 +62,9 @@ function environment(bin: string): Readonly<Record<string, string | undefined>> 
   };
 }
 
-/** One node of the lab: a set of namespaces whose first process's pid, as the lab counts, lies in nodes/NAME/pid. */
+/**
+ * A node that is a set of namespaces in the sandbox. nodes/NAME/pid holds its PID 1, in the sandbox's PID namespace.
+ */
 export class NamespaceNode implements ClusterNode {
   readonly name: string;
   readonly ip: string;
@@ -84,7 +86,7 @@ export class NamespaceNode implements ClusterNode {
     this.#prepareBoot = prepareBoot;
   }
 
-  /** What is asked of this machine from now on waits for its boot, and fails as that does. */
+  /** Makes later commands wait for `boot`, and fail if it fails. */
   waitFor(boot: Promise<void>): void {
     this.#booting = boot;
     boot.catch(() => undefined);
@@ -98,10 +100,10 @@ export class NamespaceNode implements ClusterNode {
     return nodePids(this.#paths.root, this.name);
   }
 
-  /** As above, for what needs the machine to be on. */
+  /** Like `#pids`, but throws if the node is not running. */
   get #livingPids(): readonly [lab: number, node: number] {
     const pids = this.#pids;
-    if (pids === undefined) throw new ClusterError('not-up', `${this.name} is not up`, 'run "coxswain start"');
+    if (pids === undefined) throw new ClusterError('not-up', `${this.name} is not running`, 'run "coxswain start"');
     return pids;
   }
 
@@ -123,7 +125,7 @@ export class NamespaceNode implements ClusterNode {
     return `read /var/log/kubelet.log on ${this.name} ("coxswain shell ${this.name}")`;
   }
 
-  /** Arguments of nsenter, run from outside the lab, for a command on this node. */
+  /** Returns the nsenter arguments that run a command on this node from the host. */
   enter(command: readonly string[]): readonly string[] {
     return enter(this.#paths.scripts, this.#livingPids, command);
   }
@@ -154,14 +156,14 @@ export class NamespaceNode implements ClusterNode {
     return checkResult(command, await this.#run(pids, command, options));
   }
 
-  /** For files below /run, where nobody else makes links. */
+  /** Returns the host's path to a file on the node. Use it only where pods cannot create symbolic links, as in /run. */
   pathFromHere(file: string): string {
     return `/proc/${this.#livingPids.join('/root/proc/')}/root${file}`;
   }
 
   /**
-   * A file as this process sees it, which needs no process there. Undefined when a part of its path is a link: that would
-   * lead to a file of the host.
+   * Returns the host's path to a file on the node, which avoids starting a process there. Returns undefined if the path
+   * contains a symbolic link, which would resolve on the host.
    */
   async #seenFromHere(file: string): Promise<string | undefined> {
     await this.#booting;

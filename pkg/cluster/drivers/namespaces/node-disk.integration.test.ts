@@ -55,7 +55,7 @@ test('a node has Debian 13 and none of the files of the host', async () => {
   expect(await on(one, `touch '${paths.scripts}/new'`)).toContain('Read-only file system');
 });
 
-test('what a node writes to any directory stays on it, also after a power-off', async () => {
+test('files that a node writes anywhere stay on that node, and survive a power-off', async () => {
   const names = ['', '/etc', '/home', '/mnt', '/usr/local', '/var/lib'].map((parent) => `${parent}/disk-test`);
   expect(await on(two, `mkdir ${names.join(' ')}; echo changed >> /etc/passwd`)).toBe('');
   await two.powerOff();

@@ -31,7 +31,7 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
         expect(stderr.toString()).toBe('');
         return stdout.toString();
       };
-      // In place of a machine: a cable with nothing at its other end.
+      // A veth pair stands in for the node.
       inLab('ip link add v-m-k8s up type veth peer name other');
       const isUp = (): boolean => /<[^>]*\bUP\b/.test(inLab('ip link show v-m-k8s'));
       expect(isUp()).toBe(true);

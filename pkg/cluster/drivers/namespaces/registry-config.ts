@@ -9,9 +9,9 @@ import type { NodeImagesOptions } from './registry.ts';
 /** Where nodes reach the cluster's registry, which is also the proxy of their container runtimes. */
 export const registryAddress = { host: '192.168.1.1', port: 5000 } as const;
 export const registryUrl = `http://${registryAddress.host}:${registryAddress.port}`;
-/** In a directory that the cluster's own processes have, and neither its nodes nor their pods. */
+/** In the sandbox's /run, which nodes and pods cannot see. */
 export const uplinkSocket = '/run/uplink.sock';
-/** Tells the layer cache which node asks. */
+/** Identifies the requesting node to the layer cache. */
 export const nodeHeader = 'x-coxswain-node';
 
 /** How a running cluster gets its images. The driver writes it at each boot, and the cluster's processes read it. */
@@ -20,7 +20,7 @@ export interface RegistryConfig {
   /** The OCI layout of the built-in and loaded images. */
   readonly layout: string;
   readonly runtime: 'containerd' | 'docker';
-  /** Nodes prove with it that they are not pods. Offline nodes that an earlier release started may have none. */
+  /** Authenticates nodes, as opposed to pods. Offline nodes that an earlier release started may have none. */
   readonly key?: string | undefined;
 }
 

@@ -15,7 +15,7 @@ import type { NodeService } from './services.ts';
 const proxyFile = 'coxswain/proxy.env';
 /** Go programs trust every file in this directory. */
 const caFile = 'ssl/certs/coxswain-host.pem';
-/** It passes questions on to the host's resolvers (see uplink.sh). */
+/** slirp4netns forwards queries for this address to the host's resolvers (see outbound-access.ts). */
 const uplinkResolver = 'nameserver 10.0.2.3\n';
 const hostsDirectory = 'containerd/certs.d';
 const generated = '# Coxswain writes this file each time the node starts.\n';
@@ -36,8 +36,8 @@ export async function checkNetworkSettings(
   )
     throw new ClusterError(
       'boot-failed',
-      "the Docker runtime takes mirrors only for docker.io, and none on the host's loopback",
-      'leave --mirror out, or create the cluster with the containerd runtime',
+      "the Docker runtime supports mirrors only for docker.io, and not on the host's loopback interface",
+      'omit --mirror, or create the cluster with the containerd runtime',
     );
 }
 

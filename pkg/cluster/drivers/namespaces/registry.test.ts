@@ -10,7 +10,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'registry-'));
 const stop = new AbortController();
 let [port, isReachable, running] = [0, false, Promise.resolve()];
 
-/** The text of each image says which layout it is from. */
+/** The content of each image names its layout. */
 const imageOf = (from: string, name: string): ReturnType<typeof sampleImage> => sampleImage(`${from} ${name}`);
 const hub = (name: string): string => `docker.io/library/${name}`;
 const here = [
@@ -47,7 +47,7 @@ function ask(url: string, key = 'k1', method = 'GET'): Promise<Response> {
   return fetch(`http://127.0.0.1:${port}/v2/${url}`, { method, headers: { 'x-coxswain-machine': key } });
 }
 
-/** Returns which layout answers for a full name, or the status. */
+/** Returns the layout that serves a full image name, or the response's status. */
 async function originOf(name: string, key?: string): Promise<string | number> {
   const [, registry, repository, tag] = /^([^/]+)\/(.+):(.+)$/.exec(name) ?? [];
   const { status, headers } = await ask(`${repository}/manifests/${tag}?ns=${registry}`, key);
@@ -63,7 +63,7 @@ test("nodes get a saved cluster's images unless others were loaded, and pods do 
   expect([(await ask(layer)).status, (await ask(layer, 'guessed')).status]).toEqual([200, 404]);
 });
 
-test('an image answers only under its full name', async () => {
+test('an image is served only under its full name', async () => {
   const names = ['localhost/nginx:1', 'r.test/my_app:1', 'r.test/nginx:1', 'r.test/library/nginx:1', 'r.test/my/app:1'];
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual(['here', 'here', 404, 404, 404]);
   const { digest } = imageOf('here', 'r.test/my_app:1').manifest;
@@ -76,7 +76,7 @@ test('Docker names the registry in the path', async () => {
   expect(headers.get('docker-content-digest')).toBe(imageOf('here', 'localhost/nginx:1').manifest.digest);
 });
 
-test('a built-in image does not answer while its registry is reachable, but loaded images and components do', async () => {
+test('a built-in image is not served while its registry is reachable, but loaded images and components are', async () => {
   isReachable = true;
   const names = ['nginx:1', 'coxswain:1', 'app:2'].map(hub);
   expect(await Promise.all(names.map((name) => originOf(name)))).toEqual([404, 'here', 'here']);

@@ -22,18 +22,18 @@ export interface NodeImagesOptions {
   readonly saved?: string | undefined;
   /** The cluster's local registry. Only nodes get its images. */
   readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
-  /** Built-in images answer only while this says no. Absent: no registry is reachable. */
+  /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
   readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
   /**
-   * Says how to get an image that is absent. Return undefined for a registry that the client asks next: the client would
-   * report this answer instead of that registry's.
+   * Returns advice for a missing image. Return undefined if the client tries the real registry next, because it would
+   * report this response instead of that registry's.
    */
   readonly advice?: ((registry: string) => string | undefined) | undefined;
 }
 
 /**
- * Returns what a request asks for. containerd names the registry in `ns`. Docker cannot, so cri-docker puts it before
- * the repository, with __ for a colon.
+ * Parses a request. containerd names the registry in `ns`. Docker cannot, so cri-docker prefixes the repository with
+ * it, and writes a colon as __.
  */
 function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
   const { pathname, searchParams } = new URL(url, 'http://registry');
@@ -47,7 +47,7 @@ function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
   return isValid ? { registry, repository, kind, reference } : undefined;
 }
 
-/** The images that nodes get without asking a registry: loaded, pushed, saved and built-in ones, by their full names. */
+/** The images that nodes get without an external registry, by full name: loaded, pushed, saved and built-in ones. */
 export class NodeImages {
   readonly #options: NodeImagesOptions;
   readonly #forNodes: ImageCatalog;
@@ -78,7 +78,7 @@ export class NodeImages {
     return isStandIn && (await isReachable?.(wanted.registry ?? 'docker.io')) === true ? undefined : found;
   }
 
-  /** Answers a request, or throws RegistryError. `elsewhere` gets a chance first, and returns whether it answered. */
+  /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */
   async answer(
     request: IncomingMessage,
     response: ServerResponse,
@@ -99,12 +99,12 @@ export class NodeImages {
       : this.#options.advice?.(wanted.registry ?? 'docker.io');
     if (advice === undefined) throw new RegistryError(404, 'MANIFEST_UNKNOWN', 'manifest unknown');
     const absent = (isNode ? this.#forNodes : this.#forOthers).describeAbsent(wanted);
-    // containerd asks with HEAD, and shows the status line of each answer but 404. Docker shows the body of a 404.
+    // containerd sends HEAD, and shows the status line of every response except 404. Docker shows the body of a 404.
     throw new RegistryError(request.method === 'HEAD' ? 403 : 404, 'MANIFEST_UNKNOWN', `${absent}; ${advice}`);
   }
 }
 
-/** A read-only registry for the images of one OCI layout directory. Nodes ask it first, whatever an image's registry. */
+/** A read-only registry for the images of one OCI layout. Nodes try it first for images of any registry. */
 export class LayoutRegistry implements Runnable {
   readonly name = 'registry';
   readonly #images: NodeImages;

@@ -26,7 +26,7 @@ import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry
 import type { NodeService } from './services.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 
-/** What the network needs to know about its cluster. */
+/** The properties of a cluster that its network depends on. */
 export interface NetworkedCluster {
   readonly specs: readonly NodeSpec[];
   readonly sharedAddress: string | undefined;
@@ -39,7 +39,7 @@ export interface NetworkedCluster {
 
 export interface SandboxNetworkOptions {
   readonly paths: SandboxPaths;
-  /** Called whenever the answer is needed, because it changes while a cluster is created. */
+  /** A function, because the result changes while a cluster is being created. */
   readonly cluster: () => NetworkedCluster;
   /** Absent: an existing cluster keeps its settings, and a new one gets the defaults. */
   readonly settings?: NetworkSettings | undefined;
@@ -54,17 +54,17 @@ interface Listeners {
   readonly registry: Server | undefined;
 }
 
-/** Returns settings in one spelling, so that they can be compared. */
+/** Normalizes settings so that they can be compared. */
 function canonical({ clusterRanges = [], localRegistryPort, ...others }: NetworkSettings): NetworkSettings {
   return {
     ...others,
     ...(localRegistryPort !== undefined && { localRegistryPort }),
-    // They matter only to packets that could leave.
+    // The ranges matter only if packets can leave the cluster.
     ...(clusterRanges.length > 0 && pullsFromOutside(others) && { clusterRanges }),
   };
 }
 
-/** Says why a cluster's pods have no outbound access although it is not offline. */
+/** Returns why a cluster's pods have no outbound access although it is not offline. */
 export function networkNotice(stateDirectory: string): string | undefined {
   const file = path.join(stateDirectory, 'lab', 'network-notice');
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined;
@@ -87,7 +87,7 @@ export class SandboxNetwork {
     return path.join(this.#paths.root, name);
   }
 
-  /** The settings of the last boot. An earlier release did not write them down. */
+  /** The settings of the last boot. Release 1.36.0 did not store them. */
   get #present(): NetworkSettings | undefined {
     const written = readRegistryConfig(this.#paths.root)?.network;
     if (written !== undefined || !existsSync(this.#file('cgroup'))) return written;
@@ -161,7 +161,7 @@ export class SandboxNetwork {
     });
   }
 
-  /** Restarts what has exited in a running cluster. */
+  /** Restarts the helper processes of a running cluster that have exited. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
     const [network, formerKey] = [this.#wanted, this.#file('registry.key')];
     if (readRegistryConfig(this.#paths.root) === undefined) {
@@ -268,8 +268,8 @@ function listenOn(port: number, flag: string): Promise<Server> {
       reject(
         new ClusterError(
           'port-taken',
-          `127.0.0.1:${port} cannot be listened on: ${cause.message}`,
-          `choose another port with ${flag}=PORT, or stop what listens there ("ss -ltnp | grep ${port}" names it)`,
+          `cannot listen on 127.0.0.1:${port}: ${cause.message}`,
+          `choose another port with ${flag}=PORT, or stop the process that uses it (see "ss -ltnp | grep ${port}")`,
           { cause },
         ),
       );

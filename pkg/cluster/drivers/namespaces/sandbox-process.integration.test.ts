@@ -15,7 +15,7 @@ let stateDirectory = '';
 let root = '';
 const strangers: ChildProcess[] = [];
 
-/** A process that has nothing to do with the lab, under the name of one that has. */
+/** Starts an unrelated process with the name of one of the cluster's. */
 function stranger(name: string): number {
   const process = spawn('sleep', ['60'], { argv0: name });
   strangers.push(process);
@@ -34,7 +34,7 @@ afterEach(() => {
   rmSync(stateDirectory, { recursive: true, force: true });
 });
 
-test('after a reboot, the numbers in files of a lab are those of strangers, who are left alone', async () => {
+test('processes that reuse the PIDs in the state files after a reboot are left alone', async () => {
   const [first, uplink] = [stranger('tini-static'), stranger('slirp4netns')];
   writeFileSync(path.join(root, 'cgroup'), 'coxswain-lab.0123abcd.77\n');
   writeFileSync(path.join(root, 'pid'), `${first}\n`);
@@ -44,7 +44,7 @@ test('after a reboot, the numbers in files of a lab are those of strangers, who 
   const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' });
   expect(driver.nodes()).toEqual([]);
   writeFileSync(path.join(root, 'host-port'), '7443');
-  expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // the port that it had
+  expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // The previous port is kept.
   await driver.down({ purge: false });
   expect([first, uplink].map(isAlive)).toEqual([true, true]);
   expect(existsSync(root)).toBe(false);

@@ -3,7 +3,7 @@ import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promise
 import path from 'node:path';
 import { toolboxFor } from './toolbox.ts';
 
-/** Below these lie images' own files, thousands of them, and no database of the runtime. */
+/** These directories hold thousands of image files, and none of the runtime's databases. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
 
 async function databases(folder: string): Promise<readonly string[]> {
@@ -17,9 +17,9 @@ async function databases(folder: string): Promise<readonly string[]> {
 }
 
 /**
- * Gives a machine's container runtime the images of a template, as hard links: layers and blobs are never written again.
- * Databases are written in place, so each machine has a copy. A root that a machine has used stays as it is: its pods may
- * name images of an earlier release. What it lacks comes from the registry. Returns whether the root is new.
+ * Seeds a node's container runtime root from a template, and returns whether the root is new. Layers and blobs are
+ * immutable, so they are hard links. Databases are modified in place, so they are copied. An existing root is kept,
+ * because its pods may use images of an earlier release. It pulls missing images from the cluster's registry.
  */
 export async function seedImages(
   template: string | (() => Promise<string>),

@@ -9,7 +9,7 @@ import { rejectHostLinks } from '../../snapshot/host-paths.ts';
 import { isControlPlane, type NodeSpec } from '../../topology.ts';
 import { isInUserNamespace, isRoot } from './user-namespace.ts';
 
-/** A program that runs for as long as its machine is on. */
+/** A process that runs for as long as its node is on. */
 export interface NodeService {
   readonly name: string;
   /** Started once this file exists. */
@@ -28,7 +28,7 @@ function kubelet({ hasCgroups, scripts }: BootOptions): NodeService {
   };
 }
 
-/** Only who has an API server may have the address at which clients look for one. */
+/** Only a node with an API server may hold the control plane's shared address. */
 const keepalived: NodeService = {
   name: 'keepalived',
   condition: '/etc/kubernetes/manifests/kube-apiserver.yaml',
@@ -38,11 +38,11 @@ const keepalived: NodeService = {
 export interface BootOptions {
   /** deploy/node */
   readonly scripts: string;
-  /** Absent where one machine is the whole control plane. */
+  /** Undefined if the control plane has only one node. */
   readonly sharedAddress: string | undefined;
-  /** What runs the containers. */
+  /** The services of the container runtime. */
   readonly runtime: readonly NodeService[];
-  /** The cluster, where it is one process of this machine; absent where kubeadm makes it. */
+  /** The single process of a quick cluster's node. Undefined for a kubeadm cluster. */
   readonly cluster?: NodeService | undefined;
   readonly criSocket?: string;
   readonly hasCgroups: boolean;
@@ -64,7 +64,7 @@ function runtimeConfig({ hasCgroups }: BootOptions): string {
   });
 }
 
-/** Machines of earlier releases have no thresholds: their host's full disk would evict their pods. */
+/** Nodes of earlier releases have no eviction thresholds, so a full disk on the host would evict their pods. */
 async function keepPods(kubeletConfig: string): Promise<void> {
   if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
   await appendFile(
@@ -74,8 +74,8 @@ async function keepPods(kubeletConfig: string): Promise<void> {
 }
 
 /**
- * Writes a machine's settings and the services that start with it to its disk, while it is off. What inside.sh mounts at
- * /etc lies there in etc/upper, and /var/lib in var-lib.
+ * Writes a stopped node's configuration and services to its disk. There, the node's /etc is etc/upper and its /var/lib
+ * is var-lib.
  */
 export async function prepareBoot(disk: string, node: NodeSpec, options: BootOptions): Promise<void> {
   const { scripts, sharedAddress, runtime, criSocket } = options;
@@ -91,7 +91,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
     if (text === false) continue;
     const file = path.join(disk, 'etc/upper', name);
     await mkdir(path.dirname(file), { recursive: true });
-    // It may be a link, which would lead to a file of this machine.
+    // The file may be a symbolic link, which would resolve on the host.
     await rm(file, { force: true });
     await writeFile(file, text, { mode: 0o644 });
   }

@@ -19,8 +19,8 @@ function spawnDetached(
 }
 
 /**
- * Starts `coxswain ARGS` in the lab's namespaces, with its output in NAME.log. It inherits `fds` as descriptors 3 and
- * up, and can open ports on the host with `openHostPorts`.
+ * Starts `coxswain ARGS` in the sandbox, with its output in NAME.log. It inherits `fds` as descriptors 3 and up, and
+ * can open ports on the host with `openHostPorts`.
  */
 export function spawnInSandbox(
   paths: SandboxPaths,
@@ -35,8 +35,8 @@ export function spawnInSandbox(
 }
 
 /**
- * Starts `coxswain ARGS` with the host's network, files and Node.js and the user's environment, but in the lab's PID
- * namespace, so that it ends with the cluster.
+ * Starts `coxswain ARGS` with the host's network, files and Node.js and the user's environment, but in the sandbox's
+ * PID namespace, so that it exits with the cluster.
  */
 export function spawnOnHost(paths: SandboxPaths, name: string, args: readonly string[]): void {
   const pid = sandboxPid(paths.root) ?? 0;

@@ -11,7 +11,7 @@ writeFileSync(
   "console.log([require('fs').readFileSync('/proc/self/cmdline', 'utf8').split('\\0')[0], ...process.argv.slice(2)].join())",
 );
 
-test('the process of a program has its name, wherever the lab lies', () => {
+test("a command's process has the command's name, whatever characters the state directory's path contains", () => {
   const script = path.join(folder, 'kubelet');
   writeFileSync(script, startScript(folder, 'kubelet'), { mode: 0o755 });
   expect(execFileSync(script, ['--v=2', 'a b'], { encoding: 'utf8' })).toBe('kubelet,kubelet,--v=2,a b\n');

@@ -1,9 +1,9 @@
 import { shellQuote } from '../../../base/persistent-shell.ts';
 
 /**
- * Returns a script that starts a program from the file that holds it alone, if there is one. The process has the
- * program's name, not that of Node, so that "pidof kubelet" finds it. Nodes that an earlier release has booted, and
- * the host, have the host's Node.js instead of the root filesystem's.
+ * Returns a script that starts a command from its own bundle, if there is one. The process gets the command's name, so
+ * that "pidof kubelet" finds it. On the host, and on nodes that release 1.36.0 booted, the script uses the host's
+ * Node.js.
  */
 export function startScript(bin: string, name: string): string {
   return `#!/bin/bash

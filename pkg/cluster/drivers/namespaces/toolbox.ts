@@ -92,7 +92,7 @@ export interface ToolOptions extends CommandOptions {
 /** Returns the toolbox of the state directory that contains `file`. */
 export function toolboxFor(file: string): Toolbox {
   for (let directory = path.resolve(file); ; directory = path.dirname(directory)) {
-    // Its programs are run, so one that another user has left in a parent directory does not count.
+    // Its executables are run, so a root filesystem that another user left in a parent directory is ignored.
     const link = currentRootfs(path.join(directory, 'cache'));
     if (existsSync(link) && lstatSync(link).uid === process.getuid?.()) return new Toolbox(directory);
     if (directory === path.dirname(directory)) return new Toolbox('/nonexistent');

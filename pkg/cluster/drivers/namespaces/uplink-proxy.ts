@@ -39,7 +39,7 @@ export class UplinkProxy {
     return dial(target, { env: this.#env, ca: this.#ca, isTrusted, signal: AbortSignal.timeout(dialMsMax) });
   }
 
-  /** Answers CONNECT. Go programs report the text of the status line as the error. */
+  /** Handles CONNECT. Go clients report the text of the status line as the error. */
   async tunnel(authority: string, client: Duplex, head: Buffer): Promise<void> {
     let socket: Socket;
     try {
@@ -55,8 +55,8 @@ export class UplinkProxy {
   }
 
   /**
-   * Passes one request on, and its answer back. Throws RegistryError if there is no answer. `isTrusted` permits a target
-   * on the host's loopback.
+   * Proxies one request. Throws RegistryError if there is no response. `isTrusted` permits a target on the host's
+   * loopback interface.
    */
   async forward(request: IncomingMessage, response: ServerResponse, target: URL, isTrusted?: true): Promise<void> {
     let answer: IncomingMessage;

@@ -28,7 +28,7 @@ export interface UplinkOptions {
   readonly logger: Logger;
 }
 
-/** Answers the requests of one cluster's nodes. */
+/** Handles the requests of one cluster's nodes. */
 class UplinkRoutes {
   readonly #options: UplinkOptions;
   readonly #images: NodeImages;
@@ -61,7 +61,7 @@ class UplinkRoutes {
       return this.#images.answer(request, response, (wanted) => this.#elsewhere(request, response, wanted));
     if (url.startsWith('http://') && this.#mayUseProxy(request))
       return this.#proxy.forward(request, response, new URL(url));
-    if (headers[keyHeader] !== this.#options.config.key) throw new RegistryError(403, 'DENIED', 'only nodes may ask');
+    if (headers[keyHeader] !== this.#options.config.key) throw new RegistryError(403, 'DENIED', 'only nodes may use this endpoint');
     const { pathname, search, searchParams } = new URL(url, 'http://uplink');
     if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
     // Go programs never use a proxy for a loopback address, so nodes know such a mirror by this path.
@@ -79,7 +79,7 @@ class UplinkRoutes {
     response.end(JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } }));
   }
 
-  /** Answers from the layer cache, or from a registry on the host's loopback. */
+  /** Serves a request from the layer cache, or from a registry on the host's loopback interface. */
   async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: Wanted): Promise<boolean> {
     const { root, config } = this.#options;
     const { registry = 'docker.io', repository, kind, reference } = wanted;

@@ -18,12 +18,12 @@ beforeEach(() => {
       mode: 0o755,
     },
   );
-  // Answers for a file that leads to the cluster.
+  // A fake kubectl that succeeds if its kubeconfig is valid.
   writeFileSync(at('bin/kubectl'), '#!/bin/sh\ngrep -q works "${1#--kubeconfig=}"\n', { mode: 0o755 });
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** Runs a script of the Vagrantfile on a machine that is a folder; returns how often kubeadm ran so far. */
+/** Runs a provisioning script with a directory as the VM's root. Returns how often kubeadm has run so far. */
 function provision(script: string): number {
   const text = readFileSync(path.join(scripts, script), 'utf8').replace(/(?<![\w/])\/(etc|home)\//g, `${root}/$1/`);
   const env = { PATH: `${at('bin')}:${process.env['PATH'] ?? ''}`, HOME: at('root') };
@@ -31,7 +31,7 @@ function provision(script: string): number {
   return existsSync(at('ran')) ? readFileSync(at('ran'), 'utf8').trim().split('\n').length : 0;
 }
 
-test('a control plane that is whole is left alone, and an interrupted one is finished', () => {
+test('a complete control plane is left alone, and an interrupted one is finished', () => {
   expect([provision('master_node.sh'), provision('master_node.sh')]).toEqual([1, 1]);
   writeFileSync(at('etc/kubernetes/tmp/kubeadm-progress.json'), '{}');
   expect(provision('master_node.sh')).toBe(2);
@@ -39,7 +39,7 @@ test('a control plane that is whole is left alone, and an interrupted one is fin
   expect(provision('work_nodes.sh')).toBe(3);
 });
 
-test('a kubeconfig that works keeps what its user has changed', () => {
+test("a working kubeconfig keeps the user's changes", () => {
   provision('master_node.sh');
   writeFileSync(at('home/vagrant/.kube/config'), 'works, with a namespace');
   writeFileSync(at('root/.kube/config'), 'of a cluster that is gone');

@@ -1,6 +1,6 @@
 import { vagrantFailure, vagrantStates } from './vagrant-driver.ts';
 
-test('machines that were never made are not listed', () => {
+test('VMs that were never created are not listed', () => {
   const text = `1766,m-k8s,metadata,provider,libvirt
 1766,m-k8s,state,running
 1766,m-k8s,state-human-short,running
@@ -13,12 +13,12 @@ test('machines that were never made are not listed', () => {
   ]);
 });
 
-test('a refusal of the Vagrantfile keeps its cause and its fix apart', () => {
+test('an error from the Vagrantfile is split into its cause and its fix', () => {
   const err = vagrantFailure(['up'], '==> m-k8s: ...\n', 'failed: too little memory\nfix:    WORKERS=1 vagrant up\n');
   expect([err.message, err.fix]).toEqual(['too little memory', 'WORKERS=1 vagrant up']);
 });
 
-test('any other failure keeps its last words', () => {
+test('any other failure reports the last lines of output', () => {
   expect(vagrantFailure(['up'], 'booting\n', 'The box could not be found.\n').message).toBe(
     'vagrant up failed: booting\nThe box could not be found.',
   );

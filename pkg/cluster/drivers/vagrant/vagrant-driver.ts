@@ -11,14 +11,14 @@ import { VagrantNode } from './vagrant-node.ts';
 export interface VagrantDriverOptions {
   /** Where the SSH settings are kept. */
   readonly stateDirectory: string;
-  /** deploy/ of this project. */
+  /** The installation's deploy directory. */
   readonly deployDirectory: string;
   /** dist/coxswain.cjs, which goes into the package. */
   readonly bundle: string;
-  /** The folder of the Vagrantfile. */
+  /** The directory of the Vagrantfile. */
   readonly directory: string;
   readonly workers: number;
-  /** The first three numbers of the machines' addresses. */
+  /** The first three octets of the nodes' addresses. */
   readonly network: string;
   readonly settings?: ClusterSettings | undefined;
 }
@@ -37,11 +37,14 @@ function rejectSettings({ network, mounts }: ClusterSettings): void {
     throw new ClusterError(
       'boot-failed',
       `the vagrant driver does not support ${given.join(', ')}`,
-      'leave that out, or use another driver',
+      'omit those flags, or use another driver',
     );
 }
 
-/** Virtual machines by VirtualBox or libvirt. The Vagrantfile makes the whole cluster; this class runs it and looks. */
+/**
+ * Runs nodes as VirtualBox or libvirt VMs. The Vagrantfile creates the whole cluster, and this class only calls
+ * Vagrant.
+ */
 export class VagrantDriver implements NodeDriver {
   readonly name = 'vagrant';
   readonly #options: VagrantDriverOptions;
@@ -61,7 +64,7 @@ export class VagrantDriver implements NodeDriver {
   async up(_images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
     if (settings !== undefined) rejectSettings(settings);
-    progress('making the package');
+    progress('building the Debian package');
     const cache = path.join(stateDirectory, 'cache');
     const packages = path.join(path.dirname(bundle), 'package');
     await mustRun(path.join(deployDirectory, 'package', 'build-package.sh'), [cache, bundle, packages]);
@@ -110,12 +113,14 @@ function missing(cause: unknown): ClusterError {
   return new ClusterError(
     'missing-program',
     'vagrant is not installed',
-    'install Vagrant, and VirtualBox or libvirt for it; vagrant/README.md names the packages',
+    'install Vagrant with VirtualBox or libvirt; see "Vagrant" in docs/servers.md',
     { cause },
   );
 }
 
-/** The machines that exist, from `vagrant status --machine-readable`: lines of time,name,type,value. */
+/**
+ * Lists the existing VMs in the output of `vagrant status --machine-readable`, whose lines are time,name,type,value.
+ */
 export function vagrantStates(text: string): readonly { readonly name: string; readonly state: string }[] {
   return text
     .split('\n')
@@ -124,7 +129,7 @@ export function vagrantStates(text: string): readonly { readonly name: string; r
     .map(([, name = '', , state = '']) => ({ name, state }));
 }
 
-/** The Vagrantfile's own checks say "failed: CAUSE" and "fix: WHAT TO DO"; of everything else, the last words. */
+/** Parses the "failed: CAUSE" and "fix: ADVICE" lines of the Vagrantfile's checks, or else reports the last lines. */
 export function vagrantFailure(args: readonly string[], stdout: string, stderr: string): ClusterError {
   const own = /^failed: ([^\n]*)\nfix: +(.*)$/ms.exec(stderr);
   if (own !== null) return new ClusterError('boot-failed', own[1] ?? '', (own[2] ?? '').trim());
@@ -132,6 +137,6 @@ export function vagrantFailure(args: readonly string[], stdout: string, stderr: 
   return new ClusterError(
     'boot-failed',
     `vagrant ${args.join(' ')} failed: ${words}`,
-    'see "When it fails" in vagrant/README.md; the same command goes on where it ended',
+    'see "Troubleshoot Vagrant" in docs/servers.md, then run the command again to resume',
   );
 }

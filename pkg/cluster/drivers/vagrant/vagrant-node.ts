@@ -10,7 +10,7 @@ export interface VagrantNodeOptions {
   readonly name: string;
   readonly ip: string;
   readonly isUp: boolean;
-  /** What `vagrant ssh-config` wrote: asking Vagrant itself takes seconds each time. */
+  /** The output of `vagrant ssh-config`, cached because Vagrant takes seconds to start. */
   readonly sshConfig: string;
   /** Runs `vagrant ARGUMENT...` and throws when it fails. */
   readonly vagrant: (args: readonly string[]) => Promise<unknown>;
@@ -30,7 +30,7 @@ export class VagrantNode implements ClusterNode {
     this.#options = options;
   }
 
-  /** As of the last look, or of the last command of this object. */
+  /** The state at the last listing or the last power operation. */
   get isUp(): boolean {
     return this.#isUp;
   }
@@ -58,8 +58,8 @@ export class VagrantNode implements ClusterNode {
     if (result.code === 0) return result.stdout;
     throw new ClusterError(
       'command-failed',
-      `${command.join(' ')} on ${this.name} ended with code ${result.code}: ${result.stderr.trim()}`,
-      `see that the machine is up: "vagrant status" in vagrant/`,
+      `${command.join(' ')} on ${this.name} exited with code ${result.code}: ${result.stderr.trim()}`,
+      `check that the VM is running with "vagrant status" in vagrant/`,
     );
   }
 
