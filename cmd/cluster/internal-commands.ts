@@ -32,6 +32,8 @@ import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts'
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
   forward: serve,
   page: serve,
+  'export-images': async (options) =>
+    (await import('../../pkg/cluster/images/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
   listen: (options) => handOverPorts(options.args.slice(1)),
   registry: serve,
   uplink: serve,

@@ -1,7 +1,7 @@
 # VerticalPodAutoscalers: kubectl apply -f deploy/add-ons/vpa.yaml
 #
-# One program recommends, updates and admits. It has the names of upstream's admission controller, so that upstream's
-# manifests, applied later, take its place.
+# One process runs the recommender, the updater and the admission controller. It uses the object names of upstream's
+# admission controller, so applying upstream's manifests later replaces it.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -333,7 +333,7 @@ metadata:
     app: vpa-admission-controller
 spec:
   replicas: 1
-  # Each process makes its own certificate and registers it: two at a time would take turns.
+  # Each process creates and registers its own certificate, so two would keep overwriting each other's.
   strategy:
     type: Recreate
   selector:
@@ -383,7 +383,7 @@ kind: MutatingWebhookConfiguration
 metadata:
   name: vpa-webhook-config
 webhooks:
-  # The program adds its certificate. Without it, or without an answer, pods start as their owners wrote them.
+  # The controller adds its certificate. Until then, or if it does not respond, pods are admitted unchanged.
   - name: vpa.k8s.io
     admissionReviewVersions: [v1]
     sideEffects: None

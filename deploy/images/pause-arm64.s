@@ -1,4 +1,4 @@
-// pause for arm64: ends on SIGINT and SIGTERM, and collects processes that have ended. as, ld -static -s
+// pause for arm64: exits on SIGINT and SIGTERM, and reaps orphaned processes. Build with as and ld -static -s.
 .global _start
 _start:
     sub sp, sp, #32             // struct sigaction: handler, flags, restorer, mask

@@ -62,7 +62,7 @@ const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']
   () => {
     const script = `set -e
 for folder in /etc/default /opt /usr/lib/cni /run; do mkdir -p $folder; mount -t tmpfs t $folder; done
-# The units of this machine are left alone.
+# The units of the host are left alone.
 if [ -e /usr/bin/deb-systemd-helper ]; then mount --bind /bin/true /usr/bin/deb-systemd-helper; fi
 mkdir -p /opt/cni/bin
 for name in bridge portmap; do echo $name > /usr/lib/cni/$name; cp -p /usr/lib/cni/$name /opt/cni/bin/; done

@@ -14,19 +14,19 @@ afterEach(() => {
 /** Starts a server that responds to each chunk with the next reply, and closes after the last. */
 async function scripted(
   ...replies: readonly (string | readonly number[])[]
-): Promise<{ port: number; heard: Buffer[] }> {
-  const heard: Buffer[] = [];
+): Promise<{ port: number; received: Buffer[] }> {
+  const received: Buffer[] = [];
   const server = createServer((socket) => {
     sockets.push(socket.on('error', () => undefined));
     socket.on('data', (chunk: Buffer) => {
-      const reply = replies[heard.push(chunk) - 1];
+      const reply = replies[received.push(chunk) - 1];
       if (reply !== undefined) socket.write(typeof reply === 'string' ? reply : Buffer.from(reply));
-      if (heard.length === replies.length) socket.end();
+      if (received.length === replies.length) socket.end();
     });
   });
   servers.push(server);
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  return { port: (server.address() as AddressInfo).port, heard };
+  return { port: (server.address() as AddressInfo).port, received };
 }
 
 const open = (url: string, proxy = '', isTrusted = false): ReturnType<typeof dial> =>
@@ -50,15 +50,17 @@ test('a port of the loopback is reached only when the user configured it', async
 test('an HTTP proxy gets the credentials, and a rejection is reported', async () => {
   const willing = await scripted('HTTP/1.1 200 OK\r\n\r\nhello');
   expect(await text((await open('https://r.test', `http://u:p%40@127.0.0.1:${willing.port}`)).socket)).toBe('hello');
-  expect(String(willing.heard[0])).toMatch(new RegExp(`^CONNECT r.test:443 [^]+Basic ${btoa('u:p@')}`));
+  expect(String(willing.received[0])).toMatch(new RegExp(`^CONNECT r.test:443 [^]+Basic ${btoa('u:p@')}`));
   const { port } = await scripted('HTTP/1.1 403 Blocked\r\n\r\n');
-  await expect(open('https://r.test', `127.0.0.1:${port}`)).rejects.toThrow('answered 403 Blocked for r.test:443');
+  await expect(open('https://r.test', `127.0.0.1:${port}`)).rejects.toThrow(
+    'responded with 403 Blocked for r.test:443',
+  );
 });
 
 test('a SOCKS5 proxy gets the credentials and the host name', async () => {
-  const { port, heard } = await scripted([5, 2], [1, 0], [5, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...Buffer.from('hello')]);
+  const { port, received } = await scripted([5, 2], [1, 0], [5, 0, 0, 1, 0, 0, 0, 0, 0, 0, ...Buffer.from('hello')]);
   expect(await text((await open('https://r.test', `socks5://u:p@127.0.0.1:${port}`)).socket)).toBe('hello');
-  expect(heard.map((chunk) => chunk.toString('latin1'))).toEqual([
+  expect(received.map((chunk) => chunk.toString('latin1'))).toEqual([
     '\x05\x02\x00\x02',
     '\x01\x01u\x01p',
     '\x05\x01\x00\x03\x06r.test\x01\xbb',

@@ -106,7 +106,10 @@ async function tunnelByHttp(socket: Socket, proxy: URL, target: URL, signal: Abo
     Buffer,
   ];
   if (statusCode !== 200)
-    throw new DialError('proxy', `the proxy ${proxy.host} responded with ${statusCode} ${statusMessage} for ${authority}`);
+    throw new DialError(
+      'proxy',
+      `the proxy ${proxy.host} responded with ${statusCode} ${statusMessage} for ${authority}`,
+    );
   if (head.length > 0) socket.unshift(head);
 }
 

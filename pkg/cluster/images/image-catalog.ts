@@ -4,7 +4,7 @@ import { withoutTag } from '../../cri/client/image-name.ts';
 import { imageName, indexesOf, layoutImages, loadedNames, type LayoutImage } from './layout-index.ts';
 import { builtInTest } from './built-in-images.ts';
 import { blobFile, childrenOf, isDigest, mediaTypeOf, parseOciManifest, type OciManifest } from './oci.ts';
-import type { Content, Wanted } from './registry-api.ts';
+import type { Content, ContentRequest } from './registry-api.ts';
 
 /** Where an image in a catalog is from. A component is one of the cluster's own, such as its API server's. */
 export type ImageOrigin = 'loaded' | 'saved' | 'component' | 'built-in';
@@ -79,7 +79,7 @@ export class ImageCatalog {
     ];
   }
 
-  find({ registry = 'docker.io', repository, kind, reference }: Wanted): CatalogContent | undefined {
+  find({ registry = 'docker.io', repository, kind, reference }: ContentRequest): CatalogContent | undefined {
     const name = `${registry}/${repository}`;
     for (const { layout, image, origin } of this.#entries()) {
       if (withoutTag(imageName(image)) !== name) continue;
@@ -100,7 +100,7 @@ export class ImageCatalog {
   /**
    * Returns the message for a missing image. It lists the other tags of its repository, or else the other repositories.
    */
-  describeAbsent({ registry = 'docker.io', repository, reference }: Wanted): string {
+  describeAbsent({ registry = 'docker.io', repository, reference }: ContentRequest): string {
     const short = (name: string): string => name.replace(/^docker\.io\/(library\/)?/, '');
     const name = short(`${registry}/${repository}`);
     const all = this.#entries().map(({ image }) => short(imageName(image)));

@@ -53,9 +53,9 @@ export async function readOutput<Result>(
     child.on('error', reject).on('close', resolve);
   });
   const reading = read(child.stdout).finally(() => child.stdout.resume());
-  const [result, code, said] = await Promise.allSettled([reading, exit, text(child.stderr)]);
+  const [result, code, output] = await Promise.allSettled([reading, exit, text(child.stderr)]);
   if (code.status === 'rejected') throw new Error(`${program} is not installed`, { cause: code.reason });
-  const lastLine = said.status === 'fulfilled' ? said.value.trim().split('\n').at(-1) : '';
+  const lastLine = output.status === 'fulfilled' ? output.value.trim().split('\n').at(-1) : '';
   if (code.value !== 0) throw new Error(`${program}: ${lastLine || `exit code ${code.value}`}`);
   if (result.status === 'rejected') throw result.reason;
   return result.value;

@@ -7,34 +7,34 @@ import { sampleImage, sampleLayer, type SampleBlob } from '../testing/sample-ima
 import { LayerCache } from './layer-cache.ts';
 import { blobFile } from './oci.ts';
 
-let folder: string;
+let directory: string;
 let cache: LayerCache;
 const warn = jest.fn();
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'layer-cache-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'layer-cache-'));
   cache = new LayerCache(
-    path.join(folder, 'cache'),
+    path.join(directory, 'cache'),
     Object.assign(Object.create(silentLogger) as typeof silentLogger, { warn }),
   );
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Returns the cache's response when a node requests a blob of REGISTRY/REPOSITORY. */
 async function ask(node: string, name: string, { digest, mediaType }: SampleBlob): Promise<Buffer | undefined> {
   const [registry = '', repository = ''] = name.split('/');
   const kind = mediaType?.includes('manifest') === true ? 'manifests' : 'blobs';
-  const found = await cache.get({ registry, repository, kind, reference: digest }, path.join(folder, node));
+  const found = await cache.get({ registry, repository, kind, reference: digest }, path.join(directory, node));
   return found && readFileSync(found.file);
 }
 
 /** Does what containerd does at the end of a download. */
 function store(node: string, { digest, bytes }: SampleBlob): void {
-  mkdirSync(path.join(folder, node, 'blobs/sha256'), { recursive: true });
-  writeFileSync(blobFile(path.join(folder, node, 'blobs/sha256'), digest), bytes);
+  mkdirSync(path.join(directory, node, 'blobs/sha256'), { recursive: true });
+  writeFileSync(blobFile(path.join(directory, node, 'blobs/sha256'), digest), bytes);
 }
 
 const isCached = (name: string, { digest }: SampleBlob): boolean =>
-  existsSync(blobFile(path.join(folder, 'cache', name.replace('/', '/repositories/')), digest));
+  existsSync(blobFile(path.join(directory, 'cache', name.replace('/', '/repositories/')), digest));
 
 async function pull(node: string, name: string, blob: SampleBlob): Promise<void> {
   expect(await ask(node, name, blob)).toBeUndefined();

@@ -6,9 +6,9 @@ import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import { writeBlob } from './blob-writer.ts';
 import { blobFile, childrenOf, manifestBytesMax, parseOciManifest } from './oci.ts';
-import type { Content, Wanted } from './registry-api.ts';
+import type { Content, ContentRequest } from './registry-api.ts';
 
-type Blob = Wanted & { readonly registry: string };
+type Blob = ContentRequest & { readonly registry: string };
 
 /** A download that a node's containerd has started. */
 interface Download {

@@ -10,18 +10,18 @@ import { ImageCatalog } from './image-catalog.ts';
 import { describeLoaded, loadImages, type LoadOptions } from './load-images.ts';
 import { digestOf, type OciManifest } from './oci.ts';
 
-let [folder, layout] = ['', ''];
+let [directory, layout] = ['', ''];
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'load-images-'));
-  layout = path.join(folder, 'layout');
+  directory = mkdtempSync(path.join(tmpdir(), 'load-images-'));
+  layout = path.join(directory, 'layout');
   writeSampleLayout(layout, { 'docker.io/library/nginx:latest': sampleImage('built-in') });
 });
-afterEach(() => rmSync(folder, { recursive: true }));
+afterEach(() => rmSync(directory, { recursive: true }));
 
 function write(name: string, content: string | Buffer): string {
-  mkdirSync(path.dirname(path.join(folder, name)), { recursive: true });
-  writeFileSync(path.join(folder, name), content, { mode: 0o755 });
-  return path.join(folder, name);
+  mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
+  writeFileSync(path.join(directory, name), content, { mode: 0o755 });
+  return path.join(directory, name);
 }
 
 /** Returns the manifest that the cluster's registry serves for the nodes' platform. */
@@ -86,7 +86,7 @@ test.each(['manifest', 'index'] as const)(
     for (const [name, content] of Object.entries(files)) write(`oci/${name}`, content);
     const { digest } = image[top];
     for (const source of [
-      path.join(folder, 'oci'),
+      path.join(directory, 'oci'),
       write('oci.tar.zst', execFileSync('zstd', { input: tarOf(files) })),
     ])
       expect(await load([source])).toEqual([{ name: 'localhost/nginx:latest', digest, replacedOn: [] }]);
@@ -116,16 +116,16 @@ test('an image name is looked up in Docker, and then in Podman', async () => {
     'bin/podman',
     `#!/bin/sh\n[ "$*" = "save app:latest" ] && exec /bin/cat ${saved}; echo unknown >&2; exit 125\n`,
   );
-  const env = { PATH: path.join(folder, 'bin') };
+  const env = { PATH: path.join(directory, 'bin') };
   expect(await load(['app'], { env })).toMatchObject([{ name: 'localhost/app:latest' }]);
   await expect(load(['other:1'], { env })).rejects.toThrow('(docker: No such image: other:1; podman: unknown)');
-  await expect(load(['other:1'], { env: { PATH: folder } })).rejects.toThrow('docker is not installed');
+  await expect(load(['other:1'], { env: { PATH: directory } })).rejects.toThrow('docker is not installed');
 });
 
 test('a load fails and names each node that did not receive an image', async () => {
   const nodes = [nodeOf('good'), nodeOf('deaf', { pulls: false }), nodeOf('off', { isUp: false })];
   await expect(load([write('a.tar', dockerSave('', 'a:1'))], { nodes })).rejects.toThrow(
-    'not every node received the images: deaf: it does not have docker.io/library/a:1; off: the node is not running',
+    'not every node received the images: deaf: missing docker.io/library/a:1; off: the node is not running',
   );
 });
 
@@ -164,7 +164,7 @@ test('invalid sources are rejected with the reason, and change nothing', async (
   const before = readdirSync(layout, { recursive: true });
   for (const [reason, content] of Object.entries(cases))
     await expect(load([write('good.tar', good), write('bad.tar', content)])).rejects.toThrow(reason);
-  await expect(load([path.join(folder, 'absent.tar')])).rejects.toThrow('does not exist');
-  await expect(load([folder])).rejects.toThrow('it is not an OCI layout');
+  await expect(load([path.join(directory, 'absent.tar')])).rejects.toThrow('does not exist');
+  await expect(load([directory])).rejects.toThrow('it is not an OCI layout');
   expect(readdirSync(layout, { recursive: true })).toEqual(before);
 });

@@ -90,7 +90,7 @@ async function deliver(
   await send(node);
   let missing = images;
   // After an import, containerd's CRI plugin learns of the images a moment later.
-  for (let looks = 0; missing.length > 0 && looks < 10; looks++) {
+  for (let attempts = 0; missing.length > 0 && attempts < 10; attempts++) {
     const after = await idsOn(node);
     // Docker lists an image that was pulled by digest under the name of the cluster's registry.
     const hasId = (id: string): boolean => [...after.values()].includes(id);

@@ -8,18 +8,18 @@ import { sampleImage, type SampleBlob, type SampleImage } from '../testing/sampl
 import { LocalRegistry } from './local-registry.ts';
 import { digestOf } from './oci.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'local-registry-'));
+const directory = mkdtempSync(path.join(tmpdir(), 'local-registry-'));
 const stop = new AbortController();
 let [port, running] = [0, Promise.resolve()];
 beforeAll(async () => {
   port = await freePort();
-  running = new LocalRegistry(folder, { host: '127.0.0.1', port }).run(stop.signal);
+  running = new LocalRegistry(directory, { host: '127.0.0.1', port }).run(stop.signal);
   await listening(port);
 });
 afterAll(async () => {
   stop.abort();
   await running;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function call(method: string, url: string, body?: Buffer, headers: Record<string, string> = {}): Promise<Response> {
@@ -81,7 +81,7 @@ test('invalid pushes are rejected, and leave nothing behind', async () => {
     ...['DIGEST_INVALID', 'MANIFEST_BLOB_UNKNOWN', 'DIGEST_INVALID', 'MANIFEST_INVALID', 'SIZE_INVALID'],
     ...['NAME_INVALID', 'BLOB_UPLOAD_UNKNOWN', 'BLOB_UNKNOWN'],
   ]);
-  expect(readdirSync(path.join(folder, 'uploads'))).toEqual([]);
+  expect(readdirSync(path.join(directory, 'uploads'))).toEqual([]);
 });
 
 test('requests from web pages are rejected', async () => {
@@ -91,8 +91,8 @@ test('requests from web pages are rejected', async () => {
         resolve(answer.resume().statusCode),
       );
     });
-  const asked = [{ host: 'localhost:5001' }, { host: 'rebound.example:5001' }, { origin: 'https://site.example' }];
-  expect(await Promise.all(asked.map((headers) => statusWith(headers as Record<string, string>)))).toEqual([
+  const requested = [{ host: 'localhost:5001' }, { host: 'rebound.example:5001' }, { origin: 'https://site.example' }];
+  expect(await Promise.all(requested.map((headers) => statusWith(headers as Record<string, string>)))).toEqual([
     200, 403, 403,
   ]);
 });

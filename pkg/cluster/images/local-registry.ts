@@ -12,7 +12,7 @@ import {
   registryListener,
   sendContent,
   serveUntil,
-  type ListenPlace,
+  type ListenAddress,
 } from './registry-api.ts';
 
 /** One request, with its URL in parts. */
@@ -56,9 +56,9 @@ export class LocalRegistry implements Runnable {
   readonly name = 'local registry';
   readonly #images: PushedImages;
   readonly #uploadsDirectory: string;
-  readonly #place: ListenPlace;
+  readonly #place: ListenAddress;
   readonly #uploads = new Map<string, Upload>();
-  constructor(directory: string, place: ListenPlace) {
+  constructor(directory: string, place: ListenAddress) {
     this.#images = new PushedImages(directory);
     this.#uploadsDirectory = path.join(directory, 'uploads');
     this.#place = place;
@@ -80,7 +80,11 @@ export class LocalRegistry implements Runnable {
     const hostname = URL.canParse(`http://${host}`) ? hostnameOf(new URL(`http://${host}`)) : 'in.valid';
     const isOwnName = isLoopback(hostname) || /^[^.]+$|^[\d.]+$|^host\.(docker|containers)\.internal$/.test(hostname);
     if (origin !== undefined || !isOwnName)
-      throw new RegistryError(403, 'DENIED', 'this registry accepts only requests for localhost, and none from web pages');
+      throw new RegistryError(
+        403,
+        'DENIED',
+        'this registry accepts only requests for localhost, and none from web pages',
+      );
     if (/^\/v2\/?$/.test(pathname)) return sendJson(response, {});
     if (pathname === '/v2/_catalog')
       return sendJson(response, {
@@ -191,7 +195,8 @@ export class LocalRegistry implements Runnable {
   async #finish(id: string, { hash }: Upload, digest: string): Promise<string> {
     try {
       const actual = `sha256:${hash.digest('hex')}`;
-      if (actual !== digest) throw new RegistryError(400, 'DIGEST_INVALID', `digest mismatch: the content has the digest ${actual}`);
+      if (actual !== digest)
+        throw new RegistryError(400, 'DIGEST_INVALID', `digest mismatch: the content has the digest ${actual}`);
       await rename(path.join(this.#uploadsDirectory, id), blobFile(this.#images.blobs, digest));
       return digest;
     } finally {

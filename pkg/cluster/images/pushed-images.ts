@@ -4,7 +4,7 @@ import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
 import { writeBlob } from './blob-writer.ts';
 import { blobFile, childrenOf, digestOf, isDigest, mediaTypeOf, parseOciManifest } from './oci.ts';
-import { RegistryError, type Content, type Wanted } from './registry-api.ts';
+import { RegistryError, type Content, type ContentRequest } from './registry-api.ts';
 
 const isTag = (reference: string): boolean => /^\w[\w.-]{0,127}$/.test(reference);
 
@@ -31,7 +31,7 @@ export class PushedImages {
     return isDigest(digest) && existsSync(blobFile(this.blobs, digest));
   }
 
-  async find({ repository, kind, reference }: Omit<Wanted, 'registry'>): Promise<Content | undefined> {
+  async find({ repository, kind, reference }: Omit<ContentRequest, 'registry'>): Promise<Content | undefined> {
     if (kind === 'blobs')
       return this.hasBlob(reference) ? { file: blobFile(this.blobs, reference), digest: reference } : undefined;
     if (!isDigest(reference) && !isTag(reference)) return undefined;

@@ -7,9 +7,9 @@ import { mirrorApi } from './hosts-files.ts';
 /** A probe that succeeds late still counts for later pulls. */
 const probeMsMax = 15_000;
 /** How long after a probe's start a pull waits for it. */
-const patienceMs = 3_000;
+const probeWaitMs = 3_000;
 /** The shorter wait after a probe has timed out, because a network that drops packets must not delay every pull. */
-const patienceAfterSilenceMs = 1_000;
+const waitAfterTimeoutMs = 1_000;
 
 interface Probe {
   readonly startedMs: number;
@@ -32,7 +32,7 @@ export class Reachability {
   /** Call this once while the cluster starts, so that the first pull does not wait for the result. */
   async check(registry: string): Promise<boolean> {
     const { startedMs, result } = this.#running.get(registry) ?? this.#start(registry);
-    const waitMs = startedMs + (this.#silent.has(registry) ? patienceAfterSilenceMs : patienceMs) - performance.now();
+    const waitMs = startedMs + (this.#silent.has(registry) ? waitAfterTimeoutMs : probeWaitMs) - performance.now();
     const isReachable = await Promise.race([result, delay(Math.max(waitMs, 0), undefined, { ref: false })]);
     // The next pull probes again, in case the network has come back meanwhile.
     if (isReachable === undefined) {

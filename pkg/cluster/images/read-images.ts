@@ -90,7 +90,8 @@ class SourceReader {
   }
 
   async #text(file: string): Promise<string> {
-    if ((await stat(file)).size > manifestBytesMax) throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
+    if ((await stat(file)).size > manifestBytesMax)
+      throw sourceError(`${this.#source} has a manifest that is larger than 4 MiB`);
     return readFile(file, 'utf8');
   }
 
@@ -121,7 +122,8 @@ class SourceReader {
   /** Returns the verified copy of a blob of a layout. */
   async #blob({ digest }: Descriptor): Promise<string> {
     const stored = await this.#store(this.#member(`blobs/${digest.replace(':', '/')}`));
-    if (stored.digest !== digest) throw sourceError(`${this.#source} is corrupt: the content of ${digest} does not match its digest`);
+    if (stored.digest !== digest)
+      throw sourceError(`${this.#source} is corrupt: the content of ${digest} does not match its digest`);
     return blobFile(this.#options.blobs, digest);
   }
 

@@ -18,7 +18,7 @@ export class RegistryError extends Error {
 }
 
 /** A request for a manifest or a blob. */
-export interface Wanted {
+export interface ContentRequest {
   /** Undefined if the client does not name one. */
   readonly registry: string | undefined;
   readonly repository: string;
@@ -86,10 +86,10 @@ export async function sendContent(request: IncomingMessage, response: ServerResp
 }
 
 /** An address, the path of a socket, or an inherited socket. */
-export type ListenPlace = ListenOptions | { readonly fd: number };
+export type ListenAddress = ListenOptions | { readonly fd: number };
 
 /** Runs a server until the signal aborts. */
-export async function serveUntil(server: Server, place: ListenPlace, signal: AbortSignal): Promise<void> {
+export async function serveUntil(server: Server, place: ListenAddress, signal: AbortSignal): Promise<void> {
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject).listen(place, resolve);
   });

@@ -62,14 +62,14 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
 }
 
 /** Whether the running Node.js needs only libraries that the root filesystem has. The builds of nodejs.org do. */
-async function fitsOwnNode(rootfs: string): Promise<boolean> {
+async function canUseHostNode(rootfs: string): Promise<boolean> {
   const { files: libraries, errors } = await linkedLibraries(rootfs, process.execPath);
   return errors === '' && libraries.every((file) => file.startsWith('./usr/lib/'));
 }
 
 async function addNode(rootfs: string, build: RootfsBuild): Promise<void> {
   const node = path.join(rootfs, 'usr/local/bin/node');
-  if (await fitsOwnNode(rootfs)) await copyFile(process.execPath, node, constants.COPYFILE_FICLONE);
+  if (await canUseHostNode(rootfs)) await copyFile(process.execPath, node, constants.COPYFILE_FICLONE);
   else {
     await addPackages('nodejs', rootfs, build);
     await symlink('../../bin/node', node);

@@ -66,7 +66,7 @@ test('takes the current version of a package that Debian has replaced', async ()
   files.set(`/mirror/dists/trixie/main/binary-${hostArchitecture().debian}/Packages.gz`, gzipSync(index));
   expect(await fetch(['a_1'])).toBe(true);
   expect(packages()).toEqual(['a_2.deb']);
-  await expect(fetch(['gone_1'])).rejects.toThrow('gone_1.deb: the server answered 404');
+  await expect(fetch(['gone_1'])).rejects.toThrow('gone_1.deb: the server responded with 404');
 });
 
 test('takes a dropped release from the archive, and reports one that no server has', async () => {

@@ -21,7 +21,7 @@ export interface NodePackage {
 export const nodePackageName = `coxswain-node-linux-${process.arch}`;
 
 /** Where npm puts a package that is installed with this one, globally or in a project. */
-function installedBeside(deployDirectory: string): string | undefined {
+function findInstalledPackage(deployDirectory: string): string | undefined {
   for (let parent = realpathSync(deployDirectory); parent !== path.dirname(parent); parent = path.dirname(parent)) {
     const directory = path.join(parent, 'node_modules', nodePackageName);
     if (existsSync(directory)) return directory;
@@ -31,7 +31,7 @@ function installedBeside(deployDirectory: string): string | undefined {
 
 /** Returns the installed node package, or undefined when there is none. Throws when it is for another release. */
 export async function findNodePackage(deployDirectory: string, bundle: string): Promise<NodePackage | undefined> {
-  const directory = installedBeside(deployDirectory);
+  const directory = findInstalledPackage(deployDirectory);
   if (directory === undefined) return undefined;
   const manifest = JSON.parse(readFileSync(path.join(directory, 'package.json'), 'utf8')) as {
     readonly coxswain?: Omit<NodePackage, 'directory'>;

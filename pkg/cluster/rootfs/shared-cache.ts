@@ -32,24 +32,25 @@ async function linkTree(from: string, to: string, names = /./): Promise<void> {
 
 /** Replaces `to` with a copy of `from`, or leaves it alone: sharing only saves time, so a failure is not an error. */
 async function replaceWithLinks(from: string, to: string): Promise<void> {
-  const [fresh, former] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
+  const [fresh, previous] = [`${to}.new-${process.pid}`, `${to}.former-${process.pid}`];
   try {
     await mkdir(path.dirname(to), { recursive: true, mode: 0o700 });
     const { ino } = await stat(from);
     await linkTree(from, fresh, built);
     // Another process may have replaced the source meanwhile.
     if ((await stat(from)).ino !== ino) return;
-    if (existsSync(to)) await rename(to, former);
+    if (existsSync(to)) await rename(to, previous);
     await rename(fresh, to);
   } catch (err) {
     if (errorCode(err) === undefined) throw err;
   } finally {
-    for (const leftover of [fresh, former]) await rm(leftover, { recursive: true, force: true }).catch(() => undefined);
+    for (const leftover of [fresh, previous])
+      await rm(leftover, { recursive: true, force: true }).catch(() => undefined);
   }
 }
 
 /** Executables are run from the shared cache, so other users must not be able to write to it. */
-function isOwn(directory: string): boolean {
+function isPrivate(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
   return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
 }
@@ -57,14 +58,14 @@ function isOwn(directory: string): boolean {
 /** Seeds a new cluster's cache with this user's last build. */
 export async function takeSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
-  if (!existsSync(cache) && isOwn(path.dirname(shared))) await replaceWithLinks(shared, cache);
+  if (!existsSync(cache) && isPrivate(path.dirname(shared))) await replaceWithLinks(shared, cache);
 }
 
 /** Stores a cluster's build outputs for this user's later clusters. */
 export async function keepSharedCache(cache: string): Promise<void> {
   const shared = sharedImages();
   if (existsSync(path.join(cache, 'layout/loaded'))) return;
-  if (existsSync(path.dirname(shared)) && !isOwn(path.dirname(shared))) return;
+  if (existsSync(path.dirname(shared)) && !isPrivate(path.dirname(shared))) return;
   const version = async (directory: string): Promise<string> => {
     const digest = path.join(directory, 'containerd/digest');
     const rootfs = await readlink(path.join(directory, 'rootfs')).catch(() => '');

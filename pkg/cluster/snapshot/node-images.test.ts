@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { blobFile, digestOf } from '../images/oci.ts';
 import { userImages, isBuiltImage, parseImageList, writeLayout } from './node-images.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'machine-images-'));
@@ -56,32 +57,37 @@ test('loaded images are saved before any node has pulled them, including those o
   });
 });
 
+const fileName = (name: string): string => blobFile('', digestOf(name));
+
 test('a layout has all blobs of its images, and of a multi-platform image those that the node has', async () => {
   const [store, layout] = [path.join(folder, 'store'), path.join(folder, 'own')];
   mkdirSync(store);
   const parts = {
-    index: { manifests: [{ digest: 'sha256:manifest' }, { digest: 'sha256:arm' }] },
-    manifest: { config: { digest: 'sha256:config' }, layers: [{ digest: 'sha256:layer' }] },
+    index: { manifests: [{ digest: digestOf('manifest') }, { digest: digestOf('arm') }] },
+    manifest: { config: { digest: digestOf('config') }, layers: [{ digest: digestOf('layer') }] },
     config: {},
     layer: {},
     other: {},
   };
-  for (const [name, content] of Object.entries(parts)) writeFileSync(path.join(store, name), JSON.stringify(content));
-  await writeLayout(layout, [{ name: 'own/app:1', type: 'index', digest: 'sha256:index' }], ['/nowhere', store]);
-  expect(readdirSync(path.join(layout, 'blobs/sha256')).sort()).toEqual(['config', 'index', 'layer', 'manifest']);
+  for (const [name, content] of Object.entries(parts))
+    writeFileSync(blobFile(store, digestOf(name)), JSON.stringify(content));
+  await writeLayout(layout, [{ name: 'own/app:1', type: 'index', digest: digestOf('index') }], ['/nowhere', store]);
+  expect(readdirSync(path.join(layout, 'blobs/sha256')).sort()).toEqual(
+    ['config', 'index', 'layer', 'manifest'].map(fileName).sort(),
+  );
   expect(JSON.parse(readFileSync(path.join(layout, 'index.json'), 'utf8'))).toMatchObject({
     manifests: [
-      { digest: 'sha256:index', mediaType: 'index', annotations: { 'io.containerd.image.name': 'own/app:1' } },
+      { digest: digestOf('index'), mediaType: 'index', annotations: { 'io.containerd.image.name': 'own/app:1' } },
     ],
   });
   // The node had already unpacked that layer, so it did not download it.
   const built = path.join(folder, 'built');
   mkdirSync(built);
-  renameSync(path.join(store, 'layer'), path.join(built, 'layer'));
-  const image = { name: 'own/app:1', type: 'index', digest: 'sha256:index' };
+  renameSync(path.join(store, fileName('layer')), path.join(built, fileName('layer')));
+  const image = { name: 'own/app:1', type: 'index', digest: digestOf('index') };
   await writeLayout(path.join(folder, 'shared'), [image], [store, built]);
-  expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain('layer');
+  expect(readdirSync(path.join(folder, 'shared/blobs/sha256'))).toContain(fileName('layer'));
   await expect(
-    writeLayout(path.join(folder, 'half'), [{ name: 'own/app:1', type: 'index', digest: 'sha256:index' }], [store]),
+    writeLayout(path.join(folder, 'half'), [{ name: 'own/app:1', type: 'index', digest: digestOf('index') }], [store]),
   ).rejects.toThrow('of the image own/app:1 is missing');
 });

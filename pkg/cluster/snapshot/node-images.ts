@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { copyFile, link, mkdir, writeFile } from 'node:fs/promises';
-import path from 'node:path';
-import { imageName, layoutImages, loadedNames } from '../images/layout-index.ts';
+import { existsSync, statSync } from 'node:fs';
+import { isComponentImage } from '../images/built-in-images.ts';
+import { imageName, layoutImages, loadedNames, nameAnnotation } from '../images/layout-index.ts';
+import { OciLayout } from '../images/oci-layout.ts';
+import { blobFile, manifestType } from '../images/oci.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
 
@@ -34,13 +35,6 @@ export async function imagesOf(node: ClusterNode): Promise<readonly ImageName[]>
   );
 }
 
-interface Descriptor {
-  readonly digest: string;
-}
-
-/** The images of the cluster's own components. Their tags end with the release. */
-const programs = /^(docker\.io\/library\/coxswain(-ingress)?|registry\.k8s\.io\/(coredns\/coredns|pause)):/;
-
 /**
  * Returns a predicate for the images that every installation builds, as opposed to those that the user loaded. `layout`
  * contains both; see `loadedNames`.
@@ -49,7 +43,7 @@ export function isBuiltImage(layout: string): (image: Pick<ImageName, 'name' | '
   const digests = new Map(layoutImages(layout).map((image) => [imageName(image), image.digest]));
   const loaded = loadedNames(layout);
   const isBuilt = (name: string, digest: string): boolean =>
-    programs.test(name) ||
+    isComponentImage(name) ||
     (digests.get(name) === digest && (loaded === undefined || (loaded.size > 0 && !loaded.has(name))));
   const builtDigests = new Set([...digests].flatMap(([name, digest]) => (isBuilt(name, digest) ? digest : [])));
   // Each pull also adds a digest reference.
@@ -69,64 +63,43 @@ export function userImages(layout: string, saved: string): readonly ImageName[] 
   return images.map((image) => ({
     name: imageName(image),
     digest: image.digest,
-    type: image.mediaType ?? 'application/vnd.oci.image.manifest.v1+json',
+    type: image.mediaType ?? manifestType,
   }));
 }
 
-interface Content {
-  readonly manifests?: readonly Descriptor[];
-  readonly config?: Descriptor;
-  readonly layers?: readonly Descriptor[];
-}
-
-const nameIn = (folder: string, digest: string): string => path.join(folder, digest.replace('sha256:', ''));
-
-/** Returns the blob's path in the first directory that has it. */
-function findBlob(folders: readonly string[], digest: string): string | undefined {
-  return folders.map((folder) => nameIn(folder, digest)).find((file) => existsSync(file));
-}
-
 /**
- * Returns the digests of an image and its blobs. For a multi-platform image, it skips the platforms that are absent.
- */
-function partsOf(folders: readonly string[], digest: string): readonly string[] {
-  const file = findBlob(folders, digest);
-  if (file === undefined) return [];
-  const { manifests = [], config, layers = [] } = JSON.parse(readFileSync(file, 'utf8')) as Content;
-  const below = [...(config === undefined ? [] : [config]), ...layers].map((row) => row.digest);
-  return [digest, ...below, ...manifests.flatMap((row) => partsOf(folders, row.digest))];
-}
-
-/**
- * Writes an OCI layout with these images. Blobs are searched in all `folders`, because a node does not download a layer
- * that it has already unpacked. Blobs are immutable, so they are hard-linked if possible.
+ * Writes an OCI layout with these images. Blobs are searched in all `stores`, because a node does not download a layer
+ * that it has already unpacked. For a multi-platform image, the platforms that are absent are skipped.
  */
 export async function writeLayout(
-  layout: string,
+  directory: string,
   images: readonly ImageName[],
-  folders: readonly string[],
+  stores: readonly string[],
 ): Promise<void> {
-  const blobs = path.join(layout, 'blobs/sha256');
-  await mkdir(blobs, { recursive: true });
-  for (const { name, digest } of images) {
-    for (const part of [digest, ...partsOf(folders, digest)]) {
-      const [from, to] = [findBlob(folders, part), nameIn(blobs, part)];
-      if (existsSync(to)) continue;
-      if (from === undefined)
-        throw new ClusterError(
-          'command-failed',
-          `blob ${part} of the image ${name} is missing on its node`,
-          `remove the image from the node ("crictl rmi ${name}"), or load it again`,
-        );
-      await link(from, to).catch(() => copyFile(from, to));
-    }
-  }
-  const manifests = images.map(({ name, type, digest }) => ({
-    mediaType: type,
-    digest,
-    size: readFileSync(nameIn(blobs, digest)).length,
-    annotations: { 'io.containerd.image.name': name },
-  }));
-  await writeFile(path.join(layout, 'oci-layout'), '{"imageLayoutVersion":"1.0.0"}\n');
-  await writeFile(path.join(layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
+  const layout = new OciLayout(directory);
+  const find = (digest: string): string | undefined => stores.map((store) => blobFile(store, digest)).find(existsSync);
+  const copy = async (digest: string, name: string): Promise<void> => {
+    const file = find(digest);
+    if (file !== undefined) return layout.linkBlob(file, digest);
+    throw new ClusterError(
+      'command-failed',
+      `blob ${digest} of the image ${name} is missing on its node`,
+      `remove the image from the node ("crictl rmi ${name}"), or load it again`,
+    );
+  };
+  const copyTree = async (digest: string, name: string): Promise<void> => {
+    await copy(digest, name);
+    const { manifests = [], config, layers = [] } = layout.manifest(digest) ?? {};
+    for (const blob of [...(config === undefined ? [] : [config]), ...layers]) await copy(blob.digest, name);
+    for (const child of manifests) if (find(child.digest) !== undefined) await copyTree(child.digest, name);
+  };
+  for (const { name, digest } of images) await copyTree(digest, name);
+  await layout.writeIndex(
+    images.map(({ name, type, digest }) => ({
+      mediaType: type,
+      digest,
+      size: statSync(blobFile(layout.blobs, digest)).size,
+      annotations: { [nameAnnotation]: name },
+    })),
+  );
 }

@@ -2,8 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { extractTar, tarCreateFlags } from '../../base/extract-tar.ts';
+import { tarCreateFlags } from '../../base/extract-tar.ts';
 import { syncDirectory } from '../../base/replace-file.ts';
+import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
 import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { ClusterNode } from '../node.ts';
@@ -54,19 +55,6 @@ async function dropHostFiles(nodes: string, rootfs: string): Promise<void> {
   }
 }
 
-/** Returns how many milliseconds the cluster was paused. */
-async function copyDisks(scripts: string, root: string, nodes: string): Promise<number> {
-  const toolbox = toolboxFor(root);
-  const pausedMs = Number(await toolbox.mustRun([path.join(scripts, 'save-disks.sh'), root, nodes]));
-  // The script writes an archive instead if a path is too long for cp.
-  const archive = `${nodes}.tar`;
-  if (existsSync(archive)) {
-    await extractTar(createReadStream(archive), nodes, { wrap: (command) => toolbox.command(command) });
-    await rm(archive);
-  }
-  return pausedMs;
-}
-
 /** Copies a running cluster. It is paused only while its disks are copied. */
 export async function copyCluster(
   { root, scripts, layout }: SnapshotPaths,
@@ -85,7 +73,7 @@ export async function copyCluster(
   await toolboxFor(root).remove(folder);
   await mkdir(folder, { mode: 0o700 });
   const pausedMs = await progress.phase('disks copied (cluster paused)', async () =>
-    reportFullDisk(root, copyDisks(scripts, root, disks)),
+    reportFullDisk(root, copyDisks({ root, scripts }, disks)),
   );
   const rootfs = currentRootfs(path.join(root, '../cache'));
   // Nodes that an earlier release booted are overlays on the host's root directory.

@@ -172,7 +172,7 @@ test('a program has the cluster of a file for as long as it needs it', async () 
 
 test('a cluster stays what it was made as', () => {
   expect(cluster('up', '--quick', `--state-dir=${stateDirectory}`)).toEqual([
-    expect.stringContaining('there is a cluster that is not a quick one'),
+    expect.stringContaining('the existing cluster is not a quick cluster'),
     1,
   ]);
   expect(cluster('upgrade', `--state-dir=${state}`)).toEqual([

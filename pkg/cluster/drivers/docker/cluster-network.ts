@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import { hasStatus } from './engine.ts';
+import { isConflict, hasStatus } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';
 const createAttempts = 5;
@@ -47,7 +47,7 @@ export async function createNetwork(
       return subnet;
     } catch (cause) {
       // Another cluster that is created at the same time can take the range in between.
-      if (attempt < createAttempts && /overlaps|already used/.test(errorMessage(cause))) continue;
+      if (attempt < createAttempts && isConflict(cause, 'subnet')) continue;
       throw new ClusterError(
         'boot-failed',
         `cannot create the network ${name}: ${errorMessage(cause)}`,

@@ -12,7 +12,7 @@ let directory = '';
 let engine: Server;
 let docker: Docker;
 /** The requests that the engine received, as "METHOD path". */
-let asked: string[] = [];
+let requested: string[] = [];
 let bodies: Map<string, Buffer>;
 /** Overrides for the engine's default, successful responses. */
 let answers: Readonly<Record<string, (response: ServerResponse) => void>> = {};
@@ -40,15 +40,14 @@ const usual: typeof answers = {
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const [pathname = ''] = (request.url ?? '').split('?');
   const call = `${request.method} ${pathname.replace(buildName(directory), 'NAME')}`;
-  asked.push(call);
+  requested.push(call);
   bodies.set(call, await buffer(request));
   (answers[call] ?? usual[call] ?? json({ message: `unexpected: ${call}` }, 500))(response);
 }
 
 beforeAll(async () => {
   directory = await mkdtemp(path.join(tmpdir(), 'container-build-'));
-  for (const folder of ['images', 'node/docker'])
-    await mkdir(path.join(directory, 'deploy', folder), { recursive: true });
+  for (const name of ['images', 'node/docker']) await mkdir(path.join(directory, 'deploy', name), { recursive: true });
   for (const file of ['deploy/node/docker/builder.dockerfile', 'coxswain.cjs', 'node.tar'])
     await writeFile(path.join(directory, file), `content of ${file}`);
   const socketPath = path.join(directory, 'docker.sock');
@@ -60,7 +59,7 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
-  [asked, bodies, answers] = [[], new Map(), {}];
+  [requested, bodies, answers] = [[], new Map(), {}];
 });
 
 afterAll(async () => {
@@ -69,9 +68,9 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function build(): Promise<{ readonly archive: string; readonly said: readonly string[] }> {
+async function build(): Promise<{ readonly archive: string; readonly output: readonly string[] }> {
   let archive = '';
-  const said: string[] = [];
+  const output: string[] = [];
   await buildInContainer(
     docker,
     {
@@ -79,19 +78,19 @@ async function build(): Promise<{ readonly archive: string; readonly said: reado
       deployDirectory: path.join(directory, 'deploy'),
       bundle: path.join(directory, 'coxswain.cjs'),
     },
-    (detail) => said.push(detail),
+    (detail) => output.push(detail),
     async (file) => {
       archive = await text(file);
     },
   );
-  return { archive, said };
+  return { archive, output };
 }
 
 test('returns the archive that the container built, and removes the container', async () => {
-  const { archive, said } = await build();
+  const { archive, output } = await build();
   expect(archive).toBe('content of node.tar');
-  expect(said).toContain('images: image: pause');
-  expect(asked.slice(-2)).toEqual(['GET /containers/made/archive', 'DELETE /containers/made']);
+  expect(output).toContain('images: image: pause');
+  expect(requested.slice(-2)).toEqual(['GET /containers/made/archive', 'DELETE /containers/made']);
   const { HostConfig } = JSON.parse(String(bodies.get('POST /containers/create'))) as { HostConfig: object };
   expect(HostConfig).toEqual({
     CapAdd: ['SYS_ADMIN'],
@@ -108,7 +107,7 @@ test('pulls a missing base image, and suggests a fix if the pull fails', async (
   const missing = { 'GET /images/node:24-trixie-slim/json': json({ message: 'no such image' }, 404) };
   answers = { ...missing, 'POST /images/create': json({ status: 'Download complete' }) };
   await build();
-  expect(asked).toContain('POST /images/create');
+  expect(requested).toContain('POST /images/create');
   answers = { ...missing, 'POST /images/create': json({ message: 'lookup registry-1.docker.io: no such host' }, 500) };
   await expect(build()).rejects.toMatchObject({
     message: expect.stringMatching(/cannot pull node:24-trixie-slim.*no such host/),
@@ -128,9 +127,9 @@ test('reports the build output when containers have no network', async () => {
   };
   await expect(build()).rejects.toMatchObject({
     message: expect.stringContaining('Could not resolve deb.debian.org'),
-    fix: expect.stringContaining('see that containers reach deb.debian.org'),
+    fix: expect.stringContaining('check that containers can reach deb.debian.org'),
   });
-  expect(asked).not.toContain('POST /containers/create');
+  expect(requested).not.toContain('POST /containers/create');
 });
 
 test('a failed build reports its own cause and fix, and leaves no container', async () => {
@@ -140,8 +139,8 @@ test('a failed build reports its own cause and fix, and leaves no container', as
     'POST /containers/made/wait': json({ StatusCode: 1 }),
   };
   await expect(build()).rejects.toMatchObject({
-    message: expect.stringMatching(/ended with code 1: no mirror answers$/),
+    message: expect.stringMatching(/exited with code 1: no mirror answers$/),
     fix: 'set DEBIAN_MIRROR',
   });
-  expect(asked.at(-1)).toBe('DELETE /containers/made');
+  expect(requested.at(-1)).toBe('DELETE /containers/made');
 });

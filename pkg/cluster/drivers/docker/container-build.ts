@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { create, Parser, type ReadEntry } from 'tar';
 import { ClusterError } from '../../cluster-error.ts';
-import { followEngine, type EngineRow } from './engine-progress.ts';
+import { followEngine, type EngineProgress } from './engine-progress.ts';
 
 /** An official image for amd64 and arm64. Nodes run its Node.js. */
 export const baseImage = 'node:24-trixie-slim';
@@ -43,22 +43,22 @@ export async function buildInContainer(
   use: (archive: Readable) => Promise<void>,
 ): Promise<void> {
   await pullBase(docker, progress);
-  await buildTools(docker, parts.deployDirectory, progress);
+  await buildBuilderImage(docker, parts.deployDirectory, progress);
   const container = await createBuilder(docker, parts);
   try {
     progress('copying the sources into a container');
     for (const part of sourcesOf(parts)) await container.putArchive(part, { path: home });
-    await runToEnd(container, progress);
-    await use(await onlyFile(await container.getArchive({ path: `${cache}/node.tar` })));
+    await runBuild(container, progress);
+    await use(await streamOnlyFile(await container.getArchive({ path: `${cache}/node.tar` })));
   } finally {
     await container.remove({ force: true });
   }
 }
 
 async function pullBase(docker: BuildEngine, progress: (detail: string) => void): Promise<void> {
-  if (await isThere(docker.getImage(baseImage).inspect())) return;
+  if (await exists(docker.getImage(baseImage).inspect())) return;
   progress(`pulling ${baseImage}`);
-  const say = ({ id, progressDetail: { current, total } = {} }: EngineRow): void => {
+  const say = ({ id, progressDetail: { current, total } = {} }: EngineProgress): void => {
     if (current !== undefined && total !== undefined && total > 0)
       progress(`pulling ${baseImage}: layer ${id ?? ''} ${Math.round((100 * current) / total)} %`);
   };
@@ -74,20 +74,24 @@ async function pullBase(docker: BuildEngine, progress: (detail: string) => void)
   }
 }
 
-async function buildTools(docker: BuildEngine, context: string, progress: (detail: string) => void): Promise<void> {
+async function buildBuilderImage(
+  docker: BuildEngine,
+  context: string,
+  progress: (detail: string) => void,
+): Promise<void> {
   progress('building the builder image');
-  const said: string[] = [];
-  const hear = ({ stream }: EngineRow): void => {
-    if (stream !== undefined) said.push(stream);
+  const output: string[] = [];
+  const collect = ({ stream }: EngineProgress): void => {
+    if (stream !== undefined) output.push(stream);
   };
   try {
     const answer = await docker.buildImage(
       { context, src: ['node/docker/builder.dockerfile'] },
       { t: builderImage, dockerfile: 'node/docker/builder.dockerfile', buildargs: proxies() },
     );
-    await followEngine(docker, answer, hear);
+    await followEngine(docker, answer, collect);
   } catch (cause) {
-    const last = said.join('').trim().split('\n').slice(-6).join('\n');
+    const last = output.join('').trim().split('\n').slice(-6).join('\n');
     throw new ClusterError(
       'command-failed',
       `failed to build the builder image: ${(cause as Error).message}\n${last}`,
@@ -103,7 +107,7 @@ async function createBuilder(
 ): Promise<BuildContainer> {
   const name = buildName(cacheDirectory);
   // An interrupted build may still be running.
-  await isThere(docker.getContainer(name).remove({ force: true }));
+  await exists(docker.getContainer(name).remove({ force: true }));
   return docker.createContainer({
     name,
     Image: builderImage,
@@ -135,7 +139,7 @@ function sourcesOf({ deployDirectory, bundle }: ContainerBuildParts): readonly R
   ].map((pack) => Readable.from(pack, { objectMode: false }));
 }
 
-async function runToEnd(container: BuildContainer, progress: (detail: string) => void): Promise<void> {
+async function runBuild(container: BuildContainer, progress: (detail: string) => void): Promise<void> {
   const output = await container.attach({ stream: true, stdout: true, stderr: true });
   let text = '';
   output.on('data', (chunk: Buffer) => {
@@ -171,7 +175,7 @@ function buildFailure(terminal: string, code: number): ClusterError {
 }
 
 /** Streams the content of the only file in a tar archive. */
-function onlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
+function streamOnlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
   return new Promise((resolve, reject) => {
     let file: Readable | undefined;
     const fail = (err: Error): void => {
@@ -195,13 +199,13 @@ export async function removeBuilds(
   cacheDirectory: string,
 ): Promise<void> {
   const name = buildName(cacheDirectory);
-  await isThere(docker.getContainer(name).remove({ force: true }));
-  await isThere(docker.getVolume(name).remove());
-  await isThere(docker.getImage(builderImage).remove());
+  await exists(docker.getContainer(name).remove({ force: true }));
+  await exists(docker.getVolume(name).remove());
+  await exists(docker.getImage(builderImage).remove());
 }
 
 /** Returns false if the engine responds with 404. */
-async function isThere(answer: Promise<unknown>): Promise<boolean> {
+async function exists(answer: Promise<unknown>): Promise<boolean> {
   try {
     await answer;
     return true;

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { nodeSpecsOf } from '../../topology.ts';
 import { DockerDriver } from './docker-driver.ts';
 
-let [directory, former]: (string | undefined)[] = [];
+let [directory, previous]: (string | undefined)[] = [];
 let engine: Server;
 let containers: readonly object[] = [];
 
@@ -19,13 +19,13 @@ beforeAll(async () => {
   await new Promise<void>((resolve) => {
     engine.listen(socket, resolve);
   });
-  former = process.env['DOCKER_HOST'];
+  previous = process.env['DOCKER_HOST'];
   process.env['DOCKER_HOST'] = `unix://${socket}`;
 });
 
 afterAll(async () => {
-  if (former === undefined) delete process.env['DOCKER_HOST'];
-  else process.env['DOCKER_HOST'] = former;
+  if (previous === undefined) delete process.env['DOCKER_HOST'];
+  else process.env['DOCKER_HOST'] = previous;
   engine.closeAllConnections();
   await new Promise((resolve) => engine.close(resolve));
   await rm(directory ?? '', { recursive: true });
@@ -53,7 +53,7 @@ test('a cluster keeps its number of workers until another number is requested', 
   containers = [{ Id: 'a', State: 'running', Labels: labels }];
   await driver.nodes();
   expect(names(driver)).toEqual(['m-k8s', 'w1-k8s']);
-  const asked = new DockerDriver({ ...options, nodes: nodeSpecsOf(1, 3) });
-  await asked.nodes();
-  expect(names(asked)).toEqual(['m-k8s', 'w1-k8s', 'w2-k8s', 'w3-k8s']);
+  const requested = new DockerDriver({ ...options, nodes: nodeSpecsOf(1, 3) });
+  await requested.nodes();
+  expect(names(requested)).toEqual(['m-k8s', 'w1-k8s', 'w2-k8s', 'w3-k8s']);
 });

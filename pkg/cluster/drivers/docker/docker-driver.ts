@@ -10,7 +10,7 @@ import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
 import { DockerNode } from './docker-node.ts';
-import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
+import { isConflict, connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
 import { nodeSetup } from './node-files.ts';
@@ -212,7 +212,7 @@ export class DockerDriver implements NodeDriver {
       throw new ClusterError(
         'boot-failed',
         `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
-        /already in use/.test(errorMessage(cause))
+        isConflict(cause, 'name')
           ? 'another cluster uses this API port; choose a different one with --api-port'
           : 'run "coxswain doctor" to check the container engine',
         { cause },

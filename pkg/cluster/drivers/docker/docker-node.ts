@@ -6,6 +6,7 @@ import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { writeFileCommand } from '../write-file-command.ts';
 import { ClusterError } from '../../cluster-error.ts';
+import { isConflict } from './engine.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
 import { attachCommand, exitCodeOf } from './node-shell.ts';
@@ -165,7 +166,7 @@ export class DockerNode implements ClusterNode {
 
   #startFailure(cause: unknown): ClusterError {
     const message = `cannot start the container of ${this.name}: ${errorMessage(cause)}`;
-    return /address already in use|port is already allocated|ports are not available/i.test(message)
+    return isConflict(cause, 'port')
       ? new ClusterError('port-taken', message, 'free that port, or create the cluster with another one', { cause })
       : new ClusterError('boot-failed', message, 'run "coxswain doctor" to check the container engine', { cause });
   }

@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 
 /** A progress message of a pull, build or load. */
-export interface EngineRow {
+export interface EngineProgress {
   readonly error?: string;
   /** Output of a build step. */
   readonly stream?: string;
@@ -15,10 +15,10 @@ export interface EngineRow {
 export function followEngine(
   { modem }: Pick<Docker, 'modem'>,
   answer: NodeJS.ReadableStream,
-  onRow: (row: EngineRow) => void = () => undefined,
+  onRow: (row: EngineProgress) => void = () => undefined,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
-    const ended = (err: Error | null, rows: readonly EngineRow[] | null): void => {
+    const ended = (err: Error | null, rows: readonly EngineProgress[] | null): void => {
       const fault = err?.message ?? rows?.find(({ error }) => error !== undefined)?.error;
       if (fault === undefined) resolve();
       else reject(new Error(fault));

@@ -91,3 +91,15 @@ export async function connectEngine(env: Environment = process.env): Promise<Con
 export function hasStatus(err: unknown, ...codes: readonly number[]): boolean {
   return codes.includes((err as { readonly statusCode?: number }).statusCode ?? 0);
 }
+
+/** The Docker API reports these conflicts only in the text of its errors, so they are recognized here and nowhere else. */
+const conflictPatterns = {
+  port: /address already in use|port is already allocated|ports are not available/i,
+  subnet: /overlaps|already used/,
+  name: /name .*already in use/,
+} as const;
+
+/** Whether the engine rejected a request because a host port, a subnet or a container name is in use. */
+export function isConflict(err: unknown, resource: keyof typeof conflictPatterns): boolean {
+  return conflictPatterns[resource].test(errorMessage(err));
+}

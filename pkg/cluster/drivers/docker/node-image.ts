@@ -50,12 +50,12 @@ export async function ensureNodeImage(
   if (await hasNodeImage(docker, parts)) return;
   const load = async (archive: NodeJS.ReadableStream): Promise<void> => {
     progress('loading the node image into Docker');
-    const former = await inspectNodeImage(docker);
+    const previous = await inspectNodeImage(docker);
     await loadArchive(docker, archive);
     // The previous image is now untagged. Docker keeps it as long as a node uses it.
-    if (former !== undefined)
+    if (previous !== undefined)
       await docker
-        .getImage(former.Id)
+        .getImage(previous.Id)
         .remove()
         .catch(() => undefined);
   };
@@ -73,9 +73,9 @@ export async function buildNodeArchive(
 }
 
 /** Chooses where to build. Throws if a build on the host is requested but not possible. */
-export function buildPlace(asked?: BuildPlace): BuildPlace {
+export function buildPlace(requested?: BuildPlace): BuildPlace {
   const isPossible = process.platform === 'linux' && process.getuid?.() === 0 && existsSync('/usr/bin/dpkg-deb');
-  if (asked !== 'host' || isPossible) return asked ?? (isPossible ? 'host' : 'container');
+  if (requested !== 'host' || isPossible) return requested ?? (isPossible ? 'host' : 'container');
   throw new ClusterError(
     'not-root',
     'building the node image without a container requires root on Debian or Ubuntu',

@@ -1,7 +1,7 @@
 import { Socket as DatagramSocket } from 'node:dgram';
 import type { Server, Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { Flow, passDatagrams } from '../namespaces/forward-datagrams.ts';
+import { Flow, forwardDatagrams } from '../namespaces/forward-datagrams.ts';
 import { connectFirst, type Target } from '../namespaces/forward.ts';
 import { Multiplexer } from './multiplexer.ts';
 
@@ -83,7 +83,7 @@ export class RelayClient {
 
   pass(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
     if (server instanceof DatagramSocket) {
-      passDatagrams(server, targets, (answer) => this.#flow(targets, answer));
+      forwardDatagrams(server, targets, (answer) => this.#flow(targets, answer));
       return;
     }
     Object.assign(server, { allowHalfOpen: true }).on('connection', (client) => {

@@ -12,7 +12,7 @@ afterEach(() => {
 });
 
 /** Returns the error of `requireControllers`, or undefined if nothing is missing. */
-function complaint(): { readonly message: string; readonly fix: string } | undefined {
+function controllerError(): { readonly message: string; readonly fix: string } | undefined {
   try {
     requireControllers(root);
     return undefined;
@@ -25,24 +25,24 @@ function complaint(): { readonly message: string; readonly fix: string } | undef
 test('a cgroup v2 host is accepted if it has the required controllers', () => {
   const file = path.join(root, 'cgroup.controllers');
   writeFileSync(file, 'cpuset cpu io memory hugetlb pids rdma misc\n');
-  expect(complaint()).toBeUndefined();
+  expect(controllerError()).toBeUndefined();
   // As on a Raspberry Pi.
   writeFileSync(file, 'cpuset cpu io pids\n');
-  expect(complaint()).toEqual({
-    message: 'pods cannot be limited: this machine has no cgroup controller for memory',
-    fix: 'boot with cgroup_enable=memory on the kernel command line; in a container, see that it gets all controllers',
+  expect(controllerError()).toEqual({
+    message: 'cannot enforce pod limits: this host has no cgroup controller for memory',
+    fix: 'boot with cgroup_enable=memory on the kernel command line; in a container, check that it has all controllers',
   });
 });
 
 test('a cgroup v1 host is accepted if no hierarchy is missing', () => {
   for (const name of ['cpu', 'memory', 'unified']) mkdirSync(path.join(root, name));
-  expect(complaint()?.message).toContain('no cgroup controller for pids');
+  expect(controllerError()?.message).toContain('no cgroup controller for pids');
   mkdirSync(path.join(root, 'pids'));
-  expect(complaint()).toBeUndefined();
+  expect(controllerError()).toBeUndefined();
 });
 
 test('a host without cgroups gets instructions for mounting them', () => {
-  expect(complaint()).toEqual({
+  expect(controllerError()).toEqual({
     message: `no cgroups are mounted at ${root}`,
     fix: `run "mount -t cgroup2 cgroup2 ${root}" as root`,
   });

@@ -31,8 +31,8 @@ const canMakeGroups = isRoot && controller !== undefined;
 });
 
 /** The mount point of cgroup v2, which may be next to the v1 hierarchies. */
-const unified = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].find((folder) =>
-  existsSync(path.join(folder, 'cgroup.controllers')),
+const unified = ['/sys/fs/cgroup', '/sys/fs/cgroup/unified'].find((directory) =>
+  existsSync(path.join(directory, 'cgroup.controllers')),
 );
 
 /** Boots a node with one service, in a cgroup namespace in which cgroup v2 is the only hierarchy. */

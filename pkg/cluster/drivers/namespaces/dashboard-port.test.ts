@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { DashboardPort } from './dashboard-port.ts';
 
-let folder = '';
+let directory = '';
 let page: DashboardPort;
 const open: Server[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'page-port-'));
-  page = new DashboardPort(path.join(folder, 'page.json'));
+  directory = mkdtempSync(path.join(tmpdir(), 'page-port-'));
+  page = new DashboardPort(path.join(directory, 'page.json'));
 });
 afterEach(() => {
   for (const server of open.splice(0)) server.close();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 async function listen(): Promise<Server> {

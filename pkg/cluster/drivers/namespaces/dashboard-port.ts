@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo, type Server } from 'node:net';
+import { ClusterError } from '../../cluster-error.ts';
 
 export interface DashboardState {
   readonly port: number;
@@ -49,7 +50,12 @@ export class DashboardPort {
   async listen(): Promise<Server> {
     const { port = 0, token = randomBytes(24).toString('base64url') } = this.#state ?? {};
     const server = (await listenAt(port)) ?? (await listenAt(0));
-    if (server === undefined) throw new Error('cannot listen on any port of 127.0.0.1');
+    if (server === undefined)
+      throw new ClusterError(
+        'port-taken',
+        'cannot listen on any port of 127.0.0.1',
+        'check that the loopback interface is up',
+      );
     const state: DashboardState = { port: (server.address() as AddressInfo).port, token };
     await writeFile(this.file, JSON.stringify(state), { mode: 0o600 });
     return server;

@@ -69,7 +69,7 @@ export class Flow {
  * Forwards datagrams to the first target that accepts them, and relays the replies. `targets` is called for each new
  * client, and again after all targets have refused.
  */
-export function passDatagrams(
+export function forwardDatagrams(
   front: Socket,
   targets: () => readonly Target[],
   newFlow = (answer: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> => new Flow(targets, answer),

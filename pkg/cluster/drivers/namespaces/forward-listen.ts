@@ -88,7 +88,7 @@ function requestText({ protocol, candidates }: PortRequest): string {
 let lastRequest: Promise<readonly (HostListener | undefined)[]> = Promise.resolve([]);
 
 /** The client of `servePorts`. */
-function askParent(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
+function requestFromParent(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
   const opened = requests.map((): HostListener | undefined => undefined);
   return new Promise((resolve) => {
     const receive = (message: unknown, handle: unknown): void => {
@@ -110,7 +110,7 @@ function askParent(requests: readonly PortRequest[]): Promise<readonly (HostList
  * for a request whose candidates are all taken.
  */
 export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
-  if (process.send !== undefined) return (lastRequest = lastRequest.then(() => askParent(requests)));
+  if (process.send !== undefined) return (lastRequest = lastRequest.then(() => requestFromParent(requests)));
   // This dedicated bundle starts five times as fast as the combined one.
   const small = path.join(__dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'cluster', 'listen'];

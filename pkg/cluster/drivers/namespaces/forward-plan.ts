@@ -1,5 +1,5 @@
 /** The fields of a Service that the forwarder reads. */
-export interface ServiceRow {
+export interface ServiceFields {
   readonly metadata: {
     readonly name?: string | undefined;
     readonly namespace?: string | undefined;
@@ -43,15 +43,15 @@ export const idOf = ({ service, servicePort, protocol, kind }: PlannedPort): str
 /** The ingress controller's Service, which serves http://NAME.localhost. */
 const ingressName = 'ingress';
 /** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
-const insteadOffset = 8000;
+const fallbackOffset = 8000;
 
 /**
  * Returns the TCP and UDP ports to publish on the host. A node port is forwarded to the nodes. A load balancer's port
  * is forwarded to its address, or to the nodes until it has one. The ingress controller has priority, followed by the
  * oldest Service.
  */
-export function planPorts(services: readonly ServiceRow[], nodes: readonly string[]): readonly PlannedPort[] {
-  const rank = ({ metadata }: ServiceRow): string =>
+export function planPorts(services: readonly ServiceFields[], nodes: readonly string[]): readonly PlannedPort[] {
+  const rank = ({ metadata }: ServiceFields): string =>
     `${metadata.name === ingressName ? 0 : 1} ${metadata.creationTimestamp ?? ''} ${metadata.namespace}/${metadata.name}`;
   const result: PlannedPort[] = [];
   for (const service of [...services].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))) {
@@ -65,7 +65,7 @@ export function planPorts(services: readonly ServiceRow[], nodes: readonly strin
       if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
       const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onNodes;
-      const candidates = [port, ...(port + insteadOffset < 65_536 ? [port + insteadOffset] : []), 0];
+      const candidates = [port, ...(port + fallbackOffset < 65_536 ? [port + fallbackOffset] : []), 0];
       if (targets.length > 0) result.push({ ...about, kind: 'LoadBalancer', candidates, targets });
     }
   }

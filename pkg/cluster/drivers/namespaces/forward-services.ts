@@ -11,10 +11,10 @@ import { Informer } from '../../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../../client/kubeconfig.ts';
 import { services } from '../../../client/resources.ts';
 import type { ForwardedPort } from '../../node.ts';
-import { passOn } from './forward.ts';
-import { passDatagrams } from './forward-datagrams.ts';
+import { forwardConnections } from './forward.ts';
+import { forwardDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import { planPorts, idOf, type PlannedPort, type ServiceRow } from './forward-plan.ts';
+import { planPorts, idOf, type PlannedPort, type ServiceFields } from './forward-plan.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
@@ -76,7 +76,7 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  async sync(rows: readonly ServiceRow[]): Promise<void> {
+  async sync(rows: readonly ServiceFields[]): Promise<void> {
     const wanted = new Map(planPorts(rows, this.#options.nodes).map((port) => [idOf(port), port]));
     let isChanged = false;
     for (const [id, { listener }] of this.#open)
@@ -102,8 +102,8 @@ export class ServiceForwarder implements Runnable {
       this.#open.set(idOf(plan), open);
       const server = open.listener?.server;
       if (server !== undefined && this.#options.pass !== undefined) this.#options.pass(server, () => open.plan.targets);
-      else if (server instanceof Socket) passDatagrams(server, () => open.plan.targets);
-      else if (server !== undefined) passOn(server, () => open.plan.targets);
+      else if (server instanceof Socket) forwardDatagrams(server, () => open.plan.targets);
+      else if (server !== undefined) forwardConnections(server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
       if (open.listener?.port === candidates[0]) this.#deps.logger.info(fields, 'published port on the host');

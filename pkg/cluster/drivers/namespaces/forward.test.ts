@@ -1,11 +1,11 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
-import { passOn } from './forward.ts';
-import { passDatagrams } from './forward-datagrams.ts';
-import { planPorts, type ServiceRow } from './forward-plan.ts';
+import { forwardConnections } from './forward.ts';
+import { forwardDatagrams } from './forward-datagrams.ts';
+import { planPorts, type ServiceFields } from './forward-plan.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
-const service = (name: string, spec: ServiceRow['spec'], ip?: string): ServiceRow => ({
+const service = (name: string, spec: ServiceFields['spec'], ip?: string): ServiceFields => ({
   metadata: { name, namespace: 'default', creationTimestamp: `2026-01-01T00:00:0${name.length}Z` },
   spec,
   ...(ip !== undefined && { status: { loadBalancer: { ingress: [{ ip }] } } }),
@@ -57,7 +57,7 @@ test('a connection goes to the first target that accepts it, and either side can
   const echoPort = await listening(echo);
   const front = createServer();
   let targets = [closedPort, echoPort];
-  passOn(front, () => targets.map((port) => ({ host: '127.0.0.1', port })));
+  forwardConnections(front, () => targets.map((port) => ({ host: '127.0.0.1', port })));
   const port = await listening(front);
   expect(await exchange(port, 'hello')).toBe('got hello');
   targets = [closedPort];
@@ -79,7 +79,7 @@ test('datagrams go to the first target that accepts them, and replies go back to
   unused.close();
   const echoPort = await bound(echo);
   const front = createSocket('udp4');
-  passDatagrams(front, () => [closedPort, echoPort].map((port) => ({ host: '127.0.0.1', port })));
+  forwardDatagrams(front, () => [closedPort, echoPort].map((port) => ({ host: '127.0.0.1', port })));
   const port = await bound(front);
   const clients = [createSocket('udp4'), createSocket('udp4')];
   for (const text of ['one', 'two'])

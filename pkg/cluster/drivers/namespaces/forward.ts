@@ -36,7 +36,7 @@ export async function connectFirst(targets: readonly Target[]): Promise<Socket> 
 }
 
 /** Forwards a server's connections. `targets` is called for each connection. */
-export function passOn(server: Server, targets: () => readonly Target[]): void {
+export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
   // Set here because the server may come from another process.
   (server as { allowHalfOpen?: boolean }).allowHalfOpen = true;
   server.on('connection', (client) => {
@@ -69,7 +69,7 @@ export class SocketForwarder implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     const server = createServer();
-    passOn(server, () => [this.#target]);
+    forwardConnections(server, () => [this.#target]);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen({ fd: this.#fd }, resolve);
     });

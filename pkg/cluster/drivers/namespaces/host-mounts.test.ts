@@ -13,9 +13,12 @@ test('a parent directory is mounted before its children', () => {
   expect(check('/src/app/', '/src', '/var/lib/data')).toEqual(['/src', '/src/app', '/var/lib/data']);
 });
 
-test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])('a mount at %s is rejected because it would hide files that nodes need', (at) => {
-  expect(() => check(at)).toThrow('which nodes need');
-});
+test.each(['/', '/usr', '/etc', '/var/lib', '/src/../proc', '/opt/coxswain'])(
+  'a mount at %s is rejected because it would hide files that nodes need',
+  (at) => {
+    expect(() => check(at)).toThrow('which nodes need');
+  },
+);
 
 test('a directory that contains the state directory can be mounted at its own path', () => {
   expect(check(hostPath)).toEqual([hostPath]);

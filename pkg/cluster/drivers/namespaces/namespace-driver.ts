@@ -94,7 +94,7 @@ export class NamespaceDriver implements NodeDriver {
     });
   }
 
-  get #labPid(): number | undefined {
+  get #sandboxPid(): number | undefined {
     return sandboxPid(this.#paths.root);
   }
 
@@ -102,7 +102,7 @@ export class NamespaceDriver implements NodeDriver {
   get hostPort(): number {
     const file = path.join(this.#paths.root, 'host-port');
     const own = existsSync(file) ? Number(readFileSync(file, 'utf8')) : undefined;
-    return (this.#labPid === undefined ? (this.#options.hostPort ?? own) : own) ?? apiPort;
+    return (this.#sandboxPid === undefined ? (this.#options.hostPort ?? own) : own) ?? apiPort;
   }
 
   /** A cluster keeps the runtime that it was created with. */
@@ -150,11 +150,11 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   get isHalted(): boolean {
-    return this.#labPid === undefined && existsSync(this.#specsFile);
+    return this.#sandboxPid === undefined && existsSync(this.#specsFile);
   }
 
   nodes(): readonly NamespaceNode[] {
-    if (this.#labPid === undefined) return [];
+    if (this.#sandboxPid === undefined) return [];
     const isDocker = this.runtime === 'docker';
     const socket = isDocker ? { criSocket: dockerCriSocket } : {};
     const options = {
@@ -176,7 +176,7 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   /** A kubeadm cluster cannot be converted to a quick cluster. */
-  #refuseOtherKind(): void {
+  #rejectOtherKind(): void {
     if (this.#options.quick !== undefined && this.quick === undefined)
       throw new ClusterError(
         'boot-failed',
@@ -186,11 +186,11 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   /** Workers can be added and removed, but the control plane nodes are fixed when the cluster is created. */
-  #refuseOtherControlPlane(): void {
+  #rejectOtherControlPlane(): void {
     const names = (specs: readonly NodeSpec[]): string => specs.map(({ name }) => name).join(', ');
     const { nodes = this.#specs } = this.#options;
-    const [asked, present] = [nodes, this.#specs].map((specs) => names(specs.filter(isControlPlane)));
-    if (asked !== present)
+    const [requested, present] = [nodes, this.#specs].map((specs) => names(specs.filter(isControlPlane)));
+    if (requested !== present)
       throw new ClusterError(
         'boot-failed',
         `the existing cluster has the nodes ${names(this.#specs)}, not ${names(nodes)}`,
@@ -224,11 +224,11 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   async up(images: string, progress: (detail: string) => void): Promise<readonly NamespaceNode[]> {
-    this.#refuseUnsupported();
+    this.#rejectUnsupported();
     const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
     await claimDirectories(this.#options.stateDirectory, 'lab', 'bin', 'cache');
-    this.#refuseOtherKind();
-    this.#refuseOtherControlPlane();
+    this.#rejectOtherKind();
+    this.#rejectOtherControlPlane();
     await this.#network.check();
     await this.#requireRootfs(progress);
     await this.#installPrograms();
@@ -238,8 +238,8 @@ export class NamespaceDriver implements NodeDriver {
     const digest = await store.prepare(images, progress);
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    if (this.lacksUplink || hasOtherMounts || this.#needsNewerLab) await this.#powerOff();
-    if (this.#labPid === undefined) await this.#bootLab(images, mounts, progress);
+    if (this.lacksUplink || hasOtherMounts || this.#needsNewerSandbox) await this.#powerOff();
+    if (this.#sandboxPid === undefined) await this.#startSandbox(images, mounts, progress);
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
@@ -262,13 +262,13 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   /** A sandbox that release 1.36.0 started uses the host's tools, which may be too old to boot another node. */
-  get #needsNewerLab(): boolean {
-    const pid = this.#labPid;
+  get #needsNewerSandbox(): boolean {
+    const pid = this.#sandboxPid;
     if (pid === undefined || existsSync(`/proc/${pid}/root/.host`)) return false;
     return this.#wantedSpecs.some(({ name }) => nodePids(this.#paths.root, name) === undefined);
   }
 
-  #refuseUnsupported(): void {
+  #rejectUnsupported(): void {
     requireUsableHost();
     if (!isRoot() && this.runtime === 'docker')
       throw new ClusterError(
@@ -315,7 +315,7 @@ export class NamespaceDriver implements NodeDriver {
     }
   }
 
-  async #bootLab(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
+  async #startSandbox(images: string, mounts: readonly HostMount[], progress: (detail: string) => void): Promise<void> {
     progress('starting the sandbox');
     await mkdir(this.#paths.root, { recursive: true });
     await removeUnusedRootfs(this.#cache);

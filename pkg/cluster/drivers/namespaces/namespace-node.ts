@@ -28,9 +28,9 @@ const namespaces = { mnt: 'mount', net: 'net', pid: 'pid', uts: 'uts', ipc: 'ipc
 export function enter(scripts: string, pids: readonly number[], command: readonly string[]): readonly string[] {
   const user = joinUserNamespaceFlags(pids[0] ?? 0);
   const joins = user.length > 0 || /^\S+ \S+ cgroup2 \S*nsdelegate/m.test(readFileSync('/proc/self/mounts', 'utf8'));
-  const folder = `/proc/${pids.join('/root/proc/')}/ns`;
+  const directory = `/proc/${pids.join('/root/proc/')}/ns`;
   const flags = Object.entries(namespaces).flatMap(([file, flag]) =>
-    joins && flag === 'cgroup' ? [] : [`--${flag}=${folder}/${file}`],
+    joins && flag === 'cgroup' ? [] : [`--${flag}=${directory}/${file}`],
   );
   return [...user, ...flags, '--', ...(joins ? [path.join(scripts, 'join.sh')] : []), ...command];
 }
@@ -96,12 +96,12 @@ export class NamespaceNode implements ClusterNode {
     return path.join(this.#paths.root, 'nodes', this.name);
   }
 
-  get #pids(): readonly [lab: number, node: number] | undefined {
+  get #pids(): readonly [sandbox: number, node: number] | undefined {
     return nodePids(this.#paths.root, this.name);
   }
 
   /** Like `#pids`, but throws if the node is not running. */
-  get #livingPids(): readonly [lab: number, node: number] {
+  get #runningPids(): readonly [sandbox: number, node: number] {
     const pids = this.#pids;
     if (pids === undefined) throw new ClusterError('not-up', `${this.name} is not running`, 'run "coxswain start"');
     return pids;
@@ -112,11 +112,11 @@ export class NamespaceNode implements ClusterNode {
   }
 
   get notice(): string | undefined {
-    const lab = this.#pids?.[0];
-    if (lab === undefined) return undefined;
+    const sandbox = this.#pids?.[0];
+    if (sandbox === undefined) return undefined;
     const limits = [
       ...(sandboxHasCgroups(this.#paths.root) ? [] : ['does not enforce CPU and memory limits']),
-      ...(hasSingleId(lab) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
+      ...(hasSingleId(sandbox) ? ['runs all containers as one user (runAsUser and fsGroup have no effect)'] : []),
     ];
     return limits.length === 0 ? undefined : `${limits.join(', and ')}; "coxswain doctor" explains why`;
   }
@@ -127,18 +127,18 @@ export class NamespaceNode implements ClusterNode {
 
   /** Returns the nsenter arguments that run a command on this node from the host. */
   enter(command: readonly string[]): readonly string[] {
-    return enter(this.#paths.scripts, this.#livingPids, command);
+    return enter(this.#paths.scripts, this.#runningPids, command);
   }
 
   async exec(command: readonly string[], options: CommandOptions = {}): Promise<CommandResult> {
     await this.#booting;
-    return this.#run(this.#livingPids, command, options);
+    return this.#run(this.#runningPids, command, options);
   }
 
   /** Runs a command, by default an interactive shell, on this process's terminal. Returns its exit code. */
   async shell(command: readonly string[] = []): Promise<number> {
     const wanted = ['env', `--chdir=${home}`, '--', ...(command.length > 0 ? command : ['bash', '-i'])];
-    const [program, ...args] = enterCommand(this.#paths, this.#livingPids, wanted);
+    const [program, ...args] = enterCommand(this.#paths, this.#runningPids, wanted);
     // kubectl works from the start, and a file that the user copies to ~/.kube/config takes precedence.
     const hasAdmin = existsSync(this.pathFromHere(adminKubeconfig));
     const KUBECONFIG = hasAdmin ? `${home}/.kube/config:${adminKubeconfig}` : undefined;
@@ -158,14 +158,14 @@ export class NamespaceNode implements ClusterNode {
 
   /** Returns the host's path to a file on the node. Use it only where pods cannot create symbolic links, as in /run. */
   pathFromHere(file: string): string {
-    return `/proc/${this.#livingPids.join('/root/proc/')}/root${file}`;
+    return `/proc/${this.#runningPids.join('/root/proc/')}/root${file}`;
   }
 
   /**
    * Returns the host's path to a file on the node, which avoids starting a process there. Returns undefined if the path
    * contains a symbolic link, which would resolve on the host.
    */
-  async #seenFromHere(file: string): Promise<string | undefined> {
+  async #hostPathOf(file: string): Promise<string | undefined> {
     await this.#booting;
     let seen = this.pathFromHere('');
     for (const part of file.split('/').filter((name) => name !== '')) {
@@ -177,25 +177,25 @@ export class NamespaceNode implements ClusterNode {
   }
 
   async writeFile(file: string, content: string, mode = 0o644): Promise<void> {
-    const seen = await this.#seenFromHere(file);
+    const seen = await this.#hostPathOf(file);
     if (seen !== undefined) {
       await mkdir(path.dirname(seen), { recursive: true, mode: 0o700 });
       await writeFile(seen, content, { mode: 0o600 });
       await chmod(seen, mode);
       return;
     }
-    await this.#mustRun(this.#livingPids, writeFileCommand(file, mode), { input: content });
+    await this.#mustRun(this.#runningPids, writeFileCommand(file, mode), { input: content });
   }
 
   async readFile(file: string): Promise<string> {
-    const seen = await this.#seenFromHere(file);
-    return seen === undefined ? this.#mustRun(this.#livingPids, ['cat', file]) : readFile(seen, 'utf8');
+    const seen = await this.#hostPathOf(file);
+    return seen === undefined ? this.#mustRun(this.#runningPids, ['cat', file]) : readFile(seen, 'utf8');
   }
 
-  async listFiles(folder: string): Promise<readonly string[]> {
-    const seen = await this.#seenFromHere(folder);
+  async listFiles(directory: string): Promise<readonly string[]> {
+    const seen = await this.#hostPathOf(directory);
     if (seen === undefined)
-      return (await this.#mustRun(this.#livingPids, ['find', folder, '-printf', '%P\n'])).split('\n');
+      return (await this.#mustRun(this.#runningPids, ['find', directory, '-printf', '%P\n'])).split('\n');
     return readdir(seen, { recursive: true });
   }
 

@@ -13,7 +13,7 @@ const isRoot = process.getuid?.() === 0;
 const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
 
 (canBoot ? test : test.skip)(
-  'a machine that is cut off has no link in the lab until it is connected again (needs root)',
+  "a disconnected node's link stays down until it is reconnected (needs root)",
   async () => {
     const stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-link-'));
     const root = path.join(stateDirectory, 'lab');
@@ -26,14 +26,14 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
     try {
       await expect(node.setLink(false)).rejects.toThrow('the cluster is not running');
       await bootSandbox({ root, scripts });
-      const inLab = (command: string): string => {
+      const inSandbox = (command: string): string => {
         const { stdout, stderr } = spawnSync('nsenter', enter(scripts, [sandboxPid(root) ?? 0], ['sh', '-c', command]));
         expect(stderr.toString()).toBe('');
         return stdout.toString();
       };
       // A veth pair stands in for the node.
-      inLab('ip link add v-m-k8s up type veth peer name other');
-      const isUp = (): boolean => /<[^>]*\bUP\b/.test(inLab('ip link show v-m-k8s'));
+      inSandbox('ip link add v-m-k8s up type veth peer name other');
+      const isUp = (): boolean => /<[^>]*\bUP\b/.test(inSandbox('ip link show v-m-k8s'));
       expect(isUp()).toBe(true);
       await node.setLink(false);
       expect(isUp()).toBe(false);

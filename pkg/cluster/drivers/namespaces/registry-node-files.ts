@@ -67,7 +67,7 @@ function proxyEnvironment(key: string, own: readonly string[]): string {
 }
 
 /** Returns the hosts.toml files that an earlier boot wrote for mirrors. Files that the user added stay. */
-async function formerHostsFiles(etc: string): Promise<readonly string[]> {
+async function previousHostsFiles(etc: string): Promise<readonly string[]> {
   const names = await readdir(path.join(etc, hostsDirectory)).catch(() => []);
   const files = names.map((name) => path.join(etc, hostsDirectory, name, 'hosts.toml'));
   const texts = await Promise.all(files.map((file) => readFile(file, 'utf8').catch(() => '')));
@@ -100,7 +100,7 @@ export async function writeRegistryFiles(
     }),
   };
   // An empty directory would hide _default.
-  for (const file of await formerHostsFiles(etc)) await rm(path.dirname(file), { recursive: true });
+  for (const file of await previousHostsFiles(etc)) await rm(path.dirname(file), { recursive: true });
   for (const [name, text] of Object.entries(files)) {
     const file = path.join(etc, name);
     if (text === false) await rm(file, { force: true });

@@ -6,7 +6,7 @@ import { listening } from '../../../base/testing/listening.ts';
 import { sampleImage, writeSampleLayout } from '../../testing/sample-images.ts';
 import { LayoutRegistry } from './registry.ts';
 
-const folder = mkdtempSync(path.join(tmpdir(), 'registry-'));
+const directory = mkdtempSync(path.join(tmpdir(), 'registry-'));
 const stop = new AbortController();
 let [port, isReachable, running] = [0, false, Promise.resolve()];
 
@@ -25,12 +25,12 @@ const saved = [hub('busybox:1'), hub('app:2'), hub('app:3')];
 
 beforeAll(async () => {
   for (const [from, names] of Object.entries({ here, saved }))
-    writeSampleLayout(path.join(folder, from), Object.fromEntries(names.map((name) => [name, imageOf(from, name)])));
-  writeFileSync(path.join(folder, 'here/loaded'), here.slice(3).join('\n'));
+    writeSampleLayout(path.join(directory, from), Object.fromEntries(names.map((name) => [name, imageOf(from, name)])));
+  writeFileSync(path.join(directory, 'here/loaded'), here.slice(3).join('\n'));
   port = await freePort();
-  running = new LayoutRegistry(path.join(folder, 'here'), '127.0.0.1', port, {
+  running = new LayoutRegistry(path.join(directory, 'here'), '127.0.0.1', port, {
     key: 'k1',
-    saved: path.join(folder, 'saved'),
+    saved: path.join(directory, 'saved'),
     isReachable: () => Promise.resolve(isReachable),
     advice: (registry) => (registry === 'docker.io' ? 'load it' : undefined),
   }).run(stop.signal);
@@ -40,7 +40,7 @@ beforeEach(() => (isReachable = false));
 afterAll(async () => {
   stop.abort();
   await running;
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 function ask(url: string, key = 'k1', method = 'GET'): Promise<Response> {

@@ -9,7 +9,7 @@ import {
   sendContent,
   serveUntil,
   type Content,
-  type Wanted,
+  type ContentRequest,
 } from '../../images/registry-api.ts';
 
 /** Carries the key that tells a node from a pod that shares the node's network. */
@@ -35,7 +35,7 @@ export interface NodeImagesOptions {
  * Parses a request. containerd names the registry in `ns`. Docker cannot, so cri-docker prefixes the repository with
  * it, and writes a colon as __.
  */
-function wantedBy({ method, url = '/' }: IncomingMessage): Wanted | undefined {
+function parseRequest({ method, url = '/' }: IncomingMessage): ContentRequest | undefined {
   const { pathname, searchParams } = new URL(url, 'http://registry');
   const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(\w[\w.:-]*)$/.exec(pathname) ?? [];
   if ((kind !== 'manifests' && kind !== 'blobs') || (method !== 'GET' && method !== 'HEAD')) return undefined;
@@ -68,7 +68,7 @@ export class NodeImages {
     return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
   }
 
-  async #find(wanted: Wanted, isNode: boolean): Promise<Content | undefined> {
+  async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
     const { pushed, isReachable } = this.#options;
     const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
     if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
@@ -82,13 +82,13 @@ export class NodeImages {
   async answer(
     request: IncomingMessage,
     response: ServerResponse,
-    elsewhere?: (wanted: Wanted) => Promise<boolean>,
+    elsewhere?: (wanted: ContentRequest) => Promise<boolean>,
   ): Promise<void> {
     if (request.url === '/v2/') {
       response.end('{}');
       return;
     }
-    const [wanted, isNode] = [wantedBy(request), this.isNode(request)];
+    const [wanted, isNode] = [parseRequest(request), this.isNode(request)];
     if (wanted === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
     const content = await this.#find(wanted, isNode);
     if (content !== undefined) return sendContent(request, response, content);

@@ -79,7 +79,7 @@ export class SandboxNetwork {
     this.#paths = options.paths;
   }
 
-  get #labPid(): number | undefined {
+  get #sandboxPid(): number | undefined {
     return sandboxPid(this.#paths.root);
   }
 
@@ -99,23 +99,23 @@ export class SandboxNetwork {
     return canonical(uplink === true ? { ...settings, offline: false } : settings);
   }
 
-  get #page(): DashboardPort {
+  get #dashboard(): DashboardPort {
     return new DashboardPort(this.#file('page.json'));
   }
 
   get pageAddress(): string | undefined {
-    return this.#labPid === undefined ? undefined : this.#page.address;
+    return this.#sandboxPid === undefined ? undefined : this.#dashboard.address;
   }
 
   hostPorts(): readonly ForwardedPort[] {
     const file = this.#file('ports.json');
-    if (this.#labPid === undefined || !existsSync(file)) return [];
+    if (this.#sandboxPid === undefined || !existsSync(file)) return [];
     return JSON.parse(readFileSync(file, 'utf8')) as readonly ForwardedPort[];
   }
 
   /** Whether running nodes must restart to get the requested settings. */
   get needsRestart(): boolean {
-    if (this.#labPid === undefined) return false;
+    if (this.#sandboxPid === undefined) return false;
     // The nodes of an earlier release pull through a process that no longer exists in this form.
     if (readRegistryConfig(this.#paths.root) === undefined && pullsFromOutside(this.#wanted)) return true;
     return !isDeepStrictEqual(this.#wanted, this.#present);
@@ -123,7 +123,7 @@ export class SandboxNetwork {
 
   /** Throws ClusterError for settings that cannot be honored. Call it before a running cluster is stopped for them. */
   async check(): Promise<void> {
-    if (this.#labPid !== undefined && !this.needsRestart) return;
+    if (this.#sandboxPid !== undefined && !this.needsRestart) return;
     await checkNetworkSettings(this.#wanted, this.#options.cluster().runtime);
     const port = this.#wanted.localRegistryPort;
     if (this.needsRestart && port !== this.#present?.localRegistryPort) (await listenForRegistry(port))?.close();
@@ -156,22 +156,22 @@ export class SandboxNetwork {
       await createNamespaces();
       await rm(this.#file('network-notice'), { force: true });
       if (pullsFromOutside(network)) this.#startUplink();
-      if (!network.offline) await this.#connectOutward(network);
+      if (!network.offline) await this.#startOutboundAccess(network);
       this.#startForwarder(listeners);
     });
   }
 
   /** Restarts the helper processes of a running cluster that have exited. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
-    const [network, formerKey] = [this.#wanted, this.#file('registry.key')];
+    const [network, legacyKeyFile] = [this.#wanted, this.#file('registry.key')];
     if (readRegistryConfig(this.#paths.root) === undefined) {
-      const key = existsSync(formerKey) ? readFileSync(formerKey, 'utf8') : undefined;
+      const key = existsSync(legacyKeyFile) ? readFileSync(legacyKeyFile, 'utf8') : undefined;
       await this.#writeConfig(network, images, key);
     }
-    if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#labPid}/root${uplinkSocket}`)))
+    if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`)))
       this.#startUplink();
-    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#connectOutward(network);
-    if (await isListening(this.#options.cluster().hostPort)) return this.#repairPage();
+    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(network);
+    if (await isListening(this.#options.cluster().hostPort)) return this.#repairDashboard();
     progress('restarting the port forwarder');
     await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
   }
@@ -182,7 +182,7 @@ export class SandboxNetwork {
   }
 
   /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
-  async #connectOutward({ clusterRanges = [] }: NetworkSettings): Promise<void> {
+  async #startOutboundAccess({ clusterRanges = [] }: NetworkSettings): Promise<void> {
     const notice = this.#file('network-notice');
     const report = (cause: string): Promise<void> =>
       writeFile(notice, `nodes pull images, but pods have no outbound access: ${cause}`);
@@ -209,17 +209,17 @@ export class SandboxNetwork {
     try {
       const api = keep(await listenOn(this.#options.cluster().hostPort, '--api-port'));
       const registry = keep(await listenForRegistry(network.localRegistryPort));
-      await use({ api, registry, page: keep(await this.#page.listen()) });
+      await use({ api, registry, page: keep(await this.#dashboard.listen()) });
     } finally {
       for (const server of opened) server?.close();
     }
   }
 
   /** The forwarder of an earlier release does not serve the dashboard. */
-  async #repairPage(): Promise<void> {
-    const { port, file } = this.#page;
+  async #repairDashboard(): Promise<void> {
+    const { port, file } = this.#dashboard;
     if (port !== undefined && (await isListening(port))) return;
-    const page = await this.#page.listen();
+    const page = await this.#dashboard.listen();
     const flags = ['--kubeconfig', this.#options.cluster().adminFile, '--page-file', file];
     spawnInSandbox(this.#paths, 'page', ['cluster', 'page', ...flags], [fileDescriptor(page)]);
     page.close();
@@ -235,7 +235,7 @@ export class SandboxNetwork {
       'forward',
       [
         ...['cluster', 'forward', '--target', `${sharedAddress ?? control?.ip}:${apiPort}`],
-        ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#page.file],
+        ...['--kubeconfig', adminFile, '--state-file', this.#file('ports.json'), '--page-file', this.#dashboard.file],
         ...['--machines', specs.map(({ ip }) => ip).join(','), '--lab-dir', this.#paths.root],
       ],
       [fileDescriptor(api), hostNetwork, fileDescriptor(page), ...(registry ? [fileDescriptor(registry)] : [])],
@@ -245,7 +245,7 @@ export class SandboxNetwork {
 
   /** On the host's network, but in the cluster's PID namespace, so that it ends with the cluster. */
   #startUplink(): void {
-    const flags = ['--lab-dir', this.#paths.root, '--listen', `/proc/${this.#labPid}/root${uplinkSocket}`];
+    const flags = ['--lab-dir', this.#paths.root, '--listen', `/proc/${this.#sandboxPid}/root${uplinkSocket}`];
     spawnOnHost(this.#paths, 'uplink', ['cluster', 'uplink', ...flags]);
   }
 }
@@ -279,6 +279,6 @@ function listenOn(port: number, flag: string): Promise<Server> {
 }
 
 function fileDescriptor(server: Server): number {
-  const handle = (server as unknown as { readonly _handle: { readonly fd: number } })._handle;
+  const { _handle: handle } = server as Server & { readonly _handle: { readonly fd: number } };
   return handle.fd;
 }

@@ -13,12 +13,12 @@ const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unsh
 
 let stateDirectory = '';
 let root = '';
-const strangers: ChildProcess[] = [];
+const unrelatedProcesses: ChildProcess[] = [];
 
 /** Starts an unrelated process with the name of one of the cluster's. */
-function stranger(name: string): number {
+function unrelatedProcess(name: string): number {
   const process = spawn('sleep', ['60'], { argv0: name });
-  strangers.push(process);
+  unrelatedProcesses.push(process);
   return process.pid ?? 0;
 }
 const isAlive = (pid: number): boolean =>
@@ -30,12 +30,12 @@ beforeEach(() => {
   mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
 });
 afterEach(() => {
-  for (const process of strangers.splice(0)) process.kill();
+  for (const process of unrelatedProcesses.splice(0)) process.kill();
   rmSync(stateDirectory, { recursive: true, force: true });
 });
 
 test('processes that reuse the PIDs in the state files after a reboot are left alone', async () => {
-  const [first, uplink] = [stranger('tini-static'), stranger('slirp4netns')];
+  const [first, uplink] = [unrelatedProcess('tini-static'), unrelatedProcess('slirp4netns')];
   writeFileSync(path.join(root, 'cgroup'), 'coxswain-lab.0123abcd.77\n');
   writeFileSync(path.join(root, 'pid'), `${first}\n`);
   writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
@@ -51,7 +51,7 @@ test('processes that reuse the PIDs in the state files after a reboot are left a
 });
 
 (canBoot ? test : test.skip)(
-  'a lab whose start was killed before it had written its number ends with "down" (needs root)',
+  '"down" kills a sandbox whose start was interrupted before it wrote its PID file (needs root)',
   async () => {
     await bootSandbox({ root, scripts });
     const pid = sandboxPid(root) ?? 0;

@@ -6,10 +6,10 @@ import { toolboxFor } from './toolbox.ts';
 /** These directories hold thousands of image files, and none of the runtime's databases. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
 
-async function databases(folder: string): Promise<readonly string[]> {
-  const entries = await readdir(folder, { withFileTypes: true });
+async function databases(directory: string): Promise<readonly string[]> {
+  const entries = await readdir(directory, { withFileTypes: true });
   const below = entries.map(async (entry) => {
-    const file = path.join(folder, entry.name);
+    const file = path.join(directory, entry.name);
     if (entry.isDirectory()) return contents.has(entry.name) ? [] : databases(file);
     return entry.name.endsWith('.db') ? [file] : [];
   });

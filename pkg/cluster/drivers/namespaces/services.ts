@@ -65,7 +65,7 @@ function runtimeConfig({ hasCgroups }: BootOptions): string {
 }
 
 /** Nodes of earlier releases have no eviction thresholds, so a full disk on the host would evict their pods. */
-async function keepPods(kubeletConfig: string): Promise<void> {
+async function disableDiskEviction(kubeletConfig: string): Promise<void> {
   if (!existsSync(kubeletConfig) || /^evictionHard:/m.test(await readFile(kubeletConfig, 'utf8'))) return;
   await appendFile(
     kubeletConfig,
@@ -95,7 +95,7 @@ export async function prepareBoot(disk: string, node: NodeSpec, options: BootOpt
     await rm(file, { force: true });
     await writeFile(file, text, { mode: 0o644 });
   }
-  await keepPods(path.join(disk, 'var-lib/kubelet/config.yaml'));
+  await disableDiskEviction(path.join(disk, 'var-lib/kubelet/config.yaml'));
   const programs =
     options.cluster === undefined ? [kubelet(options), ...(shares ? [keepalived] : [])] : [options.cluster];
   const services = [...runtime, ...programs].map(({ name, condition = '-', command }) =>

@@ -57,9 +57,13 @@ export class Toolbox {
 
   /** `prefix` is a command of the host that starts the toolbox. */
   async run(command: readonly string[], options: ToolOptions = {}): Promise<CommandResult> {
-    const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(command)];
-    const result = await runCommand(program, args, options);
-    if (result.code !== 0 && /^(unshare|new[ug]idmap): /.test(result.stderr))
+    const start = (wanted: readonly string[], settings?: CommandOptions): Promise<CommandResult> => {
+      const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(wanted)];
+      return runCommand(program, args, settings);
+    };
+    const result = await start(command, options);
+    // If even `true` fails, the toolbox itself does not work.
+    if (result.code !== 0 && (await start(['true'])).code !== 0)
       throw new ClusterError(
         'not-root',
         `cannot create the cluster's namespaces: ${result.stderr.trim()}`,

@@ -13,9 +13,9 @@ import { Uplink } from './uplink.ts';
 const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
 const [socket, stop] = [path.join(root, 'socket'), new AbortController()];
 const large = Buffer.alloc(8 * 2 ** 20, 'layer');
-const heard: string[] = [];
+const received: string[] = [];
 const mirror = createServer(({ url = '', headers }, response) => {
-  heard.push(`${url} ${Object.keys(headers).join(',')}`);
+  received.push(`${url} ${Object.keys(headers).join(',')}`);
   response.end(url === '/large' ? large : 'from the mirror');
 });
 let [port, running] = [0, Promise.resolve()];
@@ -68,11 +68,11 @@ test('only a node gets logins, mirrors and the proxy, and its key is not passed 
   ];
   expect(await Promise.all(urls.map((url) => get(url)))).toEqual(['403', '403', '403']);
   expect(String(await tunnel(`127.0.0.1:${port}`, 'guessed'))).toMatch(/^HTTP\/1.1 407/);
-  expect(heard).toEqual([]);
+  expect(received).toEqual([]);
   const headers = { 'x-coxswain-machine': 'k1', 'proxy-authorization': `Basic ${btoa('node:k1')}`, authorization: 'a' };
   const answers = await Promise.all(urls.map((url) => get(url, headers)));
   expect(answers).toEqual(['{"auths":{}}', 'from the mirror', 'from the mirror']);
-  expect(heard.sort()).toEqual([
+  expect(received.sort()).toEqual([
     '/base/v2/app/manifests/1?ns=r.test authorization,host,connection',
     '/x authorization,host,connection',
   ]);

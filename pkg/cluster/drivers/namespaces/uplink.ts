@@ -12,7 +12,13 @@ import { mirrorApi } from '../../images/hosts-files.ts';
 import { LayerCache } from '../../images/layer-cache.ts';
 import { isDigest } from '../../images/oci.ts';
 import { Reachability } from '../../images/reachability.ts';
-import { RegistryError, registryListener, sendContent, serveUntil, type Wanted } from '../../images/registry-api.ts';
+import {
+  RegistryError,
+  registryListener,
+  sendContent,
+  serveUntil,
+  type ContentRequest,
+} from '../../images/registry-api.ts';
 import { nodeHeader, nodeImagesOptions, type RegistryConfig } from './registry-config.ts';
 import { keyHeader, NodeImages } from './registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
@@ -61,7 +67,8 @@ class UplinkRoutes {
       return this.#images.answer(request, response, (wanted) => this.#elsewhere(request, response, wanted));
     if (url.startsWith('http://') && this.#mayUseProxy(request))
       return this.#proxy.forward(request, response, new URL(url));
-    if (headers[keyHeader] !== this.#options.config.key) throw new RegistryError(403, 'DENIED', 'only nodes may use this endpoint');
+    if (headers[keyHeader] !== this.#options.config.key)
+      throw new RegistryError(403, 'DENIED', 'only nodes may use this endpoint');
     const { pathname, search, searchParams } = new URL(url, 'http://uplink');
     if (pathname === '/credentials') return this.#credentials(searchParams.get('registry') ?? '', response);
     // Go programs never use a proxy for a loopback address, so nodes know such a mirror by this path.
@@ -80,7 +87,7 @@ class UplinkRoutes {
   }
 
   /** Serves a request from the layer cache, or from a registry on the host's loopback interface. */
-  async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: Wanted): Promise<boolean> {
+  async #elsewhere(request: IncomingMessage, response: ServerResponse, wanted: ContentRequest): Promise<boolean> {
     const { root, config } = this.#options;
     const { registry = 'docker.io', repository, kind, reference } = wanted;
     const node = request.headers[nodeHeader];

@@ -9,8 +9,8 @@ const at = (file: string): string => path.join(root, file);
 
 beforeEach(() => {
   root = mkdtempSync(path.join(tmpdir(), 'provision-'));
-  for (const folder of ['bin', 'home/vagrant', 'root', 'etc/kubernetes/tmp'])
-    mkdirSync(at(folder), { recursive: true });
+  for (const directory of ['bin', 'home/vagrant', 'root', 'etc/kubernetes/tmp'])
+    mkdirSync(at(directory), { recursive: true });
   writeFileSync(
     at('bin/kubeadm'),
     `#!/bin/sh\necho "$1" >> ${root}/ran\necho new > ${root}/etc/kubernetes/admin.conf\n`,

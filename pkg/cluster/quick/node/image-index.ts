@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import { listedImages, markLoaded } from '../../drivers/docker/served-images.ts';
-import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../../images/layout-index.ts';
+import { encodeIndex, imageName, layoutImages, loadedAnnotation, type LayoutImage } from '../../images/layout-index.ts';
 
 const blobs = '/var/lib/containerd/io.containerd.content.v1.content/blobs';
 
@@ -106,7 +106,7 @@ export class ImageIndex {
     const manifests = found.flatMap((row) =>
       this.#loaded.has(keyOf(row)) ? [markLoaded(row)] : builtIn.has(keyOf(row)) ? [row] : [],
     );
-    await replaceFile(path.join(this.layout, 'index.json'), JSON.stringify({ schemaVersion: 2, manifests }));
+    await replaceFile(path.join(this.layout, 'index.json'), encodeIndex(manifests));
   }
 }
 

@@ -13,6 +13,7 @@ import {
   type SavedManifest,
   type SavedPart,
 } from '../../../embedded/saved-file/node-file.ts';
+import { freezeCgroup, thawCgroup } from '../../drivers/namespaces/cgroups.ts';
 import type { ImageIndex } from '../../quick/node/image-index.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
@@ -36,9 +37,6 @@ export interface SavedParts {
 const run = promisify(execFile);
 const work = '/var/lib/coxswain';
 
-const setPodFreezer = (verb: 'freeze' | 'thaw'): Promise<unknown> =>
-  run('bash', ['-c', `set -euo pipefail; . /usr/lib/coxswain/cgroups.sh; ${verb}_cgroup kubepods`]);
-
 /** tar's exit code if a file changed while it was being read. */
 const changedCode = 1;
 
@@ -55,7 +53,7 @@ async function copyVolumes(
   { snapshot, bootMs }: SavedParts,
 ): Promise<{ readonly objects: Snapshot; readonly leftOut: readonly string[] }> {
   try {
-    await setPodFreezer('freeze');
+    await freezeCgroup('kubepods');
     const objects = snapshot();
     const { whole, ofNode, leftOut } = volumePaths(objects);
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
@@ -77,7 +75,7 @@ async function copyVolumes(
     });
     return { objects, leftOut };
   } finally {
-    await setPodFreezer('thaw');
+    thawCgroup('kubepods');
   }
 }
 
