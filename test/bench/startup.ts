@@ -4,7 +4,16 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { CgroupTree } from '../../pkg/kubelet/cgroups/cgroup-tree.ts';
-import { curl, driver, eventually, json, kubectl, machine, repository, tryKubectl } from '../e2e/cluster/cluster.ts';
+import {
+  curl,
+  driver,
+  eventually,
+  json,
+  kubectl,
+  clusterNode,
+  repository,
+  tryKubectl,
+} from '../e2e/cluster/cluster.ts';
 
 /**
  * Measures how long a cluster and an application in it take to start, and the resources of each idle process, similar
@@ -72,7 +81,7 @@ async function processes(): Promise<readonly Process[]> {
     'for p in /proc/[0-9]*; do [ -r $p/smaps_rollup ] || continue; c=$(tr "\\0" " " < $p/cmdline); echo "$(awk "/^(Rss|Pss):/ {printf \\$2 \\" \\"}" $p/smaps_rollup)$(awk "{print \\$14 + \\$15}" $p/stat) $c"; done 2>/dev/null';
   const rows = await Promise.all(
     driver.nodes().map(async (node) => {
-      const { stdout } = await machine(node.name).exec(['sh', '-c', script]);
+      const { stdout } = await clusterNode(node.name).exec(['sh', '-c', script]);
       return stdout.split('\n').flatMap((line): Process[] => {
         const match = /^(\d+) (\d+) (\d+) .*?\.cjs (\S+)(?:.*--name=(etcd-\d))?/.exec(line);
         if (match === null) return [];

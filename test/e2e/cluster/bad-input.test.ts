@@ -81,7 +81,7 @@ function send({
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-describe('invalid input is answered like upstream does, and nothing crashes', () => {
+describe('invalid input gets the same response as upstream, and nothing crashes', () => {
   test('malformed JSON', async () => {
     const { code, status } = await send({ method: 'POST', path: configMaps, body: '{"kind":"ConfigMap",' });
     expect(code).toBe(400);
@@ -107,7 +107,7 @@ describe('invalid input is answered like upstream does, and nothing crashes', ()
     expect(status.reason).toBe('BadRequest');
   });
 
-  test('an unknown field is refused by strict validation', async () => {
+  test('an unknown field is rejected by strict validation', async () => {
     const result = await tryKubectl(
       ['apply', '-f', '-'],
       'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: x}\nfoo: 1',

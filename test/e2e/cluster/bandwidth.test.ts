@@ -32,7 +32,7 @@ const ready = async (name: string): Promise<PodRow> =>
     ({ status }) => status.conditions?.some((row) => row.type === 'Ready' && row.status === 'True') === true,
   );
 
-/** Returns how long a pod takes to get the page of another one, in seconds of its own clock. */
+/** Returns how many seconds a pod takes to download the file that another pod serves. */
 async function transferSeconds(to: string, from: string): Promise<number> {
   const { status } = await ready(from);
   const script = `read a _ < /proc/uptime; wget -q -O /dev/null http://${status.podIP ?? ''}/page; read b _ < /proc/uptime; echo $a $b`;

@@ -1,14 +1,14 @@
-/** What the kernel holds a cgroup to, read the same way with both versions of cgroups. */
+/** The limits that the kernel enforces for a cgroup, in the same form for cgroup v1 and v2. */
 export interface CgroupLimits {
   readonly memoryBytes: number;
-  /** Thousandths of a millisecond of processor time in 100 ms; -1: no limit. */
+  /** Microseconds of CPU time per 100 ms, or -1 for no limit. */
   readonly cpuQuota: number;
   readonly usedBytes: number;
-  /** Whether the group has the weight that these CPU shares of version 1 stand for. */
+  /** Whether the cgroup's weight corresponds to these cgroup v1 CPU shares. */
   readonly weighs: (shares: number) => boolean;
 }
 
-/** A script that prints the limits of a folder below the mounted cgroups, by default of the container that runs it. */
+/** Returns a script that prints the limits of a cgroup, by default that of the container that runs it. */
 export function limitsScript(folder = '.'): string {
   return `cd /sys/fs/cgroup; if [ -e cgroup.controllers ]; then cd ${folder}; echo 2; cat memory.max; cut -d' ' -f1 cpu.max; cat cpu.weight memory.current
 else echo 1; cat memory/${folder}/memory.limit_in_bytes cpu/${folder}/cpu.cfs_quota_us cpu/${folder}/cpu.shares memory/${folder}/memory.usage_in_bytes; fi`;
@@ -25,7 +25,7 @@ export function readLimits(printed: string): CgroupLimits {
   };
 }
 
-/** Runtimes convert shares to the weights of version 2 by one of two formulas: runc changed its own with 1.3.2. */
+/** Runtimes convert shares to cgroup v2 weights with one of two formulas. runc changed its formula in 1.3.2. */
 function weightsOf(shares: number): readonly number[] {
   const power = Math.log2(shares);
   return [

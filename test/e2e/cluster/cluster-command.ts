@@ -3,7 +3,7 @@ import path from 'node:path';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { repository, stateDirectory } from './cluster.ts';
 
-/** Runs `coxswain cluster`, and returns what it said and its exit code. */
+/** Runs `coxswain cluster`, and returns its output and exit code. */
 export function cluster(...words: readonly string[]): readonly [text: string, status: number | null] {
   const program = path.join(repository, 'dist/coxswain.cjs');
   const { stdout, stderr, status } = spawnSync(process.execPath, [program, 'cluster', ...words], { encoding: 'utf8' });
@@ -12,11 +12,11 @@ export function cluster(...words: readonly string[]): readonly [text: string, st
 
 export function must(...words: readonly string[]): string {
   const [text, status] = cluster(...words);
-  if (status !== 0) throw new Error(`"cluster ${words.join(' ')}" ended with ${status}: ${text}`);
+  if (status !== 0) throw new Error(`"cluster ${words.join(' ')}" exited with code ${status}: ${text}`);
   return text;
 }
 
-/** Makes a state directory with the images of the first cluster, by links. */
+/** Creates a state directory with hard links to the shared cluster's images. */
 export function withImages(directory: string): void {
   spawnSync('sh', ['-c', 'mkdir "$1" && cp -al "$0" "$1"', path.join(stateDirectory, 'cache'), directory]);
 }

@@ -18,7 +18,7 @@ export const driver = new NamespaceDriver({
   hostPort: Number(process.env['LAB_PORT'] ?? 6443),
 });
 
-/** Runs `coxswain cluster` with these words; a failure is thrown with what it said, which a log of tests shows in full. */
+/** Runs `coxswain cluster`. Throws with its full error output if it fails. */
 export function runCluster(command: 'up' | 'down', ...flags: readonly string[]): void {
   const args = ['dist/coxswain.cjs', 'cluster', command, `--api-port=${driver.hostPort}`, ...flags];
   const { status, signal, stderr } = spawnSync(process.execPath, args, {
@@ -36,7 +36,7 @@ export function clusterNode(name: string): NamespaceNode {
   return found;
 }
 
-/** Runs this machine's kubectl through the forwarded port. Does not throw when kubectl fails. */
+/** Runs the host's kubectl through the forwarded port. Does not throw if kubectl fails. */
 export function tryKubectl(args: readonly string[], input?: string): Promise<CommandResult> {
   return runCommand('kubectl', args, { env: { KUBECONFIG: kubeconfig }, ...(input !== undefined && { input }) });
 }
@@ -59,10 +59,7 @@ export async function json<T>(...args: readonly string[]): Promise<T> {
   return JSON.parse(await kubectl(...args, '-o', 'json')) as T;
 }
 
-/**
- * Calls `check` repeatedly until its result satisfies the condition. Throws after the timeout, with what `summarize` takes
- * out of the last result.
- */
+/** Calls `check` until its result satisfies the condition. On timeout, throws with `summarize` of the last result. */
 export async function eventually<T>(
   what: string,
   check: () => Promise<T>,
@@ -129,12 +126,12 @@ export function readyPods(
     () => pods(selector, namespace),
     (rows) => rows.length === count && rows.every(isReady),
     timeoutMs,
-    // Most of a pod is what the test wrote itself: its status tells why it is not ready.
+    // Only the status shows why a pod is not ready.
     (rows) => rows.map(({ metadata, spec, status }) => ({ name: metadata.name, node: spec.nodeName, ...status })),
   );
 }
 
-/** Waits until a node is Ready; otherwise throws with what its kubelet and its container runtime said last. */
+/** Waits until a node is Ready. On timeout, throws with the last log lines of its kubelet and container runtime. */
 export async function readyNode(name: string, timeoutMs = 120_000): Promise<void> {
   try {
     await eventually(
@@ -155,15 +152,12 @@ export async function readyNode(name: string, timeoutMs = 120_000): Promise<void
   }
 }
 
-/** Runs curl on a machine of the lab, because addresses of the cluster must never be contacted from outside. */
+/** Runs curl on a node, because cluster addresses must never be contacted from the host. */
 export async function curl(from: string, url: string, ...flags: readonly string[]): Promise<CommandResult> {
   return clusterNode(from).exec(['curl', '-sS', '--max-time', '5', ...flags, url]);
 }
 
-/**
- * Returns the ids of processes on a lab machine whose command line matches; they are listed on the machine itself,
- * never on the host.
- */
+/** Returns the PIDs, in the node's own PID namespace, of the processes whose command line matches. */
 async function pidsOf(node: string, pattern: string): Promise<readonly string[]> {
   const { stdout } = await clusterNode(node).exec([
     'sh',
@@ -183,12 +177,12 @@ async function pidsOf(node: string, pattern: string): Promise<readonly string[]>
     .map((line) => line.split(' ')[0] as string);
 }
 
-/** Kills one process on a lab machine with SIGKILL; resolves when it was replaced by a new one. */
+/** Kills one process on a node with SIGKILL, and resolves when a new one has replaced it. */
 export async function killOne(node: string, pattern: string): Promise<void> {
   const [found] = await pidsOf(node, pattern);
-  if (found === undefined) throw new Error(`nothing on ${node} runs "${pattern}"`);
+  if (found === undefined) throw new Error(`no process on ${node} matches "${pattern}"`);
   const { code } = await clusterNode(node).exec(['kill', '-KILL', found]);
-  if (code !== 0) throw new Error(`process ${found} of ${node} could not be ended`);
+  if (code !== 0) throw new Error(`failed to kill process ${found} on ${node}`);
   await eventually(
     `${pattern} on ${node} has a new process`,
     () => pidsOf(node, pattern),

@@ -8,14 +8,14 @@ useCluster('destructive');
 const address = clusterNode('m-k8s').ip;
 const etcdFiles = '/etc/kubernetes/pki/etcd';
 
-/** stdout of a command on a machine; throws with what it said when it fails. */
+/** Returns the output of a command on a node. Throws with its output if it fails. */
 async function run(name: string, ...command: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await clusterNode(name).exec(command);
   if (code !== 0) throw new Error(`${command.join(' ')} on ${name} ended with ${code}: ${stdout}${stderr}`);
   return stdout;
 }
 
-/** Names of the etcd members that vote. */
+/** Returns the names of the voting etcd members. */
 async function voters(): Promise<readonly string[]> {
   const credentials = ['ca.crt', 'peer.crt', 'peer.key'].map(
     (file, index) => `--${['cacert', 'cert', 'key'][index]}=${etcdFiles}/${file}`,
@@ -30,15 +30,15 @@ async function voters(): Promise<readonly string[]> {
     .sort();
 }
 
-/** Runs kubeadm until it says `line`, and kills it there. */
+/** Runs kubeadm, and kills it when it prints `line`. */
 async function killAt(name: string, line: string, command: readonly string[]): Promise<void> {
   const pid = '/run/kubeadm-test.pid';
   let killing: Promise<unknown> | undefined;
   const { code, stdout, stderr } = await clusterNode(name).exec(
     ['sh', '-c', `echo $$ > ${pid}; exec "$0" "$@"`, ...command],
     {
-      onLine: (said) => {
-        if (said.includes(line)) killing ??= run(name, 'sh', '-c', `kill -9 $(cat ${pid})`);
+      onLine: (output) => {
+        if (output.includes(line)) killing ??= run(name, 'sh', '-c', `kill -9 $(cat ${pid})`);
       },
     },
   );
@@ -46,23 +46,23 @@ async function killAt(name: string, line: string, command: readonly string[]): P
   if (code !== 137) throw new Error(`${command.join(' ')} ended with ${code} before it was killed: ${stdout}${stderr}`);
 }
 
-// The other suites find their cluster as it was.
+// Restores the default cluster, for runs with KEEP_CLUSTER=1.
 afterAll(async () => {
   for (const name of ['w2-k8s', 'w1-k8s', 'm-k8s']) await clusterNode(name).exec(['kubeadm', 'reset', '--force']);
   runCluster('up');
 }, 300_000);
 
-test('a control plane grows by a machine and shrinks again, with kubeadm killed on the way', async () => {
+test('a control plane node joins and leaves, although kubeadm is killed along the way', async () => {
   for (const name of ['w2-k8s', 'w1-k8s', 'm-k8s']) await run(name, 'kubeadm', 'reset', '--force');
-  // After a restore etcd's data was elsewhere: reset empties that directory, and init refuses what lies in this one.
+  // If an earlier test restored etcd to another directory, reset leaves this one, and init rejects its content.
   await run('m-k8s', 'sh', '-c', 'rm -rf /var/lib/etcd/*');
   const [first = '', others = ''] = blockOf('docs/servers.md', '--upload-certs').split('\n');
   const init = [...first.split(' '), `--apiserver-advertise-address=${address}`];
   await killAt('m-k8s', '[wait-control-plane]', init);
-  const said = await run('m-k8s', ...init);
-  expect(said).toContain('Resuming an interrupted init');
+  const output = await run('m-k8s', ...init);
+  expect(output).toContain('Resuming an interrupted init');
   const join =
-    /kubeadm join .*\\\n.*\\\n.*--certificate-key \w+/.exec(said)?.[0].replaceAll('\\\n', '').split(/\s+/) ?? [];
+    /kubeadm join .*\\\n.*\\\n.*--certificate-key \w+/.exec(output)?.[0].replaceAll('\\\n', '').split(/\s+/) ?? [];
   expect(join.join(' ')).toMatch(new RegExp(`^${others.replaceAll('.', '\\.').replaceAll('\\.\\.\\.', '\\S+')}$`));
   expect(await voters()).toEqual(['m-k8s']);
 

@@ -1,7 +1,7 @@
 import { clusterNode } from './cluster.ts';
 
 const pki = '/etc/kubernetes/pki/etcd';
-/** The command on m-k8s, with the credentials of its etcd. */
+/** The etcdctl command on m-k8s, with the credentials for its etcd. */
 export const etcdctl = `ETCDCTL_API=3 etcdctl --endpoints=https://127.0.0.1:2379 --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
 
 /** Runs a script on m-k8s and returns its output; rejects when a command of it fails. */

@@ -67,7 +67,7 @@ spec:
 });
 
 afterAll(async () => {
-  // The driver must be there until the last device is free.
+  // The driver must keep running until the last device is released.
   await tryKubectl(['delete', 'pods', '-l', 'run', '--grace-period=1']);
   await tryKubectl(['delete', 'pod/greedy', 'pod/device-driver', '--grace-period=1']);
   await tryKubectl(['delete', 'resourceclaimtemplates', '--all']);
@@ -83,7 +83,7 @@ const remote = (name: string): string => `  - name: ${name}
     bindingFailureConditions: [${driver}/failed]
 `;
 
-/** A pod that runs with a claim for one device of this kind. */
+/** Returns a pod with a ResourceClaim for one device of this kind. */
 const claimant = (name: string, kind: string, more = ''): string => `apiVersion: resource.k8s.io/v1
 kind: ResourceClaimTemplate
 metadata: {name: ${name}}
@@ -122,7 +122,7 @@ interface Claim {
   };
 }
 
-/** The devices that a pod has by its claim. */
+/** Returns the devices that are allocated to a pod's ResourceClaim. */
 async function devicesOf(pod: string): Promise<NonNullable<Claim['status']['allocation']>['devices']['results']> {
   const { items } = await json<{ readonly items: readonly Claim[] }>('get', 'resourceclaims');
   const claim = items.find(({ metadata }) => metadata.name.startsWith(`${pod}-gadget-`));
@@ -143,7 +143,7 @@ spec:
   containers: [{name: main, image: "busybox:1.35", command: [sleep, "3600"], resources: {limits: {${driver}/gadget: 1}}}]
 `);
   await readyPods('run=gadget', 1);
-  // Only now: this pod names its node itself, so it would get there before the one that the scheduler places.
+  // Created last, because this pod sets nodeName and would otherwise arrive before the scheduled one.
   await apply(`apiVersion: v1
 kind: Pod
 metadata: {name: greedy}
@@ -233,7 +233,7 @@ test('a pod waits until the driver has attached its device, and gets another one
   expect(events).toMatch(/claim far-gadget-\w+ binding failed: reason=Cable, message="port 3"/);
 });
 
-test('a DeviceTaintRule evicts the pods of its devices, where the cluster has the feature', async () => {
+test('a DeviceTaintRule evicts the pods of its devices if the feature is enabled', async () => {
   const folder = '/etc/kubernetes/manifests';
   const shell = async (script: string): Promise<void> => {
     const { code, stderr } = await clusterNode('m-k8s').exec(['sh', '-c', script]);

@@ -7,7 +7,7 @@ useCluster('shared');
 
 /** A new name for each run, because the last namespace may still be terminating. */
 const namespace = `names-${Date.now().toString(36)}`;
-/** Timeout for pods to start on a busy machine. */
+/** The timeout for pods to start on a busy host. */
 const startMs = 170_000;
 
 function server(name: string): string {
@@ -67,7 +67,7 @@ function field(kind: string, name: string, path: string): Promise<string> {
 }
 
 /** The requirements of the conformance suite for cluster DNS, tested from inside a pod. */
-describe('names in the cluster', () => {
+describe('cluster DNS', () => {
   beforeAll(async () => {
     await kubectl('create', 'namespace', namespace);
     await eventually(

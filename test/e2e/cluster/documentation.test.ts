@@ -13,7 +13,7 @@ useCluster('shared');
 const folder = mkdtempSync(path.join(tmpdir(), 'pages-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** Runs commands in this checkout, as its pages have them; throws when one fails. */
+/** Runs commands from the documentation in this checkout. Throws if one fails. */
 async function run(commands: string): Promise<string> {
   const script = `cd ${shellQuote(repository)}; export KUBECONFIG=${shellQuote(kubeconfig)}\n${commands}`;
   const { code, stdout, stderr } = await runCommand('bash', ['-euo', 'pipefail', '-c', script]);
@@ -28,16 +28,16 @@ async function runOn(name: string, commands: string): Promise<string> {
   return stdout;
 }
 
-describe('what runs in a cluster is reached', () => {
+describe('a workload is reachable', () => {
   afterAll(async () => {
     await tryKubectl(['delete', 'ingress/page', 'service/web', 'deployment/web', '--ignore-not-found']);
   });
 
-  test('at this machine, by a load balancer', async () => {
+  test('from the host, through a load balancer', async () => {
     expect(await run(blockOf('docs/networking.md', 'kubectl expose'))).toContain('<title>Welcome to nginx!</title>');
   });
 
-  test('on the machines, by an Ingress', async () => {
+  test('from the nodes, through an Ingress', async () => {
     const rewrite = '--annotation=nginx.ingress.kubernetes.io/rewrite-target=/';
     await kubectl('create', 'ingress', 'page', '--rule=myapp.example.com/api*=web:8888', rewrite);
     const address = await eventually(
@@ -50,13 +50,13 @@ describe('what runs in a cluster is reached', () => {
       await eventually(
         'nginx answers',
         () => runOn('m-k8s', commands),
-        (said) => said.includes('nginx!'),
+        (output) => output.includes('nginx!'),
       ),
     ).toContain(address);
   });
 });
 
-test('a snapshot is taken of a claim', async () => {
+test('a snapshot of a PVC is taken', async () => {
   const claim = `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: data}
@@ -83,7 +83,7 @@ test('the VerticalPodAutoscaler is installed', async () => {
   await run(`kubectl delete -f ${file}`);
 });
 
-describe('on a machine', () => {
+describe('on a node', () => {
   test('crictl shows containers, their logs and processes', async () => {
     const id = (await runOn('m-k8s', 'crictl ps --name kube-apiserver -q')).trim();
     expect(id).toMatch(/^\w{64}$/);
@@ -91,17 +91,17 @@ describe('on a machine', () => {
     expect(await runOn('m-k8s', commands)).toMatch(/CONTAINER +IMAGE[^]*\n\d+\n\w{64}\n$/);
   });
 
-  test('courses find sudo, and an etcdctl that knows the etcd of the machine', async () => {
+  test("sudo works, and etcdctl defaults to the node's etcd", async () => {
     const file = '/var/lib/page.db';
-    const said = await runOn(
+    const output = await runOn(
       'm-k8s',
       `sudo etcdctl snapshot save ${file}; sudo etcdctl snapshot status ${file}; rm ${file}`,
     );
-    expect(said).toContain(`Snapshot saved at ${file}`);
+    expect(output).toContain(`Snapshot saved at ${file}`);
   });
 
-  test('a shell ends well whatever was typed last, and a script as its last command', async () => {
-    // npx has a variable NODE of its own.
+  test('an interactive shell always exits with 0, and a script exits with the code of its last command', async () => {
+    // npx sets its own NODE variable.
     const ended = async (commands: string): Promise<string> =>
       (await run(`unset NODE; ${commands} > /dev/null 2>&1 && echo well || echo $?`)).trim();
     expect(await ended(`printf 'false\\nexit\\n' | script -qec 'make shell' /dev/null`)).toBe('well');
@@ -117,12 +117,12 @@ describe('with a Docker Engine', () => {
     docker = `export PATH=${shellQuote(programs)}:$PATH\n`;
   }, 300_000);
 
-  test('one is started for tests', async () => {
+  test('an engine starts for tests', async () => {
     const commands = blockOf('test/README.md', 'engine.sh start').replaceAll('/tmp/engine', `${folder}/engine`);
     expect(await run(docker + commands)).toMatch(/Loaded image: \S*busybox:latest\n.* 20\d\d\n$/);
   });
 
-  test('its image runs in the cluster', async () => {
+  test('an image that it builds runs in the cluster', async () => {
     const project = path.join(folder, 'my-app');
     mkdirSync(project);
     writeFileSync(path.join(project, 'Dockerfile'), 'FROM docker.io/library/busybox:latest\nCMD ["sleep", "3600"]\n');
@@ -137,8 +137,8 @@ ${commands}`);
   });
 });
 
-test('a program starts a second cluster beside this one', async () => {
-  // In this folder the package has its own name, as it has in projects that installed it.
+test('the library starts a second cluster next to this one', async () => {
+  // Inside the checkout, the package resolves by its own name, as in a project that installed it.
   const own = path.join(repository, '.cache/pages');
   rmSync(own, { recursive: true, force: true });
   mkdirSync(path.join(own, '.coxswain'), { recursive: true });

@@ -188,7 +188,7 @@ function remember(operation: Operation, outcome: Outcome, last: Map<string, Valu
 
 async function runOperation(connection: Connection, operation: Operation): Promise<Outcome> {
   const [step] = operation.then;
-  if (step === undefined || step.kind === 'range') throw new Error('not one of ours');
+  if (step === undefined || step.kind === 'range') throw new Error('unexpected operation');
   const key = Buffer.from(step.key);
   if (operation.when.length === 0) {
     if (step.kind === 'get')

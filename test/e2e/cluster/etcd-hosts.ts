@@ -22,7 +22,7 @@ function holdNamespaces(...flags: readonly string[]): Promise<Holder> {
   });
   return new Promise((resolve, reject) => {
     child.once('error', reject);
-    child.once('exit', (code) => reject(new Error(`unshare ended with ${code}; the tests of etcd's faults need root`)));
+    child.once('exit', (code) => reject(new Error(`unshare exited with code ${code}; the etcd fault tests need root`)));
     child.stdout?.once('data', () => resolve({ process: child, pid: String(child.pid) }));
   });
 }
@@ -77,7 +77,7 @@ export class EtcdHosts {
     }
   }
 
-  /** Adds a machine. With `diskBytes` its data directory is on a file system of that size. */
+  /** Adds a host. With `diskBytes`, its data directory is on a file system of that size. */
   async add(name: string, diskBytes?: number): Promise<EtcdHost> {
     const holder = await holdNamespaces('--net', '--mount', '--propagation', 'private');
     const address = `${network}.${11 + this.hosts.length}`;
@@ -102,7 +102,7 @@ export class EtcdHosts {
   #inHub(...command: readonly string[]): Promise<string> {
     return mustRun('nsenter', ['--target', this.#hub.pid, '--net', '--', ...command]);
   }
-  /** Runs a command on the machine and returns its output. */
+  /** Runs a command on the host and returns its output. */
   on(host: EtcdHost, ...command: readonly string[]): Promise<string> {
     return mustRun('nsenter', ['--target', host.holder.pid, '--net', '--mount', '--', ...command]);
   }
@@ -198,7 +198,7 @@ export class EtcdHosts {
   log(host: EtcdHost): string {
     return readFileSync(path.join(this.directory, `${host.name}.log`), 'utf8');
   }
-  /** Drops packets that the machine receives from the others (in), or sends to them (out). */
+  /** Drops the packets that a host receives from the others (in), or sends to them (out). */
   async cut(host: EtcdHost, direction: 'in' | 'out', others: readonly EtcdHost[]): Promise<void> {
     for (const { address } of others) {
       await this.on(
@@ -248,7 +248,7 @@ export class EtcdHosts {
       stop: async () => {
         child.stdin?.end();
         const code = await gone;
-        if (code !== 0) throw new Error(`the clients of ${run} ended with ${code}`);
+        if (code !== 0) throw new Error(`the clients of ${run} exited with code ${code}`);
         return JSON.parse(readFileSync(resultFile, 'utf8')) as ClientResult;
       },
     };

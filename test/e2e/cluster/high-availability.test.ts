@@ -17,19 +17,19 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('custom');
 
-/** More of them for a median: FAILOVERS=10. */
+/** Set FAILOVERS=10 for a meaningful median. */
 const failovers = Number(process.env['FAILOVERS'] ?? 3);
 const names = ['m-k8s', 'm2-k8s', 'm3-k8s'];
 const pki = '/etc/kubernetes/pki/etcd';
 
-/** Names of the machines whose etcd answers and votes, asked on one of them. */
+/** Returns the nodes whose etcd member is healthy, as seen from one of them. */
 async function voters(on: string): Promise<readonly string[]> {
   const etcdctl = `ETCDCTL_API=3 etcdctl --cacert=${pki}/ca.crt --cert=${pki}/server.crt --key=${pki}/server.key`;
   const { stdout } = await clusterNode(on).exec(['sh', '-c', `${etcdctl} endpoint health --cluster 2>&1`]);
   return names.filter((name) => stdout.includes(`${clusterNode(name).ip}:2379 is healthy`));
 }
 
-/** The machine that has the address at which clients ask. */
+/** Returns the node that holds the control plane's shared address. */
 async function holder(): Promise<string | undefined> {
   for (const name of names.filter((one) => clusterNode(one).isUp)) {
     const { stdout } = await clusterNode(name).exec(['ip', '-o', '-4', 'address', 'show', 'dev', 'eth0']);
@@ -65,7 +65,7 @@ afterAll(() => {
   if (process.env['KEEP_CLUSTER'] !== '1') runCluster('down');
 });
 
-test('any one machine is lost while clients write: what was acknowledged stays, and it comes back whole', async () => {
+test('acknowledged writes survive the loss of any one node, and the node recovers', async () => {
   const takenMs: number[] = [];
   const writer = new Writer(`w${Date.now()}`);
   for (let round = 0; round < failovers; round++) {
@@ -87,7 +87,7 @@ test('any one machine is lost while clients write: what was acknowledged stays, 
   process.stdout.write(`median of ${failovers}: ${(median / 1000).toFixed(1)} s; ${writer.count} writes\n`);
 }, 1_500_000);
 
-test('two machines are lost: pods and reads go on, writes say what is missing, and all is well when they are back', async () => {
+test('with two nodes lost, pods and cached reads keep working, writes fail with a clear error, and the cluster recovers', async () => {
   await kubectl('create', 'deployment', 'steady', '--image=nginx:1.22.1', '--replicas=3');
   await kubectl('expose', 'deployment', 'steady', '--port=80');
   const pods = await readyPods('app=steady', 3);
@@ -104,9 +104,9 @@ test('two machines are lost: pods and reads go on, writes say what is missing, a
   const write = await tryKubectl(['create', 'configmap', 'never', '--request-timeout=15s']);
   expect(write.code).not.toBe(0);
   expect(write.stderr).toMatch(/etcdserver: (request timed out|no leader)|timed? ?out/i);
-  let said = '';
-  await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (said += text));
-  expect(said).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
+  let output = '';
+  await printStatus({ driver, stateDirectory, bundle: path.resolve('dist/coxswain.cjs') }, (text) => (output += text));
+  expect(output).toContain('it needs 2 of its 3 members, and m-k8s, m2-k8s are down');
 
   for (const name of names) await clusterNode(name).powerOn();
   await healthy();

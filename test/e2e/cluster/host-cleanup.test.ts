@@ -8,7 +8,7 @@ import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespa
 import { sandboxPid, nodePids } from '../../../pkg/cluster/drivers/namespaces/sandbox-process.ts';
 import { eventually, repository } from './cluster.ts';
 
-// A lab of its own, beside that of the other tests; images come from their cache.
+// A separate cluster, which reuses the shared cluster's images.
 const stateDirectory = mkdtempSync(path.join(tmpdir(), "host's "));
 const driver = new NamespaceDriver({ stateDirectory, deployDirectory: path.join(repository, 'deploy'), bundle: '' });
 const root = path.join(stateDirectory, 'lab');
@@ -33,7 +33,7 @@ function output(script: string): readonly string[] {
     .filter(Boolean);
 }
 
-/** Processes that name the lab in their words, or are in its cgroups. */
+/** Lists the processes whose command line contains the state directory. */
 function processes(): readonly string[] {
   return readdirSync('/proc').flatMap((pid) => {
     if (!/^\d+$/.test(pid) || Number(pid) === process.pid) return [];
@@ -46,7 +46,7 @@ function processes(): readonly string[] {
   });
 }
 
-/** Everything of the host that a lab could leave something in; what changes by itself is left out. */
+/** Captures the host state that a cluster could change. State that changes on its own is left out. */
 function host(): Readonly<Record<string, readonly string[]>> {
   return {
     processes: processes(),
@@ -72,7 +72,7 @@ const cluster = (command: string, flags = ['--uplink']): readonly string[] => [
   ...['cluster', command, `--state-dir=${stateDirectory}`, `--api-port=${port}`, '--workers=1', ...flags],
 ];
 
-/** Kills "cluster up" once `reached`, as a closed terminal or a full memory would. */
+/** Kills "cluster up" once `reached` is true, as a closed terminal or the OOM killer would. */
 async function upAndKill(reached: () => boolean): Promise<void> {
   const command = spawn('nsenter', cluster('up'), { stdio: 'ignore', detached: true });
   const ended = new Promise((resolve) => {
@@ -83,7 +83,7 @@ async function upAndKill(reached: () => boolean): Promise<void> {
   await ended;
 }
 
-test('a cluster that has run, and was asked by "status", leaves nothing on the host after "down"', () => {
+test('"up", "status" and "down" leave nothing on the host', () => {
   const before = host();
   const run = (command: string): readonly unknown[] => {
     const { status, stderr } = spawnSync('nsenter', cluster(command), options);
@@ -113,7 +113,7 @@ test.each([
   expect(host()).toEqual(before);
 });
 
-test('"up" mends what it finds, and keeps what the cluster holds', async () => {
+test('"up" repairs a damaged cluster and keeps its data', async () => {
   const up = (flags?: string[]): void => {
     const { status, stderr } = spawnSync('nsenter', cluster('up', flags), options);
     expect([status, stderr]).toEqual([0, '']);
@@ -124,25 +124,25 @@ test('"up" mends what it finds, and keeps what the cluster holds', async () => {
   };
   up([]);
   expect(kubectl('create', 'configmap', 'kept')).toBe('configmap/kept created\n');
-  // The words of a supervisor name its service.
+  // This also kills the supervisor, whose command line names its service.
   await driver
     .nodes()
     .find(({ name }) => name === 'w1-k8s')
     ?.exec(['pkill', '-f', 'kubelet']);
   up([]);
-  // Machines boot again to get an uplink.
+  // The nodes reboot to get outbound access.
   up();
   expect(existsSync(path.join(root, 'uplink.pid'))).toBe(true);
   const files = ['pid', 'uplink.pid', 'nodes/m-k8s/pid', 'nodes/w1-k8s/pid'].map((name) => path.join(root, name));
   const stopped = spawnSync('nsenter', cluster('stop'), options);
   expect([stopped.status, stopped.stderr]).toEqual([0, '']);
   expect(sandboxPid(root)).toBeUndefined();
-  // As after a reboot: the numbers in files are those of strangers.
-  const stranger = spawn('sleep', ['1000'], { argv0: 'slirp4netns', stdio: 'ignore' });
-  for (const file of files) writeFileSync(file, `${stranger.pid}\n`);
+  // Simulates a reboot, after which the PID files name unrelated processes.
+  const unrelated = spawn('sleep', ['1000'], { argv0: 'slirp4netns', stdio: 'ignore' });
+  for (const file of files) writeFileSync(file, `${unrelated.pid}\n`);
   up([]);
-  expect(stranger.exitCode ?? stranger.signalCode).toBeNull();
-  stranger.kill();
+  expect(unrelated.exitCode ?? unrelated.signalCode).toBeNull();
+  unrelated.kill();
   expect(kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
   spawnSync('nsenter', cluster('down'));
 }, 600_000);

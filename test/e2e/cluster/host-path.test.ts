@@ -12,7 +12,7 @@ const folders = ['', '/home', '/mnt', '/opt', '/srv', '/tmp', '/usr/local', '/va
 
 afterAll(() => tryKubectl(['delete', 'daemonset', name, '--ignore-not-found']));
 
-test('what pods write by hostPath stays on the machine, whichever folder it is', async () => {
+test('hostPath writes stay on the node, in any directory', async () => {
   await apply(`apiVersion: apps/v1
 kind: DaemonSet
 metadata: {name: ${name}}

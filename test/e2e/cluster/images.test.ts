@@ -17,19 +17,19 @@ afterAll(async () => {
 
 const onW1 = '--overrides={"spec":{"nodeName":"w1-k8s"}}';
 
-test('the event of an absent image says which there are, and how others come in', async () => {
+test('the event for a missing image lists the available ones and explains how to load others', async () => {
   await kubectl('run', 'absent', '--image=redis:7');
   const events = await eventually(
     'the pull has failed',
     () => kubectl('describe', 'pod', 'absent'),
-    (said) => said.includes('Failed to pull image'),
+    (output) => output.includes('Failed to pull image'),
   );
   expect(events).toMatch(
     /image redis:7 is not in this cluster, which has busybox, .*nginx.*"coxswain load IMAGE".*--offline=false/,
   );
 });
 
-test('an image that is loaded again under its tag is the one of new pods, and old ones run on', async () => {
+test('after an image is loaded again under its tag, new pods use it and old pods keep running', async () => {
   const name = 'docker.io/library/again:1';
   const load = (text: string): Promise<string> => loadImage(folder, name, text);
   const textOf = (pod: string): Promise<string> => kubectl('exec', pod, '--', '/bin/busybox', 'cat', '/text');
@@ -43,7 +43,7 @@ test('an image that is loaded again under its tag is the one of new pods, and ol
   expect((await json<PodRow>('get', 'pod', 'old')).status.containerStatuses).toEqual(old?.status.containerStatuses);
 });
 
-test('pods that never pull find an image that was loaded, on each machine', async () => {
+test('pods with the pull policy Never find a loaded image on every node', async () => {
   await loadImage(folder, 'docker.io/library/there:1', 'there');
   const nodes = ['m-k8s', 'w1-k8s', 'w2-k8s'];
   for (const nodeName of nodes) {
@@ -61,7 +61,7 @@ test('pods that never pull find an image that was loaded, on each machine', asyn
   await kubectl('delete', 'pod', '-l=run=never', '--grace-period=1', '--wait=false');
 });
 
-test('nslookup of busybox:1.28 finds short names, as pages about Kubernetes show it', async () => {
+test('nslookup in busybox:1.28 resolves short names, as in the Kubernetes documentation', async () => {
   await kubectl('run', 'names', '--image=busybox:1.28', '--', 'sleep', '3600');
   await readyPods('run=names', 1);
   expect(await kubectl('exec', 'names', '--', 'nslookup', 'kubernetes.default')).toBe(`Server:    10.96.0.10

@@ -27,7 +27,7 @@ interface Addressed {
 const namespace = 'edge';
 const asks = 2;
 
-/** The course's Ingress, with the backend that it leaves to the reader. */
+/** The course's Ingress, plus a backend. */
 const courseIngress = `
 apiVersion: networking.k8s.io/v1
 kind: Ingress
@@ -48,7 +48,7 @@ spec:
               number: 80
 `;
 
-/** The course's Gateway and HTTPRoute, of the class that is installed. */
+/** The course's Gateway and HTTPRoute, with the installed GatewayClass. */
 const courseGateway = `
 apiVersion: gateway.networking.k8s.io/v1beta1
 kind: Gateway
@@ -98,7 +98,7 @@ spec:
       port: 80
 `;
 
-/** Status and page of a request from a machine of the lab. */
+/** Sends a request from a node, and returns the status and the body. */
 async function page(address: string, path: string, host: string, ...flags: readonly string[]): Promise<string> {
   const { stdout } = await curl(
     'w2-k8s',
@@ -112,8 +112,8 @@ async function page(address: string, path: string, host: string, ...flags: reado
   return stdout;
 }
 
-/** Asks without a pause, on a machine; gives how many requests were sent and the answers that were not 200. */
-function keepAsking(address: string): { stop(): Promise<{ sent: number; failed: readonly string[] }> } {
+/** Sends requests from a node continuously. `stop` returns their number, and the responses that were not 200. */
+function sendRequests(address: string): { stop(): Promise<{ sent: number; failed: readonly string[] }> } {
   const script = `i=0; while [ ! -e /tmp/edge-stop ]; do i=$((i+1)); c=$(curl -s -o /dev/null --max-time 20 -H 'Host: myapp.example.com' -w '%{http_code}' http://${address}/api); [ "$c" = 200 ] || echo "$c"; done; echo "sent $i"`;
   const running = Array.from({ length: asks }, () => clusterNode('w2-k8s').exec(['sh', '-c', script]));
   return {
@@ -159,7 +159,7 @@ describe('ingress and gateway', () => {
     rmSync('/tmp/edge-cert', { recursive: true, force: true });
   });
 
-  test("the course's Ingress leads to its backend, by address and by node port", async () => {
+  test("the course's Ingress routes to its backend, by address and by node port", async () => {
     await eventually(
       'the page',
       () => page(address, '/api', 'myapp.example.com'),
@@ -210,7 +210,7 @@ describe('ingress and gateway', () => {
   });
 
   test('no request is lost while pods are replaced, and few when the controller or the proxy is killed', async () => {
-    const rollout = keepAsking(address);
+    const rollout = sendRequests(address);
     await kubectl('rollout', 'restart', 'deployment/backend', '-n', namespace);
     await kubectl('rollout', 'status', 'deployment/backend', '-n', namespace, '--timeout=120s');
     await kubectl('scale', 'deployment/backend', '-n', namespace, '--replicas=4');
@@ -220,13 +220,13 @@ describe('ingress and gateway', () => {
     const replaced = await rollout.stop();
 
     const [edge] = await pods('k8s-app=ingress', 'kube-system');
-    const withoutController = keepAsking(address);
+    const withoutController = sendRequests(address);
     await killOne(edge?.spec.nodeName ?? '', 'ingress-controller');
     await kubectl('scale', 'deployment/backend', '-n', namespace, '--replicas=2');
     await readyPods('app=backend', 2, namespace);
     const controllerKilled = await withoutController.stop();
 
-    const withoutProxy = keepAsking(address);
+    const withoutProxy = sendRequests(address);
     const script = 'for p in /proc/[0-9]*; do [ "$(cat $p/comm)" != haproxy ] || kill -9 ${p#/proc/}; done';
     await kubectl('exec', '-n', 'kube-system', edge?.metadata.name ?? '', '--', 'sh', '-c', script);
     await eventually(

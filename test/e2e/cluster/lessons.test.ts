@@ -11,7 +11,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('destructive');
 
-/** `make shell`, into which a test types as a learner does: what one line defines, the next one knows. */
+/** A `make shell` session. It keeps state between inputs, like a learner's shell. */
 class Shell {
   readonly #process: ChildProcess;
   #said = '';
@@ -23,11 +23,11 @@ class Shell {
       stream?.setEncoding('utf8').on('data', (text: string) => (this.#said += text));
   }
 
-  /** What the commands said, their errors too, once all of them have ended. */
+  /** Returns the output and errors of the commands once they have all finished. */
   async type(lines: string): Promise<string> {
     const from = this.#said.length;
     const end = `typed ${++this.#lines}.`;
-    // The shell shows what it reads, so that the words of the mark stand apart there.
+    // The shell echoes its input, so the marker is quoted there to differ from the output.
     this.#process.stdin?.write(`${lines}\necho typed "${this.#lines}."\n`);
     await eventually(
       `the end of ${lines}`,
@@ -48,7 +48,7 @@ interface Attempt {
   readonly lesson: Lesson;
   readonly begun: Begun;
   readonly shell: Shell;
-  /** Types what stands between backticks in a hint. */
+  /** Runs the command between backticks in a hint. */
   follow(hint: number): Promise<string>;
 }
 
@@ -63,7 +63,7 @@ const scriptOf = ({ onMachine }: Lesson): string => onMachine?.script ?? '';
 
 const open: Attempt[] = [];
 
-/** Begins a lesson, and types what the page says is to be typed first. */
+/** Starts a lesson, and runs its setup script. */
 async function begin(id: string): Promise<Attempt> {
   const lesson = machines.find((one) => one.id === id) as Lesson;
   const begun = await beginLesson(lesson, inNamespaceOf(lesson));
@@ -101,7 +101,7 @@ test('a broken manifest: the journal names the file, and one more brace lets the
   await attempt.shell.type('rm /etc/kubernetes/manifests/hello.yaml');
 }, 300_000);
 
-test('an expired certificate: nobody gets in with it until kubeadm has renewed it', async () => {
+test('an expired certificate is rejected until kubeadm has renewed it', async () => {
   const attempt = await begin('expired-certificate');
   expect(await attempt.follow(2)).toContain('Unauthorized');
   expect(await isDone(attempt)).toBe(false);
@@ -111,7 +111,7 @@ test('an expired certificate: nobody gets in with it until kubeadm has renewed i
   await becomesDone(attempt);
 }, 300_000);
 
-test('a lost quorum: the API server names etcd, and nothing is kept until the members are awake', async () => {
+test('after a lost quorum, the API server reports etcd, and writes fail until the members resume', async () => {
   const attempt = await begin('lost-quorum');
   const create = ['create', 'configmap', 'decided', `--namespace=${attempt.begun.namespace}`];
   try {
@@ -130,8 +130,8 @@ test('a lost quorum: the API server names etcd, and nothing is kept until the me
   await becomesDone(attempt);
 }, 300_000);
 
-// It takes the whole cluster back, but only to the backup that it has just made: what earlier tests left is in there.
-test('back to the backup, twice: the cluster is as it was then, and goes on', async () => {
+// This restores the whole cluster, but to a backup that the lesson has just taken.
+test('restoring a backup, twice, returns the cluster to that state and leaves it working', async () => {
   for (let time = 0; time < 2; time++) {
     const attempt = await begin('restored-backup');
     expect(await isDone(attempt)).toBe(false);

@@ -28,7 +28,7 @@ const addressOf = (name: string): Promise<string> =>
     (ip) => ip !== '',
   );
 
-/** The machine whose interface has the address. */
+/** Returns the node whose interface has the address. */
 const ownerOf = (address: string): Promise<string> =>
   eventually(
     `a machine has ${address}`,
@@ -59,7 +59,7 @@ afterAll(async () => {
   await tryKubectl(['delete', 'namespace', namespace, '--wait=false']);
 });
 
-test('a Service answers at an address of the pool, and at 127.0.0.1 of the host', async () => {
+test("a Service responds at an address from the pool, and at the host's 127.0.0.1", async () => {
   await service('web', {});
   const address = await addressOf('web');
   expect(address).toMatch(/^192\.168\.1\.2[0-5]\d$/);
@@ -102,12 +102,12 @@ test('loadBalancerIP, source ranges and another class are respected', async () =
   await kubectl('delete', 'service', 'asked', 'other', '-n', namespace, '--timeout=30s');
 });
 
-test('the address moves within seconds when its machine loses power', async () => {
+test('the address moves to another node when its node loses power', async () => {
   await service('moving', {});
   const address = await addressOf('moving');
   let owner = await ownerOf(address);
   if (owner === 'm-k8s') {
-    // Cluster traffic needs the API server for nothing, but this test does.
+    // Service traffic does not need the API server, but this test does.
     await kubectl('label', 'node', 'm-k8s', 'node.kubernetes.io/exclude-from-external-load-balancers=');
     owner = await eventually(
       'it has moved',

@@ -14,7 +14,7 @@ async function layoutOf(folder: string, name: string, text: string): Promise<str
   return layout.directory;
 }
 
-/** Brings such an image into the cluster, and returns what "make image" says. */
+/** Loads such an image into the cluster, and returns the output of "make image". */
 export async function loadImage(folder: string, name: string, text: string): Promise<string> {
   const layout = await layoutOf(folder, name, text);
   return mustRun('make', ['-C', repository, '--no-print-directory', 'image', `LOAD=${layout}`]);

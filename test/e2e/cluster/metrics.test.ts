@@ -4,7 +4,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('shared');
 
-/** What the dashboards and alerts of the usual Prometheus stack ask of each program, beside metrics of the process. */
+/** The metrics that kube-prometheus dashboards and alerts need from each component, apart from process metrics. */
 const clients = ['rest_client_requests_total', 'rest_client_request_duration_seconds_bucket'];
 const queues = ['workqueue_adds_total', 'workqueue_depth', 'workqueue_queue_duration_seconds_bucket'];
 const asked = {
@@ -59,16 +59,19 @@ const sources: Readonly<Record<keyof typeof asked, () => Promise<string>>> = {
   kubelet: () => kubectl('get', '--raw', '/api/v1/nodes/m-k8s/proxy/metrics'),
 };
 
-test.each(Object.keys(asked) as (keyof typeof asked)[])('%s has what dashboards and alerts ask for', async (name) => {
-  const missing = (text: string): readonly string[] =>
-    asked[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
-  const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0, 30_000).catch(
-    sources[name],
-  );
-  expect(missing(text)).toEqual([]);
-});
+test.each(Object.keys(asked) as (keyof typeof asked)[])(
+  '%s exports the metrics that dashboards and alerts use',
+  async (name) => {
+    const missing = (text: string): readonly string[] =>
+      asked[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
+    const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0, 30_000).catch(
+      sources[name],
+    );
+    expect(missing(text)).toEqual([]);
+  },
+);
 
-test('kube-proxy tells its mode, and whether new connections may come to the node', async () => {
+test('kube-proxy reports its mode, and whether the node accepts new connections', async () => {
   expect(await read(10249, 'http', 'proxyMode')).toBe('iptables');
   const health = JSON.parse(await read(10256, 'http', 'healthz')) as object;
   expect(health).toMatchObject({ healthy: true, nodeEligible: true, lastUpdated: expect.any(String) as unknown });

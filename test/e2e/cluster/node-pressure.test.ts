@@ -25,7 +25,7 @@ interface Row {
 
 const node = 'w2-k8s';
 const config = '/var/lib/kubelet/config.yaml';
-/** What pods may use beyond what they use already. */
+/** The memory that pods may use in addition to their current usage. */
 const spareBytes = 150 * 2 ** 20;
 const conditionOf = ({ status }: Row, type: string): Condition | undefined =>
   status.conditions.find((condition) => condition.type === type);
@@ -80,7 +80,7 @@ afterAll(async () => {
   await nodeIs('is as before', (row) => isReady(row) && row.spec.taints === undefined);
 });
 
-test('a pod that fills the memory of its node is evicted, and the node takes no others for a while', async () => {
+test("a pod that exhausts its node's memory is evicted, and the node admits no others for a while", async () => {
   await apply(JSON.stringify(pod('greedy', 'head -c 300000000 /dev/zero > /m/x; sleep 86400')));
   const { status } = await eventually(
     'the pod is evicted',
@@ -108,7 +108,7 @@ test('a pod that fills the memory of its node is evicted, and the node takes no 
   );
 });
 
-test('poweroff ends the pods first; after the next start the pods of the node run again', async () => {
+test('poweroff terminates the pods first, and they run again after the next start', async () => {
   await shell('systemctl restart kubelet');
   await nodeIs('has no pressure', (row) => isReady(row) && conditionOf(row, 'MemoryPressure')?.status === 'False');
   await apply(JSON.stringify(pod('steady', 'sleep 86400')));
@@ -117,7 +117,7 @@ test('poweroff ends the pods first; after the next start the pods of the node ru
     () => json<Row>('get', 'pod', 'steady'),
     (row) => row.status.phase === 'Running',
   );
-  // The kubelet has read its configuration; the next start is to have the old one.
+  // The kubelet has read its configuration, so the original can be restored for the next start.
   const off = shell(`mv ${config}.kept ${config}; poweroff`);
   await nodeIs('says that it is being switched off', (row) => {
     const ready = conditionOf(row, 'Ready');

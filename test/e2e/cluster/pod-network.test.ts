@@ -6,8 +6,7 @@ import { useCluster } from './use-cluster.ts';
 useCluster('custom');
 
 /**
- * A pod network that comes as published ones do: a DaemonSet copies its plugin to /opt/cni/bin, writes its
- * configuration to /etc/cni/net.d, and the routes.
+ * A third-party pod network: a DaemonSet installs its plugin in /opt/cni/bin, writes /etc/cni/net.d, and adds routes.
  */
 const plugin = 'own-network';
 
@@ -78,7 +77,7 @@ afterAll(() => {
   if (process.env['KEEP_CLUSTER'] !== '1') runCluster('down');
 });
 
-test('a cluster without our pod network takes another one by its manifest', async () => {
+test('a cluster without the built-in pod network works with one from a manifest', async () => {
   const { items } = await json<{ readonly items: readonly NodeRow[] }>('get', 'nodes');
   expect(await kubectl('get', 'nodes', '--no-headers')).not.toMatch(/ Ready /);
   const image = await kubectl(
@@ -96,7 +95,7 @@ test('a cluster without our pod network takes another one by its manifest', asyn
   const [web] = await readyPods('app=web', 1);
   expect(web?.status.podIP).toMatch(/^10\.244\./);
   await kubectl('-n', 'kube-system', 'rollout', 'status', 'deployment/coredns', '--timeout=90s');
-  // DNS runs on the control plane, web on the worker, and this pod beside DNS.
+  // DNS and this pod run on the control plane, and web runs on the worker.
   const overrides = { spec: { nodeName: 'm-k8s' } };
   const command = [
     'run',

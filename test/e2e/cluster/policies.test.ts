@@ -40,7 +40,7 @@ async function policy(name: string, spec: object): Promise<void> {
   );
 }
 
-/** Whether a pod gets a page from there within two seconds. */
+/** Whether a pod gets a response from the target within two seconds. */
 async function reaches(namespace: string, pod: string, target: string): Promise<boolean> {
   const { code } = await tryKubectl([
     'exec',
@@ -123,7 +123,7 @@ test("the course's db-policy admits only the pods that it names, at their port, 
   expect(await reaches('test', 'api-pod', address(db))).toBe(false);
   expect(await reaches('prod', 'api-pod', service)).toBe(true);
   expect(await reaches('prod', 'api-pod', address(db))).toBe(true);
-  // The kubelet's probes and everything else on the pod's own node.
+  // Traffic from the pod's own node, such as the kubelet's probes, is always allowed.
   const own = await clusterNode('w1-k8s').exec(['curl', '-sS', '--max-time', '2', `http://${address(db)}:3306/passwd`]);
   expect(own.code).toBe(0);
   expect(
@@ -133,7 +133,7 @@ test("the course's db-policy admits only the pods that it names, at their port, 
   await becomes(true, 'test', 'api-pod', service);
 });
 
-test('an established connection stops when a policy forbids it, and goes on when it is gone', async () => {
+test('an established connection stalls when a policy forbids it, and resumes when the policy is deleted', async () => {
   await kubectl('delete', 'networkpolicy', '--all', '-n', 'shop');
   await becomes(true, 'prod', 'other', address(db));
   const lines = async (file = '/tmp/echo'): Promise<number> =>
@@ -163,7 +163,7 @@ test('an established connection stops when a policy forbids it, and goes on when
   await eventually('the echo goes on', lines, (count) => count > before + 5);
 });
 
-test('a policy holds for the first packet of a new pod, and what it allows works at once', async () => {
+test('a policy applies to the first packet of a new pod, and allowed traffic works immediately', async () => {
   const target = address((await readyPods('name=other', 1, 'prod'))[0]);
   await run({ name: 'page', namespace: 'prod', command: page, ports: [{ name: 'mysql', containerPort: 3306 }] });
   const allowed = address((await readyPods('name=page', 1, 'prod'))[0]);

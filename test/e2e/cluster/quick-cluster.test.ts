@@ -9,7 +9,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('shared');
 
-// Beside the first cluster, with its images.
+// A separate cluster, which reuses the shared cluster's images.
 const home = mkdtempSync(path.join(tmpdir(), 'quick cluster '));
 const [state, file] = [path.join(home, 'state'), path.join(home, 'app.tar')];
 const port = driver.hostPort + 1400;
@@ -50,8 +50,8 @@ spec: {type: LoadBalancer, selector: {app: web}, ports: [{port: 80}]}
 `;
 
 const inKeeper = (script: string): Promise<string> => kubectl('exec', 'deployment/keeper', '--', 'sh', '-c', script);
-/** From a node's pod by the name of a Service that leads to both nodes. */
-const webAnswers = (): Promise<unknown> =>
+/** Waits until a pod reaches, by name, a Service with endpoints on both nodes. */
+const webResponds = (): Promise<unknown> =>
   eventually(
     'the Service answers by its name',
     () => inKeeper('for i in 1 2 3 4 5 6 7 8; do wget -qO- -T 2 http://web/ || exit 1; done').catch(() => ''),
@@ -76,9 +76,9 @@ afterAll(() => {
   rmSync(home, { recursive: true, force: true });
 });
 
-test('a quick cluster of two nodes has names, Services between them and load balancers', async () => {
+test('a two-node quick cluster has DNS, Services across nodes, and load balancers', async () => {
   expect((await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n')).toEqual(['node/m-k8s', 'node/w1-k8s']);
-  await webAnswers();
+  await webResponds();
   await eventually(
     'the load balancer answers',
     () => kubectl('get', 'service', 'web', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
@@ -86,7 +86,7 @@ test('a quick cluster of two nodes has names, Services between them and load bal
   );
 });
 
-test('each node writes under its own name', () => {
+test('each node writes with its own identity', () => {
   for (const node of ['m-k8s', 'w1-k8s'])
     expect(
       must(
@@ -96,7 +96,7 @@ test('each node writes under its own name', () => {
     ).toContain(`system:node:${node}`);
 });
 
-test('an API server in a pod answers through this one', async () => {
+test('an aggregated API server in a pod is reachable through this one', async () => {
   must('exec', `--state-dir=${state}`, '--', 'm-k8s', 'kubeadm', 'init', 'phase', 'addon', 'metrics-server');
   await eventually(
     'the use of both nodes is known',
@@ -105,7 +105,7 @@ test('an API server in a pod answers through this one', async () => {
   );
 });
 
-test('switched off and on again, it has its objects, volumes and credentials', async () => {
+test('objects, volumes and credentials survive a stop and a start', async () => {
   const credentials = path.join(home, 'former/kubeconfig');
   mkdirSync(path.dirname(credentials));
   copyFileSync(path.join(state, 'kubeconfig'), credentials);
@@ -115,12 +115,11 @@ test('switched off and on again, it has its objects, volumes and credentials', a
   const former = kubectlOf(path.dirname(credentials));
   expect(await former('get', 'configmap', 'late', '-o', 'jsonpath={.data.a}')).toBe('b');
   expect(await inKeeper('cat /data/file')).toBe('first\n');
-  await webAnswers();
+  await webResponds();
 });
 
-test('when its process is killed, another one goes on with the state that was written, and pods run on', async () => {
+test('after its process is killed, a new one resumes from the saved state, and pods keep running', async () => {
   const before = await restarts();
-  // Longer than the time between two looks at what has changed.
   await kubectl('create', 'configmap', 'kept');
   const written = path.join(state, 'lab/nodes/m-k8s/var-lib/coxswain/state.tar');
   const whole = readFileSync(written);
@@ -142,15 +141,15 @@ test('when its process is killed, another one goes on with the state that was wr
     (text) => /\bkept\b.*True True$/.test(text),
   );
   expect(await restarts()).toBe(before);
-  await webAnswers();
+  await webResponds();
   expect(must('up', `--state-dir=${state}`)).toMatch(/up in/);
 });
 
-test('a file brings it back, and a reset as well', async () => {
+test('a snapshot restores the cluster, and so does a reset', async () => {
   must('save', file, `--state-dir=${state}`);
   must('down', `--state-dir=${state}`);
   must('up', `--from=${file}`, `--state-dir=${state}`, `--api-port=${port}`);
-  await webAnswers();
+  await webResponds();
   await inKeeper('echo changed > /data/file');
   await kubectl('delete', 'configmap', 'kept');
   must('reset', `--state-dir=${state}`);
@@ -158,7 +157,7 @@ test('a file brings it back, and a reset as well', async () => {
   expect(await kubectl('get', 'configmap', 'kept', '-o', 'name')).toBe('configmap/kept\n');
 });
 
-test('a program has the cluster of a file for as long as it needs it', async () => {
+test('the library starts a cluster from a snapshot, and disposes of it', async () => {
   const own = path.join(home, 'own');
   withImages(own);
   {
@@ -170,7 +169,7 @@ test('a program has the cluster of a file for as long as it needs it', async () 
   expect(existsSync(path.join(own, 'lab'))).toBe(false);
 });
 
-test('a cluster stays what it was made as', () => {
+test('a cluster cannot be converted between kubeadm and quick', () => {
   expect(cluster('up', '--quick', `--state-dir=${stateDirectory}`)).toEqual([
     expect.stringContaining('the existing cluster is not a quick cluster'),
     1,

@@ -246,7 +246,7 @@ describe('in-place resize of running pods', () => {
       'node',
       nodeName,
     );
-    // An odd number, so that it is always written in thousandths.
+    // The number is odd, so that it is always written in millicores.
     const share = (part: number): Resources => same(`${Math.floor(milli(status.allocatable.cpu) * part) | 1}m`, '20Mi');
     await create('other', { main: share(0.4) });
     await create('waits', { main: same('20m', '20Mi') });

@@ -9,7 +9,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('shared');
 
-// A folder, a port and a name of its own, as on another machine; images come from the first cluster's cache.
+// A separate directory, port and name, as on another host. It reuses the shared cluster's images.
 const home = mkdtempSync(path.join(tmpdir(), 'saved cluster '));
 const [file, other, namespace] = [path.join(home, 'app.tar'), path.join(home, 'other'), 'saved'];
 const port = driver.hostPort + 1300;
@@ -52,7 +52,7 @@ beforeAll(async () => {
   await readyPods('app=keeper', 1, namespace);
   await kubectl('-n', namespace, ...inPod('echo saved > /data/file'));
   withImages(other);
-  // The other cluster has it from the file alone.
+  // The other cluster can get this image only from the snapshot.
   await loadImage(home, 'docker.io/library/later:1', 'later');
 });
 
@@ -62,20 +62,20 @@ afterAll(async () => {
   await kubectl('delete', 'namespace', namespace, '--wait=false');
 });
 
-test('a cluster comes back from its file in another folder, while the first goes on', async () => {
+test('a snapshot is restored in another directory while the original keeps running', async () => {
   expect(must('save', file, `--state-dir=${stateDirectory}`)).toMatch(/\d+\.\d MB, cluster paused for \d+ ms/);
   await kubectl('-n', namespace, 'patch', 'configmap', 'words', '-p', '{"data":{"greeting":"changed"}}');
   await kubectl('-n', namespace, ...inPod('echo changed > /data/file'));
   must('up', `--from=${file}`, `--state-dir=${other}`, `--api-port=${port}`);
   expect(await there(...greeting)).toBe('saved');
-  // "up" returns when the kubelets have reported; a container may take a moment more.
+  // "up" returns when the kubelets have reported, and a container may take a moment longer.
   await eventually(
     'the volume has its data',
     () => there(...inPod('cat /data/file')),
     (text) => text === 'saved\n',
   );
   expect(await kubectl('-n', namespace, ...greeting)).toBe('changed');
-  // Controllers and the scheduler work, too: they don't wait for leaders of before.
+  // Controllers and the scheduler work too, without waiting for the previous leaders' leases.
   await there('scale', 'deployment', 'keeper', '--replicas=2');
   await eventually(
     'the second pod runs',
@@ -85,12 +85,12 @@ test('a cluster comes back from its file in another folder, while the first goes
   );
 });
 
-test('an image that no pod had when the cluster was saved is there for those that want it later', async () => {
+test('an image that no pod used when the cluster was saved is available after the restore', async () => {
   await there('run', 'later', '--image=later:1', '--image-pull-policy=Always');
   await there('wait', '--for=condition=Ready', '--timeout=30s', 'pod/later');
 });
 
-test('the same file opened twice leaves what has changed alone, and a reset brings it back', async () => {
+test('opening the same snapshot twice keeps later changes, and a reset discards them', async () => {
   await there('patch', 'configmap', 'words', '-p', '{"data":{"greeting":"mine"}}');
   expect(must('up', `--from=${file}`, `--state-dir=${other}`)).toContain('keeping its changes');
   expect(await there(...greeting)).toBe('mine');
@@ -98,7 +98,7 @@ test('the same file opened twice leaves what has changed alone, and a reset brin
   expect(await there(...greeting)).toBe('saved');
 });
 
-test('workers join and leave a cluster that runs, but not with the data of a volume', async () => {
+test("workers join and leave a running cluster, unless they hold a volume's data", async () => {
   const nodes = async (): Promise<readonly string[]> => (await there('get', 'nodes', '-o', 'name')).trim().split('\n');
   must('up', '--workers=3', `--state-dir=${other}`);
   expect(await nodes()).toContain('node/w3-k8s');
@@ -108,7 +108,7 @@ test('workers join and leave a cluster that runs, but not with the data of a vol
   expect([text, status]).toEqual([expect.stringMatching(/it stores the data of .*saved\/data/), 1]);
 });
 
-test('what is no whole file with a cluster is refused, and leaves nothing', () => {
+test('an invalid or truncated snapshot is rejected and leaves nothing behind', () => {
   const [half, fresh] = [path.join(home, 'half.tar'), path.join(home, 'fresh')];
   const whole = readFileSync(file);
   writeFileSync(half, whole.subarray(0, whole.length / 2));

@@ -14,7 +14,7 @@ spec: {source: {persistentVolumeClaimName: rows}${more}}
 ---
 `;
 
-/** A claim, and a pod that uses it and may run anywhere. */
+/** Returns a PVC, and a pod that uses it and may run on any node. */
 const podWithClaim = (name: string, source = ''): string => `apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: ${name}, labels: ${labels}}
@@ -57,7 +57,7 @@ afterAll(async () => {
   await tryKubectl(['delete', all, '-l', 'test=snapshots', '--ignore-not-found', '--grace-period=1']);
 });
 
-test('a snapshot has what the claim had, and other claims start with its data or with that of the claim', async () => {
+test("a snapshot has the PVC's data, and new PVCs can be populated from the snapshot or from the PVC", async () => {
   await apply(snapshotOf('before'));
   expect((await ready('before')).status).toMatchObject({
     restoreSize: '1Gi',
@@ -81,7 +81,7 @@ test('a snapshot has what the claim had, and other claims start with its data or
   ]);
 });
 
-test('a deleted snapshot leaves the disk; a retained one stays and can be bound again', async () => {
+test('a deleted snapshot is removed from the disk; a retained one stays and can be bound again', async () => {
   const node = clusterNode(await field('pod', 'rows', '.spec.nodeName'));
   const exists = async ({ metadata }: Snapshot): Promise<boolean> =>
     (await node.exec(['test', '-e', `${folders}/snapshot-${metadata.uid}/rows`])).code === 0;
@@ -118,7 +118,7 @@ spec: {source: {volumeSnapshotContentName: found}}
   await kubectl('delete', 'volumesnapshotclass', 'kept');
 });
 
-test('the API refuses what the published rules refuse', async () => {
+test('the API rejects what the published validation rules reject', async () => {
   const manifest = `apiVersion: snapshot.storage.k8s.io/v1
 kind: VolumeSnapshot
 metadata: {name: both}

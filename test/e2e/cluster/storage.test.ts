@@ -35,7 +35,7 @@ async function nodeOf(pod: string): Promise<string> {
   return kubectl('get', 'pod', pod, '-o', 'jsonpath={.spec.nodeName}');
 }
 
-describe('the default class', () => {
+describe('the default StorageClass', () => {
   afterAll(async () => {
     await tryKubectl(['delete', 'statefulset,pvc', '-l', 'app=db', '--ignore-not-found']);
     await tryKubectl(['delete', 'pvc', 'shared', '--ignore-not-found']);
@@ -81,7 +81,7 @@ spec:
     );
   });
 
-  test('a claim grows, and its deletion removes the volume and the folder', async () => {
+  test('a PVC is expanded, and deleting it removes the volume and its directory', async () => {
     const patch = { spec: { resources: { requests: { storage: '2Gi' } } } };
     await kubectl('patch', 'pvc', 'data-db-0', '--patch', JSON.stringify(patch));
     const grown = await eventually(
@@ -102,7 +102,7 @@ spec:
     expect((await node.exec(['test', '-e', folder])).code).toBe(1);
   });
 
-  test('a claim that a folder cannot serve says why', async () => {
+  test('a PVC that a directory cannot satisfy reports the reason', async () => {
     await apply(`apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: shared}
@@ -124,7 +124,7 @@ spec:
   });
 });
 
-test('volumes of the node: a folder, a read-only tree, memory, a claim for one pod', async () => {
+test('node-local volumes: a directory, a read-only tree, memory, and an ephemeral PVC', async () => {
   await clusterNode('w1-k8s').exec([
     'sh',
     '-c',
@@ -191,12 +191,12 @@ interface Member {
   };
 }
 
-describe('a storage driver', () => {
+describe('a CSI driver', () => {
   const bundle = path.join(stateDirectory, 'csi-driver.cjs');
   const caller = path.join(stateDirectory, 'csi-call.cjs');
   const driver = 'folder.csi.test';
 
-  /** Asks the driver what its sidecars ask. */
+  /** Calls the driver as its sidecars would. */
   async function call<T>(service: 'Controller' | 'GroupController', method: string, request: object): Promise<T> {
     const socket = `/var/lib/kubelet/plugins/${driver}/csi.sock`;
     const args = ['node', caller, socket, service, method, JSON.stringify(request)];
@@ -205,7 +205,7 @@ describe('a storage driver', () => {
     return JSON.parse(stdout) as T;
   }
 
-  /** Takes the part of the driver's external-attacher. */
+  /** Acts as the driver's external-attacher. */
   async function attach(volume: string): Promise<string> {
     interface Attachment {
       readonly metadata: { readonly name: string };
@@ -344,7 +344,7 @@ spec:
       'csi.storage.k8s.io/ephemeral': 'false',
     });
     expect(published.volume_context['csi.storage.k8s.io/serviceAccount.tokens']).toContain('"disks":{"token":"');
-    // The part of the external-resizer.
+    // Acts as the external-resizer.
     const spec = { spec: { resources: { requests: { storage: '2Gi' } } } };
     await kubectl('patch', 'pvc', 'disk', '--patch', JSON.stringify(spec));
     await kubectl('patch', 'pv', 'disk', '--patch', JSON.stringify({ spec: { capacity: { storage: '2Gi' } } }));
@@ -395,7 +395,7 @@ deletionPolicy: Delete
 `);
     const commands = blockOf('docs/storage.md', 'kind: VolumeGroupSnapshot');
     await mustRun('bash', ['-euo', 'pipefail', '-c', commands], { env: { KUBECONFIG: kubeconfig } });
-    // From here on, what the driver's csi-snapshotter does.
+    // The rest of the test acts as the driver's csi-snapshotter.
     const uid = await kubectl('get', 'volumegroupsnapshot', 'ledger', '-o', 'jsonpath={.metadata.uid}');
     const content = `groupsnapcontent-${uid}`;
     const asked = await eventually(
@@ -461,7 +461,7 @@ deletionPolicy: Delete
     await eventually('no snapshot is left', members, (all) => all.length === 0);
   });
 
-  test('an inline volume is made for its pod and ends with it', async () => {
+  test('an inline volume is created for its pod and removed with it', async () => {
     await apply(`apiVersion: v1
 kind: Pod
 metadata: {name: inline, labels: {run: inline}}

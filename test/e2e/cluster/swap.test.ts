@@ -51,7 +51,7 @@ afterAll(async () => {
   await kubectl('delete', 'deployment', 'kept', '--ignore-not-found');
 });
 
-// test/integration/clients/fetch-client-go.sh fetches it, where there is micromamba.
+// test/integration/clients/fetch-client-go.sh downloads it if micromamba is installed.
 (existsSync(upstream) ? test : test.skip)("Kubernetes' own kubelet takes over a node, and gives it back", async () => {
   await apply(manifest);
   const before = containers(await readyPods('app=kept', 2));

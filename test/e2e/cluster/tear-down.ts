@@ -7,7 +7,7 @@ function output(program: string, ...args: readonly string[]): string {
   return spawnSync(program, [...args]).stdout.toString();
 }
 
-/** Returns processes, mounts, cgroups, interfaces and listening ports that a stopped lab left on this machine. */
+/** Returns the processes, mounts, cgroups, interfaces and listening ports that a deleted cluster left on the host. */
 function leftovers(cgroup: string, port: number): readonly string[] {
   const lab = `${stateDirectory}/lab`;
   const processes = output('ps', '-eo', 'pid,args')
@@ -39,5 +39,5 @@ export default function tearDown(): void {
   });
   const left = leftovers(cgroup, port);
   if (status !== 0 || left.length > 0)
-    throw new Error(`"make down" ended with ${status} and left: ${left.join('; ') || 'nothing'}`);
+    throw new Error(`"make down" exited with code ${status} and left: ${left.join('; ') || 'nothing'}`);
 }

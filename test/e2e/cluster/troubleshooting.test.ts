@@ -4,7 +4,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('destructive');
 
-/** What a shell on a machine prints, its errors too; never throws. */
+/** Returns the output and errors of a script on a node. Never throws. */
 async function shell(name: string, script: string): Promise<string> {
   const { stdout, stderr } = await clusterNode(name).exec(['bash', '-c', script]);
   return stdout + stderr;
@@ -18,7 +18,7 @@ const ready = (name: string, status: string): Promise<string> =>
     120_000,
   );
 
-test('a machine has an environment of its own, and nothing of that of the user who started it', async () => {
+test('a node does not inherit the environment of the user who started it', async () => {
   process.env['HTTPS_PROXY'] = 'http://proxy.example.com:3128';
   const services = 'xargs -0 -n1 < /proc/$(cut -d" " -f1 /run/services/kubelet/pid)/environ';
   const variables = (await shell('w1-k8s', `env; ${services}`)).split('\n');
@@ -28,7 +28,7 @@ test('a machine has an environment of its own, and nothing of that of the user w
   expect(variables.filter((line) => !known.test(line))).toEqual([]);
 });
 
-test('a stopped kubelet: the node is NotReady, systemctl and journalctl say why, and a start mends it', async () => {
+test('a stopped kubelet makes the node NotReady, systemctl and journalctl show why, and starting it fixes the node', async () => {
   expect(await shell('w1-k8s', 'service kubelet status')).toContain('Active: active (running)');
   expect(await shell('w1-k8s', 'systemctl stop kubelet; systemctl status kubelet')).toContain(
     'Active: inactive (dead)',
@@ -42,7 +42,7 @@ test('a stopped kubelet: the node is NotReady, systemctl and journalctl say why,
   await ready('w1-k8s', 'Ready');
 }, 300_000);
 
-test("a broken manifest: the scheduler's pod goes, the kubelet's journal names the file, and the mended one runs", async () => {
+test("a broken manifest stops the scheduler's pod, the kubelet's log names the file, and the fixed manifest runs", async () => {
   const file = '/etc/kubernetes/manifests/kube-scheduler.yaml';
   await shell('m-k8s', `cp ${file} /tmp/kept.yaml; sed -i 's/^spec:/spec: [/' ${file}`);
   await eventually(
@@ -51,7 +51,7 @@ test("a broken manifest: the scheduler's pod goes, the kubelet's journal names t
     (text) => text.includes('kube-scheduler.yaml'),
   );
   await shell('m-k8s', `cat /tmp/kept.yaml > ${file}`);
-  // A flag that does not exist: the container ends over and over, and crictl shows what it said.
+  // With an unknown flag, the container exits repeatedly, and crictl shows its output.
   await shell('m-k8s', `sed -i 's/--leader-elect=true/--leader-elects=true/' ${file}`);
   await eventually(
     'crictl shows why the scheduler ends',
@@ -66,10 +66,10 @@ test("a broken manifest: the scheduler's pod goes, the kubelet's journal names t
   );
 }, 300_000);
 
-test('an expired certificate: kubectl and kubeadm say so, and a renewal mends it', async () => {
+test('kubectl and kubeadm report an expired certificate, and a renewal fixes it', async () => {
   const conf = '/etc/kubernetes/admin.conf';
   const renew = 'kubeadm certs renew admin.conf';
-  // Signed by the cluster's own authority, and over since an hour.
+  // The certificate is signed by the cluster's CA, and has expired.
   await shell(
     'm-k8s',
     `cp ${conf} /tmp/expired.conf; cd /tmp; openssl req -new -newkey rsa:2048 -nodes -keyout old.key -subj "/O=kubeadm:cluster-admins/CN=kubernetes-admin" -out old.csr 2>/dev/null;
@@ -95,7 +95,7 @@ test("a wrong token: join names the cause, and the token that 'kubeadm token cre
   await ready('w2-k8s', 'Ready');
 }, 300_000);
 
-test('a lost quorum: a write fails and the health page names etcd; it goes on when the members answer again', async () => {
+test('after a lost quorum, writes fail and /readyz names etcd, until the members respond again', async () => {
   const signal = (name: string): Promise<string> =>
     shell(
       'm-k8s',
@@ -118,12 +118,12 @@ test('a lost quorum: a write fails and the health page names etcd; it goes on wh
   );
 });
 
-test("the notes' first steps: kubectl by a copied kubeconfig, in a home directory that is the machine's own", async () => {
+test("kubectl works with a kubeconfig that is copied to the node's own home directory", async () => {
   const script =
     'unset KUBECONFIG; mkdir -p $HOME/.kube && cp /etc/kubernetes/admin.conf $HOME/.kube/config && chown $(id -u):$(id -g) $HOME/.kube/config; kubectl get nodes; ls /etc/kubernetes/manifests; echo $HOME';
-  const said = await shell('m-k8s', script);
-  expect(said).toContain('w1-k8s');
-  expect(said).toContain('/var/lib/root');
+  const output = await shell('m-k8s', script);
+  expect(output).toContain('w1-k8s');
+  expect(output).toContain('/var/lib/root');
   expect(await shell('w1-k8s', 'ls -d /etc/kubernetes/manifests; etcdctl version; etcdutl version; crictl ps')).toMatch(
     /manifests[^]*etcdctl version[^]*etcdutl version[^]*kube-proxy/,
   );

@@ -25,7 +25,7 @@ useCluster('new');
  * Follows the course's Vagrant notes in order, with real kubectl and real containers. Each step builds on the previous
  * ones.
  */
-describe('the course, from nodes to roll-backs', () => {
+describe('the course, from nodes to draining', () => {
   afterAll(async () => {
     await tryKubectl([
       'delete',
@@ -38,7 +38,7 @@ describe('the course, from nodes to roll-backs', () => {
     ]);
   });
 
-  test('nodes are Ready and the control plane reads as in the course', async () => {
+  test('nodes are Ready and the control plane pods have the expected names', async () => {
     const nodes = await kubectl('get', 'nodes');
     expect(nodes).toMatch(/m-k8s +Ready +control-plane/);
     expect(nodes).toMatch(/w1-k8s +Ready/);
@@ -101,7 +101,7 @@ describe('the course, from nodes to roll-backs', () => {
     expect(new Set(rows.map((row) => row.spec.nodeName)).size).toBe(2);
   });
 
-  test('apply the nginx deployment, and curl a pod address from every machine', async () => {
+  test('apply the nginx deployment, and curl a pod address from every node', async () => {
     const manifest = readFileSync(path.join(repository, 'deploy/demo/nginx-deployment.yaml'), 'utf8');
     expect(await apply(manifest)).toBe('deployment.apps/nginx-deployment created\n');
     expect(await apply(manifest)).toBe('deployment.apps/nginx-deployment unchanged\n');
@@ -257,7 +257,7 @@ describe('the course, from nodes to roll-backs', () => {
   });
 });
 
-describe('the course, roll-outs', () => {
+describe('the course, rollouts', () => {
   const server = async (): Promise<string> => {
     const [row] = await readyPods('app=rollout-nginx', 3);
     return /Server: (\S+)/.exec((await curl('m-k8s', `http://${row?.status.podIP}/`, '-I')).stdout)?.[1] ?? '';

@@ -10,7 +10,7 @@ const manifests = '/etc/kubernetes/manifests';
 const parked = '/var/lib/parked';
 const folder = '/var/lib/etcd-upstream';
 
-/** Takes a manifest away, and waits until its containers have ended. */
+/** Moves a static pod's manifest away, and waits until its containers have exited. */
 function park(name: string, containers: string): Promise<string> {
   return onControlPlane(
     `mkdir -p ${parked}; mv ${manifests}/${name}.yaml ${parked}/; for i in $(seq 600); do crictl ps --name '${containers}' -q | grep -q . || exit 0; sleep 0.2; done; exit 1`,
@@ -26,7 +26,7 @@ function serving(): Promise<unknown> {
   );
 }
 
-/** The uids and restarts of the pods of `web`, which must not notice anything. */
+/** Returns the UIDs and restart counts of the `web` pods, which must not change. */
 function pods(namespace: string): Promise<string> {
   return kubectl(
     ...['get', 'pods', '-n', namespace, '-l', 'app=web', '--sort-by=.metadata.name', '-o'],
@@ -34,7 +34,7 @@ function pods(namespace: string): Promise<string> {
   );
 }
 
-/** Nothing of the cluster but its API stops: pods keep running, and what was stored last is there. */
+/** Only the API is interrupted: pods keep running, and no write is lost. */
 test("a running cluster moves to upstream's etcd and back", async () => {
   const namespace = `moved-${Date.now()}`;
   await kubectl('create', 'namespace', namespace);
@@ -45,7 +45,7 @@ test("a running cluster moves to upstream's etcd and back", async () => {
   await park('kube-apiserver', '^kube-apiserver$');
   await onControlPlane(`${etcdctl} snapshot save ${parked}/move.db`);
   await park('etcd', '^etcd-');
-  // Nodes have none of the host's programs.
+  // Nodes do not have the host's binaries.
   for (const name of ['etcd', 'etcdctl'])
     copyFileSync(`/usr/bin/${name}`, clusterNode('m-k8s').pathFromHere(`/usr/bin/${name}`));
   await onControlPlane(`
@@ -65,7 +65,7 @@ test("a running cluster moves to upstream's etcd and back", async () => {
   expect(await pods(namespace)).toBe(before);
   await kubectl('create', 'configmap', 'written-there', '-n', namespace, '--from-literal=a=1');
 
-  // The way back: the same directories, with the command of before.
+  // Switches back: the same data directories, with the original command.
   await onControlPlane(`sed 's#path: /var/lib/etcd$#path: ${folder}#' ${parked}/etcd.yaml > ${manifests}/etcd.yaml`);
   await eventually(
     "our etcd has taken over upstream's data",

@@ -9,7 +9,7 @@ import { useCluster } from './use-cluster.ts';
 useCluster('shared');
 
 const manifest = path.join(repository, 'deploy/add-ons/vpa.yaml');
-/** What an idle container is given. */
+/** The minimum recommendation, which an idle container gets. */
 const least = { cpu: '25m', memory: '262144k' };
 
 beforeAll(async () => {
@@ -52,7 +52,7 @@ const podsOf = async (name: string): Promise<readonly Pod[]> =>
 const uidsOf = (pods: readonly Pod[]): readonly (string | undefined)[] =>
   pods.map(({ metadata }) => metadata.uid).sort();
 
-/** Waits until the kubelets say that both containers have what is recommended. */
+/** Waits until the kubelets report that both containers have the recommended resources. */
 const scaled = (name: string): Promise<readonly Pod[]> =>
   eventually(
     `the pods of ${name} have their requests`,
@@ -61,13 +61,13 @@ const scaled = (name: string): Promise<readonly Pod[]> =>
       pods.length === 2 &&
       pods.every(({ status }) => {
         const { cpu, memory } = status.containerStatuses?.[0]?.resources?.requests ?? {};
-        // A container's start counts too: on a busy machine it asks for more than the least.
+        // Startup usage counts too, so the CPU recommendation can exceed the minimum on a busy host.
         return memory === least.memory && quantityToMilli(cpu ?? '0') >= quantityToMilli(least.cpu);
       }),
     150_000,
   );
 
-test('with mode Off kubectl shows a recommendation, and the pods stay', async () => {
+test('in mode Off, kubectl shows a recommendation and the pods are unchanged', async () => {
   await deploy('vpa-off', 'Off', {});
   const before = uidsOf(await podsOf('vpa-off'));
   const row = await eventually(
@@ -79,7 +79,7 @@ test('with mode Off kubectl shows a recommendation, and the pods stay', async ()
   expect(uidsOf(await podsOf('vpa-off'))).toEqual(before);
 });
 
-test('running pods are replaced by ones that request what is recommended', async () => {
+test('running pods are replaced by ones with the recommended requests', async () => {
   await deploy('vpa-recreate', 'Recreate', {});
   for (const { metadata } of await scaled('vpa-recreate'))
     expect(metadata.annotations?.['vpaUpdates']).toContain('Pod resources updated by vpa-recreate');
@@ -91,7 +91,7 @@ test('running pods are resized in place', async () => {
   expect(uidsOf(await scaled('vpa-in-place'))).toEqual(before);
 }, 240_000);
 
-test('an autoscaler that cannot work is refused', async () => {
+test('an invalid autoscaler is rejected', async () => {
   const spec = { targetRef: { kind: 'Deployment', name: 'x' }, updatePolicy: { updateMode: 'InPlace' } };
   const object = { apiVersion: 'autoscaling.k8s.io/v1', kind: 'VerticalPodAutoscaler', metadata: { name: 'x' }, spec };
   await expect(apply(JSON.stringify(object))).rejects.toThrow('InPlace is not supported');

@@ -9,7 +9,7 @@ import { kubeconfig } from './cluster.ts';
 const writeMs = 2_000;
 const configMaps = '/api/v1/namespaces/default/configmaps';
 
-/** Creates one ConfigMap after the other, as long as it is told to, and remembers which were acknowledged. */
+/** Creates ConfigMaps until it is stopped, and records which were acknowledged. */
 export class Writer {
   readonly #client = connectClient(loadKubeconfig(kubeconfig), {
     clock: new SystemClock(),
@@ -36,13 +36,13 @@ export class Writer {
         this.#acknowledged.push(name);
         this.#lastMs = performance.now();
       } catch {
-        // Not acknowledged: it may be there or not.
+        // The write was not acknowledged, so it may or may not exist.
       }
       await delay(20);
     }
   }
 
-  /** When the next write from now on is acknowledged, in milliseconds from now. */
+  /** Returns the milliseconds until the next write is acknowledged. */
   async nextMs(timeoutMs: number): Promise<number> {
     const fromMs = performance.now();
     while (this.#lastMs < fromMs) {

@@ -32,8 +32,8 @@ const serve = ['busybox', 'httpd', '-f', '-p', '80', '-h', '/www'];
 const phase = async (name: string): Promise<string | undefined> =>
   (await api.readNamespacedPod({ namespace: 'default', name })).status?.phase;
 
-/** The page that another container on the network gets from curl, once it is the local image's. */
-async function askOther(...words: readonly string[]): Promise<string> {
+/** Runs curl in another container on the network until it gets the local image's response. */
+async function curlFromOtherContainer(...words: readonly string[]): Promise<string> {
   const other = await new GenericContainer(nodeImage)
     .withNetwork(network)
     .withEntrypoint(['sleep'])
@@ -65,7 +65,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('a local image serves a page: to pods by the name of its Service, to other containers at a node port', async () => {
+test("a local image serves pods through its Service's name, and other containers through a node port", async () => {
   await api.createNamespacedPod(pod('web', serve));
   const service = await api.createNamespacedService({
     namespace: 'default',
@@ -79,18 +79,18 @@ test('a local image serves a page: to pods by the name of its Service, to other 
     return log.includes('made here') ? log : undefined;
   });
   const port = service.spec?.ports?.[0]?.nodePort ?? 0;
-  expect(await askOther(`http://cluster:${port}/`)).toBe('made here');
+  expect(await curlFromOtherContainer(`http://cluster:${port}/`)).toBe('made here');
 });
 
-test("the program of the room's page starts a cluster, uses a local image and ends", async () => {
+test('the documented example starts a cluster, uses a local image and exits', async () => {
   const program = blockOf('docs/testing.md', 'my-app:latest').replace('my-app:latest', localImage);
-  // In this folder the package has its own name, as it has in projects that installed it.
+  // Inside the checkout, the package resolves by its own name, as in a project that installed it.
   const file = path.resolve('.cache/containers/page.mjs');
   writeFileSync(file, `const myPod = ${JSON.stringify(pod('mine', serve).body)};\n${program}`);
   await promisify(execFile)(process.execPath, [file]);
 });
 
-test('an Ingress answers to other containers', async () => {
+test('an Ingress is reachable from other containers', async () => {
   const added = await cluster.exec(['kubeadm', 'init', 'phase', 'addon', 'ingress']);
   expect(added).toMatchObject({ exitCode: 0 });
   await api.createNamespacedPod(pod('shop', serve));
@@ -108,10 +108,10 @@ test('an Ingress answers to other containers', async () => {
   });
   const way = await api.readNamespacedService({ namespace: 'kube-system', name: 'ingress' });
   const port = way.spec?.ports?.find(({ name }) => name === 'http')?.nodePort ?? 0;
-  expect(await askOther('-H', 'Host: shop.test', `http://cluster:${port}/`)).toBe('made here');
+  expect(await curlFromOtherContainer('-H', 'Host: shop.test', `http://cluster:${port}/`)).toBe('made here');
 });
 
-test('reset ends the pods at once, though they ignore signals; a watcher sees each go', async () => {
+test('reset kills pods that ignore signals immediately, and a watcher sees each deletion', async () => {
   await cluster.reset();
   const names = ['a', 'b', 'c'];
   for (const name of names) await api.createNamespacedPod(pod(name, ['busybox', 'sleep', '12345']));
@@ -126,7 +126,7 @@ test('reset ends the pods at once, though they ignore signals; a watcher sees ea
     },
     () => undefined,
   );
-  // By their argument, which the search itself does not have: the node's own shells are busybox, too.
+  // Matches by an argument that the search itself lacks, because the node's own shells are busybox too.
   const search = ['sh', '-c', 'grep -l "1234[5]" /proc/[0-9]*/cmdline 2> /dev/null'];
   const processes = async (): Promise<readonly string[]> =>
     (await cluster.exec(search)).output.split(/\s+/).filter(Boolean);
@@ -143,7 +143,7 @@ test('reset ends the pods at once, though they ignore signals; a watcher sees ea
   await until(async () => ((await phase('a')) === 'Running' ? true : undefined));
 });
 
-test('a state comes back with its objects, again and again', async () => {
+test('a saved state is restored with its objects, repeatedly', async () => {
   await cluster.reset();
   const [name, namespace] = ['settings', 'default'];
   const read = async (): Promise<unknown> => (await api.readNamespacedConfigMap({ name, namespace })).data;

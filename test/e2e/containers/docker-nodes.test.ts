@@ -49,7 +49,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test("a pull uses the host's proxy, CA and login, and the node port and load balancer answer at localhost", async () => {
+test("a pull uses the host's proxy, CA and login, and the node port and load balancer respond at localhost", async () => {
   await kubectl('run hub --image=nginx:1.26.3 --port=80');
   const port = await freePort();
   await kubectl(`expose pod hub --type=LoadBalancer --port=${port} --target-port=80`);

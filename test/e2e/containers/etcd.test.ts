@@ -43,7 +43,7 @@ afterAll(async () => {
   await network?.stop();
 });
 
-test("etcdctl's mirror brings every key from this etcd to upstream's, and the other way round", async () => {
+test("etcdctl make-mirror copies every key from this etcd to upstream's, and back", async () => {
   const content = (container: StartedTestContainer, prefix: string): Promise<string> =>
     ask(container, 'get', '--prefix', prefix);
   for (const [from, to, prefix] of [
@@ -52,7 +52,7 @@ test("etcdctl's mirror brings every key from this etcd to upstream's, and the ot
   ] as const) {
     for (let index = 0; index < 20; index++) await ask(from, 'put', `${prefix}${index}`, `value ${index}`);
     await ask(from, 'del', `${prefix}7`);
-    // It goes on until it is stopped.
+    // It runs until it is stopped.
     void from.exec(['timeout', '60', 'etcdctl', 'make-mirror', `--prefix=${prefix}`, `${to}:2379`]);
     const [wanted, target] = [await content(from, prefix), from === ours ? theirs : ours];
     expect(wanted.split('\n').filter((line) => line.startsWith(prefix))).toHaveLength(19);

@@ -8,7 +8,7 @@ import { imageName, layoutImages } from '../../../pkg/cluster/images/layout-inde
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 
 export interface MockHub {
-  /** The variables of a host that reaches this Docker Hub: through a proxy, with a CA of its own, and logged in. */
+  /** The environment of a host that reaches this Docker Hub through a proxy, with a private CA and a login. */
   readonly env: Readonly<Record<string, string>>;
   readonly proxyPort: number;
   close(): void;

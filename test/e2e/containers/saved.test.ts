@@ -74,7 +74,7 @@ async function deploy(config: KubeConfig, name: string, spec: object): Promise<v
   });
 }
 
-/** An operator's webhook: gives each new ConfigMap a label. */
+/** An operator's webhook, which adds a label to each new ConfigMap. */
 const program = `require('node:https').createServer({ cert: process.env.CERT, key: process.env.KEY }, async (request, response) => {
   let text = '';
   for await (const chunk of request) text += chunk;
@@ -123,7 +123,7 @@ const labelOfNew = async (config: KubeConfig, name: string): Promise<string | un
   (await config.makeApiClient(CoreV1Api).createNamespacedConfigMap({ namespace, body: { metadata: { name } } }))
     .metadata?.labels?.['seen'];
 
-/** The token that an operator outside of the cluster keeps. */
+/** Returns a long-lived token, such as an operator outside the cluster would keep. */
 async function lastingToken(api: CoreV1Api): Promise<string> {
   const annotations = { 'kubernetes.io/service-account.name': 'default' };
   const type = 'kubernetes.io/service-account-token';
@@ -134,7 +134,7 @@ async function lastingToken(api: CoreV1Api): Promise<string> {
   });
 }
 
-/** The user whom the API server sees behind a token. */
+/** Returns the user that a token authenticates as. */
 async function userOf(config: KubeConfig, token: string): Promise<string | undefined> {
   const server = config.getCurrentCluster()?.server ?? '';
   const own = new KubeConfig();
@@ -151,7 +151,7 @@ async function userOf(config: KubeConfig, token: string): Promise<string | undef
 
 const account = `system:serviceaccount:${namespace}:default`;
 
-/** The keeper's pod, once its log says how often it has found each volume. */
+/** Waits until the keeper's log shows this number of starts for each volume, and returns its pod. */
 async function keeperWith(config: KubeConfig, starts: number): Promise<string> {
   const api = config.makeApiClient(CoreV1Api);
   return until(async () => {
@@ -162,7 +162,7 @@ async function keeperWith(config: KubeConfig, starts: number): Promise<string> {
   });
 }
 
-test('a new container begins with a saved cluster: its pods, their volumes and images, tokens and webhooks', async () => {
+test('a new container starts from a saved cluster, with its pods, volumes, images, tokens and webhooks', async () => {
   await makeLocalImage(folder, image);
   cluster = await new CoxswainContainer().start();
   const config = configOf(cluster);
@@ -181,7 +181,7 @@ test('a new container begins with a saved cluster: its pods, their volumes and i
 
   cluster = await new CoxswainContainer().withSavedCluster(file).start();
   const opened = configOf(cluster);
-  // At once: nobody has to wait for the operator.
+  // The webhook must work immediately after the start.
   expect(await labelOfNew(opened, 'second')).toBe('yes');
   expect(opened.getCurrentCluster()?.caData).toBe(config.getCurrentCluster()?.caData);
   expect(await userOf(opened, token)).toBe(account);
@@ -189,14 +189,14 @@ test('a new container begins with a saved cluster: its pods, their volumes and i
   await cluster.reset();
   const { items } = await opened.makeApiClient(CoreV1Api).listNamespacedConfigMap({ namespace });
   expect(items.map(({ metadata }) => metadata?.name)).toEqual(['first', 'kube-root-ca.crt']);
-  // The container itself begins with the file again, too.
+  // A restart of the container also starts from the file.
   await cluster.restart();
   const again = configOf(cluster);
   expect(await labelOfNew(again, 'second')).toBe('yes');
   expect(await keeperWith(again, 2)).toBe(name);
 });
 
-test('a file that is none is refused before any container is made', async () => {
+test('an invalid file is rejected before any container is created', async () => {
   const other = path.join(folder, 'pod.yaml');
   writeFileSync(other, 'kind: Pod\n');
   await expect(new CoxswainContainer().withSavedCluster(other).start()).rejects.toThrow(
@@ -204,10 +204,10 @@ test('a file that is none is refused before any container is made', async () => 
   );
 });
 
-test("the program of the room's page prepares a cluster, and begins with it", async () => {
+test('the documented example prepares a cluster, and starts from it', async () => {
   const prepared = path.join(folder, 'prepared.tar');
   const program = blockOf('docs/testing.md', 'withSavedCluster').replace('prepared.tar', prepared);
-  // In this folder the package has its own name, as it has in projects that installed it.
+  // Inside the checkout, the package resolves by its own name, as in a project that installed it.
   const script = path.resolve('.cache/containers/saved-page.mjs');
   writeFileSync(script, `const installOperator = async () => undefined;\n${program}`);
   await promisify(execFile)(process.execPath, [script]);

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** The first answer that is not undefined. Rejects after two minutes with the last error. */
+/** Returns the first result that is not undefined. Rejects after two minutes with the last error. */
 export async function until<T>(ask: () => Promise<T | undefined>): Promise<T> {
   const deadline = Date.now() + 120_000;
-  let last: unknown = 'it never held';
+  let last: unknown = 'the condition was never met';
   while (Date.now() < deadline) {
     try {
       const answer = await ask();
@@ -13,5 +13,5 @@ export async function until<T>(ask: () => Promise<T | undefined>): Promise<T> {
     }
     await sleep(50);
   }
-  throw new Error('two minutes were not enough', { cause: last });
+  throw new Error('timed out after two minutes', { cause: last });
 }

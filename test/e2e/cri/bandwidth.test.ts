@@ -29,7 +29,7 @@ describe.each(engines)('%s', (_, start) => {
     await cri.removePodSandbox(sandbox);
   });
 
-  test('a limit that makes no sense is refused', async () => {
+  test('an invalid limit is rejected', async () => {
     const refused = engine.cri.runPodSandbox(podConfig({ annotations: { 'kubernetes.io/ingress-bandwidth': '10' } }));
     await expect(refused).rejects.toThrow(
       'reading pod bandwidth annotations: resource is unreasonably small (< 1kbit)',

@@ -42,7 +42,7 @@ describe.each(engines)('%s', (name, start) => {
     await engine?.stop();
   });
 
-  test('names itself, and is ready as soon as a network is configured', async () => {
+  test('reports its name, and is ready as soon as a network is configured', async () => {
     const { cri } = engine;
     expect(await cri.version()).toEqual({ runtimeName: name, runtimeVersion: expect.stringMatching(/^\d+\.\d+/) });
     const ready = async (): Promise<readonly (readonly [string, boolean])[]> =>
@@ -83,7 +83,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(filesystem?.mountpoint).toMatch(/^\//);
   });
 
-  test('a sandbox has an address, its names and its DNS; stopping and removing it succeed twice', async () => {
+  test('a sandbox has an address, a host name and DNS settings; stopping and removing it are idempotent', async () => {
     const { cri } = engine;
     const pod = podConfig();
     const { sandbox, log, id } = await run(
@@ -141,7 +141,7 @@ describe.each(engines)('%s', (name, start) => {
       image: 'docker.io/library/busybox:1.35',
       logPath: path.join(pod.log_directory, config.log_path),
     });
-    // containerd notes the start after the process runs, so a short one can have ended by then.
+    // containerd records the start time after the process runs, so a short process may have exited by then.
     expect(status.finishedAtNs).toBeGreaterThanOrEqual(status.createdAtNs);
     expect(status.startedAtNs).toBeGreaterThanOrEqual(status.createdAtNs);
     const lines = readFileSync(status.logPath, 'utf8')
@@ -172,7 +172,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(await output(containerConfig('', { command: [], args: ['echo', 'args'] }))).toBe('args');
   });
 
-  test('a program that does not exist fails the start with a reason', async () => {
+  test('a missing executable fails the start with a reason', async () => {
     const { cri } = engine;
     const pod = podConfig();
     const sandbox = await cri.runPodSandbox(pod);
@@ -183,7 +183,7 @@ describe.each(engines)('%s', (name, start) => {
     expect((await cri.listContainers()).find((row) => row.id === id)?.state).toBe('CONTAINER_EXITED');
   });
 
-  test('user, groups, capabilities, privileges, read-only files and masked paths are as asked', async () => {
+  test('user, groups, capabilities, privileges, read-only files and masked paths are applied', async () => {
     const base = containerConfig('');
     const pod = podConfig();
     const sandbox = await engine.cri.runPodSandbox(pod);
@@ -217,7 +217,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(await secure('mkdir /tmp/x 2>/dev/null || echo refused', local)).toBe('refused');
   });
 
-  test('a privileged container may change the machine', async () => {
+  test('a privileged container can modify the node', async () => {
     const pod = podConfig();
     const context = { ...pod.linux.security_context, privileged: true };
     const base = containerConfig('');
@@ -233,7 +233,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(await output(config, { ...pod, linux: { ...pod.linux, security_context: context } })).toContain('/dev/kmsg');
   });
 
-  test('mounts are read-only or writable, and a folder that is missing is made', async () => {
+  test('mounts are read-only or writable, and a missing directory is created', async () => {
     const folder = path.join(work, `mounts-${name}`);
     mkdirSync(folder);
     writeFileSync(path.join(folder, 'in'), 'content');
@@ -252,7 +252,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(existsSync(path.join(folder, 'made'))).toBe(true);
   });
 
-  test('a pod shares its address, its memory files, its sysctls and, if asked, its processes', async () => {
+  test("a pod's containers share its address, /dev/shm, sysctls and, on request, its PID namespace", async () => {
     const { cri } = engine;
     const namespaces = { network: 'POD', pid: 'POD', ipc: 'POD' } as const;
     const pod = podConfig();
@@ -275,7 +275,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(logText(logPath)).toBe('shared\n70\n1');
   });
 
-  test('a pod on the network of its machine has no address of its own', async () => {
+  test('a hostNetwork pod has no address of its own', async () => {
     const pod = podConfig({ hostname: '' });
     const namespaces = { network: 'NODE', pid: 'CONTAINER', ipc: 'POD' } as const;
     const linux = { ...pod.linux, security_context: { namespace_options: namespaces } };
@@ -293,14 +293,14 @@ describe.each(engines)('%s', (name, start) => {
     expect(logText(log)).toMatch(/^cri\n/);
   });
 
-  test('a port of the machine leads to the pod', async () => {
+  test('a host port is forwarded to the pod', async () => {
     const port = { protocol: 'TCP', container_port: 80, host_port: 8099, host_ip: '' } as const;
     const config = containerConfig('', { image: { image: 'docker.io/library/nginx:1.22.1' }, command: [] });
     await run(config, podConfig({ port_mappings: [port] }));
     await until('nginx answers', async () => (await fetch('http://192.168.1.50:8099/').catch(() => undefined))?.ok);
   });
 
-  test('execSync returns both outputs and the code, and ends the command after its timeout', async () => {
+  test('execSync returns both outputs and the exit code, and kills the command after its timeout', async () => {
     const { cri } = engine;
     const { id } = await run(containerConfig('sleep 600'));
     const result = await cri.execSync(id, ['sh', '-c', 'echo out; echo err >&2; exit 7'], 10);
@@ -371,7 +371,7 @@ describe.each(engines)('%s', (name, start) => {
   test('port-forward reaches a port on the loopback interface of the pod, and names one that is closed', async () => {
     const { cri } = engine;
     const { sandbox, id } = await run(containerConfig('nc -l -p 8080 -e cat'));
-    // Port 8080 is 1F90. It takes one connection, so no trial may come before.
+    // Port 8080 is 1F90 in hexadecimal. The listener accepts only one connection, so it cannot be probed.
     const isListening = ['grep', '-q', ':1F90 ', '/proc/net/tcp', '/proc/net/tcp6'];
     await until('it listens', () => cri.execSync(id, isListening, 10).then(({ exitCode }) => exitCode === 0));
     const client = await openSpdy(await cri.portForward(sandbox, [8080]), 'portforward.k8s.io');
@@ -391,7 +391,7 @@ describe.each(engines)('%s', (name, start) => {
     client.close();
   });
 
-  test('a log that was renamed goes on in a new file, without a lost line', async () => {
+  test('a renamed log continues in a new file without losing a line', async () => {
     const { cri } = engine;
     const { id, log } = await run(
       containerConfig('i=0; while [ $i -lt 2000 ]; do i=$((i+1)); echo $i; done; sleep 1; echo last'),
@@ -404,7 +404,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(lines).toEqual([...Array.from({ length: 2000 }, (_, i) => String(i + 1)), 'last']);
   });
 
-  test('long lines come in pieces that join to the whole', async () => {
+  test('long lines are split into partial entries that join to the original', async () => {
     const { id, log } = await run(containerConfig('head -c 40000 /dev/zero | tr "\\0" x; echo; echo end'));
     await exited(engine, id);
     const rows = readFileSync(log, 'utf8')
@@ -420,7 +420,7 @@ describe.each(engines)('%s', (name, start) => {
     ).toBe(`${'x'.repeat(40_000)}|end`);
   });
 
-  test('limits hold, can be changed, and memory beyond them kills', async () => {
+  test('limits are enforced and can be updated, and exceeding the memory limit kills the container', async () => {
     const { cri } = engine;
     const base = containerConfig('');
     const resources = { cpu_period: 100_000, cpu_quota: 50_000, cpu_shares: 512, memory_limit_in_bytes: 64 << 20 };
@@ -467,7 +467,7 @@ describe.each(engines)('%s', (name, start) => {
     await cri.stopContainer(deaf.id, 1);
   });
 
-  test('what runs survives a kill of every program of the runtime', async () => {
+  test('containers survive a kill of every runtime process', async () => {
     const { id, sandbox, log } = await run(containerConfig('i=0; while :; do i=$((i+1)); echo $i; sleep 0.05; done'));
     await until('it prints', () => Promise.resolve(existsSync(log) && logText(log).includes('5')));
     const before = await engine.cri.podSandboxStatus(sandbox);
@@ -492,7 +492,7 @@ describe.each(engines)('%s', (name, start) => {
     expect(lines).toEqual(lines.map((_, i) => String(i + 1)));
   });
 
-  test('the socket refuses what it does not know', async () => {
+  test('the socket rejects unknown methods', async () => {
     const socket = connect(name === 'docker' ? '/run/cri-dockerd.sock' : '/run/containerd/containerd.sock');
     socket.write('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n');
     await new Promise((resolve) => {

@@ -10,7 +10,7 @@ const repository = path.resolve(__dirname, '../../..');
 const layout = path.join(repository, '.coxswain/cache/layout');
 const images = ['busybox:1.35', 'busybox:latest', 'pause:3.10.1', 'nginx:1.22.1'];
 
-/** A program that a test may kill and start again. Its output is in WORK/NAME.log. */
+/** A process that a test may kill and restart. Its output is in WORK/NAME.log. */
 export class Daemon {
   readonly #name: string;
   readonly #command: readonly string[];
@@ -43,7 +43,7 @@ export class Daemon {
 export interface Engine {
   readonly name: string;
   readonly cri: CriClient;
-  /** The programs that make it up, in the order in which they start. */
+  /** The runtime's processes, in start order. */
   readonly daemons: readonly Daemon[];
   stop(): Promise<void>;
 }
@@ -57,7 +57,7 @@ export async function until<T>(
   for (;;) {
     const found = await probe();
     if (found !== undefined && found !== false) return found;
-    if (Date.now() > deadline) throw new Error(`not within ${limitMs} ms: ${what}`);
+    if (Date.now() > deadline) throw new Error(`timed out after ${limitMs} ms waiting for: ${what}`);
     await new Promise((resolve) => {
       setTimeout(resolve, 50);
     });

@@ -6,7 +6,7 @@ import { until, work, type Engine } from './engines.ts';
 let count = 0;
 type Overrides<T> = { readonly [K in keyof T]?: T[K] };
 
-/** A pod as the kubelet asks for it, with a name of its own. */
+/** Returns a sandbox configuration like the kubelet's, with a unique name. */
 export function podConfig(overrides: Overrides<SandboxConfig> = {}): SandboxConfig {
   const name = `pod-${++count}`;
   const logs = path.join(work, 'logs', name);

@@ -1,4 +1,4 @@
-/** Prints each test when it ends: the default reporter says nothing until the whole file has. */
+/** Prints each test when it finishes. The default reporter prints nothing until the whole file has finished. */
 module.exports = class ProgressReporter {
   onTestCaseResult(_test, { status, fullName, duration, failureMessages }) {
     process.stderr.write(`${status === 'passed' ? 'ok    ' : status} ${fullName} (${duration ?? 0} ms)\n`);

@@ -3,7 +3,7 @@ import { request as httpRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { SpdyClient, type SpdyStream } from '../../../pkg/transport/spdy/client.ts';
 
-/** Opens the URL that a runtime has handed out, as the API server does through the kubelet. */
+/** Opens a runtime's streaming URL, as the API server does through the kubelet. */
 export async function openSpdy(url: string, protocol: string): Promise<SpdyClient> {
   const request = httpRequest(url, {
     method: 'POST',

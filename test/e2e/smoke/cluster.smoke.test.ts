@@ -160,7 +160,7 @@ test('the pods of a killed node move to another one, and the node rejoins', asyn
   await serviceResponds();
   await node.powerOn();
   await kubectl(['wait', '--for=condition=Ready', 'node/w2-k8s', '--timeout=120s']);
-  // Spread the pods again: the scheduler moves none by itself.
+  // Spreads the pods again, because the scheduler does not rebalance.
   await kubectl(['scale', 'deployment/web', '--replicas=1']);
   await runsOn('web', ['w1-k8s']);
   const taints = (): Promise<string> => kubectl(['get', 'node', 'w2-k8s', '-o', 'jsonpath={.spec.taints[*].key}']);

@@ -1,5 +1,6 @@
-// first-cluster.ts HOST [FLAG...]   What the user types on a host of ordinary-user.sh, with flags for `coxswain create`.
-// It starts as root to serve the mock registries at port 443, and runs every command as the user.
+// Usage: first-cluster.ts HOST [CREATE-FLAG...]
+// Runs a new user's commands on a host of ordinary-user.sh. It starts as root to serve the mock registries on port 443,
+// and runs every command as the user.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -136,7 +137,7 @@ async function fromClone(): Promise<readonly string[]> {
   return [time];
 }
 
-/** Zombies do not count: they wait for this host's first process. */
+/** Zombies do not count, because they only wait for this host's PID 1. */
 function processesOfUser(): string {
   const status = (pid: string): string =>
     existsSync(`/proc/${pid}`) ? readFileSync(`/proc/${pid}/status`, 'utf8') : '';

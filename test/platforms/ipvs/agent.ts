@@ -1,5 +1,6 @@
-// agent.ts NAME   One of the machines and pods of the test, in its own network namespace: answers HTTP and UDP on port 8080 with its name and the client's
-// address, and asks others when it is told to, through the socket /run/NAME.sock. Sockets with a path work across namespaces.
+// Usage: agent.ts NAME
+// A client or pod of the test, in its own network namespace. It responds to HTTP and UDP on port 8080 with its name and
+// the client's address, and sends requests on command from /run/NAME.sock. Path sockets work across namespaces.
 import { createSocket } from 'node:dgram';
 import { createServer, get } from 'node:http';
 import { createConnection, createServer as createTcpServer } from 'node:net';
@@ -12,7 +13,7 @@ createServer((request, response) => {
   response.setHeader('connection', 'close');
   response.end(`${name} ${plain(request.socket.remoteAddress)}`);
 }).listen(8080, '::');
-/** Says its name for every line that it gets, on a connection that stays. */
+/** Responds to every line on a persistent connection with its name. */
 createTcpServer((socket) => socket.on('data', () => socket.write(name)).on('error', () => undefined)).listen(
   8081,
   '::',
@@ -49,7 +50,7 @@ const askUdp = (host: string, port: number): Promise<string> =>
   });
 
 const held = new Map<string, ReturnType<typeof createConnection>>();
-/** Asks on a connection that stays open, and is opened by the first question. */
+/** Sends a request on a persistent connection, which the first request opens. */
 const askHeld = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
     const socket = held.get(`${host} ${port}`) ?? createConnection({ host, port });

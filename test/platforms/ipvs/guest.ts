@@ -1,4 +1,4 @@
-// Runs in the emulated machine: an API server in this process, kube-proxy beside it in the mode ipvs, pods and a client in network namespaces.
+// Runs in the VM: an API server in this process, kube-proxy in IPVS mode, and pods and a client in network namespaces.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import type { JsonObject } from '../../../pkg/base/json.ts';
@@ -24,7 +24,7 @@ import {
 } from './virtual-machine.ts';
 import { tryModes } from './modes.ts';
 
-/** Pods on this node are behind the bridge cni0, the client is on the machine's other network. */
+/** This node's pods are behind the bridge cni0. The client is on the VM's other network. */
 function buildNetwork(): void {
   run(`ip link set lo up; ip link add cni0 type bridge; ip addr add 172.16.0.1/24 dev cni0; ip -6 addr add fd00::1/64 dev cni0 nodad; ip link set cni0 up
     modprobe br_netfilter; echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables; echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables
@@ -100,15 +100,15 @@ async function tryProxy(): Promise<void> {
     ].join(' '),
   );
 
-  // An endpoint ends while a connection to it is open: that goes on, new ones go elsewhere.
+  // An endpoint terminates while it has an open connection. That connection continues, and new ones go elsewhere.
   const holder = await ask('client', 'held', '192.168.7.1', 30_081);
   const other = holder === 'a' ? 'b' : 'a';
   const ips = { a: '172.16.0.2', b: '172.16.0.3' } as const;
   await write('PUT', `${sliceUrl}/web-four`, slice('web', [ips[other]]));
-  await expect('an ended backend gets no new connections', [`${other} 172.16.0.1`], () =>
+  await expect('a terminated backend gets no new connections', [`${other} 172.16.0.1`], () =>
     answers('client', 'http', '192.168.7.1', 30_080),
   );
-  await expect('its open connection goes on', holder, () => ask('client', 'held', '192.168.7.1', 30_081));
+  await expect('its open connection continues', holder, () => ask('client', 'held', '192.168.7.1', 30_081));
   await expect(
     'its weight is 0',
     true,
@@ -128,7 +128,7 @@ async function tryProxy(): Promise<void> {
     answers('client', 'http', '192.168.7.1', 30_080),
   );
   await write('PUT', `${sliceUrl}/web-four`, slice('web', [ips.a, ips.b], true));
-  await expect('with backends on other nodes only, clients outside get no answer', 'TIMEOUT', () =>
+  await expect('with backends on other nodes only, external clients get no response', 'TIMEOUT', () =>
     ask('client', 'http', '192.168.7.1', 30_080),
   );
   await expect(
@@ -151,7 +151,9 @@ async function tryProxy(): Promise<void> {
   });
 
   run('ipvsadm -C; ip link delete kube-ipvs0');
-  await expect('what another program removed comes back', masqueraded, () => answers('node', 'http', '10.96.0.80', 80));
+  await expect('rules that another process removed are restored', masqueraded, () =>
+    answers('node', 'http', '10.96.0.80', 80),
+  );
   await write('DELETE', url);
   await expect('a deleted Service is gone', false, () =>
     /10\.96\.0\.80|30080/.test(run('ipvsadm -Ln; ip addr; ipset list')),
@@ -160,7 +162,7 @@ async function tryProxy(): Promise<void> {
   await stopProxy(proxy);
 }
 
-/** Rules of IPv6, for which the API server of this test has no range: they are written without one. */
+/** Tests the IPv6 rules without an API server, because this test's API server has no IPv6 range. */
 async function tryWriter(): Promise<void> {
   const writer = new IpvsWriter(
     { scheduler: 'rr', excludeCidrs: [] },
@@ -211,7 +213,7 @@ async function tryWriter(): Promise<void> {
     answers('client', 'http', 'fd07::1', 30_086),
   );
   await writer.write([{ ...port, externalLocal: true, local: [] }], options, false);
-  await expect('without local backends it gets no answer', 'TIMEOUT', () => ask('client', 'http', 'fd07::1', 30_086));
+  await expect('without local backends it gets no response', 'TIMEOUT', () => ask('client', 'http', 'fd07::1', 30_086));
   await expect('nothing was lost', true, () => writer.isIntact());
   await writer.remove();
   await expect('nothing is left', ['', '', false], () => [

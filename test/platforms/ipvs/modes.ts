@@ -1,4 +1,4 @@
-// Session affinity, what others delete, and the change from the mode ipvs to others and back.
+// Tests session affinity, recovery from external deletions, and switching between IPVS and the other modes.
 import { existsSync } from 'node:fs';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import {
@@ -27,7 +27,7 @@ const written = (): string =>
     .sort()
     .join('\n');
 
-/** What each mode has in the kernel. */
+/** The kernel state of each mode. */
 const present = (): JsonObject => ({
   ipvs: run('ipvsadm -Sn; ipset list -n').trim() !== '' || existsSync('/sys/class/net/kube-ipvs0'),
   iptables: run('iptables-nft-save').includes('KUBE-SVC-'),
@@ -36,14 +36,14 @@ const present = (): JsonObject => ({
 const nothing = { ipvs: false, iptables: false, nftables: false };
 
 const name = async (): Promise<string> => (await ask('node', 'http', ip, 80)).split(' ')[0] ?? '';
-/** True, or what else was answered. */
+/** Returns true, or the unexpected responses. */
 const isServed = async (): Promise<true | readonly string[]> => {
   const all = await answers('node', 'http', ip, 80);
   return all.every((answer) => /^[ab] /.test(answer)) || all;
 };
 
 export async function tryModes(): Promise<void> {
-  // Other modes than ipvs give the machine no address of the Service: as on any node, a route must lead somewhere.
+  // Only IPVS mode assigns Service addresses to the node. The other modes need a route, as on any node.
   run('ip route add default via 192.168.7.9');
   const client = await startApi();
   const spec = {
@@ -74,7 +74,7 @@ export async function tryModes(): Promise<void> {
     ['a backend', `ipvsadm -d -t ${ip}:80 -r 172.16.0.2:8080`],
   ] as const) {
     run(command);
-    await expect(`${what} that another program removed come back`, [true, 2], () => [
+    await expect(`${what} that another process removed are restored`, [true, 2], () => [
       written() === whole,
       run('ipvsadm -Ln').split('8080 ').length - 1,
     ]);
@@ -88,13 +88,13 @@ export async function tryModes(): Promise<void> {
     ['ipvs', ipvs],
   ] as const) {
     const proxy = startProxy(...flags);
-    await expect(`${mode} takes over and leaves nothing of the mode before`, { ...nothing, [mode]: true }, present);
+    await expect(`${mode} takes over and leaves nothing of the previous mode`, { ...nothing, [mode]: true }, present);
     await expect('the Service is served', true, isServed);
     await stopProxy(proxy);
   }
   const cleaner = startProxy('--cleanup');
   await new Promise((resolve) => cleaner.once('exit', resolve));
-  await expect('--cleanup ends, and nothing is left', [0, nothing, false], () => [
+  await expect('--cleanup exits, and nothing is left', [0, nothing, false], () => [
     cleaner.exitCode,
     present(),
     run('iptables-nft-save; ip6tables-nft-save').includes('KUBE'),

@@ -1,4 +1,4 @@
-// What the parts of this test share: the machine, its pods, an API server and kube-proxy.
+// The fixtures of the IPVS test: the VM, its pods, an API server and kube-proxy.
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { request } from 'node:http';
@@ -21,7 +21,7 @@ export function run(command: string): string {
 let failures = 0;
 export const failureCount = (): number => failures;
 
-/** Waits up to five minutes until `ask` gives this answer; tells the last one if it does not. */
+/** Waits up to five minutes until `ask` returns `wanted`. Reports the last result otherwise. */
 export async function expect(what: string, wanted: unknown, ask: () => unknown): Promise<unknown> {
   const end = Date.now() + 300_000;
   const text = JSON.stringify(wanted);
@@ -36,7 +36,9 @@ export async function expect(what: string, wanted: unknown, ask: () => unknown):
   }
 }
 
-/** Has `from` ask a Service; returns the name of the backend and the address that it saw, or an error's code. */
+/**
+ * Sends a request from `from` to a Service. Returns the backend's name and the address that it saw, or an error code.
+ */
 export const ask = (from: string, how: 'http' | 'udp' | 'held', host: string, port: number): Promise<string> =>
   new Promise((resolve, reject) => {
     const path = `/${how}/${encodeURIComponent(host)}/${port}`;
@@ -48,7 +50,7 @@ export const ask = (from: string, how: 'http' | 'udp' | 'held', host: string, po
       .on('error', reject)
       .end();
   });
-/** The different answers to six questions. */
+/** Returns the distinct responses to six requests. */
 export async function answers(
   from: string,
   how: 'http' | 'udp',
@@ -106,7 +108,7 @@ export function startProxy(...flags: readonly string[]): ChildProcess {
   const child = spawn(process.execPath, ['/test/coxswain/start.cjs', 'kube-proxy', ...usual, ...flags], {
     stdio: 'inherit',
   });
-  child.once('exit', (code, signal) => signal ?? (code === 0 || say(`kube-proxy ended with ${code}`)));
+  child.once('exit', (code, signal) => signal ?? (code === 0 || say(`kube-proxy exited with code ${code}`)));
   return child;
 }
 

@@ -22,7 +22,7 @@ import {
 interface Rules {
   /** The host of the token server. */
   readonly realm?: string;
-  /** What the token server demands. */
+  /** The credential that the token server requires. */
   readonly demands?: 'password' | 'refresh token';
   readonly isBasic?: boolean;
   readonly isLimited?: boolean;

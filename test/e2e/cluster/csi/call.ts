@@ -5,8 +5,8 @@ import { loaderOptions } from '../../../../pkg/generated/grpc/wire.ts';
 import { controllerServices } from './controller-services.ts';
 
 /**
- * call.cjs SOCKET SERVICE METHOD REQUEST   Asks a storage driver what its sidecars ask, and writes the answer: all in JSON.
- * Runs on the driver's machine.
+ * Usage: call.cjs SOCKET SERVICE METHOD REQUEST
+ * Runs on a CSI driver's node, calls the driver as its sidecars would, and prints the response. Both are JSON.
  */
 const [socket = '', service = '', method = '', request = '{}'] = process.argv.slice(2);
 const { csi } = loadPackageDefinition(

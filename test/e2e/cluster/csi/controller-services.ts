@@ -1,6 +1,6 @@
 /**
- * The part of csi.v1 that sidecars call: who the driver is, and what concerns the whole cluster. The product calls none of
- * it, so it is not in proto/; of the messages, only the fields that the fixture driver reads or writes are here.
+ * The Identity and Controller services of csi.v1, which only sidecars call, so they are not in proto/. Messages have
+ * only the fields that the test driver uses.
  */
 export const controllerServices = `
 syntax = "proto3";

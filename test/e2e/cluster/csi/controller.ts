@@ -12,8 +12,8 @@ const capabilities = (...types: readonly string[]): object => ({
   capabilities: types.map((type) => ({ rpc: { type } })),
 });
 
-/** The answers to a driver's sidecars. Volumes stay on the machine that made them. */
-export function controllerAnswers({
+/** The handlers for calls from a driver's sidecars. Volumes stay on the node that created them. */
+export function controllerHandlers({
   name,
   folder,
   segments,

@@ -19,13 +19,13 @@ import {
   type NodeUnstageVolumeRequest,
 } from '../../../../pkg/generated/grpc/csi.ts';
 import { loaderOptions } from '../../../../pkg/generated/grpc/wire.ts';
-import { controllerAnswers } from './controller.ts';
+import { controllerHandlers } from './controller.ts';
 import { controllerServices } from './controller-services.ts';
 
 /**
- * The smallest storage driver: a volume is a folder on its node, or a file behind a loop device. Runs in a pod on each
- * node, and serves the cluster-wide calls on the same socket, for sidecars beside it; the test takes their part where
- * there are none. Each volume tells in `.driver/` what the kubelet said.
+ * A minimal CSI driver: a volume is a directory on its node, or a file behind a loop device. It runs in a pod on each
+ * node, and serves the controller calls on the same socket. The test takes the role of the sidecars. Each volume
+ * records the kubelet's requests in `.driver/`.
  */
 const name = 'folder.csi.test';
 const data = '/data';
@@ -110,7 +110,7 @@ const node = {
   NodeUnpublishVolume: ({ volume_id: id = '', target_path: target = '' }: NodeUnpublishVolumeRequest) => {
     unmount(target);
     if (existsSync(`${folderOf(id)}.img`)) run('losetup', '-d', loopDevice(id));
-    // The volume of a pod ends with it.
+    // An inline volume is removed with its pod.
     if (id.startsWith('csi-')) rmSync(folderOf(id), { recursive: true, force: true });
     return {};
   },
@@ -128,12 +128,12 @@ const registrar = {
   },
 };
 
-/** Each gets the request that its own method declares. */
-type Answers = Readonly<Record<string, (request: never) => object>>;
+/** Each handler gets the request type of its method. */
+type Handlers = Readonly<Record<string, (request: never) => object>>;
 
 interface Served {
   readonly service: ServiceClientConstructor;
-  readonly answers: Answers;
+  readonly answers: Handlers;
 }
 
 function addTo(server: Server, { service, answers }: Served): void {
@@ -173,7 +173,7 @@ const services = loadPackageDefinition(fromJSON(csiDescriptor, loaderOptions)) a
   readonly csi: { readonly v1: { readonly Node: ServiceClientConstructor } };
   readonly pluginregistration: { readonly Registration: ServiceClientConstructor };
 };
-const controller = controllerAnswers({ name, folder: data, segments });
+const controller = controllerHandlers({ name, folder: data, segments });
 const { csi } = loadPackageDefinition(
   fromJSON(parse(controllerServices, { keepCase: true }).root.toJSON(), loaderOptions),
 ) as unknown as { readonly csi: { readonly v1: Readonly<Record<keyof typeof controller, ServiceClientConstructor>> } };

@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 
-/** A snapshot as the wire has it; `group_snapshot_id` is empty for one that was taken alone. */
+/** A snapshot in wire format. `group_snapshot_id` is empty if it is not part of a group. */
 export interface Snapshot {
   readonly size_bytes: number;
   readonly snapshot_id: string;
@@ -12,8 +12,7 @@ export interface Snapshot {
 }
 
 /**
- * Snapshots of volumes that are folders: copies beside a file that describes them. Taking one again gives the first, and
- * removing one that is gone succeeds, as the interface demands.
+ * Snapshots of directory volumes: a copy plus a metadata file. Creation and deletion are idempotent, as CSI requires.
  */
 export class SnapshotFolders {
   readonly #volumes: string;
@@ -63,7 +62,7 @@ export class SnapshotFolders {
     rmSync(path.join(this.#snapshots, id), { recursive: true, force: true });
   }
 
-  /** Makes a volume; with the content of a snapshot if one is named. */
+  /** Creates a volume, with the content of a snapshot if one is given. */
   makeVolume(volume: string, snapshot?: string): void {
     const folder = path.join(this.#volumes, volume);
     if (existsSync(folder)) return;
