@@ -43,6 +43,26 @@ export function sizeOfObject(value: unknown): ObjectSize {
   return size;
 }
 
+/**
+ * Reports whether `after` has little that `before` lacks. Parts that both share by identity are not visited, so this is
+ * much cheaper than `sizeOfObject` after a small change.
+ */
+export function isSmallChange(after: unknown, before: unknown): boolean {
+  let budget = 2000;
+  const visit = (value: unknown, old: unknown, depth: number): boolean => {
+    if (typeof value === 'string') budget -= value.length / 16;
+    if (typeof value !== 'object' || value === null) return budget >= 0;
+    const [fields, oldFields] = [value, old] as readonly (Readonly<Record<string, unknown>> | undefined)[];
+    for (const key in fields) {
+      if (fields[key] === oldFields?.[key]) continue;
+      budget -= 1 + key.length / 16;
+      if (budget < 0 || depth > 32 || !visit(fields[key], oldFields?.[key], depth + 1)) return false;
+    }
+    return true;
+  };
+  return visit(after, before, 1);
+}
+
 function measure(container: object, depth: number, size: ObjectSize): void {
   if (depth > size.depth) size.depth = depth;
   if (depth > objectLimits.depthMax || size.values > countedValuesMax) return;

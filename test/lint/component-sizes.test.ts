@@ -15,8 +15,8 @@ const { late } = await import('../../pkg/late.ts');
     ),
     source('cmd/vpa/main.ts', "import { owners } from '../../pkg/addons/vpa/owners.ts';\n"),
     source('cmd/coxswain/main.ts', "const main = await import('../one/main.ts');\n"),
-    source('pkg/addons/vpa/owners.ts', "import { ofWing } from '../of-wing.ts';\nexport const owners = 1;\n"),
-    source('pkg/of-wing.ts', 'export const ofWing = 1;\n'),
+    source('pkg/addons/vpa/owners.ts', "import { ofOptional } from '../../of-optional.ts';\nexport const owners = 1;\n"),
+    source('pkg/of-optional.ts', 'export const ofOptional = 1;\n'),
     source(
       'pkg/shared.ts',
       "import { made } from './generated/made.ts';\nimport './addons/vpa/owners.ts';\nexport const shared = 1;\n",

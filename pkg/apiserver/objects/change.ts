@@ -188,7 +188,7 @@ async function changeAttempt(
   checkPreconditions(target, mutated, current, options);
   const hooks = server.hooks(storageOf(target).group, served.resource);
   function* prepare(): Sliced<JsonObject> {
-    const carried = carryMeta(mutated === owned ? mutated : defaultAgain(served, mutated, old), old);
+    const carried = carryMeta(defaultAgain(target, mutated, owned, old), old);
     const changed = setChangedTimes(served, rules.prepare(carried, old), old, server.clock.nowMs());
     yield;
     return served.storedSchema.canonical(setMeta(changed, { managedFields: metadataOf(carried)['managedFields'] }));

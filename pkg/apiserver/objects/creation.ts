@@ -1,3 +1,4 @@
+import { isSmallChange } from '../../api/object-size.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { ApiError, alreadyExists, forbiddenRequest, generatedNameTaken, plainError } from '../contracts/api-error.ts';
@@ -53,10 +54,17 @@ export function* defaultAndTrack(
   return isTooLarge ? setMeta(tracked, { managedFields: undefined }) : tracked;
 }
 
-/** For an object that mutating admission has changed. */
-export function defaultAgain(served: Target['served'], mutated: JsonObject, old: JsonObject | undefined): JsonObject {
+/** Sets the defaults again, and checks the size, if mutating admission has changed `submitted`. */
+export function defaultAgain(
+  { served, exchange }: Target,
+  mutated: JsonObject,
+  submitted: JsonObject,
+  old: JsonObject | undefined,
+): JsonObject {
+  if (mutated === submitted) return mutated;
   const defaulted = setDefaults(served, mutated);
-  checkSize(defaulted, old);
+  // The object of a light request is far below the limits, and stays there after a small change.
+  if (isHeavy(exchange) || !isSmallChange(defaulted, submitted)) checkSize(defaulted, old);
   return defaulted;
 }
 
@@ -80,7 +88,7 @@ export async function prepareNew(
   options: WriteOptions,
   isTracked = false,
 ): Promise<JsonObject> {
-  const { server, served, exchange } = target;
+  const { server, exchange } = target;
   const decoded = withoutRepeatedOwners(exchange, given, false);
   const name = metaText(decoded, 'name');
   const attributes = admissionAttributes(target, 'CREATE', {
@@ -94,9 +102,7 @@ export async function prepareNew(
   if (isHeavy(exchange)) await pause(exchange);
   const mutated = withoutRepeatedOwners(exchange, await mutate(server, attributes, own), true);
   exchange.stages?.mark('mutation');
-  return inSlice(exchange, () =>
-    stampAndPrepare(target, mutated === own ? own : defaultAgain(served, mutated, undefined)),
-  );
+  return inSlice(exchange, () => stampAndPrepare(target, defaultAgain(target, mutated, own, undefined)));
 }
 
 function stampAndPrepare(target: Target, mutated: JsonObject): JsonObject {
