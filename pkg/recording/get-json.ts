@@ -8,9 +8,30 @@ export interface JsonResponse<T> {
   readonly date: number | undefined;
 }
 
-/** Sends a GET request. Rejects on network errors, but not on error statuses. */
-export async function getJson<T>(transport: Transport, path: string, signal: AbortSignal): Promise<JsonResponse<T>> {
-  const response = await transport.send({ method: 'GET', path, headers: { accept: 'application/json' }, signal });
+interface JsonRequest {
+  readonly accept?: string | undefined;
+  /** If set, the request is a POST with this body. */
+  readonly body?: object | undefined;
+}
+
+/** Requests a JSON document. Rejects on network errors, but not on error statuses. */
+export async function getJson<T>(
+  transport: Transport,
+  path: string,
+  signal: AbortSignal,
+  { accept = 'application/json', body }: JsonRequest = {},
+): Promise<JsonResponse<T>> {
+  const response = await transport.send(
+    body === undefined
+      ? { method: 'GET', path, headers: { accept }, signal }
+      : {
+          method: 'POST',
+          path,
+          headers: { accept, 'content-type': 'application/json' },
+          body: JSON.stringify(body),
+          signal,
+        },
+  );
   let text = '';
   for await (const part of response.body) text += part;
   const date = Date.parse(response.header('date') ?? '');

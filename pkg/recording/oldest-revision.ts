@@ -11,9 +11,14 @@ const closeEnough = 200;
  * Finds the oldest revision that the server can still list at, by binary search below `latest`. API servers compact
  * revisions after five to ten minutes.
  */
-export async function oldestRevision(transport: Transport, latest: number, signal: AbortSignal): Promise<number> {
+export async function oldestRevision(
+  transport: Transport,
+  latest: number,
+  signal: AbortSignal,
+  probe = '/api/v1/namespaces?limit=1',
+): Promise<number> {
   const isAvailable = async (revision: number): Promise<boolean> => {
-    const path = `/api/v1/namespaces?limit=1&resourceVersion=${revision}&resourceVersionMatch=Exact`;
+    const path = `${probe}&resourceVersion=${revision}&resourceVersionMatch=Exact`;
     return (await getJson(transport, path, signal)).status === 200;
   };
   // A new cluster has not compacted anything yet.

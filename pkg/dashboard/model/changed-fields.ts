@@ -30,8 +30,8 @@ function* leavesOf(value: unknown, path: string): Generator<readonly [string, un
   const list = Array.isArray(value) ? (value as readonly unknown[]) : undefined;
   if (list !== undefined && list.some(isMap)) {
     const by = nameOf(list);
-    for (const [place, item] of list.entries()) {
-      const { [by ?? '']: name = place, ...rest } = isMap(item) ? item : {};
+    for (const [index, item] of list.entries()) {
+      const { [by ?? '']: name = index, ...rest } = isMap(item) ? item : {};
       yield* leavesOf(by === undefined ? item : rest, `${path}[${String(name)}]`);
     }
   } else if (isMap(value) && Object.keys(value).length > 0)

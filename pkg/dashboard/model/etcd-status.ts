@@ -67,8 +67,8 @@ function cellsOf(
   const agreed = new Map(leader?.raft?.entries.map(([index, term]) => [index, term]));
   const counted = leader?.status?.commit ?? 0;
   const slots = new Map(raft.entries.map((entry) => [entry[0], entry]));
-  return Array.from({ length: cellsMax }, (_, place) => {
-    const entry = slots.get(first + place);
+  return Array.from({ length: cellsMax }, (_, offset) => {
+    const entry = slots.get(first + offset);
     if (entry === undefined) return undefined;
     const [index, term, bytes] = entry;
     const isCommitted = index <= (status?.commit ?? 0) || (index <= counted && agreed.get(index) === term);

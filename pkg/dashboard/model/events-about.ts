@@ -5,7 +5,7 @@ import { objectsOf } from './model.ts';
 
 type StoredEvent = Event & ApiObject;
 
-const timeOf = ({ lastTimestamp, eventTime, series, metadata }: StoredEvent): string =>
+export const lastSeen = ({ lastTimestamp, eventTime, series, metadata }: StoredEvent): string =>
   series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? '';
 
 /** Caches the index of events. Many rules look up events, and the events rarely change between two renders. */
@@ -37,5 +37,5 @@ export function eventsAbout(
   { kind, metadata }: Pick<ApiObject, 'kind' | 'metadata'>,
 ): readonly StoredEvent[] {
   const events = byObject(cluster).get(`${kind}/${metadata.namespace ?? ''}/${metadata.name ?? ''}`) ?? [];
-  return [...events].sort((a, b) => timeOf(b).localeCompare(timeOf(a)));
+  return [...events].sort((a, b) => lastSeen(b).localeCompare(lastSeen(a)));
 }

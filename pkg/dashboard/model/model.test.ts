@@ -26,10 +26,10 @@ test('an incremental update equals a model built from scratch', () => {
 });
 
 test('a change rebuilds only the affected workload', () => {
-  const place = history.changes.findLastIndex(({ id, verb }) => id.startsWith('pods/default/') && verb === 'update');
-  const first = modelOf(history.stateAfter(place));
-  const second = modelOf(history.stateAfter(place + 1), first);
-  const id = history.changes[place]?.id;
+  const index = history.changes.findLastIndex(({ id, verb }) => id.startsWith('pods/default/') && verb === 'update');
+  const first = modelOf(history.stateAfter(index));
+  const second = modelOf(history.stateAfter(index + 1), first);
+  const id = history.changes[index]?.id;
   const touched = second.workloads.filter((workload) => !first.workloads.includes(workload));
   expect(touched.map(({ pods }) => pods.some((pod) => pod.id === id))).toEqual([true]);
   expect(first.workloads.length).toBeGreaterThan(5);

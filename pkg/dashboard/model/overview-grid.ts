@@ -1,106 +1,98 @@
-import type { NodeView, Model } from './model.ts';
+import { byName } from './by-name.ts';
+import { knownNodes } from './known-nodes.ts';
+import type { Model, NodeView } from './model.ts';
 import type { Problem } from './problems.ts';
+import { parseQuery } from './search-query.ts';
 import type { Workload } from './workloads.ts';
 
-/** More machines than this stand together in pools. */
+/** With more nodes than this, nodes are grouped into pools. */
 const nodesMax = 8;
 
-/** More workloads than this stand together by namespace. */
-const workloadsMax = 30;
+/** The number of pools if no label groups the nodes. */
+const poolsMax = 5;
 
-/** Where no label tells which are alike, they stand in so many equal parts. */
-const partsMax = 5;
-
-/** Labels that tell which machines are alike, the best first. */
+/** The labels that define a pool, in order of preference. */
 const poolLabels = ['node.kubernetes.io/instance-type', 'topology.kubernetes.io/zone'];
+
+/** The key of the column for unscheduled pods. */
+export const unscheduled = '';
 
 export interface Column {
   readonly key: string;
   readonly title: string;
-  /** One machine, or those of a pool. Empty for pods without a machine. */
+  /** One node, or the nodes of a pool. Empty for the column of unscheduled pods. */
   readonly nodes: readonly NodeView[];
   readonly isPool: boolean;
 }
 
 export interface Row {
-  readonly key: string;
-  /** One workload, or those of a namespace. */
-  readonly workloads: readonly Workload[];
-  readonly isNamespace: boolean;
+  readonly workload: Workload;
   readonly problem: Problem | undefined;
 }
 
-export interface OverviewGrid {
-  readonly columns: readonly Column[];
-  readonly rows: readonly Row[];
-}
-
-/** The key of the column for pods without a machine. */
-export const unscheduled = '';
-
-/** `machine-10`, `machine-19`: `machine-10 … 19`. */
+/** Abbreviates `node-10` and `node-19` to `node-10 … 19`. */
 function rangeName(first: string, last: string): string {
   if (first === last) return first;
-  const same = [...first].findIndex((letter, place) => letter !== last[place]);
-  const word = first.slice(0, same).search(/[^-.]*$/);
-  return `${first} … ${last.slice(word)}`;
+  const common = [...first].findIndex((character, index) => character !== last[index]);
+  return `${first} … ${last.slice(first.slice(0, common).search(/[^-.]*$/))}`;
 }
 
 function poolsOf(nodes: readonly NodeView[]): ReadonlyMap<string, readonly NodeView[]> {
-  const valueOf = ({ object: node }: NodeView, label: string): string | undefined => node.metadata?.labels?.[label];
+  const valueOf = ({ object }: NodeView, label: string): string | undefined => object.metadata?.labels?.[label];
   const label = poolLabels.find((name) => {
     const values = nodes.map((node) => valueOf(node, name));
-    const known = values.filter((value) => value !== undefined).length;
-    return known > nodes.length / 2 && new Set(values).size > 1;
+    return values.filter((value) => value !== undefined).length > nodes.length / 2 && new Set(values).size > 1;
   });
   const pools = new Map<string, NodeView[]>();
-  nodes.forEach((node, place) => {
-    const part = Math.floor(place / Math.ceil(nodes.length / partsMax));
-    const name = label === undefined ? `${part + 1}` : (valueOf(node, label) ?? '');
-    pools.set(name, [...(pools.get(name) ?? []), node]);
+  nodes.forEach((node, index) => {
+    const part = Math.floor(index / Math.ceil(nodes.length / poolsMax));
+    const name = label === undefined ? String(part) : (valueOf(node, label) ?? '<none>');
+    const pool = pools.get(name) ?? [];
+    pools.set(name, pool);
+    pool.push(node);
   });
   if (label !== undefined) return pools;
-  return new Map([...pools.values()].map((part) => [rangeName(part[0]?.name ?? '', part.at(-1)?.name ?? ''), part]));
+  return new Map([...pools.values()].map((pool) => [rangeName(pool[0]?.name ?? '', pool.at(-1)?.name ?? ''), pool]));
 }
 
-function columnsOf({ nodes, workloads }: Model, opened: ReadonlySet<string>): readonly Column[] {
-  const alone = (node: NodeView): Column => ({
-    key: node.name,
-    title: node.name,
-    nodes: [node],
-    isPool: false,
-  });
+/** Returns one column per node, or per pool in a large cluster. `expanded` has the keys of pools to show by node. */
+export function overviewColumns(
+  model: Pick<Model, 'nodes' | 'workloads'>,
+  expanded: readonly string[],
+): readonly Column[] {
+  const nodes = knownNodes(model);
+  const single = (node: NodeView): Column => ({ key: node.name, title: node.name, nodes: [node], isPool: false });
   const columns =
     nodes.length <= nodesMax
-      ? nodes.map(alone)
-      : [...poolsOf(nodes)].flatMap(([title, pool]) =>
-          opened.has(`pool ${title}`) ? pool.map(alone) : { key: `pool ${title}`, title, nodes: pool, isPool: true },
-        );
-  const waits = workloads.some(({ pods }) => pods.some(({ nodeName, state }) => nodeName === '' && state !== 'done'));
-  return waits ? [...columns, { key: unscheduled, title: '', nodes: [], isPool: false }] : columns;
+      ? nodes.map(single)
+      : [...poolsOf(nodes)].flatMap(([title, pool]) => {
+          const key = `pool ${title}`;
+          return expanded.includes(key) ? pool.map(single) : { key, title, nodes: pool, isPool: true };
+        });
+  const hasUnscheduled = model.workloads.some(({ pods }) => pods.some(({ nodeName }) => nodeName === ''));
+  return hasUnscheduled ? [...columns, { key: unscheduled, title: '', nodes: [], isPool: false }] : columns;
 }
 
-function rowsOf(workloads: readonly Workload[], problems: readonly Problem[], opened: ReadonlySet<string>): Row[] {
-  const byWorkload = new Map([...problems].reverse().map((problem) => [problem.workload, problem]));
-  const alone = (workload: Workload): Row => ({
-    key: workload.id,
-    workloads: [workload],
-    isNamespace: false,
-    problem: byWorkload.get(workload.id),
-  });
-  if (workloads.length <= workloadsMax) return workloads.map(alone);
-  const namespaces = new Map<string, Workload[]>();
-  for (const workload of workloads)
-    namespaces.set(workload.namespace, [...(namespaces.get(workload.namespace) ?? []), workload]);
-  const rows = [...namespaces].flatMap(([namespace, own]): Row[] => {
-    const key = `namespace ${namespace}`;
-    const problem = own.map(({ id }) => byWorkload.get(id)).find((it) => it !== undefined);
-    return opened.has(key) ? own.map(alone) : [{ key, workloads: own, isNamespace: true, problem }];
-  });
-  return rows.sort((a, b) => Number(b.problem !== undefined) - Number(a.problem !== undefined));
-}
+const rankOf = (namespace: string): number => (namespace === 'default' ? 0 : namespace.startsWith('kube-') ? 2 : 1);
 
-/** Columns are machines and rows are workloads, or groups of them in a large cluster. `opened` has the keys of groups that stand apart. */
-export function overviewGrid(model: Model, problems: readonly Problem[], opened: ReadonlySet<string>): OverviewGrid {
-  return { columns: columnsOf(model, opened), rows: rowsOf(model.workloads, problems, opened) };
+const byNamespace = ({ workload: { namespace: a } }: Row, { workload: { namespace: b } }: Row): number =>
+  a === b ? 0 : rankOf(a) - rankOf(b) || byName(a, b);
+
+/** Returns the workloads that match the filters, grouped by namespace. */
+export function overviewRows(
+  workloads: readonly Workload[],
+  problems: readonly Problem[],
+  { filter, problemsOnly }: { readonly filter: string; readonly problemsOnly: boolean },
+): readonly Row[] {
+  const firstProblems = new Map(problems.toReversed().map((problem) => [problem.workload, problem]));
+  const matches = parseQuery(filter);
+  return workloads
+    .map((workload) => ({ workload, problem: firstProblems.get(workload.id) }))
+    .filter(
+      ({ workload, problem }) => !problemsOnly || problem || workload.pods.some(({ state }) => state === 'failing'),
+    )
+    .filter(({ workload: { kind, namespace, name, labels, object } }) =>
+      matches(`${kind} ${namespace} ${name}`, { ...object?.metadata.labels, ...labels }),
+    )
+    .sort(byNamespace);
 }

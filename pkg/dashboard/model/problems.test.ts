@@ -1,5 +1,5 @@
 import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
-import { preparedTroubles } from '../../../test/integration/dashboard/prepared-problems.ts';
+import { preparedProblems } from '../../../test/integration/dashboard/prepared-problems.ts';
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { evidenceOf, subjectName } from './evidence.ts';
 import { modelOf } from './model.ts';
@@ -36,7 +36,7 @@ test('the troubles of a recorded cluster, as they come and go', () => {
   matchesGolden('pkg/dashboard/model/testdata/problems.txt', chronicle());
 });
 
-test.each(preparedTroubles)('$file: $sentence.en', ({ sentence }) => {
+test.each(preparedProblems)('$file: $sentence.en', ({ sentence }) => {
   const problems = problemsOf(modelOf(history.stateAfter(changes.length)));
   expect(problems.map((problem) => problem.sentence)).toContainEqual(sentence);
 });

@@ -1,226 +1,216 @@
 import { ClientError, hasCode } from '../../client/client-error.ts';
-import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../../client/resource.ts';
+import type { ApiObject, Resource } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
-import { idOf, resourceName, type ObjectId } from '../../recording/history/change.ts';
-import type { History } from '../../recording/history/history.ts';
 import { getJson } from '../../recording/get-json.ts';
-import type { BrowserTransport } from './browser-transport.ts';
-import { oldestRevision } from '../../recording/oldest-revision.ts';
-import { watchBySocket } from './watch-socket.ts';
+import { idOf, resourceName } from '../../recording/history/change.ts';
+import type { History } from '../../recording/history/history.ts';
 import { watchedResources } from '../../recording/watched-resources.ts';
+import { backfill } from './backfill.ts';
+import type { BrowserTransport } from './browser-transport.ts';
+import { listCollection, pathOf, type Collection, type Listing, type ListResult } from './collection.ts';
+import { connecting, type Connection } from './connection.ts';
+import { watchBySocket } from './watch-socket.ts';
 
-/** Watches of a machine that was cut off say nothing, as those of a quiet cluster do: so the server is asked now and then. */
-const signOfLifeMs = 5000;
+/** A dead connection looks like a quiet cluster, so the server is probed after this long without a watch event. */
+const probeIntervalMs = 5000;
 
-/** When nothing of the past has come for so long, it is complete. */
-const pastQuietMs = 200;
-
-/** Between two attempts to reach a server that does not answer. */
+/** The delay between retries, and the first timeout of a probe. */
 const retryMs = 4000;
 
-export interface Connection {
-  /** Resources that this user may not list. */
-  readonly forbidden: ReadonlySet<string>;
-  /** Resources whose objects are there. */
-  readonly loaded: ReadonlySet<string>;
-  /** Since when nothing was heard, by the server's clock. */
-  readonly lostSince: number | undefined;
-  /** Times in which changes may have been missed. */
-  readonly gaps: readonly (readonly [number, number])[];
-  /** Whether there were changes before the first that the server still knows. */
-  readonly isCompacted: boolean;
-  /** What the server said when it refused everything. */
-  readonly authError: string | undefined;
+/** The probe timeout doubles after each failure up to this limit, so that a slow server is not reported as lost. */
+const probeTimeoutMaxMs = 32_000;
+
+/** A watch that ends this quickly without an event was rejected. */
+const rejectedWatchMs = 1000;
+
+const gapsMax = 100;
+
+export interface LiveClusterOptions {
+  /** The collections to follow. Defaults to the watched resources in all namespaces. */
+  readonly collections?: readonly Collection[];
+  /** The namespace to list in if the user cannot list pods across namespaces. */
+  readonly fallbackNamespace?: Promise<string>;
 }
 
-export const notConnected: Connection = {
-  forbidden: new Set(),
-  loaded: new Set(),
-  lostSince: undefined,
-  gaps: [],
-  isCompacted: false,
-  authError: undefined,
-};
-
-interface List {
-  readonly metadata: { readonly resourceVersion: string };
-  readonly items?: readonly ApiObject[];
-  readonly message?: string;
-}
+const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /**
- * Fills a history from an API server, from the oldest revision that it still knows, and goes on with what happens: any
- * Kubernetes can. `changed` is called after each news, perhaps thousands of times in a second.
+ * Fills a history from any Kubernetes API server. It lists the current state first, then watches it, and loads earlier
+ * changes in the background. `onChange` may be called thousands of times per second.
  */
 export class LiveCluster {
   readonly #transport: BrowserTransport;
   readonly #history: History;
-  readonly #changed: () => void;
-  /** What to add to this computer's clock for the server's. */
+  readonly #onChange: () => void;
+  readonly #options: LiveClusterOptions;
+  /** The server's clock minus the browser's. */
   #offsetMs = 0;
-  #settling: ReturnType<typeof setTimeout> | undefined;
-  /** Ends the watches of a connection that is lost. */
-  #line = new AbortController();
-  connection: Connection = notConnected;
+  #lastEventAt = 0;
+  #probeTimeoutMs = retryMs;
+  /** Aborts the watches when the connection is lost. */
+  #watches = new AbortController();
+  connection: Connection = connecting;
 
-  constructor(transport: BrowserTransport, history: History, changed: () => void) {
+  constructor(transport: BrowserTransport, history: History, onChange: () => void, options: LiveClusterOptions = {}) {
     this.#transport = transport;
     this.#history = history;
-    this.#changed = changed;
+    this.#onChange = onChange;
+    this.#options = options;
   }
 
-  /** The server's time. */
+  /** Returns the current time on the server's clock. */
   now(): number {
     return Date.now() + (this.#transport.aheadMs ?? this.#offsetMs);
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const latest = await this.#persistently(signal, async () => {
-      const { status, body, date } = await getJson<List>(this.#transport, '/api/v1/namespaces?limit=1', signal);
-      if (status === 401) throw new ClientError('unauthorized', body.message ?? '', { status, reason: 'Unauthorized' });
-      // Whole seconds: a smaller difference may be rounding.
-      if (date !== undefined && Math.abs(date - Date.now()) > 2000) this.#offsetMs = date - Date.now();
-      return Number(body.metadata?.resourceVersion ?? 0);
+    signal.addEventListener('abort', () => this.#watches.abort(), { once: true });
+    const collections = this.#options.collections ?? watchedResources.map((resource) => ({ resource }));
+    const results = await this.#listAll(collections, signal);
+    signal.throwIfAborted();
+    const listings = results.filter((result) => typeof result === 'object');
+    // Publish all lists at once, so that pods never appear without their owners or the other way around.
+    this.#history.addInitial(listings.flatMap(({ objects }) => objects));
+    const forbidden = collections.filter((_, index) => results[index] === 'forbidden');
+    this.#update({
+      isReady: true,
+      revision: Math.max(0, ...listings.map(({ revision }) => revision)),
+      forbidden: new Set(forbidden.map(({ resource }) => resourceName(resource))),
     });
-    const oldest = latest === 0 ? 0 : await oldestRevision(this.#transport, latest, signal);
-    // Revision 1 is the empty store's.
-    this.#note({ isCompacted: oldest > 1 });
-    signal.addEventListener('abort', () => this.#line.abort(), { once: true });
+    // Some aggregated APIs, such as metrics, have no resourceVersion and cannot be watched.
+    const watchable = listings.filter(({ revision }) => revision > 0);
     await Promise.all([
-      this.#listen(signal),
-      ...watchedResources.map((resource) => this.#follow(resource, oldest, latest, signal)),
+      this.#probeWhileIdle(signal),
+      this.#loadHistory(watchable, signal),
+      ...watchable.map((listing) => this.#watch(listing, signal)),
     ]);
   }
 
-  async #listen(signal: AbortSignal): Promise<void> {
+  async #listAll(collections: readonly Collection[], signal: AbortSignal): Promise<readonly ListResult[]> {
+    const list = (collection: Collection): Promise<ListResult> =>
+      this.#withRetries(signal, () => listCollection(this.#transport, collection, signal));
+    const results = await Promise.all(collections.map(list));
+    const pods = results[collections.findIndex(({ resource }) => resource.plural === 'pods')];
+    const namespace = pods === 'forbidden' ? await this.#options.fallbackNamespace : undefined;
+    if (namespace === undefined) return results;
+    this.#update({ namespace });
+    return Promise.all(
+      collections.map((collection, index) => {
+        const result = results[index] ?? 'forbidden';
+        return result === 'forbidden' && collection.resource.namespaced ? list({ ...collection, namespace }) : result;
+      }),
+    );
+  }
+
+  async #loadHistory(listings: readonly Listing[], signal: AbortSignal): Promise<void> {
+    // Let the browser paint the current state first.
+    await sleep(100);
+    const past = await backfill(this.#transport, listings, signal).catch(() => undefined);
+    if (signal.aborted) return;
+    if (past !== undefined) this.#history.prepend(past.initial, past.changes);
+    this.#update({ hasHistory: true, isCompacted: past?.isCompacted ?? true });
+  }
+
+  async #probeWhileIdle(signal: AbortSignal): Promise<void> {
+    await this.#probe().catch(() => undefined);
     while (!signal.aborted) {
-      await new Promise((resolve) => setTimeout(resolve, signOfLifeMs));
+      await sleep(probeIntervalMs);
+      const began = Date.now();
       if (this.connection.lostSince !== undefined || signal.aborted) continue;
-      await this.#reach().catch(() => {
-        this.#note({ lostSince: this.now() });
-        this.#line.abort();
-        this.#line = new AbortController();
+      if (began - this.#lastEventAt < probeIntervalMs) continue;
+      await this.#probe().catch(() => {
+        if (this.#lastEventAt >= began) return;
+        this.#update({ lostSince: this.now() });
+        this.#watches.abort();
+        this.#watches = new AbortController();
       });
     }
   }
 
-  async #follow(resource: Resource, oldest: number, latest: number, signal: AbortSignal): Promise<void> {
-    const name = resourceName(resource);
-    const exact = oldest > 0 ? `?resourceVersion=${oldest}&resourceVersionMatch=Exact` : '';
-    const first = await this.#persistently(signal, () =>
-      this.#list(resource, exact).catch((err: unknown) => {
-        if (!hasCode(err, 'gone')) throw err;
-        // The store was compacted after the search for its oldest revision.
-        this.#note({ isCompacted: true });
-        return this.#list(resource, '');
-      }),
-    );
-    if (first === undefined) {
-      this.#note({ forbidden: new Set([...this.connection.forbidden, name]) });
-      return;
+  async #probe(): Promise<void> {
+    try {
+      const sentAt = Date.now();
+      const { date } = await getJson(this.#transport, '/version', AbortSignal.timeout(this.#probeTimeoutMs));
+      // The Date header has whole seconds, and the response may have been delayed.
+      const isSkewed = date !== undefined && (date < sentAt - 2000 || date > Date.now() + 2000);
+      if (isSkewed && this.#offsetMs === 0) this.#offsetMs = date - Date.now();
+    } catch (err) {
+      this.#probeTimeoutMs = Math.min(probeTimeoutMaxMs, this.#probeTimeoutMs * 2);
+      throw err;
     }
-    const entries = (first.items ?? []).map(
-      (item) => [idOf(resource.plural, resource.group, item), complete(resource, item)] as const,
-    );
-    this.#history.addInitial(entries);
-    this.#note({ loaded: new Set([...this.connection.loaded, name]) });
-    let revision = Number(first.metadata.resourceVersion);
+  }
+
+  async #watch({ collection, revision: listed }: Listing, signal: AbortSignal): Promise<void> {
+    let revision = listed;
+    const onEvent = ({ type, object }: WatchEvent<ApiObject>): void => {
+      this.#lastEventAt = Date.now();
+      revision = Math.max(revision, Number(object.metadata.resourceVersion));
+      if (type !== 'BOOKMARK') this.#add(collection.resource, object, type === 'DELETED');
+    };
     while (!signal.aborted) {
-      const heard = ({ type, object }: WatchEvent<ApiObject>): void => {
-        revision = Math.max(revision, Number(object.metadata.resourceVersion));
-        if (type !== 'BOOKMARK') this.#add(resource, type === 'DELETED' ? undefined : object, object, latest);
-      };
-      const path = `${collectionPath(resource)}?watch=1&allowWatchBookmarks=true&resourceVersion=${revision}`;
-      const ended = await watchBySocket(this.#transport, path, heard, this.#line.signal).then(
-        () => undefined,
-        (cause: unknown) => cause,
-      );
+      const [since, began] = [revision, Date.now()];
+      const path = pathOf(collection, { watch: '1', allowWatchBookmarks: 'true', resourceVersion: String(since) });
+      const error = await watchBySocket(this.#transport, path, onEvent, this.#watches.signal).catch((err) => err);
       if (signal.aborted) return;
-      const gone = ended instanceof ClientError && ended.code === 'gone';
-      await this.#persistently(signal, () => this.#reach());
-      if (gone) revision = await this.#persistently(signal, () => this.#relist(resource));
+      const endedAt = this.now();
+      const isGone = hasCode(error, 'gone');
+      // For example, the user may list but not watch. Fall back to polling instead of reconnecting in a tight loop.
+      const isRejected = !isGone && revision === since && Date.now() - began < rejectedWatchMs;
+      if (isRejected) await sleep(retryMs);
+      await this.#withRetries(signal, () => this.#probe());
+      if (isGone || isRejected)
+        revision = (await this.#withRetries(signal, () => this.#relist(collection, endedAt, signal))) ?? revision;
     }
   }
 
-  /** After a watch whose place in time is forgotten: what changed meanwhile is known, but not when. */
-  async #relist(resource: Resource): Promise<number> {
-    const list = await this.#list(resource, '');
-    if (list === undefined) return 0;
-    const revision = Number(list.metadata.resourceVersion);
-    const since = this.connection.lostSince ?? this.now();
-    const there = new Set<ObjectId>();
-    for (const item of list.items ?? []) {
-      there.add(idOf(resource.plural, resource.group, item));
-      this.#add(resource, complete(resource, item), item, 0);
-    }
-    const known = this.#history.stateAfter(this.#history.changes.length).of(resourceName(resource));
-    for (const id of known.keys()) if (!there.has(id)) this.#history.add({ revision, at: this.now(), id });
-    this.#note({ gaps: [...this.connection.gaps, [since, this.now()]] });
-    return revision;
+  /** Catches up by listing. The changes since `since` are then known, but their times and intermediate states are not. */
+  async #relist(collection: Collection, since: number, signal: AbortSignal): Promise<number | undefined> {
+    const listing = await listCollection(this.#transport, collection, signal);
+    const name = resourceName(collection.resource);
+    const forbidden = new Set(this.connection.forbidden);
+    if (listing === 'forbidden') forbidden.add(name);
+    else forbidden.delete(name);
+    if (forbidden.size !== this.connection.forbidden.size) this.#update({ forbidden });
+    if (typeof listing !== 'object') return undefined;
+    const { version } = this.#history;
+    const current = new Map(listing.objects);
+    for (const object of current.values()) this.#add(collection.resource, object, false);
+    for (const id of this.#history.stateAfter(this.#history.changes.length).of(name).keys())
+      if (!current.has(id)) this.#history.add({ revision: listing.revision, at: this.now(), id });
+    if (this.#history.version !== version)
+      this.#update({ gaps: [...this.connection.gaps.slice(1 - gapsMax), [since, this.now()]] });
+    return listing.revision;
   }
 
-  async #reach(): Promise<void> {
-    await getJson(this.#transport, '/version', AbortSignal.timeout(retryMs));
-  }
-
-  #add(resource: Resource, after: ApiObject | undefined, object: ApiObject, latest: number): void {
+  #add({ plural, group }: Resource, object: ApiObject, isDeleted: boolean): void {
     const revision = Number(object.metadata.resourceVersion);
-    const at = revision > latest ? this.now() : undefined;
     this.#history.add({
       revision,
-      at,
-      id: idOf(resource.plural, resource.group, object),
-      ...(after !== undefined && { after }),
+      at: this.now(),
+      id: idOf(plural, group, object),
+      ...(!isDeleted && { after: object }),
     });
-    if (at === undefined) this.#settleSoon();
-    this.#changed();
+    this.#onChange();
   }
 
-  #settleSoon(): void {
-    clearTimeout(this.#settling);
-    this.#settling = setTimeout(() => {
-      this.#history.estimateTimes();
-      this.#changed();
-    }, pastQuietMs);
-  }
-
-  /** Undefined if this user may not see them, or if the server has no such resource. */
-  async #list(resource: Resource, query: string): Promise<List | undefined> {
-    const { status, body } = await getJson<List>(
-      this.#transport,
-      collectionPath(resource) + query,
-      AbortSignal.timeout(60_000),
-    );
-    if (status === 200) return body;
-    if (status === 403 || status === 404) return undefined;
-    const code = status === 410 ? 'gone' : 'unavailable';
-    throw new ClientError(code, body.message ?? `the server answered ${status}`, { status, reason: '' });
-  }
-
-  /** Repeats what fails until it works, and tells meanwhile that there is no connection. */
-  async #persistently<T>(signal: AbortSignal, attempt: () => Promise<T>): Promise<T> {
+  /** Retries until `attempt` succeeds, and reports the connection as lost in the meantime. */
+  async #withRetries<T>(signal: AbortSignal, attempt: () => Promise<T>): Promise<T> {
     for (;;) {
       try {
         const result = await attempt();
-        if (this.connection.lostSince !== undefined || this.connection.authError !== undefined)
-          this.#note({ lostSince: undefined, authError: undefined });
+        if (this.connection.lostSince !== undefined) this.#update({ lostSince: undefined, error: undefined });
         return result;
-      } catch (cause) {
+      } catch (err) {
         signal.throwIfAborted();
-        const authError = cause instanceof ClientError && cause.code === 'unauthorized' ? cause.message : undefined;
-        this.#note({ lostSince: this.connection.lostSince ?? this.now(), authError });
-        await new Promise((resolve) => setTimeout(resolve, retryMs));
+        const error = err instanceof ClientError && err.status > 0 ? err.message : undefined;
+        this.#update({ lostSince: this.connection.lostSince ?? this.now(), error });
+        await sleep(retryMs);
       }
     }
   }
 
-  #note(part: Partial<Connection>): void {
+  #update(part: Partial<Connection>): void {
     this.connection = { ...this.connection, ...part };
-    this.#changed();
+    this.#onChange();
   }
-}
-
-/** Items of a list have neither apiVersion nor kind. */
-function complete(resource: Resource, item: ApiObject): ApiObject {
-  return { ...item, apiVersion: apiVersionOf(resource), kind: resource.kind };
 }

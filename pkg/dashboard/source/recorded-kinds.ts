@@ -17,7 +17,9 @@ import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import { watchedResources } from '../../recording/watched-resources.ts';
 
-const behaviors: Readonly<Record<string, KindBehavior>> = {
+type TableBehavior = Pick<KindBehavior, 'columns' | 'row' | 'compareRows' | 'selectableFields'>;
+
+const behaviors: Readonly<Record<string, TableBehavior>> = {
   nodes: node,
   pods: pod,
   services: service,
@@ -37,11 +39,11 @@ const behaviors: Readonly<Record<string, KindBehavior>> = {
 export interface RecordedKind {
   readonly row: KindRow;
   /** The table columns and selectable fields of the kind. */
-  readonly behavior: KindBehavior;
+  readonly behavior: TableBehavior;
 }
 
 /** The kinds that have a history, with their API server behavior. */
 export const recordedKinds: readonly RecordedKind[] = watchedResources.map(({ group, version, plural }) => {
   const row = kinds.find((kind) => kind.group === group && kind.version === version && kind.plural === plural);
-  return { row: row as KindRow, behavior: behaviors[plural] as KindBehavior };
+  return { row: row as KindRow, behavior: behaviors[plural] ?? {} };
 });

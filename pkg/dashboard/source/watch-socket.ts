@@ -12,6 +12,7 @@ export function watchBySocket(
   path: string,
   onEvent: (event: WatchEvent<ApiObject>) => void,
   signal: AbortSignal,
+  onOpen?: () => void,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const socket = transport.openSocket(path, 'watch.k8s.io');
@@ -25,6 +26,7 @@ export function watchBySocket(
       settle();
     };
     signal.addEventListener('abort', stop, { once: true });
+    socket.onopen = () => onOpen?.();
     socket.onmessage = ({ data }) => {
       const event = JSON.parse(String(data)) as { readonly type: string; readonly object: unknown };
       if (event.type === 'ERROR') end(() => reject(errorFromStatus(event.object as Status)));

@@ -5,12 +5,12 @@ import { authorText, RoleIcon } from './role-icon.tsx';
 import type { Store } from './store.ts';
 import { richText } from './rich-text.tsx';
 
-/** One change: when, who, what. Leads to its moment. */
+/** One change with its time and author. Clicking it moves the cursor there. */
 export function ChangeLine({ store, change }: { readonly store: Store; readonly change: Change }) {
   return (
-    <li class={isRoutine(change) ? 'quiet' : undefined}>
+    <li class={isRoutine(change) ? 'routine' : undefined}>
       <button onClick={() => store.showChange(change)}>
-        <time>{formatTime(change.at, 2).slice(3)}</time>
+        <time>{formatTime(change.at)}</time>
         <RoleIcon role={change.author.role} />
         <span>
           <em>{store.t(authorText(change.author))}</em> {richText(store.t(describeChange(change)))}

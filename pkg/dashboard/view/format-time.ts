@@ -1,6 +1,6 @@
 import type { Text } from '../model/language.ts';
 
-/** `13:52:06.51`, in the time zone of the reader. */
+/** Formats a time as `13:52:06.51` in the browser's time zone. */
 export function formatTime(time: number, digits = 0): string {
   const date = new Date(time);
   const two = (value: number): string => String(value).padStart(2, '0');
@@ -8,7 +8,7 @@ export function formatTime(time: number, digits = 0): string {
   return `${two(date.getHours())}:${two(date.getMinutes())}:${two(date.getSeconds())}${part}`;
 }
 
-/** `0.24 ms`, `35 ms`, `1.8 s`, `5 min`. */
+/** Formats a duration as `0.24 ms`, `35 ms`, `1.8 s` or `5 min`. */
 export function formatDuration(ms: number): Text {
   if (ms >= 120_000) return { en: `${Math.round(ms / 60_000)} min`, ko: `${Math.round(ms / 60_000)}분` };
   if (ms >= 1000) {

@@ -1,82 +1,126 @@
+import { useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
+import { labels, viewLabels } from './labels.ts';
+import { NamespaceSelect } from './namespace-select.tsx';
 import { RecordedTitle, RecordingButtons } from './recording/recording-buttons.tsx';
 import { viewNames, type Store, type ViewName } from './store.ts';
-import { viewLabels, labels } from './labels.ts';
 
-/** The other one of light and dark, whatever the system's choice is. */
-function turnTheme(): void {
+function toggleTheme(): void {
   const { dataset } = document.documentElement;
-  const dark = dataset['theme'] ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
-  dataset['theme'] = dark === 'dark' ? 'light' : 'dark';
+  const theme = dataset['theme'] ?? (matchMedia('(prefers-color-scheme: dark)').matches ? 'dark' : 'light');
+  dataset['theme'] = theme === 'dark' ? 'light' : 'dark';
 }
 
 function Tab({ store, view }: { readonly store: Store; readonly view: ViewName }) {
-  const problems = view === 'problems' ? store.snapshot().problems.length : 0;
+  const { problems, isLoading } = store.snapshot();
   return (
     <button aria-current={store.state.view === view ? 'page' : undefined} onClick={() => store.update({ view })}>
       {store.t(viewLabels[view])}
-      {problems > 0 && <span class="badge">{problems}</span>}
+      {view === 'problems' && !isLoading && problems.length > 0 && <span class="badge">{problems.length}</span>}
     </button>
   );
 }
 
-/** The bar at the top: which view, and what serves all views. */
-export function Header({ store }: { readonly store: Store }) {
-  const { language, view, lesson } = store.state;
-  const Tools = store.source.tools;
-  const terminal = store.state.terminal && view === 'overview';
-  const find = store.t({ en: 'Find', ko: '찾기' });
-  const theme = store.t({ en: 'Light or dark', ko: '밝게 또는 어둡게' });
+/** Names the cluster and the user that commands act on. Without a kubeconfig context, it shows the server's address. */
+function Identity({ store }: { readonly store: Store }) {
+  const identity = store.source.identity?.();
+  if (identity === undefined) return null;
+  const isPlayground = document.documentElement.dataset['worker'] !== undefined;
+  const context = identity.context ?? (isPlayground ? 'playground' : undefined);
   return (
-    <header id="top">
-      <a class="brand" href="#overview">
-        <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
-          <path d="M4.3 13.5c2.6-2.2 5.1-2.2 7.7 0s5.1 2.2 7.7 0" />
-          <circle cx="12" cy="12" r="9.5" />
-        </svg>
-        Coxswain
-      </a>
-      <nav aria-label={store.t({ en: 'Views', ko: '화면' })}>
-        {viewNames.map((view) => (
-          <Tab key={view} store={store} view={view} />
-        ))}
-      </nav>
-      <RecordedTitle store={store} />
-      <div class="tools">
-        {Tools && <Tools store={store} />}
+    <p class="identity">
+      <span title={context ?? location.host}>
+        <small>{store.t(context ? { en: 'Context', ko: '컨텍스트' } : { en: 'Server', ko: '서버' })}</small>{' '}
+        <b>{context ?? location.host}</b>
+      </span>
+      {identity.user !== undefined && (
+        <span title={identity.user}>
+          <small>{store.t({ en: 'User', ko: '사용자' })}</small> <b>{identity.user}</b>
+        </span>
+      )}
+    </p>
+  );
+}
+
+/** The less frequent actions. On a narrow screen they are behind a menu button. */
+function Settings({ store }: { readonly store: Store }) {
+  const [isOpen, setOpen] = useState(false);
+  const language = store.state.language === 'en' ? 'ko' : 'en';
+  const theme = store.t({ en: 'Toggle dark mode', ko: '다크 모드 전환' });
+  return (
+    <>
+      <button
+        class="icon menu-button"
+        aria-label={store.t({ en: 'Menu', ko: '메뉴' })}
+        aria-expanded={isOpen}
+        onClick={() => setOpen(!isOpen)}
+      >
+        <Icon name="menu" />
+      </button>
+      <div class={`settings${isOpen ? ' open' : ''}`}>
+        <Identity store={store} />
         <RecordingButtons store={store} />
-        <button class="find" aria-label={find} title={find} onClick={() => store.update({ searching: true })}>
-          <Icon name="find" />
-          <kbd>/</kbd>
+        <button class="tool lang" lang={language} onClick={() => store.update({ language })}>
+          {language === 'ko' ? '한국어' : 'English'}
         </button>
-        {store.source.transport && (
-          <button
-            class="tool lessons"
-            aria-expanded={lesson !== undefined}
-            onClick={() => store.update({ lesson: lesson === undefined ? '' : undefined })}
-          >
-            <Icon name="book" />
-            <span>{store.t(labels.lessons)}</span>
-          </button>
-        )}
-        <button
-          class="tool"
-          aria-pressed={terminal}
-          onClick={() => store.update({ terminal: !terminal, view: 'overview' })}
-        >
-          <Icon name="prompt" />
-          <span>{store.t(labels.terminal)}</span>
-        </button>
-        <button
-          class="tool lang"
-          lang={language === 'en' ? 'ko' : 'en'}
-          onClick={() => store.update({ language: language === 'en' ? 'ko' : 'en' })}
-        >
-          {language === 'en' ? '한국어' : 'English'}
-        </button>
-        <button class="icon theme" aria-label={theme} title={theme} onClick={turnTheme}>
+        <button class="icon theme" aria-label={theme} title={theme} onClick={toggleTheme}>
           <Icon name="moon" />
         </button>
+      </div>
+    </>
+  );
+}
+
+export function Header({ store }: { readonly store: Store }) {
+  const { lesson, terminal } = store.state;
+  const Tools = store.source.tools;
+  const search = store.t({ en: 'Search', ko: '검색' });
+  return (
+    <header id="top">
+      <div class="top-bar">
+        <a class="brand" href="#overview" aria-label="Coxswain">
+          <svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true">
+            <path d="M4.3 13.5c2.6-2.2 5.1-2.2 7.7 0s5.1 2.2 7.7 0" />
+            <circle cx="12" cy="12" r="9.5" />
+          </svg>
+          <span>Coxswain</span>
+        </a>
+        <NamespaceSelect store={store} />
+        <button class="search-button" aria-label={search} onClick={() => store.update({ searching: true })}>
+          <Icon name="find" />
+          <span>{search}</span>
+          <kbd>/</kbd>
+        </button>
+        <RecordedTitle store={store} />
+        <Settings store={store} />
+      </div>
+      <div class="tab-bar">
+        <nav aria-label={store.t({ en: 'Views', ko: '화면' })}>
+          {viewNames.map((view) => (
+            <Tab key={view} store={store} view={view} />
+          ))}
+        </nav>
+        <div class="tools">
+          {Tools && <Tools store={store} />}
+          {store.source.transport && (
+            <button
+              class="tool lessons"
+              aria-expanded={lesson !== undefined}
+              onClick={() => store.update({ lesson: lesson === undefined ? '' : undefined, object: undefined })}
+            >
+              <Icon name="book" />
+              <span>{store.t(labels.lessons)}</span>
+            </button>
+          )}
+          <button
+            class="tool terminal-button"
+            aria-pressed={terminal}
+            onClick={() => store.update({ terminal: !terminal })}
+          >
+            <Icon name="prompt" />
+            <span>{store.t(labels.terminal)}</span>
+          </button>
+        </div>
       </div>
     </header>
   );

@@ -10,25 +10,19 @@ const paths = {
   save: 'M8 2.5v7M5 7l3 3 3-3M3 13h10',
   clock: 'M8 13.5a5.5 5.5 0 1 0 0-11 5.5 5.5 0 0 0 0 11zM8 5v3.2l2.2 1.4',
   book: 'M8 4.5C6.5 3.3 4.5 3 2.5 3v9.5c2 0 4 .3 5.5 1.5 1.5-1.2 3.5-1.5 5.5-1.5V3c-2 0-4 .3-5.5 1.5zV14',
+  menu: 'M2.5 4h11M2.5 8h11M2.5 12h11',
+  up: 'M4 10l4-4 4 4',
+  down: 'M4 6l4 4 4-4',
   open: 'M2.5 12.5v-9h4l1.5 2h5.5v7z',
 };
 
 export type IconName = keyof typeof paths;
 
-const drawnAsLines: ReadonlySet<IconName> = new Set([
-  'close',
-  'moon',
-  'prompt',
-  'find',
-  'save',
-  'open',
-  'clock',
-  'book',
-]);
+const filled: ReadonlySet<IconName> = new Set(['play', 'pause', 'back', 'forward']);
 
 export function Icon({ name }: { readonly name: IconName }) {
   return (
-    <svg viewBox="0 0 16 16" width="16" height="16" class={drawnAsLines.has(name) ? 'stroke' : ''} aria-hidden="true">
+    <svg viewBox="0 0 16 16" width="16" height="16" class={filled.has(name) ? '' : 'stroke'} aria-hidden="true">
       <path d={paths[name]} />
     </svg>
   );

@@ -1,7 +1,8 @@
+import { sidebarOf } from './sidebar/sidebar.tsx';
 import { viewNames, type Store } from './store.ts';
 import { stepBy, togglePlay, zoom } from './timeline/navigation.ts';
 
-/** What a key does, unless somebody types or holds a modifier. */
+/** Installs the keyboard shortcuts. They are ignored in text fields and with a modifier key. */
 export function listenToKeys(store: Store): void {
   const keys: Readonly<Record<string, () => void>> = {
     ArrowLeft: () => stepBy(store, -1),
@@ -14,13 +15,22 @@ export function listenToKeys(store: Store): void {
     '-': () => zoom(store, 1.7),
     '`': () => store.update({ terminal: !store.state.terminal }),
     '/': () => store.update({ searching: true }),
-    Escape: () => store.update({ range: undefined, pod: undefined, lesson: undefined }),
+    Escape: () => {
+      const panel = sidebarOf(store);
+      if (panel !== undefined && panel !== 'activity') store.update({ [panel]: undefined });
+    },
   };
   addEventListener('keydown', (event) => {
     const target = event.target as HTMLElement;
-    if (target.matches('input, select, textarea') || event.ctrlKey || event.metaKey || event.altKey) return;
-    // A focused button takes the space bar itself.
-    if (event.key === ' ' && target.matches('button, a')) return;
+    if (
+      target.matches('input:not([type="checkbox"]), select, textarea') ||
+      event.ctrlKey ||
+      event.metaKey ||
+      event.altKey
+    )
+      return;
+    // Space activates the focused control.
+    if (event.key === ' ' && target.matches('button, a, summary, input')) return;
     const view = viewNames[Number(event.key) - 1];
     const act = view === undefined ? keys[event.key] : () => store.update({ view });
     if (act === undefined) return;

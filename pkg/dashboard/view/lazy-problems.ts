@@ -3,7 +3,10 @@ import type { Problem } from '../model/problems.ts';
 
 let find: (model: Model) => readonly Problem[] = () => [];
 
-/** Resolves once troubles can be found: their sentences are a third of the page, and its first picture comes without them. */
+/**
+ * Resolves when the problem rules have loaded. They are a separate chunk, which loads while the cluster is being
+ * listed.
+ */
 export const problemsLoaded: Promise<void> = import('../model/problems.ts').then(({ problemsOf }) => {
   find = problemsOf;
 });

@@ -4,14 +4,14 @@ import { richText } from './rich-text.tsx';
 
 type View = FunctionComponent<{ readonly store: Store }>;
 
-/** A view whose script is fetched when somebody first opens it. */
+/** Returns a component whose code is loaded on first use. */
 export function lazyView(fetchView: () => Promise<View>): View {
-  let state: 'absent' | 'coming' | 'failed' = 'absent';
+  let state: 'absent' | 'loading' | 'failed' = 'absent';
   let Loaded: View | undefined;
   return function LazyView({ store }) {
     if (Loaded !== undefined) return <Loaded store={store} />;
     if (state === 'absent') {
-      state = 'coming';
+      state = 'loading';
       fetchView()
         .then(
           (view) => {
@@ -29,7 +29,7 @@ export function lazyView(fetchView: () => Promise<View>): View {
       store.redraw();
     };
     return state === 'failed' ? (
-      <div class="calm">
+      <div class="placeholder">
         <p>{richText(store.t(failed))}</p>
         <button class="primary" onClick={retry}>
           {store.t({ en: 'Try again', ko: '다시 시도' })}

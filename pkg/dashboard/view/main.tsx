@@ -1,30 +1,28 @@
 import { render } from 'preact';
 import { FetchTransport } from '../source/fetch-transport.ts';
-import { LiveCluster } from '../source/live-cluster.ts';
-import type { BrowserTransport } from '../source/browser-transport.ts';
-import { watchSteps } from '../source/steps-feed.ts';
 import './styles/all.css';
 import { watchUrlState, readUrlState, writeUrlState } from './url-state.ts';
 import { App } from './app.tsx';
+import { connect } from './connect.ts';
 import { listenToKeys } from './keys.ts';
 import { preloadViews } from './preload.ts';
-import { Store, type Source } from './store.ts';
+import { Store } from './store.ts';
 import { fetchRecording, linkedRecording, openRecording, acceptDroppedFiles } from './recording/open-recording.ts';
 import { takeToken } from './token.ts';
 
-/** The page lies in a folder of the server that it is about: `https://server/glass/`, or deeper behind a proxy. */
+/** The API root is the parent of the dashboard's path, which may have a prefix behind a proxy. */
 const base = new URL('..', location.href).pathname.replace(/\/$/, '');
 
 const root = document.getElementById('page') as HTMLElement;
-let drawing = false;
+let isScheduled = false;
 const store = new Store(() => {
-  if (drawing) return;
-  drawing = true;
+  if (isScheduled) return;
+  isScheduled = true;
   requestAnimationFrame(() => {
-    drawing = false;
+    isScheduled = false;
     render(<App store={store} />, root);
     const { language } = store.state;
-    // Even the same value again has the browser work out all styles anew.
+    // Setting the attribute invalidates all styles, even if the value is unchanged.
     if (document.documentElement.lang !== language) document.documentElement.lang = language;
     writeUrlState(store);
   });
@@ -32,37 +30,28 @@ const store = new Store(() => {
 
 const token = takeToken();
 
-function followCluster(transport: BrowserTransport, more: Pick<Source, 'tools'> = {}): void {
-  const cluster = new LiveCluster(transport, store.history, () => store.redraw());
-  const stop = new AbortController();
-  const close = (): void => stop.abort();
-  store.source = { transport, connection: () => cluster.connection, now: () => cluster.now(), close, ...more };
-  cluster.run(stop.signal).catch((cause: unknown) => {
-    if (!stop.signal.aborted) throw cause;
-  });
-  void watchSteps(transport, (news) => store.addSteps(news), stop.signal);
-}
+store.update(readUrlState(location.hash));
 
-// The first picture comes first.
+// Preload the other views after the first paint.
 addEventListener('load', () => setTimeout(() => void preloadViews().catch(() => undefined), 1000));
 
 const recording = linkedRecording();
-// The page of a static site names a worker that holds a cluster. Any other is about the server that it comes from.
+// The playground's HTML names the worker that runs its cluster. Otherwise the cluster is the server of this page.
 const { worker } = document.documentElement.dataset;
-if (recording === undefined && worker === undefined) followCluster(new FetchTransport(base, token));
+if (recording === undefined && worker === undefined) connect(store, new FetchTransport(base, token));
 else if (recording === undefined)
   void import('./playground/open-cluster.tsx').then(({ openCluster }) => {
     const { transport, tools } = openCluster(worker ?? '');
-    followCluster(transport, { tools });
+    connect(store, transport, { tools });
     store.update({ terminal: true });
   });
 else
   void openRecording(store, () => fetchRecording(recording, token)).then(() =>
     store.update(readUrlState(location.hash)),
   );
-store.update(readUrlState(location.hash));
 watchUrlState(store);
 listenToKeys(store);
 acceptDroppedFiles(store);
-// The clock goes on while nothing happens.
+addEventListener('resize', () => store.redraw());
+// Advance the clock and the ages while the cluster is idle.
 setInterval(() => store.state.time === undefined && store.redraw(), 1000);

@@ -1,11 +1,10 @@
 import { loadKubectl } from './terminal/load-kubectl.ts';
 
-/**
- * Loads what the first picture does without, while the browser has nothing else to do: a page that loses its server goes
- * on with all its views.
- */
+/** Loads the code of all views in the background, so that they still open after the server has become unreachable. */
 export function preloadViews(): Promise<unknown> {
   return Promise.all([
+    import('./drawer/object-drawer.tsx'),
+    import('./resources/resources-view.tsx'),
     import('./trace/trace-view.tsx'),
     import('./problems/problems-view.tsx'),
     import('./routing/routing-view.tsx'),
@@ -14,7 +13,7 @@ export function preloadViews(): Promise<unknown> {
   ]);
 }
 
-/** And the terminal, which is larger than all views: a recording may be looked at without any server. */
+/** Also loads the terminal, which is larger than all views together. Used when there may be no server later. */
 export function preloadEverything(): Promise<unknown> {
   return Promise.all([
     preloadViews(),

@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
 
-/** Text whose names, which stand between backticks, are bold. */
+/** Renders the names between backticks in bold. */
 export function richText(text: string): ComponentChildren {
   return text.split('`').map((part, i) => (i % 2 === 1 ? <b key={i}>{part}</b> : part));
 }

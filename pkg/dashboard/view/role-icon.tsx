@@ -1,9 +1,9 @@
 import type { Author, Role } from '../../recording/history/change.ts';
 import type { Text } from '../model/language.ts';
 
-/** The class of each author's colour and shape, the same everywhere. */
+/** The CSS class and color variable of each kind of author. */
 export const styleOfRole: Readonly<Record<Role, string>> = {
-  person: 'you',
+  person: 'user',
   controller: 'ctl',
   scheduler: 'sch',
   node: 'kub',
@@ -11,7 +11,7 @@ export const styleOfRole: Readonly<Record<Role, string>> = {
 };
 
 export const nameOfRole: Readonly<Record<Role, Text>> = {
-  person: { en: 'People', ko: '사람' },
+  person: { en: 'Users', ko: '사용자' },
   controller: { en: 'Controllers', ko: '컨트롤러' },
   scheduler: { en: 'Scheduler', ko: '스케줄러' },
   node: { en: 'Kubelets', ko: 'kubelet' },
@@ -19,10 +19,10 @@ export const nameOfRole: Readonly<Record<Role, Text>> = {
 };
 
 export function RoleIcon({ role }: { readonly role: Role }) {
-  return <i class={`g ${styleOfRole[role]}`} aria-hidden="true" />;
+  return <i class={`role-icon ${styleOfRole[role]}`} aria-hidden="true" />;
 }
 
-/** An author as people call it. */
+/** Returns the display name of an author. */
 export function authorText({ role, name }: Author): Text {
   if (role === 'scheduler' || name === '') return nameOfRole[role];
   return { en: name, ko: name.replace(/ controller$/, ' 컨트롤러') };

@@ -5,12 +5,12 @@ interface SelectProps {
   readonly store: Store;
   readonly label: Text;
   readonly value: string;
-  /** Keys and what is read. */
+  /** Pairs of value and label. */
   readonly options: readonly (readonly [string, string])[];
   readonly choose: (value: string) => void;
 }
 
-/** A choice among more than fits side by side. */
+/** A labeled drop-down. */
 export function Select({ store, label, value, options, choose }: SelectProps) {
   return (
     <select aria-label={store.t(label)} value={value} onChange={({ currentTarget }) => choose(currentTarget.value)}>

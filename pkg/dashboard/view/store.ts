@@ -1,49 +1,59 @@
 import type { FunctionComponent } from 'preact';
 import type { TraceEvent } from '../../base/step.ts';
-import type { Change, ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
 import { History } from '../../recording/history/history.ts';
 import type { RecordingTitle } from '../../recording/history/recording.ts';
 import { Steps } from '../../recording/history/steps.ts';
 import type { Language, Text } from '../model/language.ts';
 import { modelOf, type Model } from '../model/model.ts';
 import type { Problem } from '../model/problems.ts';
-import { notConnected, type Connection } from '../source/live-cluster.ts';
+import type { Workload } from '../model/workloads.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
+import { connecting, type Connection } from '../source/connection.ts';
+import type { Identity } from '../source/identity.ts';
 import { findProblemsIfLoaded, problemsLoaded } from './lazy-problems.ts';
 
-export const viewNames = ['overview', 'trace', 'problems', 'routing', 'logs', 'etcd'] as const;
+export const viewNames = ['overview', 'resources', 'problems', 'trace', 'routing', 'logs', 'etcd'] as const;
 
 export type ViewName = (typeof viewNames)[number];
 
-/** What the reader of the page has chosen. */
+/** The user's selections. */
 export interface ViewState {
   readonly view: ViewName;
-  /** Where the cursor stands, by the server's clock. Undefined: at now, and it moves on. */
+  /** The position of the timeline's cursor, on the server's clock. Undefined follows the present. */
   readonly time: number | undefined;
-  /** Part of the timeline whose changes are listed. */
+  /** The time range whose changes the sidebar lists. */
   readonly range: readonly [number, number] | undefined;
-  readonly pod: ObjectId | undefined;
-  /** Key of a Trouble. */
+  /** The namespace in the selector, or empty for all namespaces. Read it through `Store.scope`. */
+  readonly scope: string;
+  /** The object in the drawer. */
+  readonly object: ObjectId | undefined;
+  /** The resource in the Resources view, such as `deployments.apps`. */
+  readonly resource: string | undefined;
+  /** The words and label selectors that filter the rows of a table. */
+  readonly filter: string;
+  readonly problemsOnly: boolean;
+  /** The key of the selected problem. */
   readonly problem: string | undefined;
   readonly service: ObjectId | undefined;
-  /** Revision of the change whose journey is shown. */
+  /** The revision of the traced change. */
   readonly trace: number | undefined;
-  /** Workload whose logs are shown. */
+  /** The workload in the Logs view. */
   readonly logs: ObjectId | undefined;
-  /** Id of the lesson in the drawer; empty for their list. */
+  /** The ID of the open lesson, or empty for the list of lessons. */
   readonly lesson: string | undefined;
-  /** Where the terminal's commands work, unless they say it. */
+  /** The terminal's default namespace. */
   readonly namespace: string;
   readonly language: Language;
   readonly terminal: boolean;
-  /** A command that somebody wants to run: the terminal has it typed, and waits for Enter. */
+  /** A command to type into the terminal. It does not run until the user presses Enter. */
   readonly typed: string | undefined;
-  /** Whether lists of changes have counts and heartbeats, too. */
+  /** Whether lists of changes include status updates and heartbeats. */
   readonly showRoutine: boolean;
   readonly playing: boolean;
-  /** Whether the field that finds things is open. */
+  /** Whether the search dialog is open. */
   readonly searching: boolean;
-  /** Keys of pools and namespaces whose members stand apart on the stage. */
+  /** The keys of the node pools that are shown node by node. */
   readonly expanded: readonly string[];
 }
 
@@ -51,21 +61,30 @@ export interface ViewState {
 export interface Snapshot {
   readonly time: number;
   readonly isNow: boolean;
-  /** How many changes of the history had happened. */
+  /** True while the state at the cursor is not known yet. The other fields must then not be shown. */
+  readonly isLoading: boolean;
+  /** The number of changes up to the cursor. */
   readonly count: number;
   readonly revision: number;
+  /** All namespaces that were loaded. */
   readonly model: Model;
+  /** The workloads in the selected namespace. */
+  readonly workloads: readonly Workload[];
+  /** The problems of the selected namespace and of cluster-scoped objects. */
   readonly problems: readonly Problem[];
 }
 
-/** Where the page's clusters come from: a server, or a file. */
+/** A cluster or a recording. */
 export interface Source {
   /** Absent for a recording. */
   readonly transport?: BrowserTransport;
   readonly recording?: RecordingTitle;
-  /** Stands at the top: what only this source can do. */
+  /** Extra controls for the header. */
   readonly tools?: FunctionComponent<{ readonly store: Store }>;
-  /** Ends its requests. */
+  readonly identity?: () => Identity | undefined;
+  /** Loads another namespace, for a user who cannot list across namespaces. */
+  readonly switchNamespace?: (namespace: string) => void;
+  /** Cancels the source's requests. */
   readonly close?: () => void;
   readonly connection: () => Connection;
   readonly now: () => number;
@@ -75,7 +94,11 @@ const initialState: ViewState = {
   view: 'overview',
   time: undefined,
   range: undefined,
-  pod: undefined,
+  scope: '',
+  object: undefined,
+  resource: undefined,
+  filter: '',
+  problemsOnly: false,
   problem: undefined,
   service: undefined,
   trace: undefined,
@@ -91,39 +114,63 @@ const initialState: ViewState = {
   expanded: [],
 };
 
-/** All that the views draw from. Whatever changes it calls for a new picture, which is drawn once a frame. */
+interface CachedSnapshot extends Pick<Snapshot, 'model' | 'workloads' | 'problems'> {
+  /** The inputs that the other fields were computed from. */
+  readonly key: string;
+}
+
+/** The state that all views render from. Every change schedules one render for the next frame. */
 export class Store {
   history = new History();
   steps = new Steps();
-  source: Source = { connection: () => notConnected, now: () => Date.now() };
+  source: Source = { connection: () => connecting, now: () => Date.now() };
   state: ViewState = initialState;
-  #snapshot:
-    | { readonly count: number; readonly version: number; readonly seen: Pick<Snapshot, 'model' | 'problems'> }
-    | undefined;
+  #cached: CachedSnapshot | undefined;
+  #hasProblemRules = false;
   readonly #redraw: () => void;
 
   constructor(redraw: () => void) {
     this.#redraw = redraw;
-    void problemsLoaded.then(() => {
-      this.#snapshot = undefined;
+    const onSettled = (): void => {
+      this.#hasProblemRules = true;
+      this.#cached = undefined;
       redraw();
-    });
+    };
+    problemsLoaded.then(onSettled, onSettled);
   }
 
-  /** Shows another cluster. What was chosen in the one before says nothing of it. */
-  open(source: Source, history: History, steps: Steps): void {
-    const { view, language, terminal } = this.state;
+  /** The namespace that the views show, or empty for all. */
+  get scope(): string {
+    return this.source.connection().namespace ?? this.state.scope;
+  }
+
+  /** Reports whether the views show objects of this namespace. Cluster-scoped objects are always shown. */
+  isInScope(namespace: string | undefined): boolean {
+    return this.scope === '' || !namespace || namespace === this.scope;
+  }
+
+  /** Replaces the source, and keeps the user's selections. */
+  setSource(source: Source, history: History, steps: Steps): void {
     this.source.close?.();
     this.source = source;
     this.history = history;
     this.steps = steps;
-    this.#snapshot = undefined;
-    this.state = { ...initialState, view, language, terminal };
+    this.#cached = undefined;
     this.#redraw();
   }
 
+  /** Shows another cluster, and clears the selections that referred to the previous one. */
+  open(source: Source, history: History, steps: Steps): void {
+    const { view, language, terminal } = this.state;
+    this.state = { ...initialState, view, language, terminal };
+    this.setSource(source, history, steps);
+  }
+
   update(part: Partial<ViewState>): void {
-    this.state = { ...this.state, ...part };
+    const previous = this.state;
+    this.state = { ...previous, ...part };
+    const isLimited = this.source.connection().namespace !== undefined;
+    if (isLimited && this.state.scope !== previous.scope) this.source.switchNamespace?.(this.state.scope);
     this.#redraw();
   }
 
@@ -131,34 +178,48 @@ export class Store {
     this.#redraw();
   }
 
-  /** What a server tells about writes and steps. */
-  addSteps(news: readonly TraceEvent[]): void {
-    for (const one of news) {
-      if ('write' in one) this.history.addWriter(one.write);
-      else this.steps.add(one.step);
+  /** Adds the writers and trace steps that the server reported. */
+  addSteps(events: readonly TraceEvent[]): void {
+    for (const event of events) {
+      if ('write' in event) this.history.addWriter(event.write);
+      else this.steps.add(event.step);
     }
     this.#redraw();
   }
 
-  /** In the language that was chosen. */
+  /** Returns a text in the selected language. */
   t(text: Text): string {
     return text[this.state.language];
   }
 
   snapshot(): Snapshot {
     const { changes, version } = this.history;
+    const { isReady, hasHistory, revision: listed } = this.source.connection();
     const isNow = this.state.time === undefined;
     const time = this.state.time ?? this.source.now();
     const count = isNow ? changes.length : this.history.countAt(time);
-    if (this.#snapshot?.count !== count || this.#snapshot.version !== version) {
-      const model = modelOf(this.history.stateAfter(count), this.#snapshot?.seen.model);
-      this.#snapshot = { count, version, seen: { model, problems: findProblemsIfLoaded(model) } };
+    const key = `${count} ${version} ${this.scope}`;
+    if (this.#cached?.key !== key) {
+      const model = modelOf(this.history.stateAfter(count), this.#cached?.model);
+      const workloads = model.workloads.filter(({ namespace }) => this.isInScope(namespace));
+      const problems = findProblemsIfLoaded(model).filter(({ workload }) =>
+        this.isInScope(partsOf(workload).namespace),
+      );
+      this.#cached = { key, model, workloads, problems };
     }
-    return { time, isNow, count, revision: changes[count - 1]?.revision ?? 0, ...this.#snapshot.seen };
+    const { model, workloads, problems } = this.#cached;
+    const isLoading = !isReady || !this.#hasProblemRules || (!isNow && !hasHistory);
+    // Before the first change, the state is that of the revision before it.
+    const revision = changes[count - 1]?.revision ?? (changes[0] === undefined ? listed : changes[0].revision - 1);
+    return { time, isNow, isLoading, count, revision, model, workloads, problems };
   }
 
-  /** Puts the cursor just behind a change. */
+  /** Moves the cursor to just after a change. */
   showChange({ at }: Change): void {
     this.update({ time: at, playing: false });
+  }
+
+  showObject(object: ObjectId): void {
+    this.update({ object, range: undefined });
   }
 }

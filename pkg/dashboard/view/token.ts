@@ -1,8 +1,8 @@
 const place = 'coxswain-token';
 
 /**
- * The token from the link's fragment (`#token=...`), which browsers never send to a server. It moves to the memory of this
- * tab, so that it is neither in the address that people copy nor in the browser's history.
+ * Moves the token from the URL fragment (`#token=...`) to session storage, so that it is neither in copied links nor in
+ * the browser's history.
  */
 export function takeToken(): string | undefined {
   const fragment = new URLSearchParams(location.hash.slice(1));

@@ -1,71 +1,71 @@
 import { languages, type Language } from '../model/language.ts';
 import { lookup } from '../model/lookup.ts';
-import { viewNames, type ViewState, type Store, type ViewName } from './store.ts';
+import { viewNames, type Store, type ViewState } from './store.ts';
 
-/** Choices that are a text, and stand in a link as they are. */
-const texts = ['pod', 'problem', 'service', 'logs', 'lesson'] as const;
+/** The state fields that appear in the URL as plain strings. */
+const stringKeys = ['object', 'resource', 'problem', 'service', 'logs', 'lesson'] as const;
 
 /** Names in links from earlier releases. */
 const legacyViews = { stage: 'overview', journey: 'trace', why: 'problems', packet: 'routing', raft: 'etcd' };
-const legacyKeys = { journey: 'trace', trouble: 'problem' };
+const legacyKeys = { journey: 'trace', trouble: 'problem', pod: 'object' };
 
-/** That of the browser, where the page speaks it. */
 const defaultLanguage = (): Language => (navigator.language.startsWith('ko') ? 'ko' : 'en');
 
-/** `#why?trouble=...&time=1766583600000&language=ko`: every moment and view has an address. */
+/** Parses a fragment such as `#problems?namespace=shop&time=1766583600000&language=ko`. */
 export function readUrlState(hash: string): Partial<ViewState> {
   const parts = hash.slice(1).split('?');
-  const name = lookup(legacyViews, parts[0]) ?? parts[0] ?? '';
-  // The first link of a recording names no view: `#recording=...`.
-  const given = new URLSearchParams(parts.at(-1));
+  const name = lookup(legacyViews, parts[0]) ?? parts[0];
+  // The fragment may have no view name, as in `#recording=...`.
+  const params = new URLSearchParams(parts.at(-1));
   for (const [legacy, key] of Object.entries(legacyKeys))
-    if (given.has(legacy)) given.set(key, given.get(legacy) ?? '');
-  const view = viewNames.includes(name as ViewName) ? (name as ViewName) : 'overview';
+    if (params.has(legacy)) params.set(key, params.get(legacy) ?? '');
   const numberOf = (key: string): number | undefined => {
-    const value = Number(given.get(key) ?? Number.NaN);
-    return Number.isNaN(value) ? undefined : value;
+    const value = Number(params.get(key) ?? Number.NaN);
+    return Number.isFinite(value) ? value : undefined;
   };
   return {
-    view,
+    view: viewNames.find((view) => view === name) ?? 'overview',
     time: numberOf('time'),
     trace: numberOf('trace'),
-    ...Object.fromEntries(texts.map((key) => [key, given.get(key) ?? undefined])),
-    language: languages.find((language) => language === given.get('language')) ?? defaultLanguage(),
+    scope: params.get('namespace') ?? '',
+    ...Object.fromEntries(stringKeys.map((key) => [key, params.get(key) ?? undefined])),
+    language: languages.find((language) => language === params.get('language')) ?? defaultLanguage(),
   };
 }
 
-function addressOf(choice: ViewState): string {
-  const given = new URLSearchParams();
-  for (const key of ['time', 'trace', ...texts] as const)
-    if (choice[key] !== undefined) given.set(key, String(choice[key]));
-  // A page that shows a file stays with it, and one that shows the cluster of a link, too.
-  const present = new URLSearchParams(location.hash.slice(1).split('?').at(-1));
-  for (const key of ['recording', 'cluster']) if (present.has(key)) given.set(key, present.get(key) ?? '');
-  if (choice.language !== defaultLanguage()) given.set('language', choice.language);
-  const query = given.toString();
-  return `#${choice.view}${query === '' ? '' : `?${query}`}`;
+function fragmentOf(state: ViewState): string {
+  const params = new URLSearchParams();
+  if (state.scope !== '') params.set('namespace', state.scope);
+  for (const key of ['time', 'trace', ...stringKeys] as const)
+    if (state[key] !== undefined) params.set(key, String(state[key]));
+  // Keep the parameters that name the data source.
+  const current = new URLSearchParams(location.hash.slice(1).split('?').at(-1));
+  for (const key of ['recording', 'cluster']) if (current.has(key)) params.set(key, current.get(key) ?? '');
+  if (state.language !== defaultLanguage()) params.set('language', state.language);
+  const query = params.toString();
+  return `#${state.view}${query === '' ? '' : `?${query}`}`;
 }
 
-/** Browsers refuse an address for each step of a drag. Safari, the strictest, takes a hundred in 30 seconds. */
-const betweenMs = 300;
-let isAwaited = false;
+/** Browsers rate-limit URL changes. Safari, the strictest, allows 100 in 30 seconds. */
+const throttleMs = 300;
+let isScheduled = false;
 
-/** Keeps the choices in the address, so that what one sees can be copied as a link. */
+/** Writes the state to the URL, so that it can be shared as a link. */
 export function writeUrlState(store: Store): void {
-  if (isAwaited) return;
-  isAwaited = true;
+  if (isScheduled) return;
+  isScheduled = true;
   setTimeout(() => {
-    isAwaited = false;
-    const address = addressOf(store.state);
-    // The plain address shows the stage, too.
-    if (address !== (location.hash || '#overview')) history.replaceState(null, '', address);
-  }, betweenMs);
+    isScheduled = false;
+    const fragment = fragmentOf(store.state);
+    if (fragment !== (location.hash || '#overview')) history.replaceState(null, '', fragment);
+  }, throttleMs);
 }
 
-/** A link that is clicked or typed changes the view. */
+/** Updates the state when the user follows a link or edits the URL. */
 export function watchUrlState(store: Store): void {
-  addEventListener('hashchange', () => {
-    const { language, ...choice } = readUrlState(location.hash);
-    store.update(choice);
+  addEventListener('hashchange', ({ newURL }) => {
+    // A pending write may already have replaced location.hash.
+    const { language: _, ...state } = readUrlState(new URL(newURL).hash);
+    store.update(state);
   });
 }

@@ -35,6 +35,7 @@ export class History {
   /** The most recently requested state, and the number of changes applied to it. */
   #current = new ClusterState();
   #currentCount = 0;
+  #hasDropped = false;
   /** Incremented on every modification. Use it as a cache key. */
   version = 0;
   /** Incremented when the initial state changes. */
@@ -56,6 +57,21 @@ export class History {
     this.#start = this.#start.with(first);
     for (const [id, object] of first) this.#latest.set(id, object);
     this.#resetCache();
+  }
+
+  /**
+   * Extends the history into the past. `changes` must lead from `initial` to the current initial state. Does nothing if
+   * changes have already been dropped, because the result would have a hole.
+   */
+  prepend(initial: Iterable<readonly [ObjectId, ApiObject]>, changes: readonly NewChange[]): void {
+    if (this.#hasDropped) return;
+    const all = [...changes, ...this.#changes].sort((a, b) => a.revision - b.revision);
+    this.#changes = [];
+    this.#start = new ClusterState();
+    this.#latest.clear();
+    this.addInitial(initial);
+    for (const change of all) this.add(change);
+    this.estimateTimes();
   }
 
   /** Adds a change. Changes to one object must arrive in order. Known revisions are ignored. */
@@ -145,6 +161,7 @@ export class History {
   }
 
   #dropOldest(count: number): void {
+    this.#hasDropped = true;
     this.#start = this.stateAfter(count);
     for (const { revision } of this.#changes.splice(0, count)) {
       this.#writers.delete(revision);

@@ -8,11 +8,11 @@ import { RecordingBackend } from '../../../pkg/dashboard/server/recording-backen
 import { compressRecording } from '../../../pkg/recording/compression.ts';
 import { openBrowser } from './browser.ts';
 import { busyHistory, largeCluster } from './large-cluster.ts';
-import { PaperServer } from './fake-server.ts';
-import { serveClient, type Served } from './serve.ts';
+import { FakeServer } from './fake-server.ts';
+import { serveDashboard, type Served } from './serve.ts';
 
 const rounds = Number(process.env['BENCH_ROUNDS'] ?? 5);
-/** For each figure. */
+/** The number of cursor steps per measurement. */
 const steps = 40;
 
 const median = (values: readonly number[]): number =>
@@ -21,46 +21,58 @@ const median = (values: readonly number[]): number =>
 const print = (what: string, value: string): boolean =>
   process.stdout.write(`${what.padEnd(58)} ${value.padStart(10)}\n`);
 
-const podsShown =
-  "[...document.querySelectorAll('.packed b')].reduce((sum, { textContent }) => sum + Number(textContent), 0)";
-
 const other = process.env['BENCH_OTHER'];
 
-/** The present build, and another to compare it with. The builds take turns, so that whatever else the machine does meets both. */
+/**
+ * The current build, and optionally another one to compare with. They alternate, so that host load affects both
+ * equally.
+ */
 const builds: readonly { readonly name: string; readonly dist?: string }[] = [
   { name: '' },
   ...(other === undefined ? [] : [{ name: ', other build', dist: other }]),
 ];
 
-/** From the click on a link until the pods stand there. */
-async function firstPicture(browser: Browser): Promise<void> {
+/** Measures the time from opening the URL until all pods are counted on screen, and the cost of scrolling. */
+async function firstPaint(browser: Browser): Promise<void> {
   const served = await Promise.all(
     builds.map(async ({ name, dist }) => ({
       name,
       times: [] as number[],
-      ...(await serveClient(new PaperServer(largeCluster()), undefined, dist)),
+      cpuTimes: [] as number[],
+      scrollTimes: [] as number[],
+      ...(await serveDashboard(new FakeServer(largeCluster(250, 50)), undefined, dist)),
     })),
   );
   for (let round = 0; round < rounds; round++)
-    for (const { address, times } of served) {
+    for (const { address, times, cpuTimes, scrollTimes } of served) {
       const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
       await page.goto('about:blank');
+      const build = await measured('', page);
       const began = performance.now();
       await page.goto(address, { waitUntil: 'commit' });
-      while ((await page.evaluate(podsShown)) !== 2000);
+      await page.getByText('250 workloads, 5,000 pods').waitFor();
       times.push(performance.now() - began);
+      cpuTimes.push(await build.busyMs());
+      await page.keyboard.press('2');
+      await page.locator('.objects').waitFor();
+      await untilQuiet(build);
+      scrollTimes.push(
+        await stepTime(build, () => page.evaluate("document.querySelector('.table-frame').scrollBy(0, 200)")),
+      );
       await page.close();
     }
-  for (const { name, times, stop } of served) {
+  for (const { name, times, cpuTimes, scrollTimes, stop } of served) {
     await stop();
-    print(`first picture of 2,000 pods, median${name}`, `${median(times).toFixed(0)} ms`);
+    print(`5,000 pods in 50 namespaces on screen${name}`, `${median(times).toFixed(0)} ms`);
+    print(`  of that, main thread CPU${name}`, `${median(cpuTimes).toFixed(0)} ms`);
+    print(`scrolling their table by 200 px, main thread CPU${name}`, `${median(scrollTimes).toFixed(1)} ms`);
   }
 }
 
 interface Measured {
   readonly name: string;
   readonly page: Page;
-  /** Processor time of the page's main thread since it began. */
+  /** The total CPU time of the page's main thread. */
   readonly busyMs: () => Promise<number>;
 }
 
@@ -74,7 +86,7 @@ async function measured(name: string, page: Page): Promise<Measured> {
   return { name, page, busyMs };
 }
 
-/** What the page does while nobody waits is not part of a step. */
+/** Waits until background work has finished, so that it is not counted as part of a step. */
 async function untilQuiet({ page, busyMs }: Measured): Promise<void> {
   for (let before = 0, now = await busyMs(); now - before > 20; ) {
     await page.waitForTimeout(500);
@@ -82,18 +94,18 @@ async function untilQuiet({ page, busyMs }: Measured): Promise<void> {
   }
 }
 
-/** How long the browser's main thread works for one press of an arrow key. */
-async function stepTime({ page, busyMs }: Measured, key: string): Promise<number> {
+/** Returns the main thread's CPU time per action. */
+async function stepTime({ page, busyMs }: Measured, act: () => Promise<unknown>): Promise<number> {
   const began = await busyMs();
   for (let step = 0; step < steps; step++) {
-    await page.keyboard.press(key);
+    await act();
     await page.evaluate('new Promise(requestAnimationFrame)');
   }
   return ((await busyMs()) - began) / steps;
 }
 
-/** By the keys that open them. */
-const views = { 1: 'Stage', 2: 'Journey', 3: 'Why', 5: 'Logs' } as const;
+/** The views by their shortcut key. */
+const views = { 1: 'Workloads', 2: 'Resources', 3: 'Problems', 4: 'Trace', 6: 'Logs' } as const;
 
 async function compareSteps(pages: readonly Measured[]): Promise<void> {
   for (const [key, view] of Object.entries(views)) {
@@ -102,12 +114,14 @@ async function compareSteps(pages: readonly Measured[]): Promise<void> {
     for (const build of pages) await untilQuiet(build);
     for (let round = 0; round <= rounds; round++)
       for (const [build, own] of times) {
-        const time = await stepTime(build, round % 2 === 0 ? 'ArrowLeft' : 'ArrowRight');
-        // The first round compiles.
+        const time = await stepTime(build, () =>
+          build.page.keyboard.press(round % 2 === 0 ? 'ArrowLeft' : 'ArrowRight'),
+        );
+        // The first round warms up the JIT.
         if (round > 0) own.push(time);
       }
     for (const [{ name }, own] of times)
-      print(`a step of the cursor on ${view}, main thread${name}`, `${median(own).toFixed(1)} ms`);
+      print(`one cursor step in ${view}, main thread CPU${name}`, `${median(own).toFixed(1)} ms`);
   }
 }
 
@@ -123,7 +137,7 @@ async function cursor(browser: Browser): Promise<void> {
   const served: Served[] = [];
   for (const { name, dist } of builds) {
     const subject = new RecordingBackend(file);
-    const one = await serveClient(subject, subject.path, dist);
+    const one = await serveDashboard(subject, subject.path, dist);
     served.push(one);
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await page.goto(one.address);
@@ -138,7 +152,7 @@ async function cursor(browser: Browser): Promise<void> {
 async function main(): Promise<void> {
   const browser = await openBrowser();
   try {
-    await firstPicture(browser);
+    await firstPaint(browser);
     await cursor(browser);
   } finally {
     await browser.close();

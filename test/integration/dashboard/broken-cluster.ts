@@ -10,30 +10,30 @@ import type { ApiClient } from '../../../pkg/client/api-client.ts';
 import { connectClient } from '../../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { PaperKubelets } from './fake-kubelets.ts';
+import { FakeKubelets } from './fake-kubelets.ts';
 
-/** A control plane with paper kubelets, and kubectl for it. */
-export interface TroubledCluster {
+/** An embedded control plane with fake kubelets. */
+export interface BrokenCluster {
   readonly client: ApiClient;
   readonly kubeconfig: string;
-  /** Runs kubectl and returns what it printed; rejects if it fails. */
+  /** Runs kubectl and returns its output. Rejects if it fails. */
   readonly kubectl: (...args: readonly string[]) => Promise<string>;
   readonly stop: () => Promise<void>;
 }
 
-/** Starts a cluster in which the workloads of `troubles/` fail as they do on real machines. Needs kubectl. */
-export async function startTroubledCluster(): Promise<TroubledCluster> {
+/** Starts a cluster in which the manifests of `problems/` fail as they do on real nodes. Requires kubectl. */
+export async function startBrokenCluster(): Promise<BrokenCluster> {
   const plane = await startControlPlane();
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
   const config = parseKubeconfig(plane.kubeconfig, { file: 'embedded' });
   const client = connectClient(config, deps);
-  // By this name the page tells them from people.
-  const ofKubelets = connectClient({ ...config, userAgent: 'kubelet' }, deps);
+  // The dashboard recognizes kubelets by this user agent.
+  const kubeletClient = connectClient({ ...config, userAgent: 'kubelet' }, deps);
   const folder = mkdtempSync(path.join(tmpdir(), 'troubled-'));
   const kubeconfig = path.join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
   const stop = new AbortController();
-  const kubelets = new PaperKubelets(ofKubelets, deps).run(stop.signal);
+  const kubelets = new FakeKubelets(kubeletClient, deps).run(stop.signal);
   return {
     client,
     kubeconfig,
@@ -41,7 +41,7 @@ export async function startTroubledCluster(): Promise<TroubledCluster> {
     stop: async () => {
       stop.abort();
       await kubelets;
-      ofKubelets.close();
+      kubeletClient.close();
       client.close();
       await plane.stop();
       rmSync(folder, { recursive: true });

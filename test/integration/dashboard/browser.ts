@@ -8,32 +8,32 @@ function findChromium(): string {
   const given = process.env['CHROMIUM'];
   const folders = (process.env['PATH'] ?? '').split(path.delimiter);
   const found = given ?? names.flatMap((name) => folders.map((folder) => path.join(folder, name))).find(existsSync);
-  if (found === undefined) throw new Error('there is no Chromium: run "make deps", or set CHROMIUM to the path of one');
+  if (found === undefined) throw new Error('Chromium not found: run "make deps", or set CHROMIUM to its path');
   return found;
 }
 
 export function openBrowser(): Promise<Browser> {
-  // As root, Chromium has no sandbox.
+  // Chromium cannot use its sandbox as root.
   const args = process.getuid?.() === 0 ? ['--no-sandbox'] : [];
   return chromium.launch({ executablePath: findChromium(), args });
 }
 
-/** Everything that a browser complains of while a page is open: exceptions, and what the page's own security policy forbids. */
-export function complaintsOf(page: Page): readonly string[] {
-  const complaints: string[] = [];
-  page.on('pageerror', ({ message }) => complaints.push(message));
+/** Collects a page's exceptions and console errors, including violations of its content security policy. */
+export function browserErrorsOf(page: Page): readonly string[] {
+  const browserErrors: string[] = [];
+  page.on('pageerror', ({ message }) => browserErrors.push(message));
   page.on('console', (message) => {
-    // Answers that the page asks for knowingly: is this revision still there, has this container ever run?
-    const isAnswer = /^Failed to load resource: .* status of 4\d\d/.test(message.text());
-    if (['error', 'warning'].includes(message.type()) && !isAnswer) complaints.push(message.text());
+    // The dashboard expects some 4xx responses, for example when it probes for compacted revisions.
+    const isExpected = /^Failed to load resource: .* status of 4\d\d/.test(message.text());
+    if (['error', 'warning'].includes(message.type()) && !isExpected) browserErrors.push(message.text());
   });
-  return complaints;
+  return browserErrors;
 }
 
-/** By what the buttons say, in their order: the words are in two languages. */
+/** Returns the view tabs. Select them by position, because their labels depend on the language. */
 export const viewButtons = (page: Page) => page.locator('#top nav button');
 
-/** Two frames after a choice its picture stands. */
-export async function drawn(page: Page): Promise<void> {
+/** Waits for two frames, after which a state change has been rendered. */
+export async function nextFrame(page: Page): Promise<void> {
   await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
 }

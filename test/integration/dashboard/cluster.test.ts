@@ -3,21 +3,21 @@ import path from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
-import { preparedTroubles } from './prepared-problems.ts';
-import { serveClient, type Served } from './serve.ts';
-import { startTroubledCluster, type TroubledCluster } from './broken-cluster.ts';
+import { browserErrorsOf, nextFrame, openBrowser, viewButtons } from './browser.ts';
+import { preparedProblems } from './prepared-problems.ts';
+import { serveDashboard, type Served } from './serve.ts';
+import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 
-let cluster: TroubledCluster;
+let cluster: BrokenCluster;
 let served: Served;
 let browser: Browser;
 let page: Page;
-let complaints: readonly string[];
-/** Between these two a Deployment was deleted. */
+let browserErrors: readonly string[];
+/** The time range in which a Deployment was deleted. */
 let deleted: readonly [number, number];
 
 beforeAll(async () => {
-  [cluster, browser] = await Promise.all([startTroubledCluster(), openBrowser()]);
+  [cluster, browser] = await Promise.all([startBrokenCluster(), openBrowser()]);
   const { kubectl } = cluster;
   await kubectl('create', 'deployment', 'web', '--image=nginx:1.27', '--replicas=3');
   await kubectl('create', 'deployment', 'old-shop', '--image=nginx:1.27');
@@ -26,12 +26,13 @@ beforeAll(async () => {
   const before = Date.now();
   await kubectl('delete', 'deployment', 'old-shop');
   deleted = [before, Date.now()];
-  // The page is opened afterwards: what it shows of all this is the past.
-  served = await serveClient(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
+  // The dashboard opens afterward, so it must load all of this as history.
+  served = await serveDashboard(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en' });
-  complaints = complaintsOf(page);
+  browserErrors = browserErrorsOf(page);
   await page.goto(served.address);
   await page.getByRole('table').getByText('web', { exact: true }).first().waitFor();
+  await page.getByText('Loading history').waitFor({ state: 'detached' });
 });
 afterAll(async () => {
   await browser?.close();
@@ -39,40 +40,40 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-/** The last test sees what all of them have done. */
-afterAll(() => expect(complaints).toEqual([]));
+/** Checks the browser errors of all tests. */
+afterAll(() => expect(browserErrors).toEqual([]));
 
-test('its token is not in the address that people copy', () => {
+test('removes the token from the URL', () => {
   expect(page.url()).toMatch(/^http:\/\/127\.0\.0\.1:\d+\/dashboard\/$/);
 });
 
-describe('Why finds the reason of each prepared workload', () => {
+describe('Problems finds the cause of each broken workload', () => {
   beforeAll(() => viewButtons(page).nth(2).click());
 
-  test('each one is prepared', () => {
+  test('every manifest has an expectation', () => {
     const files = readdirSync(path.join(__dirname, 'problems')).filter((name) => name.endsWith('.yaml'));
-    expect(preparedTroubles.map(({ file }) => file).sort()).toEqual(files.sort());
+    expect(preparedProblems.map(({ file }) => file).sort()).toEqual(files.sort());
     expect(files.length).toBeGreaterThanOrEqual(8);
   });
 
-  test.each(preparedTroubles)('$file', async ({ sentence }) => {
-    const entry = page.locator('.why nav').getByText(sentence.en, { exact: true }).first();
+  test.each(preparedProblems)('$file', async ({ sentence }) => {
+    const entry = page.locator('.problems nav').getByText(sentence.en, { exact: true }).first();
     await entry.click();
-    await page.locator('.why h1').getByText(`${sentence.en}.`, { exact: true }).waitFor();
+    await page.locator('.problems h1').getByText(sentence.en, { exact: true }).waitFor();
   });
 });
 
-test('who deleted the Deployment, and when', async () => {
+test('shows who deleted a Deployment, and when', async () => {
   await viewButtons(page).first().click();
-  const line = page.locator('#side li', { hasText: /deleted old-shop/ });
-  // Later changes may have pushed it out of the list: go back until it is the newest.
+  const line = page.locator('#side li', { hasText: /deleted Deployment old-shop/ });
+  // Later changes may have pushed it out of the list, so step back until it appears.
   for (let steps = 0; (await line.count()) === 0 && steps < 300; steps++) {
     await page.keyboard.press('ArrowLeft');
-    await drawn(page);
+    await nextFrame(page);
   }
   expect(await line.first().textContent()).toContain('kubernetes-admin');
   await line.first().click();
-  await drawn(page);
+  await nextFrame(page);
   const time = Number(await page.getByRole('slider').getAttribute('aria-valuenow'));
   expect(time).toBeGreaterThanOrEqual(deleted[0] - 1000);
   expect(time).toBeLessThanOrEqual(deleted[1] + 1000);
@@ -85,12 +86,12 @@ interface PodList {
   }[];
 }
 
-test('at any revision the page shows what kubectl gets at that revision', async () => {
+test('shows the same pods as the API server at any revision', async () => {
   await page.keyboard.press('End');
   const seen = new Set<string>();
   for (let look = 0; look < 12; look++) {
     for (let step = 0; step < 5; step++) await page.keyboard.press('ArrowLeft');
-    await drawn(page);
+    await nextFrame(page);
     const revision = /\d+$/.exec((await page.locator('.tl-now').textContent()) ?? '')?.[0] ?? '';
     const shown = await page
       .locator('.pod[aria-label]')
@@ -100,6 +101,6 @@ test('at any revision the page shows what kubectl gets at that revision', async 
     expect([revision, shown.sort()]).toEqual([revision, items.map(({ metadata }) => metadata.name).sort()]);
     seen.add(shown.join());
   }
-  // Twelve times the same picture would prove little.
+  // Twelve identical states would prove little.
   expect(seen.size).toBeGreaterThan(3);
 });

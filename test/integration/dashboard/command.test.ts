@@ -29,7 +29,7 @@ afterAll(() => {
   rmSync(home, { recursive: true });
 });
 
-/** Runs a command until it has printed its address, and gives that to `use`. */
+/** Starts a command, waits for the URL that it prints, and passes that to `use`. */
 async function withAddress(command: string, use: (address: URL) => Promise<void>): Promise<void> {
   const env = { ...process.env, HOME: home, MAKEFLAGS: '' };
   const child = spawn('bash', ['-c', command], {
@@ -41,7 +41,7 @@ async function withAddress(command: string, use: (address: URL) => Promise<void>
   const ended = once(child, 'exit');
   try {
     let [printed, address] = ['', ''];
-    // Make may have something to build first, and says so.
+    // Make may print build output first.
     for await (const part of child.stdout.setEncoding('utf8')) {
       printed += String(part);
       address = /^(http.*)\n/m.exec(printed)?.[1] ?? '';
@@ -49,7 +49,7 @@ async function withAddress(command: string, use: (address: URL) => Promise<void>
     }
     await use(new URL(address));
   } finally {
-    // Make, and what it has started.
+    // Kill the process group: Make and its children.
     if (child.exitCode === null) process.kill(-(child.pid ?? 0), 'SIGTERM');
     await ended;
   }
@@ -64,7 +64,7 @@ async function ask(address: URL, asked: string): Promise<string> {
 
 const [ofCluster = '', ofRecording = ''] = blockOf('docs/dashboard.md', 'make dashboard').trim().split('\n');
 
-test('the page of any cluster', async () => {
+test('serves the dashboard for a kubeconfig', async () => {
   await withAddress(ofCluster, async (address) => {
     expect(await ask(address, '/glass/')).toMatch(/^200 <!doctype html>/);
     expect(await ask(address, '/api/v1/pods')).toBe('200 {"kind":"PodList"}');
@@ -72,7 +72,7 @@ test('the page of any cluster', async () => {
   });
 });
 
-test('the page of a recording', async () => {
+test('serves the dashboard for a recording', async () => {
   await withAddress(ofRecording.replace('recordings', home), async (address) => {
     const recording = new URLSearchParams(address.hash.slice(1)).get('recording') ?? '';
     expect(await ask(address, recording)).toContain('200 {\n  "name": "coxswain"');
@@ -81,7 +81,7 @@ test('the page of a recording', async () => {
   });
 });
 
-test('a cluster in the browser alone', async () => {
+test('serves the playground', async () => {
   await withAddress(blockOf('docs/dashboard.md', 'make playground'), async (address) => {
     const page = await (await fetch(address)).text();
     const [, worker = ''] = /data-worker="([^"]+)"/.exec(page) ?? [];

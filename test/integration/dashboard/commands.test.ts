@@ -5,13 +5,13 @@ import { ClusterState } from '../../../pkg/recording/history/cluster-state.ts';
 import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
 import { modelOf } from '../../../pkg/dashboard/model/model.ts';
 import { problemsOf, type Problem } from '../../../pkg/dashboard/model/problems.ts';
-import { preparedTroubles } from './prepared-problems.ts';
-import { startTroubledCluster, type TroubledCluster } from './broken-cluster.ts';
+import { preparedProblems } from './prepared-problems.ts';
+import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 
 const deadlineMs = 90_000;
 
-let cluster: TroubledCluster;
-beforeAll(async () => (cluster = await startTroubledCluster()));
+let cluster: BrokenCluster;
+beforeAll(async () => (cluster = await startBrokenCluster()));
 afterAll(() => cluster.stop());
 
 async function problems(): Promise<readonly Problem[]> {
@@ -42,7 +42,7 @@ test('the page finds each prepared trouble, and each command that it gives mends
   await cluster.kubectl('set', 'image', 'deployment/web', 'nginx=nginx:1.3O');
   await cluster.kubectl('cordon', 'worker-2');
   await cluster.kubectl('apply', '-f', path.resolve(__dirname, 'problems'));
-  const wanted = [...preparedTroubles.map(({ sentence }) => sentence.en), 'It takes no new pods'];
+  const wanted = [...preparedProblems.map(({ sentence }) => sentence.en), 'It takes no new pods'];
   const sentencesOf = (found: readonly Problem[]): readonly string[] => found.map(({ sentence }) => sentence.en);
   const found = await until((all) => wanted.every((sentence) => sentencesOf(all).includes(sentence)));
   expect(sentencesOf(found)).toEqual(expect.arrayContaining(wanted));

@@ -6,24 +6,24 @@ import { EventRecorder } from '../../../pkg/client/event-recorder.ts';
 import { Informer } from '../../../pkg/client/informer.ts';
 import { leases, nodes, pods } from '../../../pkg/client/resources.ts';
 import type { ContainerState, Pod, PodStatus } from '../../../pkg/generated/types/core-v1.ts';
-import { fateOf, type Fate } from './pod-outcomes.ts';
+import { failureOf, type Failure } from './pod-outcomes.ts';
 import { missingSettings } from './missing-settings.ts';
 
 const controlPlane = 'node-role.kubernetes.io/control-plane';
 const fieldManager = 'kubelet';
 const heartbeatMs = 10_000;
 
-/** Time from one state of a container to the next: short, so that tests are, and long enough to be seen. */
+/** The time between two container states: short, but long enough for the dashboard to show each. */
 const stepMs = 400;
 
-/** Starts of a container that ends, and failures of a probe, before a kubelet waits for long. */
+/** The number of restarts or probe failures before a container stays in back-off. */
 const startsMax = 3;
 
 /**
- * Kubelets without containers: they write to the API what a kubelet with containerd writes, for pods that run and for
- * those that have a fate. The embedded control plane's own made-up nodes know only pods that run.
+ * Fake kubelets that report the same pod status as a kubelet with containerd, including failures. The embedded control
+ * plane's fake nodes only report running pods.
  */
-export class PaperKubelets implements Runnable {
+export class FakeKubelets implements Runnable {
   readonly name = 'paper kubelets';
   readonly #client: ApiClient;
   readonly #deps: ClientDependencies;
@@ -41,7 +41,7 @@ export class PaperKubelets implements Runnable {
     informer.onChange((event) => {
       if (event.kind === 'deleted') return;
       this.#follow(event.object, signal).catch((cause: unknown) => {
-        // A pod that somebody deleted meanwhile has no status to write.
+        // The pod may have been deleted in the meantime.
         if (!signal.aborted && (cause as { readonly status?: number }).status !== 404) throw cause;
       });
     });
@@ -106,7 +106,7 @@ export class PaperKubelets implements Runnable {
     }
     if (this.#known.has(uid)) return;
     this.#known.add(uid);
-    const fate = fateOf(pod);
+    const failure = failureOf(pod);
     const wait = (times: number): Promise<void> => sleep(this.#deps.clock, stepMs * times, { signal });
     const write = async (state: ContainerState, more: Partial<Told> = {}): Promise<void> => {
       const status = this.#status(pod, { state, ready: false, restarts: 0, ...more });
@@ -125,19 +125,19 @@ export class PaperKubelets implements Runnable {
       if (message !== told) await write({ waiting: { reason: 'CreateContainerConfigError', message } });
       told = message;
     }
-    await this.#fulfil(pod, fate, write, wait);
+    await this.#fulfil(pod, failure, write, wait);
   }
 
   async #fulfil(
     pod: Pod,
-    fate: Fate | undefined,
+    failure: Failure | undefined,
     write: (state: ContainerState, more?: Partial<Told>) => Promise<void>,
     wait: (times: number) => Promise<void>,
   ): Promise<void> {
     const now = (): string => formatTime(this.#deps.clock.nowMs());
     const image = pod.spec.containers[0]?.image ?? '';
     const podIP = `198.19.0.${String(this.#addresses++)}`;
-    switch (fate?.kind) {
+    switch (failure?.kind) {
       case undefined: {
         const startedAt = now();
         await write({ running: { startedAt } }, { ready: true, podIP });
@@ -148,12 +148,12 @@ export class PaperKubelets implements Runnable {
       case 'not ready':
         await write({ running: { startedAt: now() } }, { podIP });
         for (let times = 0; times < startsMax; times++) {
-          this.#events.record(pod, { type: 'Warning', reason: 'Unhealthy', message: fate.message });
+          this.#events.record(pod, { type: 'Warning', reason: 'Unhealthy', message: failure.message });
           await wait(2);
         }
         return;
       case 'no image': {
-        const text = `rpc error: code = NotFound desc = ${fate.message}`;
+        const text = `rpc error: code = NotFound desc = ${failure.message}`;
         await write({ waiting: { reason: 'ErrImagePull', message: text } }, { podIP });
         await wait(3);
         const message = `Back-off pulling image "${image}": ErrImagePull: ${text}`;
@@ -166,7 +166,7 @@ export class PaperKubelets implements Runnable {
           const startedAt = now();
           await write({ running: { startedAt } }, { podIP, restarts });
           await wait(1);
-          const terminated = { exitCode: fate.exitCode, reason: fate.reason, startedAt, finishedAt: now() };
+          const terminated = { exitCode: failure.exitCode, reason: failure.reason, startedAt, finishedAt: now() };
           await write({ terminated }, { podIP, restarts });
           await wait(1);
           const message = `back-off ${10 * 2 ** restarts}s restarting failed container=${container} pod=${name}_${namespace}(${uid})`;

@@ -5,8 +5,8 @@ import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { ObjectId } from '../../../pkg/recording/history/change.ts';
 import type { Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
-/** Answers lists as an API server does, and watches without news: what is measured is the page. */
-export class PaperServer implements Backend {
+/** Serves fixed lists and idle watches, so that a benchmark measures only the dashboard. */
+export class FakeServer implements Backend {
   readonly #lists = new Map<string, string>();
 
   constructor(objects: readonly (readonly [ObjectId, ApiObject])[]) {

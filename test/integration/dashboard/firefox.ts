@@ -38,7 +38,7 @@ export interface FirefoxPage {
   /** As from a keyboard, with Enter at the end. */
   type(line: string): Promise<void>;
   /** What the page's scripts have complained of. */
-  readonly complaints: readonly string[];
+  readonly browserErrors: readonly string[];
   close(): Promise<void>;
 }
 
@@ -67,13 +67,13 @@ export async function openFirefox(): Promise<FirefoxPage> {
   program.stderr.resume();
   const socket = new WebSocket(`${address}/session`);
   await once(socket, 'open');
-  const complaints: string[] = [];
+  const browserErrors: string[] = [];
   const waiting = new Map<number, (message: Message) => void>();
   socket.on('message', (data: Buffer) => {
     const message = JSON.parse(data.toString()) as Message;
     if (message.id !== undefined) waiting.get(message.id)?.(message);
     else if (message.method === 'log.entryAdded' && message.params?.level === 'error')
-      complaints.push(message.params.text ?? '');
+      browserErrors.push(message.params.text ?? '');
   });
   let last = 0;
   const ask = async <T>(method: string, params: object): Promise<T> => {
@@ -90,7 +90,7 @@ export async function openFirefox(): Promise<FirefoxPage> {
   const { contexts } = await ask<{ contexts: readonly { context: string }[] }>('browsingContext.getTree', {});
   const context = contexts[0]?.context;
   return {
-    complaints,
+    browserErrors,
     open: (url) => ask('browsingContext.navigate', { context, url, wait: 'interactive' }),
     valueOf: async (expression) => {
       const target = { context };

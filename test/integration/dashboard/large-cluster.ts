@@ -2,7 +2,7 @@ import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { ObjectId } from '../../../pkg/recording/history/change.ts';
 import { History } from '../../../pkg/recording/history/history.ts';
 
-const [machines, workloads, podsOfEach] = [50, 100, 20];
+const [nodeCount, podsOfEach] = [50, 20];
 const startTime = Date.parse('2026-01-01T12:00:00Z');
 const labelsOf = (name: string) => ({ app: name });
 
@@ -20,7 +20,7 @@ const ownedBy = (kind: string, name: string) => ({
   ownerReferences: [{ apiVersion: 'apps/v1', kind, name, uid: `${kind} ${name}`, controller: true }],
 });
 
-/** The Service of a workload, and the addresses that it leads to. */
+/** Returns a workload's Service and its EndpointSlice. */
 function service(name: string, namespace: string, pods: readonly string[]): (readonly [ObjectId, ApiObject])[] {
   const spec = { selector: labelsOf(name), clusterIP: '198.19.0.1', ports: [{ port: 80 }] };
   const endpoints = pods.map((pod, place) => ({
@@ -41,9 +41,29 @@ function service(name: string, namespace: string, pods: readonly string[]): (rea
 
 const podSpec = { containers: [{ name: 'main', image: 'shop:1.4', resources: { requests: { cpu: '100m' } } }] };
 
-function workload(name: string): (readonly [ObjectId, ApiObject])[] {
+const time = new Date(startTime).toISOString();
+
+const runningStatus = {
+  phase: 'Running',
+  conditions: ['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled'].map((type) => ({
+    type,
+    status: 'True',
+    lastTransitionTime: time,
+  })),
+  containerStatuses: [{ name: 'main', ready: true, restartCount: 0, state: { running: { startedAt: time } } }],
+};
+
+/** Brings a pod to about 4 kB of JSON, the size of a small pod in a real cluster. */
+const managedFields = ['kube-controller-manager', 'kubelet'].map((manager) => ({
+  manager,
+  operation: 'Update',
+  time,
+  fieldsV1: Object.fromEntries(Array.from({ length: 40 }, (_, i) => [`f:field${i}`, { '.': {}, 'f:name': {} }])),
+}));
+
+function workload(name: string, namespaces: number): (readonly [ObjectId, ApiObject])[] {
   const labels = labelsOf(name);
-  const namespace = `team-${Number(name.slice(4)) % 8}`;
+  const namespace = `team-${Number(name.slice(4)) % namespaces}`;
   const spec = {
     replicas: podsOfEach,
     selector: { matchLabels: labels },
@@ -52,9 +72,9 @@ function workload(name: string): (readonly [ObjectId, ApiObject])[] {
   const set = `${name}-7d4b9c`;
   const pods = Array.from({ length: podsOfEach }, (_, number) => {
     const pod = `${set}-${number}`;
-    const nodeName = `machine-${(number * workloads + Number(name.slice(4))) % machines}`;
-    const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
-    const owned = { namespace, labels, ...ownedBy('ReplicaSet', set) };
+    const nodeName = `node-${(number * 7 + Number(name.slice(4))) % nodeCount}`;
+    const status = runningStatus;
+    const owned = { namespace, labels, managedFields, ...ownedBy('ReplicaSet', set) };
     return [
       `pods/${namespace}/${pod}`,
       made('Pod', 'v1', pod, { spec: { ...podSpec, nodeName }, status }, owned),
@@ -77,24 +97,27 @@ function workload(name: string): (readonly [ObjectId, ApiObject])[] {
 
 const byId = ([a]: readonly [ObjectId, ApiObject], [b]: readonly [ObjectId, ApiObject]): number => (a < b ? -1 : 1);
 
-/** 2,000 pods of 100 Deployments on 50 machines, each with a Service. In the order of their ids, as servers list them. */
-export function largeCluster(): readonly (readonly [ObjectId, ApiObject])[] {
+/** Returns Deployments of 20 pods on 50 nodes, each with a Service, sorted by ID as an API server lists them. */
+export function largeCluster(workloads = 100, namespaces = 8): readonly (readonly [ObjectId, ApiObject])[] {
   const status = {
     allocatable: { cpu: '16', memory: '64Gi', pods: '110' },
     conditions: [{ type: 'Ready', status: 'True' }],
   };
-  const nodes = Array.from({ length: machines }, (_, number) => {
-    const name = `machine-${number}`;
+  const nodes = Array.from({ length: nodeCount }, (_, number) => {
+    const name = `node-${number}`;
     return [`nodes//${name}`, made('Node', 'v1', name, { status })] as const;
   });
-  return [...nodes, ...Array.from({ length: workloads }, (_, number) => workload(`app-${number}`)).flat()].sort(byId);
+  return [
+    ...nodes,
+    ...Array.from({ length: workloads }, (_, number) => workload(`app-${number}`, namespaces)).flat(),
+  ].sort(byId);
 }
 
 const writtenBy = (manager: string, subresource: string, at: number) => ({
   managedFields: [{ manager, operation: 'Update', subresource, time: new Date(at).toISOString() }],
 });
 
-/** An object after its next change. */
+/** Returns the next revision of an object. */
 function later(before: ApiObject, revision: number, fields: object, metadata: object): ApiObject {
   return {
     ...before,
@@ -103,20 +126,20 @@ function later(before: ApiObject, revision: number, fields: object, metadata: ob
   } as ApiObject;
 }
 
-/** Workloads whose pods do not become unready, but have no image. */
-const isTroubled = (id: ObjectId): boolean => /\/app-[1-9]-/.test(id);
+/** Selects the workloads whose pods fail with ImagePullBackOff instead of only becoming unready. */
+const hasBadImage = (id: ObjectId): boolean => /\/app-[1-9]-/.test(id);
 
 function statusOf(id: ObjectId, ready: boolean): object {
   const conditions = [{ type: 'Ready', status: ready ? 'True' : 'False' }];
-  if (ready || !isTroubled(id)) return { phase: 'Running', conditions };
+  if (ready || !hasBadImage(id)) return { phase: 'Running', conditions };
   const waiting = { reason: 'ImagePullBackOff', message: 'Back-off pulling image "shop:1.4": not found' };
   return { phase: 'Pending', conditions, containerStatuses: [{ name: 'main', restartCount: 0, state: { waiting } }] };
 }
 
-/** So many changes lie between two wishes of a person. */
-const wishEach = 250;
+/** Every this many changes, a user scales a Deployment. */
+const scaleEvery = 250;
 
-/** The same cluster while its pods become ready and unready, 5,000 times in ten minutes, and somebody scales a Deployment now and then. */
+/** Returns a history of 2,000 pods with 5,000 readiness changes in ten minutes. */
 export function busyHistory(): History {
   const history = new History();
   const start = largeCluster();
@@ -126,8 +149,8 @@ export function busyHistory(): History {
   const isReady = new Map(pods.map(([id]) => [id, true]));
   for (let number = 0; number < 5000; number++) {
     const [revision, at] = [number + 2, startTime + number * 120];
-    if (number % wishEach === 0) {
-      const [id, deployment] = deployments[number / wishEach] as (typeof deployments)[number];
+    if (number % scaleEvery === 0) {
+      const [id, deployment] = deployments[number / scaleEvery] as (typeof deployments)[number];
       const metadata = { generation: number, ...writtenBy('kubectl', 'scale', at) };
       history.add({ revision, at, id, after: later(deployment, revision, {}, metadata) });
       continue;

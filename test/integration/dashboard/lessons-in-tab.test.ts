@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Browser } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
-import { complaintsOf, openBrowser } from './browser.ts';
+import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 
 let folder = '';
@@ -24,7 +24,7 @@ afterAll(async () => {
 test("a Service is mended on a phone, in Korean, on the browser's own cluster", async () => {
   const phone = await browser.newContext({ viewport: { width: 390, height: 844 }, locale: 'ko', hasTouch: true });
   const page = await phone.newPage();
-  const complaints = complaintsOf(page);
+  const browserErrors = browserErrorsOf(page);
   await page.goto(served.address);
   await page.getByRole('button', { name: '실습' }).tap();
   const drawer = page.locator('#side .lesson');
@@ -37,5 +37,5 @@ test("a Service is mended on a phone, in Korean, on the browser's own cluster", 
   await drawer.getByText('서비스는 디플로이먼트를 모르고').waitFor();
   // Nothing is wider than the phone.
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
-  expect(complaints).toEqual([]);
+  expect(browserErrors).toEqual([]);
 });

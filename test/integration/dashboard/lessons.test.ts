@@ -5,24 +5,24 @@ import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { complaintsOf, openBrowser } from './browser.ts';
-import { serveClient, type Served } from './serve.ts';
+import { browserErrorsOf, openBrowser } from './browser.ts';
+import { serveDashboard, type Served } from './serve.ts';
 
 let folder = '';
 let plane: ControlPlane;
 let served: Served;
 let browser: Browser;
 let page: Page;
-let complaints: readonly string[];
+let browserErrors: readonly string[];
 
 beforeAll(async () => {
   [plane, browser] = await Promise.all([startControlPlane({ nodes: 2, containers: 'played' }), openBrowser()]);
   folder = mkdtempSync(path.join(tmpdir(), 'lessons-'));
   const kubeconfig = path.join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
-  served = await serveClient(new KubeconfigBackend(kubeconfig, undefined, new SystemClock()));
+  served = await serveDashboard(new KubeconfigBackend(kubeconfig, undefined, new SystemClock()));
   page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: 'en' });
-  complaints = complaintsOf(page);
+  browserErrors = browserErrorsOf(page);
   await page.goto(served.address);
 });
 afterAll(async () => {
@@ -33,7 +33,7 @@ afterAll(async () => {
 });
 
 /** The last test sees what all of them have done. */
-afterAll(() => expect(complaints).toEqual([]));
+afterAll(() => expect(browserErrors).toEqual([]));
 
 const drawer = () => page.locator('#side .lesson');
 

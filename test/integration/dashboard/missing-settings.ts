@@ -5,11 +5,11 @@ import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
 interface Wanted {
   readonly kind: 'ConfigMap' | 'Secret';
   readonly name: string;
-  /** Absent where all keys are taken. */
+  /** Absent for envFrom, which uses all keys. */
   readonly key?: string;
 }
 
-/** What the variables of a pod's containers are taken from. */
+/** Returns the ConfigMaps and Secrets that a pod's environment refers to. */
 function wantedBy({ spec }: Pod): readonly Wanted[] {
   return spec.containers.flatMap(({ envFrom = [], env = [] }) => [
     ...envFrom.flatMap(({ configMapRef, secretRef }): readonly Wanted[] => [
@@ -25,7 +25,7 @@ function wantedBy({ spec }: Pod): readonly Wanted[] {
   ]);
 }
 
-/** What a kubelet says of a pod whose settings are not all there. Undefined: they are. */
+/** Returns the kubelet's error for a missing ConfigMap, Secret or key, or undefined if all exist. */
 export async function missingSettings(client: ApiClient, pod: Pod): Promise<string | undefined> {
   const { namespace = '' } = pod.metadata;
   for (const { kind, name, key } of wantedBy(pod)) {

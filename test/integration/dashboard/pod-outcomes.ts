@@ -1,7 +1,7 @@
 import type { Container, Pod } from '../../../pkg/generated/types/core-v1.ts';
 
-/** How the container of a pod gets on. */
-export type Fate =
+/** The way in which a pod's container fails. */
+export type Failure =
   | { readonly kind: 'no image'; readonly message: string }
   | { readonly kind: 'not ready'; readonly message: string }
   | { readonly kind: 'exits'; readonly exitCode: number; readonly reason: string };
@@ -10,21 +10,20 @@ const notFound = (image: string): string =>
   `failed to pull and unpack image "docker.io/library/${image}": failed to resolve reference "docker.io/library/${image}": docker.io/library/${image}: not found`;
 
 /**
- * What a kubelet with containerd says of a container, by what is wrong with it. Undefined: it runs. Once the manifest is
- * mended, so is the fate.
+ * Derives the failure of a pod from its spec, so that fixing the manifest fixes the pod. Returns undefined if it runs.
  */
-export function fateOf({ spec }: Pod): Fate | undefined {
+export function failureOf({ spec }: Pod): Failure | undefined {
   const [container] = spec.containers;
   if (container === undefined) return undefined;
   const { image = '', command = [], resources } = container;
   if (/:[\d.]*O/.test(image)) return { kind: 'no image', message: notFound(image) };
   if (command.at(-1)?.includes('exit 1') === true) return { kind: 'exits', exitCode: 1, reason: 'Error' };
   if (resources?.limits?.['memory'] === '16Mi') return { kind: 'exits', exitCode: 137, reason: 'OOMKilled' };
-  return probeFate(container);
+  return probeFailure(container);
 }
 
-/** A probe that asks on a port on which nobody listens. */
-function probeFate({ readinessProbe, ports = [] }: Container): Fate | undefined {
+/** A readiness probe fails if the container does not declare its port. */
+function probeFailure({ readinessProbe, ports = [] }: Container): Failure | undefined {
   const port = readinessProbe?.httpGet?.port;
   if (port === undefined || ports.some(({ containerPort }) => containerPort === port)) return undefined;
   const address = `198.19.0.9:${port}`;

@@ -1,16 +1,16 @@
 import type { Text } from '../../../pkg/dashboard/model/language.ts';
 
-export interface PreparedTrouble {
-  /** In `troubles/`. */
+export interface PreparedProblem {
+  /** The manifest in `problems/`. */
   readonly file: string;
-  /** What the page says of it, word for word. */
+  /** The exact text that the dashboard shows. */
   readonly sentence: Text;
-  /** Whether a control plane alone shows it. The others need containers, or `PaperKubelets`. */
+  /** True if the problem appears without a kubelet. */
   readonly withoutContainers: boolean;
 }
 
-/** Workloads that do not run, each for another reason. */
-export const preparedTroubles: readonly PreparedTrouble[] = [
+/** Workloads that each fail for a different reason. */
+export const preparedProblems: readonly PreparedProblem[] = [
   {
     file: 'wrong-selector.yaml',
     sentence: { en: 'The Service cart leads to no pod', ko: 'cart 서비스가 연결되는 파드가 없습니다' },

@@ -6,16 +6,18 @@ import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import { idOf } from '../../../pkg/recording/history/change.ts';
 import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
-import { startTroubledCluster } from './broken-cluster.ts';
+import { startBrokenCluster } from './broken-cluster.ts';
 
 /**
- * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz: each line is a change, as a merge patch of the object that was. Run with
- * `npx tsx test/integration/dashboard/record-cluster.ts`; afterwards `UPDATE=1 npx jest pkg/dashboard/model`.
+ * Writes pkg/dashboard/model/testdata/cluster.jsonl.gz, with one merge patch per change. Run `npx tsx
+ * test/integration/dashboard/record-cluster.ts`, then `UPDATE=1 npx jest pkg/dashboard/model`.
  */
 const file = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
 const problems = path.resolve(__dirname, 'problems');
 
-/** All loops of an embedded control plane write under one name. In a real one, these do. */
+/**
+ * The embedded control plane's components share one field manager. This returns the one that a real cluster would use.
+ */
 function managerOf(manager: string, id: string, before: ApiObject | undefined, after: ApiObject): string {
   if (manager !== 'coxswain') return manager;
   const nodeName = (object: ApiObject | undefined) =>
@@ -24,10 +26,10 @@ function managerOf(manager: string, id: string, before: ApiObject | undefined, a
   return placing && after.metadata.deletionTimestamp === undefined ? 'kube-scheduler' : 'kube-controller-manager';
 }
 
-/** By object and raw entry, what the recording has instead: who wrote it does not change later. */
+/** The rewritten managedFields entries, cached so that an entry keeps its manager in later revisions. */
 const entries = new Map<string, object>();
 
-/** The fields that an entry names are of no use. */
+/** Drops fieldsV1, which the dashboard does not use. */
 function slim(id: string, before: ApiObject | undefined, after: ApiObject): ApiObject {
   const managedFields = (after.metadata.managedFields ?? []).map((entry) => {
     const key = `${id} ${JSON.stringify(entry)}`;
@@ -47,7 +49,7 @@ function slim(id: string, before: ApiObject | undefined, after: ApiObject): ApiO
   return { ...after, ...slimSpec, metadata: { ...after.metadata, managedFields } } as ApiObject;
 }
 
-/** Each pod has the same volume with a token, and the same mount of it. */
+/** Drops the ServiceAccount token volume, which is the same in every pod. */
 const withoutToken = (spec: object): object =>
   JSON.parse(
     JSON.stringify(spec, (key: string, value: unknown) =>
@@ -76,11 +78,11 @@ const commands: readonly (readonly string[])[] = [
   'delete job once',
 ].map((command) => command.split(' ').map((word) => word.replaceAll('_', ' ')));
 
-/** Longer than any step of a paper kubelet. */
+/** Longer than any step of a fake kubelet. */
 const quietMs = 2000;
 
 async function main(): Promise<void> {
-  const cluster = await startTroubledCluster();
+  const cluster = await startBrokenCluster();
   const stop = new AbortController();
   const latest = new Map<string, ApiObject>();
   const raw = new Map<string, ApiObject>();

@@ -10,14 +10,14 @@ export interface RecordedChange {
   readonly revision: number;
   readonly at: number;
   readonly id: string;
-  /** From the object that was, or from nothing. Absent for a deletion. */
+  /** A merge patch against the previous revision, or against an empty object. Absent for a deletion. */
   readonly patch?: JsonObject;
 }
 
 /** The file that `record-cluster.ts` writes. */
 const recordedCluster = path.resolve(__dirname, '../../../pkg/dashboard/model/testdata/cluster.jsonl.gz');
 
-/** The history of a cluster in which workloads come, change and fail in every way that a page explains. */
+/** Returns a recorded history in which workloads are created, updated and fail in many ways. */
 export function recordedHistory(): History {
   const history = new History();
   const latest = new Map<string, JsonObject>();

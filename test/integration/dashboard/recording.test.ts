@@ -1,17 +1,17 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { source as axeSource, type AxeResults } from 'axe-core';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { History } from '../../../pkg/recording/history/history.ts';
 import { recordingText } from '../../../pkg/recording/history/recording.ts';
 import { Steps } from '../../../pkg/recording/history/steps.ts';
 import { RecordingBackend } from '../../../pkg/dashboard/server/recording-backend.ts';
 import { compressRecording } from '../../../pkg/recording/compression.ts';
-import { complaintsOf, drawn, openBrowser, viewButtons } from './browser.ts';
+import { browserErrorsOf, nextFrame, openBrowser, viewButtons } from './browser.ts';
+import { accessibilityViolations, horizontalOverflow, windowSizes as widths } from './layout-checks.ts';
 import { largeCluster } from './large-cluster.ts';
 import { recordedHistory } from './recorded-history.ts';
-import { serveClient, type Served } from './serve.ts';
+import { serveDashboard, type Served } from './serve.ts';
 
 let folder = '';
 let file = '';
@@ -19,7 +19,7 @@ let browser: Browser;
 let context: BrowserContext;
 let served: Served;
 let page: Page;
-let complaints: readonly string[];
+let browserErrors: readonly string[];
 
 beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'page-recording-'));
@@ -29,10 +29,10 @@ beforeAll(async () => {
   const text = recordingText(history, new Steps(), { title: 'what happened to the shop', savedAt });
   writeFileSync(file, await compressRecording(text));
   const subject = new RecordingBackend(file);
-  [served, browser] = await Promise.all([serveClient(subject, subject.path), openBrowser()]);
+  [served, browser] = await Promise.all([serveDashboard(subject, subject.path), openBrowser()]);
   context = await browser.newContext({ locale: 'en', viewport: { width: 1440, height: 900 }, acceptDownloads: true });
   page = await context.newPage();
-  complaints = complaintsOf(page);
+  browserErrors = browserErrorsOf(page);
   await page.goto(served.address);
   await page.getByText('Recording: what happened to the shop').waitFor();
 });
@@ -41,48 +41,35 @@ afterAll(async () => {
   await served?.stop();
   rmSync(folder, { recursive: true, force: true });
 });
-afterAll(() => expect(complaints).toEqual([]));
+afterAll(() => expect(browserErrors).toEqual([]));
 
-/** As the buttons stand. */
-const viewNames = ['stage', 'journey', 'why', 'packet', 'logs', 'raft'] as const;
-
-const widths = [
-  { width: 1440, height: 900 },
-  { width: 1024, height: 768 },
-  { width: 390, height: 844 },
-] as const;
-
-/** `0` is what fits; what is wider than the window can only be seen by scrolling sideways. */
-const overhang = (): Promise<number> =>
-  page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth');
-
-async function violations(): Promise<readonly string[]> {
-  await page.evaluate(axeSource);
-  const { violations: found } = await page.evaluate<AxeResults>(
-    "axe.run(document, { runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] })",
-  );
-  return found.flatMap(({ id, nodes }) => nodes.map(({ html, failureSummary }) => `${id}: ${html} ${failureSummary}`));
-}
+/** In the order of the tabs. */
+const viewNames = ['overview', 'resources', 'problems', 'trace', 'routing', 'logs', 'etcd'] as const;
 
 describe.each(['light', 'dark'] as const)('%s', (colorScheme) => {
   beforeAll(() => page.emulateMedia({ colorScheme }));
 
-  test.each(viewNames.map((name, place) => [name, place] as const))('%s fits, and can be read', async (_, place) => {
-    await viewButtons(page).nth(place).click();
-    for (const language of ['한국어', 'English']) {
-      await page.getByRole('button', { name: language }).click();
-      for (const size of widths) {
-        await page.setViewportSize(size);
-        await drawn(page);
-        expect([language, size.width, await overhang()]).toEqual([language, size.width, 0]);
+  test.each(viewNames.map((name, place) => [name, place] as const))(
+    '%s fits the window and meets WCAG AA',
+    async (_, place) => {
+      await viewButtons(page).nth(place).click();
+      await page.locator('#view [aria-busy]').waitFor({ state: 'detached' });
+      for (const language of ['한국어', 'English']) {
+        await page.setViewportSize(widths[0]);
+        await page.getByRole('button', { name: language }).click();
+        for (const size of widths) {
+          await page.setViewportSize(size);
+          await nextFrame(page);
+          expect([language, size.width, await horizontalOverflow(page)]).toEqual([language, size.width, 0]);
+        }
       }
-    }
-    for (const size of [widths[2], widths[0]]) {
-      await page.setViewportSize(size);
-      await drawn(page);
-      expect(await violations()).toEqual([]);
-    }
-  });
+      for (const size of [widths[2], widths[0]]) {
+        await page.setViewportSize(size);
+        await nextFrame(page);
+        expect(await accessibilityViolations(page)).toEqual([]);
+      }
+    },
+  );
 });
 
 describe('with the keyboard alone', () => {
@@ -91,27 +78,27 @@ describe('with the keyboard alone', () => {
 
   beforeAll(() => page.setViewportSize(widths[0]));
 
-  test('views and time', async () => {
+  test('switches views and moves the cursor', async () => {
     expect(await viewButtons(page).count()).toBe(viewNames.length);
     for (const place of viewNames.keys()) {
       await page.keyboard.press(String(place + 1));
-      await drawn(page);
+      await nextFrame(page);
       expect(await viewButtons(page).nth(place).getAttribute('aria-current')).toBe('page');
     }
     await page.keyboard.press('1');
-    await drawn(page);
+    await nextFrame(page);
     const latest = await revision();
     await page.keyboard.press('ArrowLeft');
     await page.keyboard.press('ArrowLeft');
-    await drawn(page);
+    await nextFrame(page);
     expect(await revision()).toBeLessThan(latest);
     await page.keyboard.press('End');
-    await drawn(page);
+    await nextFrame(page);
     expect(await revision()).toBe(latest);
   });
 
-  test('everything that can be used is reached by Tab, and is seen to be', async () => {
-    await page.waitForURL(/#stage/);
+  test('Tab reaches every control, with a visible focus', async () => {
+    await page.goto(served.address);
     await page.reload();
     await page.locator('.recorded').waitFor();
     const reached = new Set<string>();
@@ -125,20 +112,20 @@ describe('with the keyboard alone', () => {
       expect([label, isSeen]).toEqual([label, true]);
       reached.add(label);
     }
-    for (const label of ['Skip to the cluster', 'Stage', 'Raft', 'Save a recording', 'Terminal', '한국어'])
+    for (const label of ['Skip to content', 'Namespace', 'Workloads', 'etcd', 'Save a recording', 'Terminal', '한국어'])
       expect([...reached]).toContain(label);
   });
 });
 
 describe('recordings', () => {
-  test('one that is saved from the page opens again by the file chooser, without a network', async () => {
+  test('a saved recording opens from the file chooser while offline', async () => {
     const [download] = await Promise.all([
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Save a recording' }).click(),
     ]);
     const saved = path.join(folder, 'saved.json.gz');
     await download.saveAs(saved);
-    // The views load while nobody waits.
+    // The views are preloaded in the background.
     await page.waitForLoadState('networkidle');
     await context.setOffline(true);
     await page.locator('input[type=file]').setInputFiles(path.join(__dirname, 'browser.ts'));
@@ -149,17 +136,44 @@ describe('recordings', () => {
     await context.setOffline(false);
   });
 
-  test('one of a cluster in which nothing runs says so in each view', async () => {
+  test('the views of an empty cluster say that it is empty', async () => {
     const empty = new History();
-    empty.addInitial(largeCluster().filter(([id]) => id === 'nodes//machine-1'));
+    empty.addInitial(largeCluster().filter(([id]) => id === 'nodes//node-1'));
     const nothing = path.join(folder, 'nothing.json.gz');
     writeFileSync(nothing, await compressRecording(recordingText(empty, new Steps(), { title: '', savedAt: 1000 })));
     await page.locator('input[type=file]').setInputFiles(nothing);
-    await page.getByText('Recording: machine-1').waitFor();
+    await page.getByText('Recording: node-1').waitFor();
     await page.keyboard.press('1');
-    await page.locator('.stage').getByText('Nothing runs yet').waitFor();
-    await page.keyboard.press('4');
-    await page.getByText('There is no Service yet').waitFor();
+    await page.locator('.overview').getByText('No workloads').waitFor();
+    await page.keyboard.press('5');
+    await page.getByText('No Services').waitFor();
+  });
+
+  test('links from earlier releases open the same view and pod', async () => {
+    const [pod = ''] = recordedHistory()
+      .changes.filter(({ id }) => id.startsWith('pods/'))
+      .map(({ id }) => id);
+    const old = await context.newPage();
+    await old.goto(`${served.address.replace('/dashboard/', '/glass/')}&pod=${pod}`);
+    await old.locator('.drawer h2', { hasText: pod.split('/')[2] ?? '' }).waitFor();
+    for (const [view, label] of Object.entries({
+      why: 'Problems',
+      journey: 'Trace',
+      packet: 'Service routing',
+      raft: 'etcd',
+    })) {
+      await old.evaluate(`location.hash = '${view}'`);
+      await old.locator('#top [aria-current]', { hasText: label }).waitFor();
+    }
+    await old.close();
+  });
+
+  test('the skip link keeps the view', async () => {
+    await page.keyboard.press('3');
+    await page.locator('.skip').press('Enter');
+    await nextFrame(page);
+    expect(await viewButtons(page).nth(2).getAttribute('aria-current')).toBe('page');
+    expect(await page.evaluate('document.activeElement.id')).toBe('view');
   });
 
   test('a link keeps its language', async () => {
@@ -173,7 +187,7 @@ describe('recordings', () => {
     await korean.close();
   });
 
-  test('a file that is dropped on the page is shown', async () => {
+  test('a dropped file opens', async () => {
     const bytes = readFileSync(file).toString('base64');
     await page.reload();
     await page.locator('.recorded').waitFor();
@@ -185,6 +199,6 @@ describe('recordings', () => {
     })()`);
     await page.keyboard.press('ArrowLeft');
     await page.dispatchEvent('#view', 'drop', { dataTransfer: transfer });
-    await page.getByRole('button', { name: 'The end' }).waitFor();
+    await page.getByRole('button', { name: 'End of recording' }).waitFor();
   });
 });

@@ -3,9 +3,9 @@ import path from 'node:path';
 import type { Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
-import { drawn, openBrowser, viewButtons } from './browser.ts';
-import { serveClient } from './serve.ts';
-import { startTroubledCluster } from './broken-cluster.ts';
+import { nextFrame, openBrowser, viewButtons } from './browser.ts';
+import { serveDashboard } from './serve.ts';
+import { startBrokenCluster } from './broken-cluster.ts';
 
 /** The pictures of README.md, in a folder that no package has. Run with `make page-shots`. */
 const folder = path.join(__dirname, 'shots');
@@ -37,18 +37,18 @@ const pictures: Readonly<Record<string, (page: Page) => Promise<void>>> = {
     const versions = page.locator('.stage .row').nth(1).locator('.cell .pod.ready');
     for (let step = 0; step < 400 && new Set(await versions.allTextContents()).size < 2; step++) {
       await page.keyboard.press('ArrowLeft');
-      await drawn(page);
+      await nextFrame(page);
     }
   },
 };
 
 async function main(): Promise<void> {
-  const [cluster, browser] = await Promise.all([startTroubledCluster(), openBrowser()]);
+  const [cluster, browser] = await Promise.all([startBrokenCluster(), openBrowser()]);
   for (const command of commands) {
     await cluster.kubectl(...command.split(' '));
     await pause(3000);
   }
-  const served = await serveClient(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
+  const served = await serveDashboard(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
   const page = await browser.newPage({ viewport: { width: 1280, height: 760 }, locale: 'en' });
   await page.goto(served.address);
   await pause(3000);
@@ -57,7 +57,7 @@ async function main(): Promise<void> {
     await show(page);
     await page.mouse.move(0, 0);
     await page.evaluate('document.activeElement.blur()');
-    await drawn(page);
+    await nextFrame(page);
     await page.screenshot({ path: path.join(folder, `${name}.png`) });
   }
   await browser.close();

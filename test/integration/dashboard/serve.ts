@@ -14,10 +14,10 @@ export interface Served {
 
 const present = path.resolve(__dirname, '../../../dist');
 
-/** The page of a build, by default the present one, about a cluster or a file, as `coxswain page` serves it. */
-export async function serveClient(backend: Backend, recording?: string, dist = present): Promise<Served> {
+/** Serves a build of the dashboard, by default the current one, as `coxswain dashboard` does. */
+export async function serveDashboard(backend: Backend, recording?: string, dist = present): Promise<Served> {
   const built = findDashboardBundle(dist);
-  if (built === undefined) throw new Error(`there is no page in ${dist}: run "make build"`);
+  if (built === undefined) throw new Error(`${dist} has no dashboard: run "make build"`);
   const socket = createServer();
   await once(socket.listen(0, '127.0.0.1'), 'listening');
   const { port } = socket.address() as AddressInfo;

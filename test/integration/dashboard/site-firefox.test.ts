@@ -57,5 +57,5 @@ test('in Firefox, from nothing to three running pods and into one of them by typ
     "document.querySelector('.browser iframe')?.contentDocument?.body?.textContent ?? ''",
     /Welcome to nginx!/,
   );
-  expect(page.complaints).toEqual([]);
+  expect(page.browserErrors).toEqual([]);
 }, 180_000);

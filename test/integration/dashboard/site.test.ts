@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
-import { complaintsOf, openBrowser } from './browser.ts';
+import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
 
 let folder = '';
@@ -11,7 +11,7 @@ let served: ServedSite;
 let browser: Browser;
 let visitor: BrowserContext;
 let page: Page;
-const complaints: (readonly string[])[] = [];
+const browserErrors: (readonly string[])[] = [];
 
 beforeAll(async () => {
   folder = mkdtempSync(path.join(tmpdir(), 'site-'));
@@ -28,11 +28,11 @@ afterAll(async () => {
 });
 
 /** The last test sees what all of them have done. */
-afterAll(() => expect(complaints.flat()).toEqual([]));
+afterAll(() => expect(browserErrors.flat()).toEqual([]));
 
 async function open(context: BrowserContext, address = served.address): Promise<Page> {
   const opened = await context.newPage();
-  complaints.push(complaintsOf(opened));
+  browserErrors.push(browserErrorsOf(opened));
   await opened.goto(address);
   return opened;
 }

@@ -5,18 +5,23 @@ import { gzipSync } from 'node:zlib';
 const built = path.resolve(__dirname, '../../../dist/page');
 const read = (name: string): string => readFileSync(path.join(built, name), 'utf8');
 
-/** What a browser loads before the page can be seen; the rest comes when it is first used. */
-function atOnce(name: string, known = new Set<string>()): ReadonlySet<string> {
+/** Returns a script and its static imports. Other chunks load on demand. */
+function withImports(name: string, known = new Set<string>()): ReadonlySet<string> {
   if (known.has(name)) return known;
   known.add(name);
-  for (const [, part = ''] of read(name).matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) atOnce(part, known);
+  for (const [, part = ''] of read(name).matchAll(/(?:from|import)\s*"\.\/([^"]+)"/g)) withImports(part, known);
   return known;
 }
 
 const kilobytes = (names: Iterable<string>): number =>
   [...names].reduce((sum, name) => sum + gzipSync(read(name), { level: 9 }).length, 0) / 1000;
 
-test('the page is there at once on a slow line', () => {
-  expect(kilobytes(atOnce('page.js'))).toBeLessThan(60);
-  expect(kilobytes(readdirSync(built).filter((name) => name.endsWith('.css')))).toBeLessThan(12);
+test('the first paint needs at most 100 KB compressed', () => {
+  const names = readdirSync(built);
+  // The first view waits for the problem rules, so that it never shows a broken cluster as healthy.
+  const rules = names.filter((name) => /^problems-[A-Z0-9]{8}\.js$/.test(name));
+  expect(rules).toHaveLength(1);
+  const scripts = new Set<string>();
+  for (const name of ['page.js', ...rules]) withImports(name, scripts);
+  expect(kilobytes([...scripts, 'index.html', 'page.css'])).toBeLessThanOrEqual(100);
 });

@@ -9,53 +9,56 @@ import { SuggestedCommands } from './suggested-commands.tsx';
 import { MemberLog } from './member-log.tsx';
 import { MemberRing } from './member-ring.tsx';
 
-/** Stays when the view is left: one may come back to a moment. */
-const frames = new EtcdSamples();
+/** Kept outside the component, so that past samples survive a switch of views. */
+const samples = new EtcdSamples();
 
 const problemTexts: Readonly<Record<EtcdFeedError | 'early' | 'recorded', readonly [Text, Text]>> = {
   unsupported: [
     {
-      en: 'This API server does not tell who keeps its data',
-      ko: '이 API 서버는 누가 데이터를 보관하는지 알려 주지 않습니다',
+      en: 'This API server does not report its etcd members',
+      ko: '이 API 서버는 etcd 멤버 정보를 제공하지 않습니다',
     },
     {
-      en: "Coxswain's tells it at /debug/raft, if an etcd stands behind it.",
+      en: "Coxswain's API server reports them at /debug/raft when it uses etcd.",
       ko: 'Coxswain의 API 서버는 뒤에 etcd가 있으면 /debug/raft에서 알려 줍니다.',
     },
   ],
   forbidden: [
-    { en: 'You may not see who keeps the data', ko: '누가 데이터를 보관하는지 볼 권한이 없습니다' },
-    { en: 'This command makes a role that has the right:', ko: '이 명령은 그 권한이 있는 역할을 만듭니다:' },
+    { en: 'Forbidden: you cannot read the etcd status', ko: 'etcd 상태를 볼 권한이 없습니다' },
+    {
+      en: 'Ask an administrator to create this role and bind it to you:',
+      ko: '관리자에게 다음 롤을 만들어 바인딩해 달라고 요청하세요:',
+    },
   ],
   unreachable: [
-    { en: 'The API server does not answer', ko: 'API 서버가 응답하지 않습니다' },
-    { en: 'It is asked again every second.', ko: '1초마다 다시 묻습니다.' },
+    { en: 'The API server is not responding', ko: 'API 서버가 응답하지 않습니다' },
+    { en: 'Retrying every second.', ko: '1초마다 다시 시도합니다.' },
   ],
   early: [
-    { en: 'Nobody looked at the store then', ko: '그때는 저장소를 보고 있지 않았습니다' },
+    { en: 'No etcd status for this time', ko: '이 시점의 etcd 상태가 없습니다' },
     {
-      en: 'Its members are asked only while this view is open, so that they have no work otherwise.',
-      ko: '멤버에게는 이 화면이 열려 있을 때만 묻습니다. 그래야 평소에 일이 늘지 않습니다.',
+      en: 'The members are polled only while this view is open.',
+      ko: '멤버 상태는 이 화면이 열려 있을 때만 조회합니다.',
     },
   ],
   recorded: [
-    { en: 'A recording does not have this', ko: '기록 파일에는 이 내용이 없습니다' },
+    { en: 'Recordings do not include the etcd status', ko: '기록 파일에는 etcd 상태가 없습니다' },
     {
-      en: 'Who keeps the data is known only while a cluster runs.',
-      ko: '누가 데이터를 보관하는지는 클러스터가 실행 중일 때만 알 수 있습니다.',
+      en: 'It is only available from a running cluster.',
+      ko: '실행 중인 클러스터에서만 볼 수 있습니다.',
     },
   ],
 };
 
 const waitingText: Text = {
-  en: 'The API server does not answer at the moment. This is what it said last.',
+  en: 'The API server is not responding. This is the last known status.',
   ko: '지금 API 서버가 응답하지 않습니다. 마지막으로 알려 준 내용입니다.',
 };
 
-function Nothing({ store, why }: { readonly store: Store; readonly why: keyof typeof problemTexts }) {
+function Unavailable({ store, why }: { readonly store: Store; readonly why: keyof typeof problemTexts }) {
   const [title, text] = problemTexts[why];
   return (
-    <div class="calm">
+    <div class="placeholder">
       <h1>{store.t(title)}</h1>
       <p>{store.t(text)}</p>
       {why === 'forbidden' && <code>kubectl create clusterrole raft --verb=get --non-resource-url=/debug/raft</code>}
@@ -63,48 +66,48 @@ function Nothing({ store, why }: { readonly store: Store; readonly why: keyof ty
   );
 }
 
-/** Who keeps the data: the members of the store, their logs, terms and votes. */
+/** Shows the etcd members with their Raft logs, terms and votes. */
 export function EtcdView({ store }: { readonly store: Store }) {
   const { transport } = store.source;
   const [problem, setProblem] = useState<EtcdFeedError | undefined>(undefined);
   useEffect(() => {
     if (transport === undefined) return undefined;
     const stop = new AbortController();
-    const heard: Parameters<typeof pollEtcdStatus>[1] = (answer) => {
-      setProblem(typeof answer === 'string' ? answer : undefined);
-      // In the page's time, which the cursor has.
-      if (typeof answer !== 'string') frames.add({ ...answer, at: store.source.now() });
+    const onResult: Parameters<typeof pollEtcdStatus>[1] = (result) => {
+      setProblem(typeof result === 'string' ? result : undefined);
+      // Use the same clock as the cursor.
+      if (typeof result !== 'string') samples.add({ ...result, at: store.source.now() });
       store.redraw();
     };
-    void pollEtcdStatus(transport, heard, stop.signal);
+    void pollEtcdStatus(transport, onResult, stop.signal);
     return () => stop.abort();
   }, [transport]);
   const { time, isNow } = store.snapshot();
-  const frame = frames.at(isNow ? Infinity : time);
-  if (transport === undefined) return <Nothing store={store} why="recorded" />;
-  // A store that changes its leader keeps its API server waiting: what was seen last stays.
-  const isWaiting = problem === 'unreachable' && frame !== undefined;
-  if (problem !== undefined && isNow && !isWaiting) return <Nothing store={store} why={problem} />;
-  if (frame === undefined) return isNow ? <div aria-busy="true" /> : <Nothing store={store} why="early" />;
-  const etcd = etcdStatus(frame);
+  const sample = samples.at(isNow ? Infinity : time);
+  if (transport === undefined) return <Unavailable store={store} why="recorded" />;
+  // The API server may stall during an etcd election. Keep showing the last sample.
+  const isWaiting = problem === 'unreachable' && sample !== undefined;
+  if (problem !== undefined && isNow && !isWaiting) return <Unavailable store={store} why={problem} />;
+  if (sample === undefined) return isNow ? <div aria-busy="true" /> : <Unavailable store={store} why="early" />;
+  const etcd = etcdStatus(sample);
   const hasLogs = etcd.members.some(({ cells }) => cells !== undefined);
   return (
-    <div class="raft">
-      <div class="r-head">
+    <div class="etcd">
+      <div class="etcd-head">
         <h1>{richText(store.t(isWaiting && isNow ? waitingText : etcd.headline))}</h1>
         {isNow && <SuggestedCommands store={store} etcd={etcd} />}
       </div>
-      <div class="r-body">
+      <div class="etcd-body">
         <MemberRing members={etcd.members} />
-        <div class="r-logs">
+        <div class="etcd-logs">
           {etcd.members.map((one, i) => (
-            <MemberLog key={one.member.id} store={store} etcd={one} place={i + 1} />
+            <MemberLog key={one.member.id} store={store} etcd={one} index={i + 1} />
           ))}
           {hasLogs && (
             <p class="note">
               {store.t({
-                en: 'Each cell is a write; its number is the term in which it was written. Filled: it counts. Dashed: not yet, and it may still be thrown away.',
-                ko: '한 칸이 쓰기 하나이며, 숫자는 기록된 임기입니다. 채워진 칸은 확정이고, 점선 칸은 아직이라 버려질 수 있습니다.',
+                en: 'Each cell is a Raft log entry, labeled with its term. Filled entries are committed. Dashed entries are not, and may still be overwritten.',
+                ko: '각 칸은 Raft 로그 엔트리이며 숫자는 임기입니다. 채워진 칸은 커밋되었고, 점선 칸은 아직 커밋되지 않아 덮어써질 수 있습니다.',
               })}
             </p>
           )}

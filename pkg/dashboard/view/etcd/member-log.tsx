@@ -10,13 +10,13 @@ function sizeText({ bytes }: LogCell): Text {
 
 function Cell({ store, cell }: { readonly store: Store; readonly cell: LogCell | undefined }) {
   if (cell === undefined) return <li class="empty" aria-hidden="true" />;
-  const counts: Text = cell.isCommitted
-    ? { en: 'it counts', ko: '확정됨' }
-    : { en: 'not yet: it may still be thrown away', ko: '아직 확정되지 않아 버려질 수 있음' };
+  const state: Text = cell.isCommitted
+    ? { en: 'committed', ko: '커밋됨' }
+    : { en: 'not committed', ko: '커밋되지 않음' };
   return (
     <li
-      class={`${cell.isCommitted ? 'sure' : 'open'} term${cell.term % 4}`}
-      title={`${cell.index}: ${store.t(counts)}`}
+      class={`${cell.isCommitted ? 'committed' : 'uncommitted'} term${cell.term % 4}`}
+      title={`${cell.index}: ${store.t(state)}`}
     >
       <b>{cell.term}</b>
       <span>{store.t(sizeText(cell))}</span>
@@ -28,37 +28,37 @@ function Cell({ store, cell }: { readonly store: Store; readonly cell: LogCell |
 function whyNoCells({ member: { raft, status, isUnreachable } }: MemberStatus): Text {
   if (raft !== undefined)
     return {
-      en: `Its log ends at ${raft.lastIndex}, before the part that is shown.`,
+      en: `Its log ends at index ${raft.lastIndex}, before the visible range.`,
       ko: `로그가 ${raft.lastIndex}에서 끝나, 보이는 부분보다 앞입니다.`,
     };
   return isUnreachable
-    ? { en: 'It has not answered since this page looks.', ko: '이 페이지가 보기 시작한 뒤로 응답이 없습니다.' }
+    ? { en: 'The member has not responded since this view was opened.', ko: '이 화면을 연 뒤로 응답이 없습니다.' }
     : {
-        en: `Its log and votes are not told by this etcd (${status?.version}).`,
+        en: `etcd ${status?.version} does not expose its log or votes.`,
         ko: `이 etcd(${status?.version})는 로그와 투표를 알려 주지 않습니다.`,
       };
 }
 
-/** One member: what it does, and the end of its log. */
+/** Shows the role of one member and the end of its log. */
 export function MemberLog({
   store,
   etcd,
-  place,
+  index,
 }: {
   readonly store: Store;
   readonly etcd: MemberStatus;
-  readonly place: number;
+  readonly index: number;
 }) {
   const { member, state, vote, cells } = etcd;
   const { status, respondedAt, isUnreachable } = member;
   const numbers: Text = {
-    en: `term ${status?.term}, counts up to ${status?.commit}, applied up to ${status?.applied}`,
-    ko: `임기 ${status?.term}, ${status?.commit}까지 확정, ${status?.applied}까지 적용`,
+    en: `term ${status?.term}, commit index ${status?.commit}, applied index ${status?.applied}`,
+    ko: `임기 ${status?.term}, 커밋 인덱스 ${status?.commit}, 적용 인덱스 ${status?.applied}`,
   };
   return (
     <section class={isUnreachable ? 'off' : ''}>
       <h2>
-        <i>{place}</i>
+        <i>{index}</i>
         {nameOfMember(member)}
         <span>{store.t(state)}</span>
         <small>
@@ -70,7 +70,7 @@ export function MemberLog({
         </small>
       </h2>
       {cells === undefined || cells.every((cell) => cell === undefined) ? (
-        <p class="untold">{store.t(whyNoCells(etcd))}</p>
+        <p class="no-log">{store.t(whyNoCells(etcd))}</p>
       ) : (
         <ol>
           {cells.map((cell, i) => (

@@ -2,7 +2,7 @@ import type { MemberStatus } from '../../model/etcd-status.ts';
 
 const [width, height, radius] = [300, 236, 27];
 
-/** The first on top, the others clockwise. */
+/** Places the first member at the top and the others clockwise. */
 function placeOf(index: number, count: number): readonly [number, number] {
   if (count === 1) return [width / 2, 42];
   const angle = (index / count) * 2 * Math.PI - Math.PI / 2;
@@ -10,7 +10,7 @@ function placeOf(index: number, count: number): readonly [number, number] {
   return [width / 2 + 105 * Math.cos(angle), middle + (count === 3 ? 100 : 88) * Math.sin(angle)];
 }
 
-/** The members and who hears whom. The list beside it says the same in words. */
+/** Draws the members and their connections. The list next to it has the same information as text. */
 export function MemberRing({ members }: { readonly members: readonly MemberStatus[] }) {
   const places = members.map((_, i) => placeOf(i, members.length));
   const pairs = members.flatMap((one, i) =>

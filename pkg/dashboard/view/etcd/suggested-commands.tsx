@@ -1,6 +1,6 @@
-import { useState } from 'preact/hooks';
 import { nameOfMember, type EtcdStatus } from '../../model/etcd-status.ts';
 import type { Text } from '../../model/language.ts';
+import { CopyButton } from '../copy-button.tsx';
 import type { Store } from '../store.ts';
 
 interface Command {
@@ -9,12 +9,12 @@ interface Command {
   readonly note?: Text;
 }
 
-/** What one may try next: more members, a leader less, or the lost one again. */
+/** Suggests an experiment: add members, disconnect the leader, or reconnect a member. */
 function commandsFor({ members, leader }: EtcdStatus): readonly Command[] {
   if (members.length === 1)
     return [
       {
-        text: { en: 'Start one with three', ko: '멤버 셋으로 시작' },
+        text: { en: 'Create a three-member cluster', ko: '멤버 셋인 클러스터 만들기' },
         line: 'coxswain create ha --control-planes=3',
         note: {
           en: 'This creates a second cluster, and leaves this one as it is.',
@@ -22,41 +22,35 @@ function commandsFor({ members, leader }: EtcdStatus): readonly Command[] {
         },
       },
     ];
-  const silent = members.filter(({ member }) => member.isUnreachable);
-  if (silent.length > 0)
-    return silent.map(({ member }) => ({
-      text: { en: 'Connect it again', ko: '다시 연결' },
+  const unreachable = members.filter(({ member }) => member.isUnreachable);
+  if (unreachable.length > 0)
+    return unreachable.map(({ member }) => ({
+      text: { en: 'Reconnect the member', ko: '다시 연결' },
       line: `coxswain connect ${nameOfMember(member)}`,
     }));
   return leader === undefined
     ? []
-    : [{ text: { en: 'Cut off the leader', ko: '리더 끊기' }, line: `coxswain disconnect ${nameOfMember(leader)}` }];
+    : [{ text: { en: 'Disconnect the leader', ko: '리더 끊기' }, line: `coxswain disconnect ${nameOfMember(leader)}` }];
 }
 
-/** The page has no power over machines: it shows the command for whoever has. */
+/** The dashboard cannot control nodes, so it only shows the commands. */
 export function SuggestedCommands({ store, etcd }: { readonly store: Store; readonly etcd: EtcdStatus }) {
-  const [copied, setCopied] = useState('');
-  const copy = (line: string): void => {
-    void navigator.clipboard?.writeText(line).then(() => setCopied(line));
-  };
-  // Member names come from the cluster, and may be any text.
+  // Member names come from the cluster and may contain shell syntax.
   const commands = commandsFor(etcd).filter(({ line }) => /^[\w .=-]+$/.test(line));
   if (commands.length === 0) return null;
   return (
-    <div class="lab">
+    <div class="suggestions">
       <small>
         {store.t({
-          en: 'Only for a Coxswain cluster with the driver lab, in a shell on its host:',
-          ko: 'lab 드라이버를 쓰는 Coxswain 클러스터에서만, 호스트의 셸에서:',
+          en: 'For a Coxswain cluster with the namespaces driver, run on its host:',
+          ko: 'namespaces 드라이버를 쓰는 Coxswain 클러스터에서만, 호스트의 셸에서:',
         })}
       </small>
       {commands.map(({ text, line, note }) => (
         <div key={line}>
           <b>{store.t(text)}</b>
           <code>{line}</code>
-          <button onClick={() => copy(line)}>
-            {copied === line ? store.t({ en: 'Copied', ko: '복사됨' }) : store.t({ en: 'Copy', ko: '복사' })}
-          </button>
+          <CopyButton store={store} text={line} />
           {note && <small>{store.t(note)}</small>}
         </div>
       ))}

@@ -4,20 +4,24 @@ import { modelOf, type Model } from '../../model/model.ts';
 import { LogReader } from '../../source/log-reader.ts';
 import type { Store } from '../store.ts';
 
-const lookMs = 1000;
+const syncMs = 1000;
 
 export interface Follower {
   readonly reader: LogReader;
-  /** Looks for containers that have begun since. */
-  readonly look: () => void;
+  /** Starts following the containers that have started since the last call. */
+  readonly sync: () => void;
 }
 
-export function runsOfWorkload({ workloads }: Model, id: ObjectId): readonly ContainerRun[] {
-  const workload = workloads.find((one) => one.id === id);
-  return (workload?.pods ?? []).flatMap((pod) => containerRuns(pod.id, pod.pod));
+/** Returns the container runs of a workload, of an intermediate owner such as a ReplicaSet, or of a single pod. */
+export function runsOfWorkload({ workloads, cluster }: Model, id: ObjectId): readonly ContainerRun[] {
+  const uid = cluster.get(id)?.metadata.uid;
+  const pods =
+    workloads.find((one) => one.id === id)?.pods ??
+    workloads.flatMap((one) => one.pods.filter((pod) => pod.id === id || pod.owner === uid));
+  return pods.flatMap((pod) => containerRuns(pod.id, pod.pod));
 }
 
-/** The cluster as it is now, wherever the cursor stands. */
+/** Returns the current model, regardless of the cursor. */
 function latestModel(store: Store): Model {
   return store.state.time === undefined
     ? store.snapshot().model
@@ -26,7 +30,10 @@ function latestModel(store: Store): Model {
 
 let follower: Follower | undefined;
 
-/** Reads on while other views are open, so that the lines of pods that go are there afterwards. Undefined for a recording. */
+/**
+ * Returns the shared log follower, or undefined for a recording. It keeps running in other views, so that the logs of
+ * deleted pods are preserved.
+ */
 export function followLogs(store: Store): Follower | undefined {
   const { transport } = store.source;
   if (transport === undefined) return undefined;
@@ -36,8 +43,8 @@ export function followLogs(store: Store): Follower | undefined {
     () => store.redraw(),
     () => store.source.now(),
   );
-  let seen = -1;
-  const look = (): void => {
+  let syncedVersion = -1;
+  const sync = (): void => {
     const model = latestModel(store);
     for (const id of reader.workloads)
       reader.follow(
@@ -45,13 +52,14 @@ export function followLogs(store: Store): Follower | undefined {
         runsOfWorkload(model, id).filter((run) => !isFakeContainer(run)),
       );
   };
-  follower = { reader, look };
+  follower = { reader, sync };
   setInterval(() => {
     const { version } = store.history;
-    // What failed is tried again even if nothing has changed, but not while the past is shown: that costs a whole model.
-    if (version === seen && store.state.time !== undefined) return;
-    seen = version;
-    look();
-  }, lookMs);
+    // Retry failed streams even without changes, but not while the cursor is in the past, where that builds a second
+    // model.
+    if (version === syncedVersion && store.state.time !== undefined) return;
+    syncedVersion = version;
+    sync();
+  }, syncMs);
   return follower;
 }

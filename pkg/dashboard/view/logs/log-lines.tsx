@@ -6,11 +6,11 @@ import { formatTime } from '../format-time.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
 
-/** As near to its end as this, a log follows what comes. */
+/** Within this distance of the bottom, the list scrolls to new lines. */
 const nearEndPixels = 40;
 
-/** What tells the pods of one workload apart: the last part of their names. */
-export const podEnd = (id: ObjectId): string => partsOf(id).name.split('-').at(-1) ?? '';
+/** Returns the last segment of a pod's name, which distinguishes the pods of one workload. */
+export const podSuffix = (id: ObjectId): string => partsOf(id).name.split('-').at(-1) ?? '';
 
 interface LogLinesProps {
   readonly store: Store;
@@ -28,25 +28,25 @@ function Line({ store, line: { at, source, text }, wanted, hueOf, severalContain
   return (
     <li style={{ '--hue': hueOf(source.pod) }}>
       <button
-        title={store.t({ en: 'Show the cluster at this moment', ko: '이 시점의 클러스터 보기' })}
+        title={store.t({ en: 'Show the cluster at this time', ko: '이 시점의 클러스터 보기' })}
         onClick={() => store.update({ time: at, playing: false })}
       >
         <time>{formatTime(at, 3)}</time>
       </button>
       <b title={partsOf(source.pod).name}>
-        {podEnd(source.pod)}
+        {podSuffix(source.pod)}
         {severalContainers && <small> {source.container}</small>}
       </b>
       <span>
-        {splitAtMatches(stripAnsi(text), wanted).map((piece, place) =>
-          place % 2 === 1 ? <mark key={place}>{piece}</mark> : piece,
+        {splitAtMatches(stripAnsi(text), wanted).map((piece, index) =>
+          index % 2 === 1 ? <mark key={index}>{piece}</mark> : piece,
         )}
       </span>
     </li>
   );
 }
 
-/** Each line keeps its place on the page when others come before it. */
+/** Stable keys, so that lines are not rendered again when others are inserted before them. */
 const keys = new WeakMap<LogLine, number>();
 let lastKey = 0;
 
@@ -56,7 +56,7 @@ function keyOf(line: LogLine): number {
   return key;
 }
 
-/** Each line with its time, which leads there, and its pod. Follows new lines unless somebody reads older ones. */
+/** Shows log lines with their time and pod. It follows new lines unless the user has scrolled up. */
 export function LogLines({ store, lines, wanted, hueOf, severalContainers }: LogLinesProps) {
   const list = useRef<HTMLOListElement>(null);
   const follows = useRef(true);
@@ -66,7 +66,7 @@ export function LogLines({ store, lines, wanted, hueOf, severalContainers }: Log
   });
   const watchScroll = ({ currentTarget }: { readonly currentTarget: HTMLOListElement }): void => {
     const { scrollHeight, scrollTop, clientHeight } = currentTarget;
-    // New lines move the end away as well: only a move upwards was somebody's wish.
+    // New lines also increase the distance to the bottom, so only an upward scroll stops following.
     if (scrollHeight - scrollTop - clientHeight < nearEndPixels) follows.current = true;
     else if (scrollTop < top.current) follows.current = false;
     top.current = scrollTop;
@@ -77,7 +77,7 @@ export function LogLines({ store, lines, wanted, hueOf, severalContainers }: Log
       ref={list}
       onScroll={watchScroll}
       tabIndex={0}
-      aria-label={store.t({ en: 'Lines', ko: '로그 줄' })}
+      aria-label={store.t({ en: 'Log lines', ko: '로그 줄' })}
     >
       {lines.map((line) => (
         <Memo key={keyOf(line)} by={[line, hueOf(line.source.pod), wanted, severalContainers, store.state.language]}>

@@ -5,7 +5,7 @@ import type { Text } from '../../model/language.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 
-/** More names than these say no more. */
+/** The maximum number of pod names in one note. */
 const namesMax = 3;
 
 function namesText(pods: readonly ObjectId[]): Text {
@@ -15,7 +15,7 @@ function namesText(pods: readonly ObjectId[]): Text {
   return more === 0 ? { en: list, ko: list } : { en: `${list} and ${more} more`, ko: `${list} 외 ${more}개` };
 }
 
-/** One sentence for each reason, whatever number of containers it concerns. */
+/** Returns one sentence per distinct error message. */
 function problemTexts(problems: readonly LogProblem[]): readonly Text[] {
   const byMessage = new Map<string, Set<ObjectId>>();
   for (const { source, message } of problems)
@@ -23,7 +23,7 @@ function problemTexts(problems: readonly LogProblem[]): readonly Text[] {
   return [...byMessage].map(([message, pods]) => {
     const names = namesText([...pods]);
     return {
-      en: `The logs of ${names.en} cannot be read: ${message}`,
+      en: `Cannot read the logs of ${names.en}: ${message}`,
       ko: `${names.ko}의 로그를 읽을 수 없습니다: ${message}`,
     };
   });
@@ -33,30 +33,30 @@ interface LogNotesProps {
   readonly store: Store;
   readonly buffer: LogBuffer | undefined;
   readonly problems: readonly LogProblem[];
-  /** Pods that were gone before their logs were read. */
+  /** Pods that were deleted before their logs were read. */
   readonly missed: readonly ObjectId[];
   readonly isFake: boolean;
 }
 
-/** What is not among the lines, and why. */
+/** Explains which logs are missing and why. */
 export function LogNotes({ store, buffer, problems, missed, isFake }: LogNotesProps) {
   const notes: Text[] = [...problemTexts(problems)];
   if (isFake)
     notes.push({
-      en: 'These machines are made up: no program runs on them, so there are no logs.',
-      ko: '이 노드들은 가상입니다. 실행되는 프로그램이 없어 로그도 없습니다.',
+      en: 'These pods are on fake nodes, which run no containers, so there are no logs.',
+      ko: '가짜 노드에서는 컨테이너가 실행되지 않아 로그가 없습니다.',
     });
   else if (missed.length > 0) {
     const names = namesText(missed);
     notes.push({
-      en: `Gone before this page read their logs: ${names.en}. A machine deletes the logs of a pod with the pod.`,
-      ko: `이 페이지가 로그를 읽기 전에 사라진 파드: ${names.ko}. 노드는 파드와 함께 로그를 지웁니다.`,
+      en: `Deleted before their logs were read: ${names.en}. The kubelet removes the logs of a deleted pod.`,
+      ko: `로그를 읽기 전에 삭제된 파드: ${names.ko}. kubelet은 삭제된 파드의 로그를 지웁니다.`,
     });
   }
   if ((buffer?.dropped ?? 0) > 0)
     notes.push({
-      en: `${buffer?.dropped} older lines were dropped to make room.`,
-      ko: `오래된 ${buffer?.dropped}줄은 자리를 비우려고 버렸습니다.`,
+      en: `${buffer?.dropped} older lines were dropped to limit memory use.`,
+      ko: `오래된 ${buffer?.dropped}줄은 메모리 사용을 줄이려고 버렸습니다.`,
     });
   return notes.length === 0 ? null : (
     <div class="log-notes" role="status">

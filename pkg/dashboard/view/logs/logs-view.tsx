@@ -5,22 +5,23 @@ import { filterLines, linesUntil, deletedPods } from '../../model/log-view.ts';
 import type { Workload } from '../../model/workloads.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
+import { missingResources } from '../notices.tsx';
 import { Select } from '../select.tsx';
 import { followLogs, runsOfWorkload, type Follower } from './follower.ts';
-import { LogLines, podEnd } from './log-lines.tsx';
+import { LogLines, podSuffix } from './log-lines.tsx';
 import { LogNotes } from './log-notes.tsx';
 
-/** More lines than this are slow to draw and not read. */
+/** The maximum number of lines to render. */
 const linesMax = 1000;
 
-/** Far apart on the wheel, the next always farthest from those before. */
+/** Hues for pods, ordered so that each is as far as possible from the earlier ones. */
 const hues = [210, 30, 150, 320, 80, 260, 0, 180];
 
 function workloadName({ name, namespace }: Workload): string {
   return namespace === 'default' ? name : `${name} (${namespace})`;
 }
 
-interface PodKeysProps {
+interface PodFilterProps {
   readonly store: Store;
   readonly pods: readonly ObjectId[];
   readonly there: ReadonlySet<ObjectId>;
@@ -29,9 +30,9 @@ interface PodKeysProps {
   readonly choose: (pod: ObjectId | undefined) => void;
 }
 
-/** The pods with their colours; one alone after a click. */
-function PodKeys({ store, pods, there, chosen, hueOf, choose }: PodKeysProps) {
-  const gone = store.t({ en: 'gone', ko: '사라짐' });
+/** A color key of the pods. Clicking a pod shows only its lines. */
+function PodFilter({ store, pods, there, chosen, hueOf, choose }: PodFilterProps) {
+  const gone = store.t({ en: 'deleted', ko: '삭제됨' });
   return (
     <div class="log-pods" role="group" aria-label={store.t({ en: 'Pods', ko: '파드' })}>
       {pods.map((pod) => (
@@ -42,7 +43,7 @@ function PodKeys({ store, pods, there, chosen, hueOf, choose }: PodKeysProps) {
           title={partsOf(pod).name}
           onClick={() => choose(pod === chosen ? undefined : pod)}
         >
-          <b>{podEnd(pod)}</b>
+          <b>{podSuffix(pod)}</b>
           {!there.has(pod) && <small> {gone}</small>}
         </button>
       ))}
@@ -58,20 +59,20 @@ interface LogFilters {
 
 const noFilters: LogFilters = { text: '', pod: undefined, container: undefined };
 
-function useBook(store: Store, id: ObjectId): Follower | undefined {
+function useFollower(store: Store, id: ObjectId): Follower | undefined {
   const follower = followLogs(store);
   useEffect(() => {
     follower?.reader.open(id);
-    follower?.look();
+    follower?.sync();
   }, [follower, id]);
   return follower;
 }
 
-/** The logs of all pods of a workload together, as they come, up to the cursor. */
-function WorkloadLogs({ store, workload }: { readonly store: Store; readonly workload: Workload }) {
+/** Streams the merged logs of a workload's pods, up to the cursor. */
+export function WorkloadLogs({ store, workload }: { readonly store: Store; readonly workload: Workload }) {
   const { id } = workload;
   const [filters, set] = useState(noFilters);
-  const follower = useBook(store, id);
+  const follower = useFollower(store, id);
   const buffer = follower?.reader.bufferOf(id);
   const { model, time, isNow, revision: latest } = store.snapshot();
   const { history } = store;
@@ -81,8 +82,8 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
   const pods = [...new Set(sources.map(({ pod }) => pod))];
   const containers = [...new Set(sources.map(({ container }) => container))];
   const read = new Set(buffer?.sourcesUntil(Infinity).map(({ pod }) => pod));
-  const went = useMemo(() => deletedPods(workload, history.changes), [workload.id, history, history.version]);
-  const missed = went.filter(({ revision, id: pod }) => revision <= latest && !read.has(pod)).map((pod) => pod.id);
+  const deletions = useMemo(() => deletedPods(workload, history.changes), [workload.id, history, history.version]);
+  const missed = deletions.filter(({ revision, id: pod }) => revision <= latest && !read.has(pod)).map((pod) => pod.id);
   const hueOf = (pod: ObjectId): string => String(hues[pods.indexOf(pod) % hues.length]);
   const isFake = runs.length > 0 && runs.every(isFakeContainer);
   const fitting = useMemo(
@@ -92,8 +93,8 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
   const shown = linesUntil(fitting, until, linesMax);
   if (follower === undefined)
     return (
-      <div class="calm">
-        <p>{store.t({ en: 'A recording has no logs.', ko: '기록 파일에는 로그가 없습니다.' })}</p>
+      <div class="placeholder">
+        <p>{store.t({ en: 'Recordings do not include logs.', ko: '기록 파일에는 로그가 없습니다.' })}</p>
       </div>
     );
   const [first] = shown.lines;
@@ -105,8 +106,8 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
         <input
           type="search"
           value={filters.text}
-          placeholder={store.t({ en: 'Only lines with …', ko: '이 글자가 있는 줄만 …' })}
-          aria-label={store.t({ en: 'Only lines with', ko: '이 글자가 있는 줄만' })}
+          placeholder={store.t({ en: 'Filter lines', ko: '로그 필터' })}
+          aria-label={store.t({ en: 'Filter lines', ko: '로그 필터' })}
           onInput={({ currentTarget }) => set({ ...filters, text: currentTarget.value })}
         />
         {containers.length > 1 && (
@@ -115,13 +116,13 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
             label={{ en: 'Container', ko: '컨테이너' }}
             value={filters.container ?? ''}
             options={[
-              ['', store.t({ en: 'all containers', ko: '모든 컨테이너' })],
+              ['', store.t({ en: 'All containers', ko: '모든 컨테이너' })],
               ...containers.map((name) => [name, name] as const),
             ]}
             choose={(name) => set({ ...filters, container: name === '' ? undefined : name })}
           />
         )}
-        <PodKeys
+        <PodFilter
           store={store}
           pods={pods}
           there={new Set(workload.pods.map((pod) => pod.id))}
@@ -133,7 +134,7 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
           {store.t(
             more > 0
               ? {
-                  en: `the last ${shown.lines.length} of ${shown.count} lines`,
+                  en: `last ${shown.lines.length} of ${shown.count} lines`,
                   ko: `${shown.count}줄 중 마지막 ${shown.lines.length}줄`,
                 }
               : { en: shown.count === 1 ? '1 line' : `${shown.count} lines`, ko: `${shown.count}줄` },
@@ -159,13 +160,14 @@ function WorkloadLogs({ store, workload }: { readonly store: Store; readonly wor
 }
 
 export function LogsView({ store }: { readonly store: Store }) {
-  const { workloads } = store.snapshot().model;
+  const { workloads } = store.snapshot();
   const workload = workloads.find(({ id }) => id === store.state.logs) ?? workloads[0];
+  if (workload === undefined && missingResources(store).includes('pods')) return null;
   if (workload === undefined)
     return (
-      <div class="calm">
-        <h1>{store.t({ en: 'Nothing runs yet', ko: '아직 실행 중인 것이 없습니다' })}</h1>
-        <p>{store.t({ en: 'Without pods there are no logs.', ko: '파드가 없으면 로그도 없습니다.' })}</p>
+      <div class="placeholder">
+        <h1>{store.t({ en: 'No workloads', ko: '워크로드가 없습니다' })}</h1>
+        <p>{store.t({ en: 'The logs of your pods will appear here.', ko: '파드의 로그가 여기에 표시됩니다.' })}</p>
       </div>
     );
   return (

@@ -1,78 +1,82 @@
+import type { Text } from '../../model/language.ts';
 import type { PodState } from '../../model/pod-view.ts';
-import { unscheduled, type Column } from '../../model/overview-grid.ts';
 import type { Workload } from '../../model/workloads.ts';
 import type { Store } from '../store.ts';
-import { stateLabels } from './state-labels.ts';
 import type { Highlight, Highlights } from './highlights.ts';
+import { podStatus } from './pod-status.ts';
 
-/** More pods than this in one place are a number and a bar. */
-const tilesMax = 12;
+type Pod = Workload['pods'][number];
 
-type PodOfWorkload = Workload['pods'][number];
+export const stateLabels: Readonly<Record<PodState, Text>> = {
+  ready: { en: 'Ready', ko: '준비됨' },
+  starting: { en: 'Not ready', ko: '준비되지 않음' },
+  stopping: { en: 'Terminating', ko: '종료 중' },
+  done: { en: 'Completed', ko: '완료' },
+  failing: { en: 'Failing', ko: '실패' },
+};
+
+const states: readonly PodState[] = ['ready', 'starting', 'stopping', 'done', 'failing'];
 
 interface TileProps {
   readonly store: Store;
-  readonly pod: PodOfWorkload;
-  readonly touch: Highlight | undefined;
+  readonly pod: Pod;
+  readonly highlight: Highlight | undefined;
 }
 
-function Tile({ store, pod, touch }: TileProps) {
+function Tile({ store, pod, highlight }: TileProps) {
   const { id, name, state, version } = pod;
-  const chosen = store.state.pod === id;
-  const text = `${name}, ${store.t(stateLabels[state])}`;
+  const isSelected = store.state.object === id;
+  const text = `${name}, ${podStatus(pod)}, ${store.t({ en: 'revision', ko: '리비전' })} ${version}`;
   return (
     <button
-      class={`pod ${state}${chosen ? ' sel' : ''}`}
-      data-by={touch?.by}
-      {...(touch && { style: { '--by': `var(--${touch.by})`, '--fresh': touch.share.toFixed(2) } })}
+      class={`pod ${state}${isSelected ? ' sel' : ''}`}
+      data-by={highlight?.by}
+      {...(highlight && { style: { '--by': `var(--${highlight.by})`, '--fresh': highlight.share.toFixed(2) } })}
       title={text}
-      aria-label={`${text}, ${store.t({ en: 'version', ko: '버전' })} ${version}`}
-      aria-pressed={chosen}
-      onClick={() => store.update({ pod: chosen ? undefined : id, range: undefined })}
+      aria-label={text}
+      aria-pressed={isSelected}
+      onClick={() => (isSelected ? store.update({ object: undefined }) : store.showObject(id))}
     >
-      {state === 'failing' ? '!' : version}
+      {state === 'failing' ? '!' : state === 'done' ? '✓' : version}
     </button>
   );
 }
 
-const order: readonly PodState[] = ['ready', 'starting', 'stopping', 'done', 'failing'];
-
-function Packed({ store, pods }: { readonly store: Store; readonly pods: readonly PodOfWorkload[] }) {
-  const counts = order
+/** Summarizes pods that do not fit as tiles. */
+function PodBar({ store, pods }: { readonly store: Store; readonly pods: readonly Pod[] }) {
+  const counts = states
     .map((state) => ({ state, count: pods.filter((pod) => pod.state === state).length }))
     .filter(({ count }) => count > 0);
-  const label = counts.map(({ state, count }) => `${count} ${store.t(stateLabels[state])}`).join(', ');
-  const bad = counts.find(({ state }) => state === 'failing')?.count;
+  const label = counts.map(({ state, count }) => `${store.t(stateLabels[state])}: ${count}`).join(', ');
   return (
     <>
-      <b>{pods.length}</b>
+      <b class={counts.some(({ state }) => state === 'failing') ? 'bad' : undefined}>{pods.length}</b>
       <span class="bar" role="img" aria-label={label} title={label}>
         {counts.map(({ state, count }) => (
           <i key={state} class={state} style={{ flex: String(count) }} />
         ))}
       </span>
-      {bad !== undefined && <span class="n-bad">! {bad}</span>}
     </>
   );
 }
 
 interface CellProps {
   readonly store: Store;
-  readonly column: Column;
-  /** Those of the row on the column's machines. */
-  readonly pods: readonly PodOfWorkload[];
-  readonly isNamespace: boolean;
+  /** The pods of one workload on the nodes of one column. */
+  readonly pods: readonly Pod[];
+  /** The number of tiles that fit. */
+  readonly tilesMax: number;
   readonly highlights: Highlights;
 }
 
-export function Cell({ store, column, pods, isNamespace, highlights }: CellProps) {
-  const packed = pods.length > tilesMax || (isNamespace && pods.length > 0);
+export function Cell({ store, pods, tilesMax, highlights }: CellProps) {
+  const isPacked = pods.length > tilesMax;
   return (
-    <div class={`cell${column.key === unscheduled ? ' none' : ''}${packed ? ' packed' : ''}`} role="cell">
-      {packed ? (
-        <Packed store={store} pods={pods} />
+    <div class={`cell${isPacked ? ' packed' : ''}`} role="cell">
+      {isPacked ? (
+        <PodBar store={store} pods={pods} />
       ) : (
-        pods.map((pod) => <Tile key={pod.id} store={store} pod={pod} touch={highlights.get(pod.id)} />)
+        pods.map((pod) => <Tile key={pod.id} store={store} pod={pod} highlight={highlights.get(pod.id)} />)
       )}
     </div>
   );

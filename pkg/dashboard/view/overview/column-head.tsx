@@ -1,53 +1,62 @@
-import type { Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../model/language.ts';
 import { unscheduled, type Column } from '../../model/overview-grid.ts';
+import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';
 
 const round = (value: number): string => String(Math.round(value * 10) / 10);
 
-const sumOf = ({ nodes }: Column, part: 'requestedCpu' | 'allocatableCpu'): number =>
-  nodes.reduce((total, node) => total + node[part], 0);
+const sumOf = ({ nodes }: Column, field: 'requestedCpu' | 'allocatableCpu'): number =>
+  nodes.reduce((total, node) => total + node[field], 0);
 
-const nodesText = (count: number): Text => ({
-  en: count === 1 ? '1 machine' : `${count} machines`,
-  ko: `노드 ${count}개`,
-});
-
-/** What one should know of a machine at a glance, or of a pool. */
-function noteOf(column: Column): Text {
+function noteOf(column: Column, hasRequests: boolean): Text {
   const { nodes, isPool } = column;
-  const broken = nodes.filter(({ ready }) => !ready).length;
-  const all = nodesText(nodes.length);
-  if (isPool && broken === 0) return all;
-  if (isPool) return { en: `${broken} of ${all.en} not ready`, ko: `${all.ko} 중 ${broken}개 준비되지 않음` };
-  if (broken > 0) return { en: 'not ready', ko: '준비되지 않음' };
-  const [asked, cores] = [round(sumOf(column, 'requestedCpu')), round(sumOf(column, 'allocatableCpu'))];
-  return { en: `${asked} of ${cores} cores`, ko: `${asked} / ${cores}코어` };
+  const notReady = nodes.filter(({ ready }) => !ready).length;
+  if (isPool && notReady > 0) return untranslated(`${notReady}/${nodes.length} NotReady`);
+  if (isPool) return { en: nodes.length === 1 ? '1 node' : `${nodes.length} nodes`, ko: `노드 ${nodes.length}개` };
+  if (notReady > 0) return untranslated('NotReady');
+  if (nodes[0]?.object.spec?.unschedulable === true) return untranslated('SchedulingDisabled');
+  if (!hasRequests) return untranslated('');
+  const share = `${round(sumOf(column, 'requestedCpu'))}/${round(sumOf(column, 'allocatableCpu'))}`;
+  return { en: `${share} CPU requested`, ko: `CPU 요청 ${share}` };
 }
 
-/** A machine, a pool of machines, or the place of pods that have none yet. */
+/** The heading of a node, a pool of nodes, or the unscheduled pods. */
 export function ColumnHead({ store, column }: { readonly store: Store; readonly column: Column }) {
   const { key, title, nodes, isPool } = column;
-  if (key === unscheduled)
+  if (key === unscheduled) {
+    const text = store.t({ en: 'Unscheduled', ko: '스케줄 전' });
     return (
-      <div class="node none" role="columnheader">
-        <b title="spec.nodeName">{store.t({ en: 'No machine yet', ko: '노드 배정 전' })}</b>
+      <div class="node" role="columnheader">
+        <b title={text}>{text}</b>
       </div>
     );
-  const open = (): void => store.update({ expanded: [...store.state.expanded, key] });
-  const [asked, cores] = [sumOf(column, 'requestedCpu'), sumOf(column, 'allocatableCpu')];
+  }
+  const allocatable = sumOf(column, 'allocatableCpu');
+  // The requests of one namespace would understate the load of a node.
+  const hasRequests = allocatable > 0 && store.source.connection().namespace === undefined;
+  const note = store.t(noteOf(column, hasRequests));
+  const expand = (): void => store.update({ expanded: [...store.state.expanded, key] });
   return (
-    <div class={`node${nodes.every(({ ready }) => ready) ? '' : ' broken'}`} role="columnheader">
+    <div class="node" role="columnheader">
       {isPool ? (
-        <button onClick={open} title={`${title}: ${store.t({ en: 'show each machine', ko: '노드를 따로 보기' })}`}>
-          <b>{title}</b>
+        <button
+          class="link"
+          onClick={expand}
+          title={`${title}: ${store.t({ en: 'show each node', ko: '노드별로 보기' })}`}
+        >
+          {title}
         </button>
       ) : (
-        <b title={`Node ${title}`}>{title}</b>
+        <ObjectLink store={store} id={`nodes//${title}`} />
       )}
-      <span class="load" title={`requests / allocatable: ${round(asked)} / ${round(cores)}`}>
-        <i style={{ width: `${Math.min(100, (asked / (cores || 1)) * 100)}%` }} />
-      </span>
-      <small>{store.t(noteOf(column))}</small>
+      {hasRequests && (
+        <span class="load">
+          <i style={{ width: `${Math.min(100, (sumOf(column, 'requestedCpu') / allocatable) * 100)}%` }} />
+        </span>
+      )}
+      <small class={nodes.every(({ ready }) => ready) ? undefined : 'bad'} title={note}>
+        {note}
+      </small>
     </div>
   );
 }

@@ -2,23 +2,25 @@ import type { ObjectId } from '../../../recording/history/change.ts';
 import { styleOfRole } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 
-/** For how long a ring shows who has just touched a pod. */
+/** How long a pod is highlighted after a change. */
 const freshMs = 500;
 
 export interface Highlight {
   readonly by: string;
-  /** 1 at the moment of the change, then less and less. */
+  /** The opacity, which fades from 1 to 0. */
   readonly share: number;
 }
 
 export type Highlights = ReadonlyMap<ObjectId, Highlight>;
 
-/** Who has just changed what. Computed from the cursor's time alone, so that it is the same when time runs backwards. */
+/**
+ * Returns the objects that changed just before the cursor. It depends only on the cursor, so it also works backward.
+ */
 export function highlightsAt(store: Store): Highlights {
   const { count, time } = store.snapshot();
   const highlights = new Map<ObjectId, Highlight>();
-  for (let place = count - 1; place >= 0; place--) {
-    const change = store.history.changes[place];
+  for (let index = count - 1; index >= 0; index--) {
+    const change = store.history.changes[index];
     if (change === undefined || time - change.at > freshMs) break;
     const { id, at, author } = change;
     if (!highlights.has(id)) highlights.set(id, { by: styleOfRole[author.role], share: 1 - (time - at) / freshMs });

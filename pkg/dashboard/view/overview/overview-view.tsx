@@ -1,216 +1,187 @@
-import { servicesFor, type Model } from '../../model/model.ts';
-import { unscheduled, overviewGrid, type Column, type Row, type OverviewGrid } from '../../model/overview-grid.ts';
-import type { PodState } from '../../model/pod-view.ts';
+import { useMemo, useRef } from 'preact/hooks';
+import { overviewColumns, overviewRows, type Column, type Row } from '../../model/overview-grid.ts';
 import type { Workload } from '../../model/workloads.ts';
+import { FilterInput } from '../filter-input.tsx';
+import { labels, viewLabels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
+import { missingResources } from '../notices.tsx';
 import type { Store } from '../store.ts';
-import { Cell } from './cell.tsx';
+import { rowWindow, useViewport } from '../use-viewport.ts';
+import { Cell, stateLabels } from './cell.tsx';
 import { ColumnHead } from './column-head.tsx';
-import { NamespaceHead, WorkloadHead } from './row-head.tsx';
-import { stateLabels } from './state-labels.ts';
 import { highlightsAt, type Highlights } from './highlights.ts';
+import { RowHead } from './row-head.tsx';
 
-const legend: readonly PodState[] = ['ready', 'starting', 'stopping', 'failing'];
-const signOf = (state: PodState): string => (state === 'failing' ? '!' : state === 'starting' ? '' : '1');
+const legend = [
+  ['ready', '1'],
+  ['starting', ''],
+  ['stopping', '1'],
+  ['failing', '!'],
+] as const;
 
-function Legend({ store }: { readonly store: Store }) {
-  return (
-    <div class="legend">
-      {legend.map((state) => (
-        <span key={state}>
-          <i class={`pod ${state} mini`}>{signOf(state)}</i>
-          {store.t(state === 'ready' ? { en: 'ready, in version 1', ko: '준비됨, 버전 1' } : stateLabels[state])}
-        </span>
-      ))}
-    </div>
-  );
+/** The width of a pod tile with its gap, and the padding of a cell, as in overview.css. */
+const [tilePixels, cellPadding] = [23, 10];
+
+interface Layout {
+  /** Narrow rows have two lines. */
+  readonly isNarrow: boolean;
+  readonly headWidth: number;
+  readonly cellWidth: number;
+  readonly rowHeight: number;
 }
 
-/** Where rows and columns stand for many, they hold numbers instead of pods, and this says of how many. */
-function Totals({ store, model }: { readonly store: Store; readonly model: Model }) {
-  const pods = model.workloads.reduce((sum, workload) => sum + workload.pods.length, 0);
-  const [podsText, nodes] = [pods.toLocaleString('en'), model.nodes.length.toLocaleString('en')];
-  return (
-    <p class="totals">
-      <b>{store.t({ en: `${podsText} pods`, ko: `파드 ${podsText}개` })}</b>
-      <small>{store.t({ en: `on ${nodes} machines`, ko: `노드 ${nodes}개` })}</small>
-    </p>
-  );
+function layoutOf(width: number, columns: number): Layout {
+  const isNarrow = width < 900;
+  const headMin = isNarrow ? Math.max(170, width * 0.42) : Math.max(540, width * (columns > 5 ? 0.5 : 0.6));
+  const cellWidth = Math.floor(Math.max(width < 500 ? 46 : 62, Math.min(220, (width - headMin) / columns)));
+  const headWidth = Math.floor(Math.max(headMin, width - cellWidth * columns));
+  return { isNarrow, headWidth, cellWidth, rowHeight: isNarrow ? 46 : 34 };
 }
 
 interface RowProps {
   readonly store: Store;
   readonly row: Row;
+  readonly index: number;
   readonly columns: readonly Column[];
+  readonly tilesMax: number;
   readonly highlights: Highlights;
 }
 
-type Pods = readonly Workload['pods'][number][];
-
-/** The pods of a row, column by column. */
-function podsByColumn({ workloads }: Row, columns: readonly Column[]): readonly Pods[] {
-  const cells = columns.map((): Pods[number][] => []);
-  const places = new Map<string, number>();
-  columns.forEach(({ nodes, key }, place) => {
-    if (key === unscheduled) places.set('', place);
-    for (const { name } of nodes) places.set(name, place);
-  });
-  for (const { pods } of workloads) for (const pod of pods) cells[places.get(pod.nodeName) ?? -1]?.push(pod);
-  return cells;
+function WorkloadRow({ store, row, index, columns, tilesMax, highlights }: RowProps) {
+  const podsOf = ({ nodes }: Column): Workload['pods'] => {
+    const names = new Set(nodes.length === 0 ? [''] : nodes.map(({ name }) => name));
+    return row.workload.pods.filter(({ nodeName }) => names.has(nodeName));
+  };
+  return (
+    <div class={`row${store.state.object === row.workload.id ? ' sel' : ''}`} role="row" aria-rowindex={index + 2}>
+      <RowHead store={store} row={row} />
+      {columns.map((column) => (
+        <Cell key={column.key} store={store} pods={podsOf(column)} tilesMax={tilesMax} highlights={highlights} />
+      ))}
+    </div>
+  );
 }
 
-function RowOf({ store, row, columns, highlights }: RowProps) {
-  const { services } = store.snapshot().model;
-  const { isNamespace, problem } = row;
-  const [workload] = row.workloads;
-  const cells = podsByColumn(row, columns);
+function Toolbar({ store, rows }: { readonly store: Store; readonly rows: readonly Row[] }) {
+  const pods = rows.reduce((sum, { workload }) => sum + workload.pods.length, 0);
+  const count = (value: number, noun: string): string =>
+    `${value.toLocaleString('en')} ${noun}${value === 1 ? '' : 's'}`;
+  const totals = {
+    en: `${count(rows.length, 'workload')}, ${count(pods, 'pod')}`,
+    ko: `워크로드 ${rows.length}개, 파드 ${pods}개`,
+  };
   return (
-    <div class={`row${problem ? ' bad' : ''}`} role="row">
-      {isNamespace || workload === undefined ? (
-        <NamespaceHead store={store} row={row} />
-      ) : (
-        <WorkloadHead store={store} workload={workload} problem={problem} services={servicesFor(workload, services)} />
-      )}
-      {columns.map((column, place) => (
-        <Cell
-          key={column.key}
-          store={store}
-          column={column}
-          pods={cells[place] ?? []}
-          isNamespace={isNamespace}
-          highlights={highlights}
+    <div class="toolbar">
+      <FilterInput store={store} />
+      <label class="check">
+        <input
+          type="checkbox"
+          checked={store.state.problemsOnly}
+          onChange={({ currentTarget }) => store.update({ problemsOnly: currentTarget.checked })}
         />
-      ))}
-    </div>
-  );
-}
-
-/** What a row looks like depends on the names of the machines, but not on how busy they are. */
-const placesText = (columns: readonly Column[]): string =>
-  columns.map(({ key, nodes }) => [key, ...nodes.map(({ name }) => name)].join(' ')).join();
-
-function Rows({ store, grid: { rows, columns } }: { readonly store: Store; readonly grid: OverviewGrid }) {
-  const { language, pod, expanded } = store.state;
-  const { time, model } = store.snapshot();
-  const highlights = highlightsAt(store);
-  const places = placesText(columns);
-  const isTouched = ({ workloads, isNamespace }: Row): boolean =>
-    !isNamespace && highlights.size > 0 && workloads.some(({ pods }) => pods.some(({ id }) => highlights.has(id)));
-  return (
-    <>
-      {rows.map((row) => {
-        const { key, workloads, problem, isNamespace } = row;
-        // A namespace's row has neither Services nor single pods.
-        const more = isNamespace ? [] : [model.services, pod, isTouched(row) ? time : undefined];
-        return (
-          <Memo key={key} by={[language, places, expanded, problem, ...more, ...workloads]}>
-            {() => <RowOf store={store} row={row} columns={columns} highlights={highlights} />}
-          </Memo>
-        );
-      })}
-    </>
-  );
-}
-
-function Empty({ store, grid }: { readonly store: Store; readonly grid: OverviewGrid }) {
-  return (
-    <div class="row empty" role="row">
-      <div class="head" role="rowheader">
-        <div class="title">
-          <b>{store.t({ en: 'Nothing runs yet', ko: '아직 실행 중인 것이 없습니다' })}</b>
-        </div>
-        {store.snapshot().isNow && store.source.transport !== undefined && (
-          <>
-            <p class="sub">
-              {store.t({ en: 'Type this into the terminal, and watch:', ko: '터미널에 입력하고 지켜보세요:' })}
-            </p>
-            <code>kubectl create deployment web --image=nginx</code>
-          </>
-        )}
+        {store.t({ en: 'Problems only', ko: '문제만' })}
+      </label>
+      {!missingResources(store).includes('pods') && <small class="totals">{store.t(totals)}</small>}
+      <div
+        class="legend"
+        title={store.t({ en: 'The number on a pod is its revision.', ko: '파드의 숫자는 리비전입니다.' })}
+      >
+        {legend.map(([state, sign]) => (
+          <span key={state}>
+            <i class={`pod ${state} mini`}>{sign}</i>
+            {store.t(stateLabels[state])}
+          </span>
+        ))}
       </div>
-      {grid.columns.map(({ key }) => (
-        <div key={key} class="cell" role="cell" />
-      ))}
     </div>
   );
 }
 
-/** Without these the stage has holes. Others are extras, which a user need not miss. */
-const neededRights: ReadonlySet<string> = new Set([
-  'nodes',
-  'pods',
-  'deployments.apps',
-  'replicasets.apps',
-  'services',
-]);
-
-/** What this user may not list keeps its place, and the command that tells more. */
-function NotAllowed({
-  store,
-  name,
-  grid,
-}: {
-  readonly store: Store;
-  readonly name: string;
-  readonly grid: OverviewGrid;
-}) {
+function Empty({ store }: { readonly store: Store }) {
+  const { workloads, isNow } = store.snapshot();
+  if (workloads.length > 0) return <p class="placeholder">{store.t(labels.noMatches)}</p>;
+  // The notice above the view explains why nothing is listed.
+  if (missingResources(store).includes('pods')) return null;
+  const { scope } = store;
+  const command = `kubectl create deployment web --image=nginx${/^[a-z0-9-]+$/.test(scope) ? ` -n ${scope}` : ''}`;
+  const title =
+    scope === ''
+      ? { en: 'No workloads', ko: '워크로드가 없습니다' }
+      : { en: `No workloads in namespace ${scope}`, ko: `${scope} 네임스페이스에 워크로드가 없습니다` };
   return (
-    <div class="row hidden" role="row">
-      <div class="head" role="rowheader">
-        <div class="title">
-          <b>{name.split('.')[0]}</b>
-        </div>
-        <p class="sub">
-          {store.t({ en: 'You may not see what runs here.', ko: '여기서 실행되는 것을 볼 권한이 없습니다.' })}
-        </p>
-        <code>kubectl auth can-i list {name} -A</code>
-      </div>
-      {grid.columns.map(({ key }) => (
-        <div key={key} class="cell" role="cell" />
-      ))}
+    <div class="placeholder">
+      <h2>{store.t(title)}</h2>
+      {isNow && store.source.transport !== undefined && (
+        <button class="command" onClick={() => store.update({ terminal: true, typed: command })}>
+          <code>{command}</code>
+        </button>
+      )}
     </div>
   );
 }
 
-/** What runs where: machines are columns, workloads are rows, and pods stand where both meet. */
+/** A grid with a row per workload and a column per node. Only the rows near the viewport are rendered. */
 export function OverviewView({ store }: { readonly store: Store }) {
-  const { model, problems } = store.snapshot();
-  const grid = overviewGrid(model, problems, new Set(store.state.expanded));
-  const isCrowd = grid.rows.some(({ isNamespace }) => isNamespace);
-  const { loaded, forbidden } = store.source.connection();
+  const scroller = useRef<HTMLDivElement>(null);
+  const viewport = useViewport(scroller);
+  const { model, workloads, problems, time } = store.snapshot();
+  const { filter, problemsOnly, expanded, language, object } = store.state;
+  const columns = useMemo(() => overviewColumns({ nodes: model.nodes, workloads }, expanded), [workloads, expanded]);
+  const rows = useMemo(
+    () => overviewRows(workloads, problems, { filter, problemsOnly }),
+    [workloads, problems, filter, problemsOnly],
+  );
+  const { isNarrow, headWidth, cellWidth, rowHeight } = layoutOf(viewport.width, Math.max(1, columns.length));
+  const { first, end, style } = rowWindow(viewport, rows.length, rowHeight);
+  const tilesMax = Math.floor((cellWidth - cellPadding) / tilePixels);
+  const highlights = highlightsAt(store);
+  // A row depends on which nodes each column has, but not on their load.
+  const columnKey = columns.map(({ nodes }) => nodes.map(({ name }) => name).join(' ')).join();
   return (
-    <div
-      class={`stage${isCrowd ? ' crowd' : ''}`}
-      role="table"
-      aria-label={store.t({ en: 'What runs where', ko: '무엇이 어디서 실행되나' })}
-      style={{ '--cols': String(Math.max(1, grid.columns.length)) }}
-    >
-      <div class="row nodes" role="row">
-        <div class="head" role="columnheader">
-          {isCrowd ? (
-            <Totals store={store} model={model} />
-          ) : (
-            <Memo by={[store.state.language]}>{() => <Legend store={store} />}</Memo>
-          )}
+    <div class="overview">
+      <Toolbar store={store} rows={rows} />
+      <div class="table-frame" ref={scroller}>
+        <div
+          class={`grid${isNarrow ? ' narrow' : ''}${store.scope === '' ? '' : ' scoped'}`}
+          role="table"
+          aria-label={store.t(viewLabels.overview)}
+          aria-rowcount={rows.length + 1}
+          style={{
+            '--columns': `${headWidth}px ${`${cellWidth}px `.repeat(columns.length)}`,
+            '--row': `${rowHeight}px`,
+          }}
+        >
+          <div class="row headings" role="row" aria-rowindex={1}>
+            <div class="head" role="columnheader">
+              <span>{store.t(labels.name)}</span>
+              <span class="kind">{store.t({ en: 'Kind', ko: '종류' })}</span>
+              <span class="ns">{store.t(labels.namespace)}</span>
+              <span class="count">{store.t(labels.ready)}</span>
+              <span>{store.t({ en: 'Status and image', ko: '상태와 이미지' })}</span>
+            </div>
+            {columns.map((column) => (
+              <Memo key={column.key} by={[language, expanded, column.nodes.length, ...column.nodes]}>
+                {() => <ColumnHead store={store} column={column} />}
+              </Memo>
+            ))}
+          </div>
+          <div role="rowgroup" style={style}>
+            {rows.slice(first, end).map((row, offset) => {
+              const { workload, problem } = row;
+              const highlightTime = workload.pods.some(({ id }) => highlights.has(id)) && time;
+              const index = first + offset;
+              return (
+                <Memo
+                  key={workload.id}
+                  by={[workload, problem, index, language, columnKey, tilesMax, object, highlightTime]}
+                >
+                  {() => <WorkloadRow {...{ store, row, index, columns, tilesMax, highlights }} />}
+                </Memo>
+              );
+            })}
+          </div>
         </div>
-        {grid.columns.map((column) => (
-          <Memo key={column.key} by={[store.state.language, store.state.expanded, ...column.nodes]}>
-            {() => <ColumnHead store={store} column={column} />}
-          </Memo>
-        ))}
-      </div>
-      <Rows store={store} grid={grid} />
-      {[...forbidden]
-        .filter((name) => neededRights.has(name))
-        .map((name) => (
-          <NotAllowed key={name} store={store} name={name} grid={grid} />
-        ))}
-      {grid.rows.length === 0 && loaded.has('pods') && <Empty store={store} grid={grid} />}
-      <div class="fill" aria-hidden="true">
-        <div class="head" />
-        {grid.columns.map(({ key }) => (
-          <div key={key} class={`cell${key === unscheduled ? ' none' : ''}`} />
-        ))}
+        {rows.length === 0 && <Empty store={store} />}
       </div>
     </div>
   );

@@ -2,7 +2,7 @@ import { partsOf } from '../../../recording/history/change.ts';
 import type { Problem } from '../../model/problems.ts';
 import type { Store } from '../store.ts';
 
-/** As many as one reads; the rest is in the view of logs. */
+/** The number of lines to show. The Logs view has the rest. */
 const linesMax = 8;
 
 interface LogLine {
@@ -10,69 +10,77 @@ interface LogLine {
   readonly text: string;
 }
 
-/** By pod, container and number of its start: what a container said does not change once it has ended. */
-const heard = new Map<string, readonly LogLine[] | 'asked'>();
+/** The last lines of each container run, keyed by pod UID, container and restart count. */
+const cache = new Map<string, { readonly period: number | ''; readonly lines: readonly LogLine[] }>();
 
-/** Answers that are kept; the oldest go first. */
-const heardMax = 50;
+/** The maximum number of cached logs. The oldest are evicted first. */
+const cacheMax = 50;
 
-/** `2026-12-24T01:24:04.221000000Z cannot open ...` */
+const refreshMs = 5000;
+
+/** Parses a line such as `2026-12-24T01:24:04.221000000Z cannot open ...`. */
 function lineOf(line: string): LogLine {
   const space = line.indexOf(' ');
   return { at: Date.parse(line.slice(0, space)), text: line.slice(space + 1) };
 }
 
-async function ask(store: Store, pod: string, container: string, previous: boolean): Promise<readonly LogLine[]> {
+async function readTail(store: Store, pod: string, container: string, previous: boolean): Promise<readonly LogLine[]> {
   const { namespace, name } = partsOf(pod);
   const path = `/api/v1/namespaces/${encodeURIComponent(namespace)}/pods/${encodeURIComponent(name)}/log`;
   const query = new URLSearchParams({ container, tailLines: '40', timestamps: 'true', previous: String(previous) });
   const signal = AbortSignal.timeout(10_000);
-  const answer = await store.source.transport?.send({ method: 'GET', path: `${path}?${query}`, headers: {}, signal });
-  if (answer?.status !== 200) return [];
+  const response = await store.source.transport?.send({ method: 'GET', path: `${path}?${query}`, headers: {}, signal });
+  if (response?.status !== 200) return [];
   let text = '';
-  for await (const part of answer.body) text += part;
+  for await (const part of response.body) text += part;
   return text
     .split('\n')
     .filter((line) => line !== '')
     .map(lineOf);
 }
 
-/** The log of the container's last end, up to the cursor. Asked for once, and drawn when it arrives. */
-function wordsOf(store: Store, { pod, container }: Problem): readonly LogLine[] {
+/** Returns the cached log of the container's last run up to the cursor, and requests it if necessary. */
+function logOf(store: Store, { pod, container }: Problem): readonly LogLine[] {
   const { model, time } = store.snapshot();
   const found = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === pod);
-  const status = found?.pod.status?.containerStatuses?.find(({ name }) => name === container);
+  const status = [
+    ...(found?.pod.status?.initContainerStatuses ?? []),
+    ...(found?.pod.status?.containerStatuses ?? []),
+  ].find(({ name }) => name === container);
   if (pod === undefined || container === undefined || status === undefined) return [];
+  const isRunning = status.state?.running !== undefined;
   const previous = status.state?.terminated === undefined && status.lastState?.terminated !== undefined;
+  // The log of a running container grows, so it is read again periodically.
+  const period = isRunning && !previous ? Math.floor(store.source.now() / refreshMs) : '';
   const key = `${found?.pod.metadata.uid} ${container} ${status.restartCount} ${previous}`;
-  const known = heard.get(key);
-  if (known === undefined) {
-    heard.set(key, 'asked');
-    const [oldest] = heard.keys();
-    if (heard.size > heardMax && oldest !== undefined) heard.delete(oldest);
-    const answered = (lines: readonly LogLine[]): void => {
-      heard.set(key, lines);
+  const cached = cache.get(key);
+  if (cached?.period !== period) {
+    cache.set(key, { period, lines: cached?.lines ?? [] });
+    const [oldest] = cache.keys();
+    if (cache.size > cacheMax && oldest !== undefined) cache.delete(oldest);
+    const onLines = (lines: readonly LogLine[]): void => {
+      cache.set(key, { period, lines });
       store.redraw();
     };
-    ask(store, pod, container, previous).then(answered, () => answered([]));
+    readTail(store, pod, container, previous).then(onLines, () => onLines([]));
   }
-  return known === undefined || known === 'asked' ? [] : known.filter(({ at }) => Number.isNaN(at) || at <= time);
+  return (cached?.lines ?? []).filter(({ at }) => Number.isNaN(at) || at <= time);
 }
 
-/** What the container said last. Absent if it said nothing, or if this user may not read logs. */
+/** Shows the end of the container's log. Renders nothing if the log is empty or forbidden. */
 export function ContainerLog({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
   if (problem.container === undefined || store.source.transport === undefined) return null;
-  const lines = wordsOf(store, problem).slice(-linesMax);
+  const lines = logOf(store, problem).slice(-linesMax);
   if (lines.length === 0) return null;
   return (
     <section>
       <h2>
-        {store.t({ en: 'Its last words', ko: '마지막 로그' })}
+        {store.t({ en: `Log of container ${problem.container}`, ko: `${problem.container} 컨테이너 로그` })}
         <button class="plain" onClick={() => store.update({ view: 'logs', logs: problem.workload })}>
-          {store.t({ en: 'All its logs', ko: '전체 로그' })}
+          {store.t({ en: 'All logs', ko: '전체 로그' })}
         </button>
       </h2>
-      <pre class="words">{lines.map(({ text }) => text).join('\n')}</pre>
+      <pre class="log-tail">{lines.map(({ text }) => text).join('\n')}</pre>
     </section>
   );
 }

@@ -6,26 +6,26 @@ import { authorText, RoleIcon } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 
-/** The changes that show it, each a link to its moment. */
+/** Lists the changes related to a problem. Each links to its time. */
 export function Evidence({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
   const { count } = store.snapshot();
   const changes = evidenceOf(problem, store.history.changes, count);
   return (
     <section>
-      <h2>{store.t({ en: 'Evidence', ko: '증거' })}</h2>
+      <h2>{store.t({ en: 'Related changes', ko: '관련 변경' })}</h2>
       {changes.length === 0 && (
         <p class="note">
           {store.t({
-            en: 'It began before the oldest change that this server still knows.',
+            en: 'The problem began before the oldest revision that the API server still has.',
             ko: '서버에 남아 있는 가장 오래된 변경보다 먼저 시작된 문제입니다.',
           })}
         </p>
       )}
-      <ol class="facts">
+      <ol class="related">
         {changes.map((change) => (
           <li key={change.revision}>
             <button
-              title={store.t({ en: 'Go to this moment', ko: '이 시점으로 가기' })}
+              title={store.t({ en: 'Go to this time', ko: '이 시점으로 가기' })}
               onClick={() => store.showChange(change)}
             >
               {formatTime(change.at, 2)}

@@ -4,19 +4,19 @@ import type { Problem } from '../../model/problems.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
 
-const note = (isTold: boolean): Text =>
-  isTold
-    ? { en: 'Its other filters refused no machine.', ko: '다른 필터는 어떤 노드도 거부하지 않았습니다.' }
+const note = (isReported: boolean): Text =>
+  isReported
+    ? { en: 'All nodes passed the other filters.', ko: '다른 필터는 어떤 노드도 거부하지 않았습니다.' }
     : {
-        en: 'Worked out from the objects, since this scheduler does not tell. It also looks at neighbours, ports and disks.',
-        ko: '스케줄러가 알려 주지 않아 오브젝트로 계산한 결과입니다. 스케줄러는 이웃 파드, 포트, 볼륨도 살펴봅니다.',
+        en: 'Computed from API objects. The scheduler also checks pod affinity, host ports and volumes.',
+        ko: 'API 오브젝트로 계산한 결과입니다. 스케줄러는 파드 어피니티, 호스트 포트, 볼륨도 확인합니다.',
       };
 
 function Cell({ store, reason }: { readonly store: Store; readonly reason: Text | undefined }) {
   if (reason !== undefined) return <td class="no">{store.t(reason)}</td>;
   return (
     <td class="yes">
-      <span class="unseen">{store.t({ en: 'yes', ko: '예' })}</span>
+      <span class="sr-only">{store.t({ en: 'passed', ko: '통과' })}</span>
       <i aria-hidden="true" />
     </td>
   );
@@ -51,8 +51,8 @@ function Matrix({ store, matrix }: { readonly store: Store; readonly matrix: Pla
           {matrix.rows.map(({ nodes, cells }) => (
             <tr key={nodes[0]}>
               <NodeNames store={store} nodes={nodes} />
-              {cells.map((reason, place) => (
-                <Cell key={matrix.columns[place]?.filter} store={store} reason={reason} />
+              {cells.map((reason, index) => (
+                <Cell key={matrix.columns[index]?.filter} store={store} reason={reason} />
               ))}
             </tr>
           ))}
@@ -62,27 +62,28 @@ function Matrix({ store, matrix }: { readonly store: Store; readonly matrix: Pla
   );
 }
 
-/** For a pod that waits for a machine: each machine against each filter. Only refusals have words. */
+/** For an unschedulable pod, shows the result of every scheduler filter on every node. */
 export function Placement({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
   const { model, time } = store.snapshot();
   const pod = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === problem.pod);
-  if (pod?.nodeName !== '' || !problem.key.startsWith('no-machine/') || model.nodes.length === 0) return null;
+  const isUnschedulable = pod?.pod.status?.conditions?.some(({ reason }) => reason === 'Unschedulable') === true;
+  if (pod?.nodeName !== '' || !isUnschedulable || model.nodes.length === 0) return null;
   const verdict = store.steps.schedulingOutcomeOf(pod.id, time);
   return (
     <Memo by={[pod.pod, model.nodes, verdict, store.state.language]}>
-      {() => <Refusals store={store} matrix={placementMatrix(pod.pod, model, verdict)} />}
+      {() => <FilterResults store={store} matrix={placementMatrix(pod.pod, model, verdict)} />}
     </Memo>
   );
 }
 
-function Refusals({ store, matrix }: { readonly store: Store; readonly matrix: PlacementMatrix }) {
+function FilterResults({ store, matrix }: { readonly store: Store; readonly matrix: PlacementMatrix }) {
   return (
     <section>
       <h2>
         {store.t(
           matrix.isReported
-            ? { en: 'What the scheduler saw', ko: '스케줄러가 본 것' }
-            : { en: 'Why no machine takes it', ko: '노드마다 안 되는 이유' },
+            ? { en: 'Scheduler filter results', ko: '스케줄러 필터 결과' }
+            : { en: 'Why no node fits', ko: '맞는 노드가 없는 이유' },
         )}
       </h2>
       <Matrix store={store} matrix={matrix} />

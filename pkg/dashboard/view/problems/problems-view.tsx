@@ -1,8 +1,12 @@
+import { partsOf } from '../../../recording/history/change.ts';
 import { subjectName } from '../../model/evidence.ts';
 import { headlineOf } from '../../model/headline.ts';
 import type { Problem } from '../../model/problems.ts';
 import { formatDuration } from '../format-time.ts';
+import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
+import { missingResources } from '../notices.tsx';
+import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 import { Evidence } from './evidence.tsx';
@@ -10,26 +14,28 @@ import { ContainerLog } from './container-log.tsx';
 import { SuggestedCommand } from './suggested-command.tsx';
 import { Placement } from './placement.tsx';
 
-/** For how long it has lasted. Empty if nobody knows. */
+/** Returns how long a problem has lasted, or an empty string if that is unknown. */
 function sinceText(store: Store, { since }: Problem): string {
   if (since === undefined) return '';
   const { en, ko } = formatDuration(Math.max(1000, store.snapshot().time - since));
   return store.t({ en: `for ${en}`, ko: `${ko} 동안` });
 }
 
-function ProblemList({ store, chosen }: { readonly store: Store; readonly chosen: Problem | undefined }) {
+function ProblemList({ store, selected }: { readonly store: Store; readonly selected: Problem | undefined }) {
   return (
-    <nav aria-label={store.t({ en: 'What needs you', ko: '살펴볼 문제' })}>
+    <nav aria-label={store.t({ en: 'Problems', ko: '문제' })}>
       {store.snapshot().problems.map((problem) => {
         const since = sinceText(store, problem);
         return (
-          <Memo key={problem.key} by={[problem, since, problem === chosen, store.state.language]}>
+          <Memo key={problem.key} by={[problem, since, problem === selected, store.state.language]}>
             {() => (
               <button
-                aria-current={problem === chosen ? 'true' : undefined}
+                aria-current={problem === selected ? 'true' : undefined}
                 onClick={() => store.update({ problem: problem.key })}
               >
-                <b>{subjectName(problem)}</b>
+                <b>
+                  {subjectName(problem)} <small>{partsOf(problem.workload).namespace}</small>
+                </b>
                 <span>{store.t(problem.sentence)}</span>
                 {since !== '' && <small>{since}</small>}
               </button>
@@ -41,14 +47,14 @@ function ProblemList({ store, chosen }: { readonly store: Store; readonly chosen
   );
 }
 
-function Calm({ store }: { readonly store: Store }) {
-  const { model } = store.snapshot();
+function NoProblems({ store }: { readonly store: Store }) {
+  if (missingResources(store).includes('pods')) return null;
   return (
-    <div class="calm">
-      <h1>{store.t(headlineOf(model, []))}</h1>
+    <div class="placeholder">
+      <h1>{store.t(headlineOf(store.snapshot(), []))}</h1>
       <p>
         {store.t({
-          en: 'Red bands in the timeline lead to the moments when something did not.',
+          en: 'Red bars in the timeline mark earlier problems. Click one to see it.',
           ko: '타임라인의 붉은 띠를 누르면 문제가 있던 때로 갑니다.',
         })}
       </p>
@@ -56,30 +62,45 @@ function Calm({ store }: { readonly store: Store }) {
   );
 }
 
-/** The trouble that was chosen is over: whoever has just mended it comes back to this. */
-function Over({ store }: { readonly store: Store }) {
+/** Shown when the selected problem no longer exists, for example right after its fix. */
+function Resolved({ store }: { readonly store: Store }) {
   const { isNow } = store.snapshot();
   return (
     <article>
       <h1>
         {store.t(
           isNow
-            ? { en: 'At this moment all is well here.', ko: '지금은 문제가 없습니다.' }
-            : { en: 'Not at this moment.', ko: '이 시점에는 없던 문제입니다.' },
+            ? { en: 'This problem is resolved.', ko: '이 문제는 해결되었습니다.' }
+            : { en: 'This problem did not exist at this time.', ko: '이 시점에는 없던 문제입니다.' },
         )}
       </h1>
       <p class="lead">
-        {store.t({ en: 'What else needs you stands in the list.', ko: '남은 문제는 목록에 있습니다.' })}
+        {store.t({ en: 'The remaining problems are in the list.', ko: '남은 문제는 목록에 있습니다.' })}
       </p>
     </article>
   );
 }
 
-function Reason({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+function ProblemDetail({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+  const { resource, namespace, name } = partsOf(problem.workload);
   return (
     <article>
-      <p class="whose">{subjectName(problem)}</p>
-      <h1>{store.t(problem.sentence)}.</h1>
+      <p class="subject">
+        <ObjectLink store={store} id={problem.workload}>
+          {[resource.split('.')[0], name].join('/')}
+        </ObjectLink>
+        {namespace !== '' && (
+          <small>
+            {store.t(labels.namespace)} {namespace}
+          </small>
+        )}
+        {problem.pod !== undefined && problem.pod !== problem.workload && (
+          <ObjectLink store={store} id={problem.pod}>
+            pods/{partsOf(problem.pod).name}
+          </ObjectLink>
+        )}
+      </p>
+      <h1>{store.t(problem.sentence)}</h1>
       <p class="lead">{richText(store.t(problem.reasoning))}</p>
       {problem.command !== undefined && <SuggestedCommand store={store} command={problem.command} />}
       <Placement store={store} problem={problem} />
@@ -90,16 +111,16 @@ function Reason({ store, problem }: { readonly store: Store; readonly problem: P
   );
 }
 
-/** What is wrong, and what mends it. */
+/** Lists the problems and explains the selected one. */
 export function ProblemsView({ store }: { readonly store: Store }) {
   const { problems } = store.snapshot();
   const { problem: key } = store.state;
-  const chosen = key === undefined ? problems[0] : problems.find((problem) => problem.key === key);
-  if (problems.length === 0) return <Calm store={store} />;
+  const selected = key === undefined ? problems[0] : problems.find((problem) => problem.key === key);
+  if (problems.length === 0) return <NoProblems store={store} />;
   return (
-    <div class="why">
-      <ProblemList store={store} chosen={chosen} />
-      {chosen === undefined ? <Over store={store} /> : <Reason store={store} problem={chosen} />}
+    <div class="problems">
+      <ProblemList store={store} selected={selected} />
+      {selected === undefined ? <Resolved store={store} /> : <ProblemDetail store={store} problem={selected} />}
     </div>
   );
 }

@@ -1,21 +1,19 @@
+import { CopyButton } from '../copy-button.tsx';
 import type { Store } from '../store.ts';
 import { labels } from '../labels.ts';
 
-/** The command that mends it. It never runs by itself: the terminal types it and waits for Enter. */
+/** Shows a suggested command. It never runs automatically: the terminal waits for Enter. */
 export function SuggestedCommand({ store, command }: { readonly store: Store; readonly command: string }) {
   const { isNow } = store.snapshot();
-  const copy = (): void => void navigator.clipboard.writeText(command);
-  const run = (): void => store.update({ view: 'overview', terminal: true, typed: command });
+  const run = (): void => store.update({ terminal: true, typed: command });
   return (
     <div class="fix">
       <code>{command}</code>
       <span>
-        <button class="plain" onClick={copy}>
-          {store.t({ en: 'Copy', ko: '복사' })}
-        </button>
+        <CopyButton store={store} text={command} />
         {isNow && store.source.transport !== undefined && (
           <button class="primary run" onClick={run}>
-            {store.t({ en: 'Run it', ko: '실행' })}
+            {store.t({ en: 'Open in terminal', ko: '터미널에서 열기' })}
           </button>
         )}
         {!isNow && (

@@ -5,7 +5,7 @@ import type { Store } from '../store.ts';
 import { failure, openRecording } from './open-recording.ts';
 import { saveRecording } from './save-recording.ts';
 
-/** Saves what the page knows as a file, and opens one. */
+/** The buttons that save and open a recording. */
 export function RecordingButtons({ store }: { readonly store: Store }) {
   const input = useRef<HTMLInputElement>(null);
   const save = store.t({ en: 'Save a recording', ko: '기록 저장' });
@@ -22,8 +22,10 @@ export function RecordingButtons({ store }: { readonly store: Store }) {
         ref={input}
         type="file"
         hidden
-        onChange={() => {
-          const file = input.current?.files?.[0];
+        onChange={({ currentTarget }) => {
+          const file = currentTarget.files?.[0];
+          // Otherwise, choosing the same file again would not fire a change event.
+          currentTarget.value = '';
           if (file !== undefined) void openRecording(store, () => file.arrayBuffer());
         }}
       />
@@ -34,10 +36,10 @@ export function RecordingButtons({ store }: { readonly store: Store }) {
 const formatOf = (language: Language): Intl.DateTimeFormat =>
   new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium' });
 
-/** To make one takes longer than to draw the whole title. */
+/** Cached, because creating a DateTimeFormat is slow. */
 const formats: Readonly<Record<Language, Intl.DateTimeFormat>> = { en: formatOf('en'), ko: formatOf('ko') };
 
-/** Whose recording this is, and of when; or why a file could not be opened. */
+/** Shows the title and date of the open recording, or the error from opening one. */
 export function RecordedTitle({ store }: { readonly store: Store }) {
   if (failure.text !== undefined)
     return (

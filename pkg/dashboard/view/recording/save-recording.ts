@@ -2,13 +2,13 @@ import { recordingText } from '../../../recording/history/recording.ts';
 import { compressRecording } from '../../../recording/compression.ts';
 import type { Store } from '../store.ts';
 
-/** `cluster-2026-12-24-120103.json.gz` */
+/** Returns a name such as `cluster-2026-12-24-120103.json.gz`. */
 function fileName(time: number): string {
   const [date = '', clock = ''] = new Date(time).toISOString().split('T');
   return `cluster-${date}-${clock.slice(0, 8).replaceAll(':', '')}.json.gz`;
 }
 
-/** Gives the reader a file with all that the page knows. */
+/** Downloads the loaded history as a recording. */
 export async function saveRecording(store: Store): Promise<void> {
   const savedAt = store.source.now();
   const title = store.source.recording?.title ?? '';

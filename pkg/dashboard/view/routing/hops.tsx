@@ -8,23 +8,23 @@ import type { Workload } from '../../model/workloads.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 
-/** More rules than this are a number: a Service may have thousands of pods. */
+/** The maximum number of rules to show. A Service may have thousands of endpoints. */
 const backendsMax = 12;
 
 export type PodOfService = Workload['pods'][number];
 
 interface HopCardProps {
   readonly store: Store;
-  readonly place: number;
+  readonly index: number;
   readonly title: Text;
   readonly text: Text | undefined;
   readonly raw: string;
   readonly children?: ComponentChildren;
 }
 
-function HopCard({ store, place, title, text, raw, children }: HopCardProps) {
+function HopCard({ store, index, title, text, raw, children }: HopCardProps) {
   return (
-    <section class="station" style={{ '--n': String(place) }}>
+    <section class="hop-card" style={{ '--n': String(index) }}>
       <h2>{store.t(title)}</h2>
       <p>{text && richText(store.t(text))}</p>
       {children}
@@ -41,20 +41,20 @@ interface BackendsProps {
 }
 
 function Backends({ store, backends, picked, pick }: BackendsProps) {
-  // The one that won is always seen, whatever its place.
+  // Keep the picked endpoint in the visible range.
   const first = Math.max(0, Math.min(picked - backendsMax + 2, backends.length - backendsMax));
   const shown = backends.slice(first, first + backendsMax);
   const hidden = backends.length - shown.length;
   const rest: Text = backends.length === 1 ? { en: 'all', ko: '모두' } : { en: 'the rest', ko: '나머지' };
   return (
-    <ol class="dice">
+    <ol class="backends">
       {shown.map((backend, i) => {
         const { address, port, probability, choice } = backend;
-        const place = first + i;
-        const style = place === picked ? 'won' : place < picked ? 'passed' : '';
+        const index = first + i;
+        const style = index === picked ? 'picked' : index < picked ? 'passed' : '';
         return (
           <li key={`${address}:${port}`} class={style}>
-            <button title={choice && ruleText(choice)} aria-pressed={place === picked} onClick={() => pick(backend)}>
+            <button title={choice && ruleText(choice)} aria-pressed={index === picked} onClick={() => pick(backend)}>
               <span>{probability === undefined ? store.t(rest) : `${Math.round(probability * 100)} %`}</span>
               <i>
                 <u style={{ width: `${(probability ?? 1) * 100}%` }} />
@@ -72,23 +72,23 @@ function Backends({ store, backends, picked, pick }: BackendsProps) {
 interface HopsProps extends BackendsProps {
   readonly route: Route;
   readonly pod: PodOfService | undefined;
-  /** The machine where the request is. */
+  /** The node on which the rules are evaluated. */
   readonly from: string;
 }
 
-/** Name, address, dice, pod. */
+/** Shows the four stages of a request: DNS, Service address, load balancing and pod. */
 export function Hops({ store, route, pod, from, ...balancing }: HopsProps) {
   const to = route.backends[balancing.picked];
   return (
     <>
-      <HopCard store={store} place={1} title={{ en: 'Name', ko: '이름' }} {...route.name} />
-      <HopCard store={store} place={2} title={{ en: 'Address', ko: '주소' }} {...route.address} />
-      <HopCard store={store} place={3} title={{ en: 'Dice', ko: '주사위' }} {...route.balancing}>
+      <HopCard store={store} index={1} title={{ en: 'DNS', ko: 'DNS' }} {...route.name} />
+      <HopCard store={store} index={2} title={{ en: 'Service address', ko: '서비스 주소' }} {...route.address} />
+      <HopCard store={store} index={3} title={{ en: 'Load balancing', ko: '로드 밸런싱' }} {...route.balancing}>
         <Backends store={store} {...balancing} />
       </HopCard>
       <HopCard
         store={store}
-        place={4}
+        index={4}
         title={{ en: 'Pod', ko: '파드' }}
         text={to === undefined ? noDestination : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '')}
         raw={to?.rewrite ? ruleText(to.rewrite) : ''}

@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { pickBackend, type Backend } from '../../routing/backends.ts';
 import { entryPointKey, entryPointsOf } from '../../routing/entry-points.ts';
-import { knownNodes } from '../../routing/known-nodes.ts';
+import { knownNodes, placeholderNode } from '../../model/known-nodes.ts';
 import { routeRequest, type Route } from '../../routing/route.ts';
 import { modeText } from '../../routing/messages.ts';
 import { servicesFor, type NodeView, type Model, type ServiceView } from '../../model/model.ts';
@@ -15,7 +15,7 @@ import { useSettings } from './use-settings.ts';
 const isSystem = ({ service: { metadata } }: ServiceView): boolean =>
   metadata.namespace?.startsWith('kube-') === true || metadata.labels?.['provider'] === 'kubernetes';
 
-/** Those of users first, in the order in which they were made: a button keeps its place. */
+/** Sorts user Services first, then by creation time, so that the buttons do not move. */
 const inOrder = (services: readonly ServiceView[]): readonly ServiceView[] => {
   const rank = (seen: ServiceView): string => {
     const { creationTimestamp, namespace, name } = seen.service.metadata;
@@ -34,7 +34,7 @@ interface Selection {
   readonly node: string;
 }
 
-/** What was chosen, as far as it exists at this moment. */
+/** Resolves the selection against the cluster at the cursor, with defaults for anything that does not exist. */
 function originOf(
   { service }: ServiceView,
   pods: readonly PodOfService[],
@@ -54,7 +54,7 @@ function originOf(
 }
 
 interface Sent {
-  /** Grows with each request, so that each is seen to go. */
+  /** Incremented for each request, to restart the animation. */
   readonly count: number;
   readonly address: string;
   readonly at: number;
@@ -62,7 +62,7 @@ interface Sent {
 
 const nothingSent: Sent = { count: 0, address: '', at: 0 };
 
-/** A client that is remembered keeps its pod; everybody else throws the dice of the rules. */
+/** Picks an endpoint as the rules would. With session affinity, a recent client keeps its endpoint. */
 function send(store: Store, { backends, affinitySeconds }: Route, last: Sent): Sent {
   const { now } = store.source;
   const known = backends.some(({ address }) => address === last.address);
@@ -72,41 +72,39 @@ function send(store: Store, { backends, affinitySeconds }: Route, last: Sent): S
 }
 
 function NoService({ store }: { readonly store: Store }) {
-  const { forbidden, loaded } = store.source.connection();
-  if (forbidden.has('services'))
-    return (
-      <div class="calm">
-        <h1>{store.t({ en: 'You may not see the Services', ko: '서비스를 볼 권한이 없습니다' })}</h1>
-        <p>{store.t({ en: 'This command gives the right to read:', ko: '이 명령으로 읽기 권한을 줍니다:' })}</p>
-        <code>kubectl create clusterrolebinding readers --clusterrole=view --user=NAME</code>
-      </div>
-    );
-  if (!loaded.has('services')) return <div aria-busy="true" />;
+  // The notice above the view explains why nothing is listed.
+  if (store.source.connection().forbidden.has('services')) return null;
   return (
-    <div class="calm">
-      <h1>{store.t({ en: 'There is no Service yet', ko: '아직 서비스가 없습니다' })}</h1>
-      <p>{store.t({ en: 'One gives pods a lasting address:', ko: '서비스는 파드에 고정된 주소를 줍니다:' })}</p>
+    <div class="placeholder">
+      <h1>{store.t({ en: 'No Services', ko: '서비스가 없습니다' })}</h1>
+      <p>
+        {store.t({
+          en: 'A Service gives a set of pods a stable address:',
+          ko: '서비스는 파드에 고정된 주소를 줍니다:',
+        })}
+      </p>
       <code>kubectl expose deployment web --port=80</code>
     </div>
   );
 }
 
-/** Where a request to a Service goes: name, address, dice, pod. */
+/** Shows how DNS and kube-proxy route a request to a Service. */
 export function RoutingView({ store }: { readonly store: Store }) {
   const { model } = store.snapshot();
   const settings = useSettings(store);
   const [selection, setSelection] = useState<Selection>({ service: '', port: 0, entryPoint: 'name', node: '' });
   const [sent, setSent] = useState<Sent>(nothingSent);
-  const services = inOrder(model.services);
-  const chosen = services.find(({ id }) => id === store.state.service) ?? services[0];
-  if (chosen === undefined) return <NoService store={store} />;
-  const nodes = knownNodes(model);
+  const services = inOrder(model.services.filter(({ service }) => store.isInScope(service.metadata.namespace)));
+  const selected = services.find(({ id }) => id === store.state.service) ?? services[0];
+  if (selected === undefined) return <NoService store={store} />;
+  const known = knownNodes(model);
+  const nodes = known.length > 0 ? known : [placeholderNode('')];
 
-  const pods = podsOf(model, chosen);
+  const pods = podsOf(model, selected);
   const own =
-    selection.service === chosen.id ? selection : { service: chosen.id, port: 0, entryPoint: 'name', node: '' };
-  const origin = originOf(chosen, pods, nodes, own);
-  const { service } = chosen;
+    selection.service === selected.id ? selection : { service: selected.id, port: 0, entryPoint: 'name', node: '' };
+  const origin = originOf(selected, pods, nodes, own);
+  const { service } = selected;
   const route = routeRequest(model.cluster, {
     ...origin,
     service,
@@ -122,13 +120,13 @@ export function RoutingView({ store }: { readonly store: Store }) {
   const pick = ({ address }: Backend): void => setSent({ ...sent, address });
   const note = modeText(settings.mode);
   return (
-    <div class="packet">
-      <div class="p-head">
-        <ServiceSelect store={store} services={services} chosen={chosen} />
+    <div class="routing">
+      <div class="routing-head">
+        <ServiceSelect store={store} services={services} selected={selected} />
         <code class="url">{route.command}</code>
         <OriginSelect
           store={store}
-          service={chosen}
+          service={selected}
           origin={origin}
           nodes={nodes}
           choose={(part) => setSelection({ ...own, ...part })}
@@ -138,10 +136,10 @@ export function RoutingView({ store }: { readonly store: Store }) {
           disabled={route.backends.length === 0}
           onClick={() => setSent(send(store, route, sent))}
         >
-          {store.t({ en: 'Send a request', ko: '요청 보내기' })}
+          {store.t({ en: 'Simulate a request', ko: '요청 시뮬레이션' })}
         </button>
       </div>
-      <div key={sent.count} class={`way${sent.count > 0 ? ' go' : ''}`}>
+      <div key={sent.count} class={`hops${sent.count > 0 ? ' sent' : ''}`}>
         <Hops
           store={store}
           route={route}
@@ -152,14 +150,12 @@ export function RoutingView({ store }: { readonly store: Store }) {
           from={origin.node.name}
         />
       </div>
-      {pods.length > 0 && (
-        <ServiceNodes store={store} nodes={nodes} pods={pods} route={route} picked={picked} pick={pick} />
-      )}
+      {pods.length > 0 && <ServiceNodes nodes={nodes} pods={pods} route={route} picked={picked} pick={pick} />}
       {service.spec.type === 'LoadBalancer' && (service.status.loadBalancer?.ingress ?? []).length === 0 && (
         <p class="note">
           {store.t({
-            en: 'Its load balancer has no address yet: nobody outside of this cluster has given it one.',
-            ko: '로드 밸런서에 아직 주소가 없습니다. 클러스터 밖에서 아무도 주소를 주지 않았습니다.',
+            en: 'The external IP is pending: no load balancer controller has assigned one.',
+            ko: '외부 IP가 대기 중입니다. 로드 밸런서 컨트롤러가 아직 할당하지 않았습니다.',
           })}
         </p>
       )}

@@ -4,8 +4,8 @@ import type { NodeView, ServiceView } from '../../model/model.ts';
 import type { Store } from '../store.ts';
 import { Select } from '../select.tsx';
 
-/** Services with more letters than this together are a list to open. */
-const lettersMax = 44;
+/** If the Service names are longer than this in total, a drop-down replaces the buttons. */
+const charactersMax = 44;
 
 const nameOf = ({ service: { metadata } }: ServiceView): string =>
   metadata.namespace === 'default' ? (metadata.name ?? '') : `${metadata.name}.${metadata.namespace}`;
@@ -13,16 +13,16 @@ const nameOf = ({ service: { metadata } }: ServiceView): string =>
 interface ServiceSelectProps {
   readonly store: Store;
   readonly services: readonly ServiceView[];
-  readonly chosen: ServiceView;
+  readonly selected: ServiceView;
 }
 
-export function ServiceSelect({ store, services, chosen }: ServiceSelectProps) {
-  if (services.map(nameOf).join('').length > lettersMax)
+export function ServiceSelect({ store, services, selected }: ServiceSelectProps) {
+  if (services.map(nameOf).join('').length > charactersMax)
     return (
       <Select
         store={store}
         label={{ en: 'Service', ko: '서비스' }}
-        value={chosen.id}
+        value={selected.id}
         options={services.map((service) => [service.id, nameOf(service)])}
         choose={(service) => store.update({ service })}
       />
@@ -32,7 +32,7 @@ export function ServiceSelect({ store, services, chosen }: ServiceSelectProps) {
       {services.map((service) => (
         <button
           key={service.id}
-          aria-pressed={service === chosen}
+          aria-pressed={service === selected}
           onClick={() => store.update({ service: service.id })}
         >
           {nameOf(service)}
@@ -42,7 +42,7 @@ export function ServiceSelect({ store, services, chosen }: ServiceSelectProps) {
   );
 }
 
-/** Which port, which way in, and from or to which machine. */
+/** The port, entry point and node of a request. */
 export interface Origin {
   readonly port: number;
   readonly entryPoint: EntryPoint;
@@ -57,17 +57,17 @@ interface OriginSelectProps {
   readonly choose: (part: { readonly port?: number; readonly entryPoint?: string; readonly node?: string }) => void;
 }
 
-/** Shows only what there is a choice of. */
+/** Shows a selector for each part of the origin that has more than one option. */
 export function OriginSelect({ store, service, origin, nodes, choose }: OriginSelectProps) {
   const { port, entryPoint, node } = origin;
   const ports = service.service.spec.ports ?? [];
   const entryPoints = entryPointsOf(service.service, port);
   const where: Text =
     entryPoint.kind === 'name'
-      ? { en: 'The request starts on', ko: '요청이 시작되는 노드' }
-      : { en: 'It comes to', ko: '요청이 닿는 노드' };
+      ? { en: 'Client node', ko: '클라이언트 노드' }
+      : { en: 'Receiving node', ko: '요청이 닿는 노드' };
   return (
-    <div class="p-entrance">
+    <div class="origin">
       {ports.length > 1 && (
         <Select
           store={store}
@@ -80,7 +80,7 @@ export function OriginSelect({ store, service, origin, nodes, choose }: OriginSe
       {entryPoints.length > 1 && (
         <Select
           store={store}
-          label={{ en: 'The way in', ko: '들어가는 길' }}
+          label={{ en: 'Entry point', ko: '진입 지점' }}
           value={entryPointKey(entryPoint)}
           options={entryPoints.map((one) => [entryPointKey(one), store.t(entryPointText(one))])}
           choose={(value) => choose({ entryPoint: value })}

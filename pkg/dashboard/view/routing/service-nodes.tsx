@@ -1,18 +1,16 @@
 import type { Backend } from '../../routing/backends.ts';
 import type { Route } from '../../routing/route.ts';
 import type { NodeView } from '../../model/model.ts';
-import type { Store } from '../store.ts';
-import { stateLabels } from '../overview/state-labels.ts';
+import { podStatus } from '../overview/pod-status.ts';
 import type { PodOfService } from './hops.tsx';
 
-/** More machines than this do not fit side by side: those with pods of the Service come first. */
+/** The maximum number of nodes to show. Those with pods of the Service come first. */
 const nodesMax = 8;
 
-/** More pods than this on one machine are a number. */
+/** The maximum number of pods to show per node. */
 const podsMax = 12;
 
 interface ServiceNodesProps {
-  readonly store: Store;
   readonly nodes: readonly NodeView[];
   readonly pods: readonly PodOfService[];
   readonly route: Route;
@@ -20,15 +18,15 @@ interface ServiceNodesProps {
   readonly pick: (backend: Backend) => void;
 }
 
-/** The pods behind a Service, each on its machine. */
-export function ServiceNodes({ store, nodes, pods, route, picked, pick }: ServiceNodesProps) {
+/** Shows the pods behind a Service, grouped by node. */
+export function ServiceNodes({ nodes, pods, route, picked, pick }: ServiceNodesProps) {
   const to = route.backends[picked]?.address;
   const isTarget = ({ pod }: PodOfService): boolean => to !== undefined && pod.status?.podIP === to;
   const on = (name: string): readonly PodOfService[] => pods.filter(({ nodeName }) => nodeName === name);
   const rank = ({ name }: NodeView): number => (on(name).some(isTarget) ? 2 : on(name).length > 0 ? 1 : 0);
   const shown = nodes.length <= nodesMax ? nodes : [...nodes].sort((a, b) => rank(b) - rank(a)).slice(0, nodesMax);
   return (
-    <div class="machines" style={{ '--cols': String(shown.length) }}>
+    <div class="service-nodes" style={{ '--cols': String(shown.length) }}>
       {shown.map(({ name }) => (
         <div key={name} class={on(name).some(isTarget) ? 'here' : ''}>
           <b>{name}</b>
@@ -39,7 +37,7 @@ export function ServiceNodes({ store, nodes, pods, route, picked, pick }: Servic
               .sort((a, b) => a.name.localeCompare(b.name))
               .map((pod) => {
                 const backend = route.backends.find(({ address }) => address === pod.pod.status?.podIP);
-                const text = `${pod.name}, ${store.t(stateLabels[pod.state])}`;
+                const text = `${pod.name}, ${podStatus(pod)}`;
                 return (
                   <button
                     key={pod.id}

@@ -9,7 +9,7 @@ export interface NetworkSettings {
   readonly zone: Zone;
 }
 
-/** How this cluster's kube-proxy and DNS are set up, as far as this user may read it. */
+/** Reads the kube-proxy and DNS configuration. Returns defaults if the user cannot read it. */
 export function useSettings({ source: { transport } }: Store): NetworkSettings {
   const [settings, set] = useState<NetworkSettings>({ mode: 'unknown', zone: defaultZone });
   useEffect(() => {

@@ -1,43 +1,45 @@
-import type { Change } from '../../../recording/history/change.ts';
-import { headlineOf } from '../../model/headline.ts';
+import { partsOf, type Change } from '../../../recording/history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
+import { headlineOf } from '../../model/headline.ts';
 import type { Problem } from '../../model/problems.ts';
 import { ChangeLine } from '../change-line.tsx';
+import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
+import { missingResources } from '../notices.tsx';
 import type { Store } from '../store.ts';
 
-/** As many as one reads at a glance. */
-const linesMax = 9;
+const changesMax = 12;
 
-/** More than these would push what has just happened out of sight. */
-const needsMax = 4;
+/** More problems would push the recent changes out of view. */
+const problemsMax = 3;
 
-/** How far back the list looks for changes that are more than counts. */
-const lookedAtMax = 2000;
+/** The maximum number of changes to scan for those that are not routine. */
+const scanMax = 2000;
 
-/** The last changes that are more than counts, the newest first. */
-function latestOf(changes: readonly Change[], count: number): readonly Change[] {
-  const latest: Change[] = [];
-  for (let place = count - 1; place >= Math.max(0, count - lookedAtMax) && latest.length < linesMax; place--) {
-    const change = changes[place];
-    if (change !== undefined && !isRoutine(change)) latest.push(change);
+/** Returns the latest changes in the selected namespace that are not routine, newest first. */
+function recentChanges(store: Store, count: number): readonly Change[] {
+  const recent: Change[] = [];
+  for (let index = count - 1; index >= Math.max(0, count - scanMax) && recent.length < changesMax; index--) {
+    const change = store.history.changes[index];
+    // The API server's own writes are those of bootstrapping the cluster.
+    const isBootstrap = change?.author.name === 'API server';
+    if (change && !isBootstrap && store.isInScope(partsOf(change.id).namespace) && !isRoutine(change))
+      recent.push(change);
   }
-  return latest;
+  return recent;
 }
 
-function Needs({ store, problems }: { readonly store: Store; readonly problems: readonly Problem[] }) {
-  const more = problems.length - needsMax;
+function ProblemCards({ store, problems }: { readonly store: Store; readonly problems: readonly Problem[] }) {
+  const more = problems.length - problemsMax;
   return (
     <>
-      {problems.slice(0, needsMax).map(({ key, workload, sentence }) => (
-        <button key={key} class="need" onClick={() => store.update({ view: 'problems', problem: key })}>
-          <b>{workload.split('/').at(-1)}</b>
-          <span>{store.t(sentence)}</span>
-          <u>{store.t({ en: 'Show why', ko: '이유 보기' })}</u>
+      {problems.slice(0, problemsMax).map(({ key, workload, sentence }) => (
+        <button key={key} class="problem-card" onClick={() => store.update({ view: 'problems', problem: key })}>
+          <b>{partsOf(workload).name}</b> {store.t(sentence)}
         </button>
       ))}
       {more > 0 && (
-        <button class="more" onClick={() => store.update({ view: 'problems', problem: problems[needsMax]?.key })}>
+        <button class="plain" onClick={() => store.update({ view: 'problems', problem: problems[problemsMax]?.key })}>
           {store.t({ en: `and ${more} more`, ko: `외 ${more}건` })}
         </button>
       )}
@@ -45,32 +47,35 @@ function Needs({ store, problems }: { readonly store: Store; readonly problems: 
   );
 }
 
-/** What needs somebody now, and what has just happened. */
+/** The current problems and the most recent changes. */
 export function Activity({ store }: { readonly store: Store }) {
-  const { model, problems, count, isNow } = store.snapshot();
+  const { workloads, problems, count, isNow, isLoading } = store.snapshot();
+  if (isLoading) return null;
   const { language } = store.state;
-  const latest = latestOf(store.history.changes, count);
+  const recent = recentChanges(store, count);
   const title = isNow
-    ? { en: 'Who just did what', ko: '방금 누가 무엇을 했나' }
-    : { en: 'What had just happened', ko: '그때 막 일어난 일' };
+    ? { en: 'Recent changes', ko: '최근 변경' }
+    : { en: 'Changes before this time', ko: '이 시점 직전의 변경' };
+  const none = store.source.connection().hasHistory ? { en: 'No changes.', ko: '변경이 없습니다.' } : labels.loading;
   return (
     <>
-      <section class="needs">
-        <h2>{store.t(headlineOf(model, problems))}</h2>
-        <Memo by={[language, ...problems]}>{() => <Needs store={store} problems={problems} />}</Memo>
-      </section>
-      {latest.length > 0 && (
-        <section>
-          <h2>{store.t(title)}</h2>
-          <ol class="lines">
-            {latest.map((change) => (
-              <Memo key={change.revision} by={[change, language]}>
-                {() => <ChangeLine store={store} change={change} />}
-              </Memo>
-            ))}
-          </ol>
+      {(problems.length > 0 || !missingResources(store).includes('pods')) && (
+        <section class="health">
+          <h2>{store.t(headlineOf({ workloads }, problems))}</h2>
+          <ProblemCards store={store} problems={problems} />
         </section>
       )}
+      <section>
+        <h2>{store.t(title)}</h2>
+        {recent.length === 0 && <p class="note">{store.t(none)}</p>}
+        <ol class="lines">
+          {recent.map((change) => (
+            <Memo key={`${change.revision} ${change.id}`} by={[change, language]}>
+              {() => <ChangeLine store={store} change={change} />}
+            </Memo>
+          ))}
+        </ol>
+      </section>
     </>
   );
 }

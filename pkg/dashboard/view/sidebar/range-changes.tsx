@@ -1,30 +1,32 @@
-import { roles, type Change } from '../../../recording/history/change.ts';
+import { partsOf, roles, type Change } from '../../../recording/history/change.ts';
 import { isRoutine, describeChange } from '../../model/describe.ts';
 import { ChangeLine } from '../change-line.tsx';
 import { formatTime, formatDuration } from '../format-time.ts';
 import { CloseButton } from '../close-button.tsx';
+import { CopyButton } from '../copy-button.tsx';
 import { authorText, RoleIcon, nameOfRole } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 
-/** More lines than this say less than the counts above them. */
+/** The maximum number of changes to list. */
 const linesMax = 200;
 
 function asText(store: Store, { at, author, revision, ...change }: Change): string {
-  const told = store.t(describeChange({ at, author, revision, ...change })).replaceAll('`', '');
-  return `${formatTime(at, 3)}  ${store.t(authorText(author))} ${told}  (revision ${revision})`;
+  const text = store.t(describeChange({ at, author, revision, ...change })).replaceAll('`', '');
+  return `${formatTime(at, 3)}  ${store.t(authorText(author))} ${text}  (resourceVersion ${revision})`;
 }
 
-/** Who did what between two moments. */
+/** Lists the changes in the selected time range. */
 export function RangeChanges({ store }: { readonly store: Store }) {
   const [from, to] = store.state.range ?? [0, 0];
   const { history } = store;
-  const all = history.changes.slice(history.countAt(from), history.countAt(to));
-  const counts = all.filter(isRoutine).length;
+  const all = history.changes
+    .slice(history.countAt(from), history.countAt(to))
+    .filter(({ id }) => store.isInScope(partsOf(id).namespace));
+  const routineCount = all.filter(isRoutine).length;
   const shown = store.state.showRoutine ? all : all.filter((change) => !isRoutine(change));
   const length = formatDuration(to - from);
-  const copy = (): void => void navigator.clipboard.writeText(shown.map((change) => asText(store, change)).join('\n'));
   return (
-    <section class="span">
+    <section class="range">
       <h2>
         {store.t({ en: `${all.length} changes in ${length.en}`, ko: `${length.ko} 동안 변경 ${all.length}건` })}
         <CloseButton store={store} close={() => store.update({ range: undefined })} />
@@ -49,7 +51,7 @@ export function RangeChanges({ store }: { readonly store: Store }) {
           checked={store.state.showRoutine}
           onChange={({ currentTarget }) => store.update({ showRoutine: currentTarget.checked })}
         />
-        {store.t({ en: 'Bookkeeping', ko: '집계 기록' })} ({counts})
+        {store.t({ en: 'Status updates', ko: '상태 갱신' })} ({routineCount})
       </label>
       <ol class="lines">
         {shown.slice(0, linesMax).map((change) => (
@@ -61,9 +63,7 @@ export function RangeChanges({ store }: { readonly store: Store }) {
           {store.t({ en: `and ${shown.length - linesMax} more`, ko: `외 ${shown.length - linesMax}건` })}
         </p>
       )}
-      <button class="plain" onClick={copy}>
-        {store.t({ en: 'Copy as text', ko: '텍스트로 복사' })}
-      </button>
+      <CopyButton store={store} text={shown.map((change) => asText(store, change)).join('\n')} />
     </section>
   );
 }

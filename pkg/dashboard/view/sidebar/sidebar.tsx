@@ -1,24 +1,34 @@
-import type { Store } from '../store.ts';
+import { lazyView } from '../lazy-view.tsx';
 import { LessonsPart } from '../lessons/lessons-part.tsx';
-import { PodLife } from './pod-life.tsx';
-import { RangeChanges } from './range-changes.tsx';
+import type { Store } from '../store.ts';
 import { Activity } from './activity.tsx';
+import { RangeChanges } from './range-changes.tsx';
 
-const parts = { span: RangeChanges, lesson: LessonsPart, pod: PodLife, story: Activity } as const;
+const ObjectDrawer = lazyView(async () => (await import('../drawer/object-drawer.tsx')).ObjectDrawer);
 
-/** What stands beside the view: the changes of a span, a lesson, a pod's life, or the story of the moment. */
-export function sidebarOf({ state: choice }: Store): keyof typeof parts | undefined {
-  if (choice.range !== undefined) return 'span';
-  if (choice.lesson !== undefined) return 'lesson';
-  if (choice.view !== 'overview') return undefined;
-  return choice.pod === undefined ? 'story' : 'pod';
+type Panel = 'range' | 'object' | 'lesson' | 'activity';
+
+/** Returns the panel that is shown next to the view, if any. */
+export function sidebarOf({ state }: Store): Panel | undefined {
+  if (state.range !== undefined) return 'range';
+  if (state.object !== undefined) return 'object';
+  if (state.lesson !== undefined) return 'lesson';
+  return state.view === 'overview' ? 'activity' : undefined;
 }
 
 export function Sidebar({ store }: { readonly store: Store }) {
-  const Part = parts[sidebarOf(store) ?? 'story'];
+  const panel = sidebarOf(store);
   return (
     <aside id="side">
-      <Part store={store} />
+      {panel === 'range' && <RangeChanges store={store} />}
+      {panel === 'object' && <ObjectDrawer store={store} />}
+      {panel === 'activity' && <Activity store={store} />}
+      {/* A lesson stays mounted behind the other panels, so that it keeps its namespace and its checks. */}
+      {store.state.lesson !== undefined && (
+        <div hidden={panel !== 'lesson'}>
+          <LessonsPart store={store} />
+        </div>
+      )}
     </aside>
   );
 }

@@ -2,10 +2,10 @@ import type { Change, Role } from '../../../recording/history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import { styleOfRole } from '../role-icon.tsx';
 
-/** Changes that fall on the same pixels become one mark. */
+/** Changes within this many pixels are drawn as one mark. */
 const binPixels = 4;
 
-/** Above this in one place, a lane is a histogram with a scale of its own. */
+/** If one bin has more changes than this, the lane is drawn as a histogram. */
 const marksMax = 12;
 
 interface Bin {
@@ -13,7 +13,7 @@ interface Bin {
   bookkeeping: number;
 }
 
-/** Each author has a shape, too, so that nothing depends on colour. */
+/** Each kind of author has its own shape, so that color is not the only cue. */
 function drawMark(context: CanvasRenderingContext2D, role: Role, x: number, base: number, size: number): void {
   const half = size / 2;
   context.beginPath();
@@ -50,7 +50,7 @@ function binsOf({ changes, lanes, from, to, width }: LanesPicture): ReadonlyMap<
 }
 
 export interface LanesPicture {
-  /** Those between `from` and `to`. */
+  /** The changes between `from` and `to`. */
   readonly changes: readonly Change[];
   readonly lanes: readonly Role[];
   readonly from: number;
@@ -59,7 +59,7 @@ export interface LanesPicture {
   readonly laneHeight: number;
 }
 
-/** A tick for each change, in the lane of its author. */
+/** Draws a mark for each change in the lane of its author. */
 export function drawLanes(canvas: HTMLCanvasElement, picture: LanesPicture): void {
   const { lanes, width, laneHeight } = picture;
   const scale = devicePixelRatio || 1;

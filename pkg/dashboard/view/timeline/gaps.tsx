@@ -1,16 +1,16 @@
 import type { Store } from '../store.ts';
 
-/** Hatched where the page may have missed changes, and a torn edge where the server's memory begins. */
+/** Hatches the ranges in which changes may be missing, and the range before the oldest available revision. */
 export function Gaps({ store, percent }: { readonly store: Store; readonly percent: (at: number) => number }) {
   const { gaps, isCompacted } = store.source.connection();
   const first = store.history.changes.find(({ at }) => at > 0);
   const missed = store.t({
-    en: 'There was no connection: changes may be missing here.',
+    en: 'The dashboard was disconnected, so changes may be missing here.',
     ko: '연결이 끊겨 있었습니다. 빠진 변경이 있을 수 있습니다.',
   });
-  const torn = store.t({
-    en: 'The server has forgotten what was before. Keep the page open, or save a recording, to see further back.',
-    ko: '서버는 그 이전을 기억하지 않습니다. 더 이전을 보려면 페이지를 열어 두거나 기록을 저장하세요.',
+  const compacted = store.t({
+    en: 'Earlier revisions were compacted. Keep the dashboard open, or save a recording, to keep a longer history.',
+    ko: '이전 리비전은 컴팩션되었습니다. 더 긴 이력을 보려면 대시보드를 열어 두거나 기록을 저장하세요.',
   });
   return (
     <>
@@ -21,7 +21,7 @@ export function Gaps({ store, percent }: { readonly store: Store; readonly perce
           <div key={from} class="gap" title={missed} style={{ left: `${left}%`, width: `${right - left}%` }} />
         ))}
       {isCompacted && first !== undefined && percent(first.at) > 0 && (
-        <div class="torn" title={torn} style={{ width: `${percent(first.at)}%` }} />
+        <div class="compacted" title={compacted} style={{ width: `${percent(first.at)}%` }} />
       )}
     </>
   );

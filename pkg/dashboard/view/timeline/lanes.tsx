@@ -4,7 +4,7 @@ import type { Store } from '../store.ts';
 import { drawLanes } from './draw-lanes.ts';
 import { useSurface } from './use-surface.ts';
 
-/** The API server's own writes are bookkeeping, and have no lane. */
+/** The API server's own writes have no lane. */
 export const lanes = roles.filter((role) => role !== 'server');
 
 export const laneHeight = (): number => (innerWidth < 760 ? 11 : 17);
@@ -15,7 +15,7 @@ interface LanesProps {
   readonly to: number;
 }
 
-/** A tick for each change, in the lane of its author. The cursor is not among it: a step moves only what lies above. */
+/** The canvas of change marks. The cursor is a separate element, so moving it does not redraw the canvas. */
 export function Lanes({ store: { history }, from, to }: LanesProps) {
   const canvas = useRef<HTMLCanvasElement>(null);
   const { width, theme } = useSurface(canvas);

@@ -1,22 +1,22 @@
 import { isRoutine } from '../../model/describe.ts';
 import type { Store } from '../store.ts';
 
-/** The part of time that the timeline shows: so long a stretch, which ends at `to`, or follows now. */
+/** The visible time range. If `to` is undefined, it ends at the present. */
 const range = { sizeMs: 120_000, to: undefined as number | undefined };
 
-/** The shortest stretch that can be shown. */
+/** The range at maximum zoom. */
 const shortestMs = 300;
 
-/** What stands left of the first change, or of a cursor that the stretch had to follow. */
+/** The share of the range that is kept free next to the first change or the cursor. */
 const margin = 0.05;
 
 /**
- * While the stretch follows now, its end moves so many times over its length, and not with each picture: all that stands in
- * it would have to be drawn again.
+ * While following the present, the range advances in this many steps per length, so that it is not redrawn on every
+ * frame.
  */
 const endsMax = 500;
 
-/** The stretch of time that is shown. It moves when the cursor leaves it, and is not longer than what the page knows. */
+/** Returns the visible time range. It scrolls to keep the cursor in view, and is no longer than the history. */
 export function shownRange(store: Store): readonly [number, number] {
   const stepMs = Math.max(1, range.sizeMs / endsMax);
   const now = Math.ceil(store.source.now() / stepMs) * stepMs;
@@ -30,7 +30,7 @@ export function shownRange(store: Store): readonly [number, number] {
   return [to - size, to];
 }
 
-/** Shows less or more time around a moment, by default the cursor's. */
+/** Scales the visible range around a time, by default the cursor's. */
 export function zoom(store: Store, factor: number, around = store.snapshot().time): void {
   const [from, to] = shownRange(store);
   const size = Math.max(shortestMs, (to - from) * factor);
@@ -46,16 +46,16 @@ export function seek(store: Store, time: number): void {
   store.update({ time: near ? undefined : time });
 }
 
-/** To the next or previous change that is more than a count. */
+/** Moves the cursor to the next or previous change that is not routine. */
 export function stepBy(store: Store, direction: 1 | -1): void {
   const { changes } = store.history;
-  let place = store.snapshot().count - 1 + direction;
-  for (let at = changes[place]; at !== undefined && isRoutine(at); at = changes[place]) place += direction;
-  const change = changes[place];
+  let index = store.snapshot().count - 1 + direction;
+  for (let at = changes[index]; at !== undefined && isRoutine(at); at = changes[index]) index += direction;
+  const change = changes[index];
   store.update({ time: change?.at ?? (direction > 0 ? undefined : changes[0]?.at), playing: false });
 }
 
-/** Where nothing changes, time passes this much faster. */
+/** The playback speed between changes. */
 const idleSpeed = 8;
 
 export function togglePlay(store: Store): void {

@@ -8,10 +8,10 @@ interface RibbonProps {
   readonly times: readonly ProblemInterval[];
 }
 
-/** Troubles of the same time stand above one another, as far as there is room. */
+/** The number of rows for overlapping problems. */
 const rowsMax = 3;
 
-/** The first row that is free at the beginning of each; where none is, the last. */
+/** Assigns each interval to the first free row, or to the last row if none is free. */
 function rowsOf(times: readonly ProblemInterval[]): readonly number[] {
   const ends = Array.from({ length: rowsMax }, () => -Infinity);
   return times.map(({ from, to = Infinity }) => {
@@ -22,19 +22,19 @@ function rowsOf(times: readonly ProblemInterval[]): readonly number[] {
   });
 }
 
-/** Red where something was in trouble. Leads to the moment at which it began, and to the reason. */
+/** Draws a red bar for each problem. Clicking it opens the problem. */
 export function Ribbon({ store, percent, times }: RibbonProps) {
   const rows = rowsOf(times);
   return (
     <div class="ribbon">
-      {times.map(({ key, workload, sentence, from, to }, place) => {
+      {times.map(({ key, workload, sentence, from, to }, index) => {
         const [left, right] = [percent(from), to === undefined ? 100 : percent(to)];
         if (right <= 0 || left >= 100) return null;
         const text = `${partsOf(workload).name}: ${store.t(sentence)}`;
         return (
           <button
             key={`${key} ${from}`}
-            style={{ '--row': String(rows[place]), left: `${left}%`, width: `max(3px, ${right - left}%)` }}
+            style={{ '--row': String(rows[index]), left: `${left}%`, width: `max(3px, ${right - left}%)` }}
             title={text}
             aria-label={text}
             onClick={() => store.update({ view: 'problems', time: to === undefined ? undefined : from, problem: key })}

@@ -4,18 +4,18 @@ const stepsMs = [
   100, 200, 500, 1000, 2000, 5000, 10_000, 30_000, 60_000, 300_000, 900_000, 3_600_000, 21_600_000, 86_400_000,
 ];
 
-/** At most so many times stand on the line: more would touch one another. */
-const labelsMax = (): number => (innerWidth < 760 ? 4 : 12);
+/** The maximum number of labels that fit without overlapping. */
+const labelsMax = (): number => (innerWidth < 1100 ? 4 : 8);
 
-/** What stands further right would leave the line. */
-const lastLeft = (): number => (innerWidth < 760 ? 80 : 95);
+/** Labels further right than this percentage would overflow. */
+const lastLeft = (): number => (innerWidth < 1100 ? 80 : 92);
 
 export function TimeAxis({ from, to }: { readonly from: number; readonly to: number }) {
   const step = stepsMs.find((each) => (to - from) / each <= labelsMax()) ?? (to - from) / labelsMax();
   const first = Math.ceil(from / step) * step;
   const times = Array.from({ length: Math.max(0, Math.floor((to - first) / step)) + 1 }, (_, i) => first + i * step);
   return (
-    <div class="clock">
+    <div class="time-axis">
       {times
         .map((time) => ({ time, left: ((time - from) / (to - from)) * 100 }))
         .filter(({ left }) => left < lastLeft())

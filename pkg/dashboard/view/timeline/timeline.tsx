@@ -1,10 +1,13 @@
-import { useMemo, useRef } from 'preact/hooks';
+import { useMemo, useRef, useState } from 'preact/hooks';
+import { partsOf } from '../../../recording/history/change.ts';
+import type { Text } from '../../model/language.ts';
+import type { Connection } from '../../source/connection.ts';
 import { formatTime } from '../format-time.ts';
 import { RoleIcon, nameOfRole } from '../role-icon.tsx';
 import { Icon } from '../icon.tsx';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
-import { labels } from '../labels.ts';
+import { labels, viewLabels } from '../labels.ts';
 import { TimeAxis } from './time-axis.tsx';
 import { Flags, userChangesOf } from './flags.tsx';
 import { laneHeight, lanes, Lanes } from './lanes.tsx';
@@ -33,23 +36,28 @@ function Buttons({ store }: { readonly store: Store }) {
   );
 }
 
+function connectionText({ lostSince, error, isReady, hasHistory }: Connection): Text | undefined {
+  if (error !== undefined) return { en: `API server error: ${error}`, ko: `API 서버 오류: ${error}` };
+  if (!isReady) return undefined;
+  if (lostSince === undefined) return hasHistory ? undefined : { en: 'Loading history…', ko: '이력을 불러오는 중…' };
+  return {
+    en: `Disconnected since ${formatTime(lostSince)}. The data may be stale. Retrying…`,
+    ko: `${formatTime(lostSince)}부터 연결이 끊겼습니다. 데이터가 최신이 아닐 수 있습니다. 다시 시도하는 중…`,
+  };
+}
+
+const usageHint: Text = {
+  en: 'Drag to go back in time. Drag on the time axis to list the changes in a range.',
+  ko: '끌어서 과거로 이동하고, 시간 축을 끌어 그 구간의 변경을 확인하세요.',
+};
+
 function Bar({ store }: { readonly store: Store }) {
   const { time, isNow, revision } = store.snapshot();
-  const { lostSince, authError } = store.source.connection();
-  const hint =
-    authError !== undefined
-      ? { en: `The server refuses: ${authError}`, ko: `서버가 거부합니다: ${authError}` }
-      : lostSince !== undefined
-        ? {
-            en: `No connection since ${formatTime(lostSince)}. What you see was true then; the page tries again every 4 s.`,
-            ko: `${formatTime(lostSince)}부터 연결이 끊겼습니다. 보이는 것은 그때의 상태이며 4초마다 다시 시도합니다.`,
-          }
-        : {
-            en: 'Drag to go back in time. Drag on the clock line to ask who did what.',
-            ko: '끌어서 시간을 되돌리고, 시계 줄을 끌어 누가 무엇을 했는지 물어보세요.',
-          };
-  const lasts = store.source.recording === undefined ? labels.live : labels.ends;
-  const live = !isNow ? labels.backToNow : lostSince === undefined ? lasts : labels.notConnected;
+  const connection = store.source.connection();
+  const { lostSince } = connection;
+  const status = connectionText(connection);
+  const present = store.source.recording === undefined ? labels.live : labels.endOfRecording;
+  const live = !isNow ? labels.backToNow : lostSince === undefined ? present : labels.notConnected;
   return (
     <div class="tl-bar">
       <Buttons store={store} />
@@ -63,14 +71,14 @@ function Bar({ store }: { readonly store: Store }) {
         <i />
         {store.t(live)}
       </button>
-      <p class="tl-hint" role={lostSince === undefined ? undefined : 'status'}>
-        {store.t(hint)}
+      <p class="tl-hint" role={status && 'status'}>
+        {store.t(status ?? usageHint)}
       </p>
     </div>
   );
 }
 
-/** Drags that are shorter than this choose no span. */
+/** A shorter drag does not select a range. */
 const spanMinMs = 40;
 
 function useDragging(store: Store, track: { readonly current: HTMLDivElement | null }) {
@@ -85,7 +93,7 @@ function useDragging(store: Store, track: { readonly current: HTMLDivElement | n
       const target = event.target as HTMLElement;
       if (target.closest('button') !== null) return;
       track.current?.setPointerCapture(event.pointerId);
-      const span = event.shiftKey || target.closest('.clock') !== null;
+      const span = event.shiftKey || target.closest('.time-axis') !== null;
       started.current = { time: timeAt(event), span };
       if (!span) {
         store.update({ playing: false });
@@ -109,13 +117,13 @@ function useDragging(store: Store, track: { readonly current: HTMLDivElement | n
   };
 }
 
-/** It moves without a new layout, and with it the veil that makes pale what comes after. */
+/** The cursor and the dimmed area after it. Both use transforms, so moving them causes no layout. */
 function Cursor({ store, from, to }: { readonly store: Store; readonly from: number; readonly to: number }) {
   const { time, revision } = store.snapshot();
   const share = Math.max(0, Math.min(1, (time - from) / (to - from)));
   return (
     <>
-      <div class="later" style={{ transform: `scaleX(${1 - share})` }} />
+      <div class="future" style={{ transform: `scaleX(${1 - share})` }} />
       <div
         class="cursor"
         role="slider"
@@ -139,7 +147,7 @@ interface TrackProps {
   readonly to: number;
 }
 
-/** All that stands in the timeline, whatever the cursor does. */
+/** The contents of the timeline that do not move with the cursor. */
 function Ticks({ store, from, to }: TrackProps) {
   const { history, source } = store;
   const { language } = store.state;
@@ -149,7 +157,11 @@ function Ticks({ store, from, to }: TrackProps) {
   const latest = userChanges.findLast((change) => change.revision <= revision);
   const shown = [history, history.version, from, to, language, innerWidth];
   const connection = source.connection();
-  const intervals = useProblemIntervals(store);
+  const allIntervals = useProblemIntervals(store);
+  const intervals = useMemo(
+    () => allIntervals.filter(({ workload }) => store.isInScope(partsOf(workload).namespace)),
+    [allIntervals, store.scope],
+  );
   return (
     <>
       <Memo by={[...shown, latest]}>
@@ -169,28 +181,40 @@ function Ticks({ store, from, to }: TrackProps) {
   );
 }
 
-/** What somebody has picked to see who did what in it. */
-function Picked({ store, from, to }: TrackProps) {
+function SelectedRange({ store, from, to }: TrackProps) {
   const [start, end] = store.state.range ?? [0, 0];
   if (start === end) return null;
   const percent = (at: number): number => Math.max(0, Math.min(100, ((at - from) / (to - from)) * 100));
-  return <div class="picked" style={{ left: `${percent(start)}%`, width: `${percent(end) - percent(start)}%` }} />;
+  return (
+    <div class="selected-range" style={{ left: `${percent(start)}%`, width: `${percent(end) - percent(start)}%` }} />
+  );
 }
 
-/** The strip at the bottom: what people asked for, a tick for each change, the times of trouble, and the clock. */
+/** The timeline: user changes, a mark for every change, the problem intervals and the time axis. */
 export function Timeline({ store }: { readonly store: Store }) {
   const track = useRef<HTMLDivElement>(null);
   const { isNow } = store.snapshot();
   const [from, to] = shownRange(store);
   const lost = store.source.connection().lostSince !== undefined;
   const props = { store, from, to };
+  const [isExpanded, setExpanded] = useState(innerHeight >= 860 && innerWidth > 760);
+  const toggle = store.t({ en: 'Show changes by author', ko: '작성자별 변경 보기' });
   return (
     <section
       id="time"
-      class={`${isNow ? '' : 'past'}${lost ? ' lost' : ''}`}
+      class={`${isNow ? '' : 'past'}${lost ? ' lost' : ''}${isExpanded ? '' : ' collapsed'}`}
       aria-label={store.t({ en: 'Timeline', ko: '타임라인' })}
     >
       <Bar store={store} />
+      <button
+        class="icon tl-toggle"
+        aria-label={toggle}
+        title={toggle}
+        aria-expanded={isExpanded}
+        onClick={() => setExpanded(!isExpanded)}
+      >
+        <Icon name={isExpanded ? 'down' : 'up'} />
+      </button>
       <div class="names" aria-hidden="true">
         {lanes.map((role) => (
           <div key={role} style={{ height: `${laneHeight()}px` }}>
@@ -198,11 +222,11 @@ export function Timeline({ store }: { readonly store: Store }) {
             {store.t(nameOfRole[role])}
           </div>
         ))}
-        <div class="n-trouble">{store.t(labels.problem)}</div>
+        <div class="problems-lane">{store.t(viewLabels.problems)}</div>
       </div>
       <div class="track" ref={track} {...useDragging(store, track)}>
         <Ticks {...props} />
-        <Picked {...props} />
+        <SelectedRange {...props} />
         <Cursor {...props} />
       </div>
     </section>

@@ -3,20 +3,20 @@ import { ProblemIntervals, type ProblemInterval } from '../../model/problem-inte
 import { findProblemsIfLoaded, problemsLoaded } from '../lazy-problems.ts';
 import type { Store } from '../store.ts';
 
-/** The walk stops for whatever else the browser has to do after so long: half of a frame. */
+/** The time slice after which the scan yields to the browser: half a frame. */
 const sliceMs = 8;
 
-/** Watches of other resources may bring changes that are as old as this. */
+/** Changes from different watches can arrive out of order by this much. */
 const lateMs = 1000;
 
-/** A long history is shown part by part. */
+/** The interval at which partial results of a long scan are shown. */
 const showMs = 500;
 
-/** Not all browsers say when they have nothing to do. */
+/** Safari has no requestIdleCallback. */
 const whenIdle = (work: () => void): unknown =>
   'requestIdleCallback' in globalThis ? requestIdleCallback(work, { timeout: 500 }) : setTimeout(work, 50);
 
-/** When anything was in trouble, as far as the browser has had time to look. */
+/** Returns the problem intervals, which are computed while the browser is idle. */
 export function useProblemIntervals({ history, source }: Store): readonly ProblemInterval[] {
   const walk = useMemo(() => new ProblemIntervals(history, findProblemsIfLoaded), [history]);
   const [times, show] = useState<readonly ProblemInterval[]>([]);
@@ -42,7 +42,7 @@ export function useProblemIntervals({ history, source }: Store): readonly Proble
       if ((history.changes.at(-1)?.at ?? 0) > until) setTimeout(go, lateMs);
       else walking.current = undefined;
     };
-    // The first picture comes first, and late news finds its place.
+    // Wait for the first paint and for changes that arrive out of order.
     void problemsLoaded.then(() => setTimeout(() => whenIdle(go), lateMs));
   }, [walk, history.version]);
   return times;

@@ -1,14 +1,14 @@
 import { useEffect, useState } from 'preact/hooks';
 
-/** What a canvas needs to know before it draws: another width, or other colours, call for another picture. */
+/** The properties of a canvas that require a redraw when they change. */
 export interface Surface {
-  /** 0 until it is known. */
+  /** 0 until the first measurement. */
   readonly width: number;
-  /** Grows when the page turns light or dark. */
+  /** Incremented when the color scheme changes. */
   readonly theme: number;
 }
 
-/** The browser tells the width after its layout: asking for it would have it lay out the page once more. */
+/** Tracks the width with a ResizeObserver, because reading it directly would force a layout. */
 export function useSurface(canvas: { readonly current: HTMLCanvasElement | null }): Surface {
   const [surface, set] = useState<Surface>({ width: 0, theme: 0 });
   useEffect(() => {

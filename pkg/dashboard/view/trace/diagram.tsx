@@ -6,75 +6,75 @@ import type { SpansProps } from './spans-props.ts';
 import { actionOf, lineOf, timeOf } from './span-labels.ts';
 import { layoutOf, left, right, type Layout, type Placed } from './layout.ts';
 
-const lettersMax = 46;
-/** Of the words beside a stop, on average: enough to know whether they fit. */
-const letterWidth = 6.8;
+const charactersMax = 46;
+/** The average character width in pixels, used to estimate whether a label fits. */
+const characterWidth = 6.8;
 
-const colour = ({ author }: Span): Record<string, string> => ({ '--a': `var(--${styleOfRole[author.role]})` });
+const colorOf = ({ author }: Span): Record<string, string> => ({ '--a': `var(--${styleOfRole[author.role]})` });
 
-function Rail({ name, y, width, isMain }: { name: string; y: number; width: number; isMain?: boolean }) {
+function Lane({ name, y, width, isMain }: { name: string; y: number; width: number; isMain?: boolean }) {
   const style = isMain === true ? ' main' : '';
   return (
     <g>
-      <line x1={left} x2={width - right} y1={y} y2={y} class={`rail${style}`} />
-      <text x={left - 14} y={y + 4} text-anchor="end" class={`rail-name${style}`}>
+      <line x1={left} x2={width - right} y1={y} y2={y} class={`lane${style}`} />
+      <text x={left - 14} y={y + 4} text-anchor="end" class={`lane-name${style}`}>
         {name}
       </text>
     </g>
   );
 }
 
-/** From one stop to the next: a request, or the news of a change. */
+/** The connector between two spans: a request or a watch event. */
 function Hop({ from, to, isLater }: { readonly from: Placed; readonly to: Placed; readonly isLater: boolean }) {
   const [x1, x2] = [from.x + from.width, to.x];
   const middle = (x1 + x2) / 2;
-  const isNews = to.span.kind === 'actor' || to.span.kind === 'rules';
+  const isWatchEvent = to.span.kind === 'actor' || to.span.kind === 'rules';
   return (
     <path
       d={`M${x1},${from.y} C${middle},${from.y} ${middle},${to.y} ${x2},${to.y}`}
-      class={`hop${isNews ? ' news' : ''}${isLater ? ' later' : ''}`}
-      style={colour(to.span)}
+      class={`hop${isWatchEvent ? ' watch' : ''}${isLater ? ' later' : ''}`}
+      style={colorOf(to.span)}
     />
   );
 }
 
 interface SpanMarkerProps {
   readonly store: Store;
-  readonly place: Placed;
+  readonly position: Placed;
   readonly number: number;
   readonly isSelected: boolean;
-  /** The last one on its line says what was done there: earlier words would lie under the train. */
-  readonly hasWords: boolean;
-  /** Where its words must end. */
+  /** Only the last span in a lane has a label. Earlier labels would overlap later spans. */
+  readonly hasLabel: boolean;
+  /** The x coordinate at which the label must end. */
   readonly edge: number;
-  /** It had not happened at the cursor. */
+  /** True if the span is after the cursor. */
   readonly isLater: boolean;
   readonly select: () => void;
 }
 
 function SpanMarker({
   store,
-  place: { span, x, width, y },
+  position: { span, x, width, y },
   number,
   isSelected,
-  hasWords,
+  hasLabel,
   edge,
   isLater,
   select,
 }: SpanMarkerProps) {
   const time = timeOf(span);
-  const timeText = time === undefined ? store.t({ en: 'not told', ko: '알려 주지 않음' }) : store.t(time);
-  const deed = store.t(actionOf(span)).replaceAll('`', '');
-  const labels = deed.length > lettersMax ? `${deed.slice(0, lettersMax - 2)}…` : deed;
-  const fits = x + width + 20 + (labels.length + timeText.length) * letterWidth < edge;
+  const timeText = time === undefined ? store.t({ en: 'not measured', ko: '측정되지 않음' }) : store.t(time);
+  const action = store.t(actionOf(span)).replaceAll('`', '');
+  const labels = action.length > charactersMax ? `${action.slice(0, charactersMax - 2)}…` : action;
+  const fits = x + width + 20 + (labels.length + timeText.length) * characterWidth < edge;
   return (
     <g
-      class={`stop ${span.kind}${isSelected ? ' sel' : ''}${span.isMeasured ? '' : ' inv'}${isLater ? ' later' : ''}`}
-      style={colour(span)}
+      class={`span-marker ${span.kind}${isSelected ? ' sel' : ''}${span.isMeasured ? '' : ' inferred'}${isLater ? ' later' : ''}`}
+      style={colorOf(span)}
       role="button"
       tabIndex={isSelected ? 0 : -1}
       aria-pressed={isSelected}
-      aria-label={`${number}. ${store.t(lineOf(span))}: ${deed}, ${timeText}`}
+      aria-label={`${number}. ${store.t(lineOf(span))}: ${action}, ${timeText}`}
       onClick={select}
       onKeyDown={(event) => {
         if (event.key !== 'Enter' && event.key !== ' ') return;
@@ -85,14 +85,14 @@ function SpanMarker({
     >
       <rect class="hit" x={x - 3.5} y={y - 17} width={width + 7} height={34} />
       <rect class="body" x={x} y={y - 6} width={width} height={12} rx={Math.min(6, width / 2)} />
-      {hasWords && (
+      {hasLabel && (
         <text
-          class="what"
+          class="action"
           x={fits ? x + width + 12 : edge}
           y={fits ? y - 7 : y - 11}
           text-anchor={fits ? 'start' : 'end'}
         >
-          {/* The space is for those who hear it. */}
+          {/* The space is for screen readers. */}
           <tspan>{labels}</tspan>{' '}
           <tspan class="dur" dx={4}>
             {time && store.t(time)}
@@ -103,12 +103,12 @@ function SpanMarker({
   );
 }
 
-function Key({ store }: { readonly store: Store }) {
+function Legend({ store }: { readonly store: Store }) {
   return (
-    <p class="key">
+    <p class="diagram-legend">
       <span>{store.t({ en: 'request', ko: '요청' })}</span>
-      <span class="dots">{store.t({ en: 'news of a change', ko: '변경 소식' })}</span>
-      <span class="k-inv">{store.t({ en: 'not told by this process', ko: '이 프로세스가 알려 주지 않음' })}</span>
+      <span class="dots">{store.t({ en: 'watch event', ko: 'watch 이벤트' })}</span>
+      <span class="inferred">{store.t({ en: 'not measured', ko: '측정되지 않음' })}</span>
     </p>
   );
 }
@@ -117,18 +117,25 @@ function Lines({ store, layout, width }: { store: Store; layout: Layout; width: 
   const { lines, serverY, storeY } = layout;
   return (
     <>
-      <rect class="hall" x={left} y={serverY - 15} width={Math.max(0, width - left - right)} height={30} rx={4} />
+      <rect
+        class="server-lane"
+        x={left}
+        y={serverY - 15}
+        width={Math.max(0, width - left - right)}
+        height={30}
+        rx={4}
+      />
       {lines.map(({ name, y }) => (
-        <Rail key={name} name={name} y={y} width={width} />
+        <Lane key={name} name={name} y={y} width={width} />
       ))}
-      <Rail name={store.t(nameOfRole.server)} y={serverY} width={width} isMain />
-      <Rail name="etcd" y={storeY} width={width} isMain />
+      <Lane name={store.t(nameOfRole.server)} y={serverY} width={width} isMain />
+      <Lane name="etcd" y={storeY} width={width} isMain />
     </>
   );
 }
 
-/** The journey as railways draw their trains: time to the right, a line for each process. */
-export function TraceDiagram({ store, spans, place, go, toScale }: SpansProps & { readonly toScale: boolean }) {
+/** Draws a trace with time on the x axis and one lane per component. */
+export function TraceDiagram({ store, spans, index, go, toScale }: SpansProps & { readonly toScale: boolean }) {
   const frame = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -144,21 +151,21 @@ export function TraceDiagram({ store, spans, place, go, toScale }: SpansProps & 
   const { time } = store.snapshot();
   const isLater = ({ span }: Placed): boolean => span.change.at > time;
   return (
-    <div class="j-map reveal" ref={frame}>
-      <svg width={width} height={height} role="group" aria-label={store.t({ en: 'Journey', ko: '여정' })}>
+    <div class="diagram reveal" ref={frame}>
+      <svg width={width} height={height} role="group" aria-label={store.t({ en: 'Trace', ko: '트레이스' })}>
         <Lines store={store} layout={layout} width={width} />
         {placed.slice(1).map((to, i) => (
           <Hop key={i} from={placed[i] as Placed} to={to} isLater={isLater(to)} />
         ))}
         {placed.map((one, i) => {
-          const hasWords =
+          const hasLabel =
             placed.findLast(({ y }) => y === one.y) === one && !['server', 'store'].includes(one.span.kind);
-          const seen = { hasWords, edge: width - right, isLater: isLater(one) };
-          const props = { store, place: one, number: i + 1, isSelected: i === place, ...seen, select: () => go(i) };
+          const seen = { hasLabel, edge: width - right, isLater: isLater(one) };
+          const props = { store, position: one, number: i + 1, isSelected: i === index, ...seen, select: () => go(i) };
           return <SpanMarker key={i} {...props} />;
         })}
       </svg>
-      <Key store={store} />
+      <Legend store={store} />
     </div>
   );
 }

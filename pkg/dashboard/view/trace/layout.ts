@@ -9,7 +9,7 @@ export interface Placed {
 
 export interface Layout {
   readonly placed: readonly Placed[];
-  /** Names of the lines above the API server's, from top to bottom, with their heights. */
+  /** The lanes above the API server's, from top to bottom. */
   readonly lines: readonly { readonly name: string; readonly y: number }[];
   readonly serverY: number;
   readonly storeY: number;
@@ -19,13 +19,13 @@ export interface Layout {
 export const left = 168;
 export const right = 24;
 const [top, lineHeight, gap] = [24, 33, 7];
-/** Room behind the last stop for what it did. */
-const wordsWidth = 150;
+/** The space reserved for the label of the last span. */
+const labelWidth = 150;
 
-/** A short step is as wide as its logarithm, so that each can be seen and hit. */
+/** A logarithmic width, so that short spans remain visible and clickable. */
 const enlarged = (ms: number): number => 5 + 9 * Math.log10(1 + ms * 6);
 
-/** Time runs to the right, and each process has its line; `nameOf` says which. */
+/** Positions the spans. `nameOf` returns the lane of a span. */
 export function layoutOf(
   spans: readonly Span[],
   nameOf: (span: Span) => string,
@@ -38,19 +38,19 @@ export function layoutOf(
   const storeY = serverY + 42;
   const sizes = spans.map(({ ms = 0 }) => (toScale ? ms : enlarged(ms)));
   const sum = sizes.reduce((total, size) => total + size, 0) || 1;
-  const room = width - left - right - wordsWidth - gap * spans.length;
+  const available = width - left - right - labelWidth - gap * spans.length;
   let x = left + 6;
   const placed = spans.map((span, i) => {
-    const own = Math.max(toScale ? 3 : 5, ((sizes[i] ?? 0) / sum) * room);
+    const own = Math.max(toScale ? 3 : 5, ((sizes[i] ?? 0) / sum) * available);
     const y =
       span.kind === 'server'
         ? serverY
         : span.kind === 'store'
           ? storeY
           : (lines.find(({ name }) => name === nameOf(span))?.y ?? top);
-    const place = { span, x, width: own, y };
+    const position = { span, x, width: own, y };
     x += own + gap;
-    return place;
+    return position;
   });
   return { placed, lines, serverY, storeY, height: storeY + 22 };
 }

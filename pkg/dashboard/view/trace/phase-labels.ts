@@ -1,22 +1,22 @@
 import { untranslated, type Text } from '../../model/language.ts';
 
-/** Parts of steps in plain words; what has none here is shown by its name. */
-const words: Readonly<Record<string, Text>> = {
-  authentication: { en: 'Who are you?', ko: '누구인가요?' },
-  seat: { en: 'Is there room?', ko: '자리가 있나요?' },
-  authorization: { en: 'May you?', ko: '권한이 있나요?' },
-  defaults: { en: 'Read the object, fill in what it leaves out', ko: '읽고 기본값 채우기' },
-  mutation: { en: 'Admission may change it', ko: '어드미션이 바꿀 수 있음' },
-  validation: { en: 'Is it valid?', ko: '올바른가요?' },
-  admission: { en: 'Admission may refuse it', ko: '어드미션이 거부할 수 있음' },
-  etcd: { en: 'Store it', ko: '저장' },
-  answer: { en: 'Send the answer; the news is out already', ko: '응답 전송 (소식은 이미 퍼짐)' },
-  'runtime.v1.RuntimeService/RunPodSandbox': { en: 'Give the pod an address', ko: '파드에 주소 주기' },
-  'runtime.v1.ImageService/PullImage': { en: 'Fetch the image', ko: '이미지 가져오기' },
-  'runtime.v1.RuntimeService/CreateContainer': { en: 'Prepare the container', ko: '컨테이너 준비' },
-  'runtime.v1.RuntimeService/StartContainer': { en: 'Start it', ko: '시작' },
-  'runtime.v1.RuntimeService/StopContainer': { en: 'Stop it', ko: '중지' },
-  'runtime.v1.RuntimeService/StopPodSandbox': { en: 'Take the address back', ko: '주소 회수' },
+/** Labels for the phases of a step. Other phases are shown by name. */
+const labels: Readonly<Record<string, Text>> = {
+  authentication: { en: 'Authentication', ko: '인증' },
+  seat: { en: 'API Priority and Fairness', ko: 'API 우선순위와 공정성' },
+  authorization: { en: 'Authorization', ko: '인가' },
+  defaults: { en: 'Decoding and defaulting', ko: '디코딩과 기본값 설정' },
+  mutation: { en: 'Mutating admission', ko: '변형 어드미션' },
+  validation: { en: 'Validation', ko: '유효성 검사' },
+  admission: { en: 'Validating admission', ko: '검증 어드미션' },
+  etcd: { en: 'Write to etcd', ko: 'etcd에 쓰기' },
+  answer: { en: 'Response', ko: '응답' },
+  'runtime.v1.RuntimeService/RunPodSandbox': { en: 'Create the pod sandbox', ko: '파드 샌드박스 생성' },
+  'runtime.v1.ImageService/PullImage': { en: 'Pull the image', ko: '이미지 가져오기' },
+  'runtime.v1.RuntimeService/CreateContainer': { en: 'Create the container', ko: '컨테이너 생성' },
+  'runtime.v1.RuntimeService/StartContainer': { en: 'Start the container', ko: '컨테이너 시작' },
+  'runtime.v1.RuntimeService/StopContainer': { en: 'Stop the container', ko: '컨테이너 중지' },
+  'runtime.v1.RuntimeService/StopPodSandbox': { en: 'Stop the pod sandbox', ko: '파드 샌드박스 중지' },
 };
 
-export const phaseLabel = (name: string): Text => words[name] ?? untranslated(name);
+export const phaseLabel = (name: string): Text => labels[name] ?? untranslated(name);

@@ -2,7 +2,7 @@ import type { SchedulingOutcome } from '../../../base/step.ts';
 
 const shownMax = 8;
 
-/** The nodes that were left, with the sum of their points: the best one first. */
+/** Shows the total scheduler score of each feasible node, highest first. */
 export function Scores({ verdict: { scores } }: { readonly verdict: SchedulingOutcome }) {
   const sums = Object.entries(scores)
     .map(([node, points]) => [node, Object.values(points).reduce((sum, value) => sum + value, 0)] as const)

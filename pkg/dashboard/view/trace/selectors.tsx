@@ -5,7 +5,7 @@ import { describeChange } from '../../model/describe.ts';
 import { formatTime } from '../format-time.ts';
 import type { Store } from '../store.ts';
 
-/** The newest journeys that can be chosen; older ones by their tick in the timeline. */
+/** The number of recent changes to offer. */
 const shownMax = 60;
 
 interface RootSelectProps {
@@ -14,14 +14,14 @@ interface RootSelectProps {
   readonly start: Change;
 }
 
-/** A choice among the changes that began something. */
+/** Selects the change to trace. */
 export function RootSelect({ store, roots, start }: RootSelectProps) {
   const newest = roots.slice(-shownMax);
   const shown = newest.includes(start) ? newest : [start, ...newest];
   const nameOf = (change: Change): string => store.t(describeChange(change)).replaceAll('`', '');
   return (
     <label>
-      <span class="unseen">{store.t({ en: 'Follow this change', ko: '따라갈 변경' })}</span>
+      <span class="sr-only">{store.t({ en: 'Change to trace', ko: '추적할 변경' })}</span>
       <select
         value={start.revision}
         onChange={({ currentTarget }) => store.update({ trace: Number(currentTarget.value) })}
@@ -42,15 +42,14 @@ interface PodSelectProps {
   readonly choose: (pod: ObjectId) => void;
 }
 
-/** A choice among the pods that go the same way. */
+/** Selects which of the affected pods the trace follows. */
 export function PodSelect({ store, trace: { pod, pods }, choose }: PodSelectProps) {
   if (pod === undefined || pods.length < 2) return null;
-  const others = pods.length - 1;
   return (
-    <label class="j-pods">
+    <label class="trace-pods">
       {store.t({
-        en: `${others} more ${others === 1 ? 'pod goes' : 'pods go'} the same way:`,
-        ko: `다른 파드 ${others}개도 같은 길을 갑니다:`,
+        en: `Showing one of ${pods.length} pods:`,
+        ko: `파드 ${pods.length}개 중 하나 표시:`,
       })}{' '}
       <select value={pod} onChange={({ currentTarget }) => choose(currentTarget.value)}>
         {pods.map((id) => (

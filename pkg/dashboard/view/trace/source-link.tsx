@@ -1,34 +1,37 @@
 import type { Step } from '../../../base/step.ts';
 import type { Store } from '../store.ts';
 
-/** The address of this release's sources, `https://host/owner/name/blob/COMMIT`, or empty: set when the page is built. */
+/**
+ * The base URL of this release's source code, such as `https://host/owner/name/blob/COMMIT`, or empty. Set at build
+ * time.
+ */
 declare const sourceAddress: string;
 
-/** A long path breaks behind its slashes. */
+/** Allows line breaks after the slashes of a path. */
 const breakable = (path: string) =>
   path.split('/').flatMap((part, i) => (i === 0 ? [part] : ['/', <wbr key={i} />, part]));
 
-/** `pkg/scheduler/cycle.ts#scheduleOne`: file and function, and a link to them where the release knows its repository. */
+/** Shows the file and function of each step, with a link if the build knows its repository. */
 export function SourceLink({ store, steps }: { readonly store: Store; readonly steps: readonly Step[] }) {
   const places = [...new Set(steps.map(({ source }) => source))];
   if (places.length === 0)
     return (
       <p class="note">
         {store.t({
-          en: 'This process does not name its function.',
-          ko: '이 프로세스는 함수 이름을 알려 주지 않습니다.',
+          en: 'This component does not report a source location.',
+          ko: '이 컴포넌트는 소스 위치를 보고하지 않습니다.',
         })}
       </p>
     );
   return (
     <>
-      {places.map((place) => {
-        const [file = '', name = ''] = place.split('#');
+      {places.map((index) => {
+        const [file = '', name = ''] = index.split('#');
         const text = [<code key="file">{breakable(file)}</code>, <code key="name">{name}</code>];
         return sourceAddress === '' ? (
-          <p key={place}>{text}</p>
+          <p key={index}>{text}</p>
         ) : (
-          <a key={place} href={`${sourceAddress}/${file}`} target="_blank" rel="noreferrer">
+          <a key={index} href={`${sourceAddress}/${file}`} target="_blank" rel="noreferrer">
             {text}
           </a>
         );

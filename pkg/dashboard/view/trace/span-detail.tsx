@@ -13,9 +13,9 @@ import { actionOf, lineOf, timeOf } from './span-labels.ts';
 import { SourceLink } from './source-link.tsx';
 
 const fieldsMax = 10;
-const lettersMax = 90;
+const charactersMax = 90;
 
-const brief = (text: string): string => (text.length > lettersMax ? `${text.slice(0, lettersMax - 1)}…` : text);
+const brief = (text: string): string => (text.length > charactersMax ? `${text.slice(0, charactersMax - 1)}…` : text);
 
 function Fields({ store, fields }: { readonly store: Store; readonly fields: readonly ChangedField[] }) {
   const more = fields.length - fieldsMax;
@@ -35,7 +35,7 @@ function Fields({ store, fields }: { readonly store: Store; readonly fields: rea
   );
 }
 
-/** The parts of one step under one another, each with its share of the time. */
+/** Shows the phases of one step as a waterfall. */
 function Parts({ store, step }: { readonly store: Store; readonly step: Step }) {
   let from = 0;
   return (
@@ -59,34 +59,42 @@ function Parts({ store, step }: { readonly store: Store; readonly step: Step }) 
   );
 }
 
-function Untold({ store, span: { change } }: { readonly store: Store; readonly span: Span }) {
+function NotReported({ store, span: { change } }: { readonly store: Store; readonly span: Span }) {
   const time = formatTime(change.at, store.history.isExact(change) ? 3 : 0);
   return (
     <>
-      <p class="said">
-        {store.t({ en: 'This one does not tell its steps.', ko: '이 프로세스는 자기 단계를 알려 주지 않습니다.' })}
+      <p class="lede">
+        {store.t({
+          en: 'This component reported no trace data.',
+          ko: '이 컴포넌트는 트레이스 데이터를 보고하지 않았습니다.',
+        })}
       </p>
       <p>
         {store.t({
-          en: `What is certain: revision ${change.revision} was there at ${time}.`,
-          ko: `확실한 것: 리비전 ${change.revision}이 ${time}에 저장되었습니다.`,
+          en: `resourceVersion ${change.revision} was stored by ${time}.`,
+          ko: `resourceVersion ${change.revision}이 ${time}에 저장되었습니다.`,
         })}
       </p>
     </>
   );
 }
 
-function Waited({ store, span: { change, ms = 0 } }: { readonly store: Store; readonly span: Span }) {
+function EtcdWait({ store, span: { change, ms = 0 } }: { readonly store: Store; readonly span: Span }) {
   const span = formatDuration(ms);
   return (
     <>
-      <p class="said">
+      <p class="lede">
         {store.t({
-          en: `The API server waited ${span.en} until the write was safe.`,
-          ko: `API 서버가 기록이 안전해질 때까지 ${span.ko} 기다렸습니다.`,
+          en: `The API server waited ${span.en} for etcd to commit the write.`,
+          ko: `API 서버가 etcd의 커밋을 ${span.ko} 기다렸습니다.`,
         })}
       </p>
-      <p>{store.t({ en: `It is revision ${change.revision}.`, ko: `리비전 ${change.revision}입니다.` })}</p>
+      <p>
+        {store.t({
+          en: `The new resourceVersion is ${change.revision}.`,
+          ko: `새 resourceVersion은 ${change.revision}입니다.`,
+        })}
+      </p>
     </>
   );
 }
@@ -98,30 +106,30 @@ function Reaction({ store, span: { author, cause, ms } }: { readonly store: Stor
     return (
       <p>
         {store.t({
-          en: `Had written revision ${cause.revision}, and worked on for ${span.en}.`,
-          ko: `리비전 ${cause.revision}을 기록한 뒤 ${span.ko} 동안 더 일했습니다.`,
+          en: `Wrote this ${span.en} after its own write of resourceVersion ${cause.revision}.`,
+          ko: `resourceVersion ${cause.revision}을 기록한 뒤 ${span.ko} 동안 더 일했습니다.`,
         })}
       </p>
     );
   return (
     <p>
       {store.t({
-        en: `Heard of revision ${cause.revision}, and had acted ${span.en} later.`,
-        ko: `리비전 ${cause.revision}의 소식을 듣고 ${span.ko} 뒤에 행동했습니다.`,
+        en: `Reacted to resourceVersion ${cause.revision} after ${span.en}.`,
+        ko: `resourceVersion ${cause.revision}의 watch 이벤트에 ${span.ko} 뒤 반응했습니다.`,
       })}
     </p>
   );
 }
 
-function Happened({ store, span }: { readonly store: Store; readonly span: Span }): ComponentChildren {
+function SpanSummary({ store, span }: { readonly store: Store; readonly span: Span }): ComponentChildren {
   const { kind, steps } = span;
   const parts = steps.filter((step) => (step.parts ?? []).length > 0);
   const verdict = steps.find((step) => step.verdict !== undefined)?.verdict;
-  if (kind === 'store' && steps.length === 0 && span.isMeasured) return <Waited store={store} span={span} />;
-  if ((kind === 'server' || kind === 'store') && steps.length === 0) return <Untold store={store} span={span} />;
+  if (kind === 'store' && steps.length === 0 && span.isMeasured) return <EtcdWait store={store} span={span} />;
+  if ((kind === 'server' || kind === 'store') && steps.length === 0) return <NotReported store={store} span={span} />;
   return (
     <>
-      {kind !== 'server' && <p class="said">{richText(store.t(actionOf(span)))}</p>}
+      {kind !== 'server' && <p class="lede">{richText(store.t(actionOf(span)))}</p>}
       {kind === 'actor' && <Reaction store={store} span={span} />}
       {parts.map((step, i) => (
         <Parts key={i} store={store} step={step} />
@@ -131,41 +139,41 @@ function Happened({ store, span }: { readonly store: Store; readonly span: Span 
   );
 }
 
-/** The selected stop: what it did, what it wrote, and the function that did it. */
-export function SpanDetail({ store, spans, place, go }: SpansProps) {
-  const span = spans[place];
+/** Shows the selected span: its phases, the fields it changed and its source location. */
+export function SpanDetail({ store, spans, index, go }: SpansProps) {
+  const span = spans[index];
   if (span === undefined) return null;
   const { before, after } = span.change;
   const time = timeOf(span);
   return (
-    <div class="j-detail">
+    <div class="trace-detail">
       <section>
         <h2>
-          <span class="no">{`${place + 1} / ${spans.length}`}</span>
+          <span class="no">{`${index + 1} / ${spans.length}`}</span>
           {store.t(lineOf(span))}
           <small>{time && store.t(time)}</small>
         </h2>
-        <Happened store={store} span={span} />
+        <SpanSummary store={store} span={span} />
       </section>
       <section>
-        <h3 class="first">{store.t({ en: 'What was written', ko: '기록된 것' })}</h3>
+        <h3 class="first">{store.t({ en: 'Changed fields', ko: '변경된 필드' })}</h3>
         <Fields store={store} fields={changedFields(before, after)} />
       </section>
       <section class="src">
-        <h3 class="first">{store.t({ en: 'The code that did it', ko: '이 일을 한 코드' })}</h3>
+        <h3 class="first">{store.t({ en: 'Source code', ko: '소스 코드' })}</h3>
         <SourceLink store={store} steps={span.steps} />
         <div class="pager">
           <button
-            aria-label={store.t({ en: 'Previous stop', ko: '이전 정거장' })}
-            disabled={place === 0}
-            onClick={() => go(place - 1)}
+            aria-label={store.t({ en: 'Previous span', ko: '이전 스팬' })}
+            disabled={index === 0}
+            onClick={() => go(index - 1)}
           >
             <Icon name="back" />
           </button>
           <button
-            aria-label={store.t({ en: 'Next stop', ko: '다음 정거장' })}
-            disabled={place === spans.length - 1}
-            onClick={() => go(place + 1)}
+            aria-label={store.t({ en: 'Next span', ko: '다음 스팬' })}
+            disabled={index === spans.length - 1}
+            onClick={() => go(index + 1)}
           >
             <Icon name="forward" />
           </button>

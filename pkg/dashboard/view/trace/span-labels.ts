@@ -1,26 +1,24 @@
 import { describeChange } from '../../model/describe.ts';
 import type { Span } from '../../model/trace-spans.ts';
-import type { Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../model/language.ts';
 import { formatDuration } from '../format-time.ts';
 import { authorText, nameOfRole } from '../role-icon.tsx';
 
-const bothOf = (text: string): Text => ({ en: text, ko: text });
-
-/** The line on which a stop lies. */
+/** Returns the name of a span's lane. */
 export function lineOf({ kind, author, steps }: Span): Text {
   if (kind === 'server') return nameOfRole.server;
-  if (kind === 'store') return bothOf('etcd');
-  if (kind === 'rules') return bothOf(`kube-proxy, ${author.name}`);
-  if (author.role === 'node') return bothOf(`kubelet, ${author.name}`);
-  if (author.role === 'person') return bothOf(steps[0]?.process ?? author.name);
+  if (kind === 'store') return untranslated('etcd');
+  if (kind === 'rules') return untranslated(`kube-proxy, ${author.name}`);
+  if (author.role === 'node') return untranslated(`kubelet, ${author.name}`);
+  if (author.role === 'person') return untranslated(steps[0]?.process ?? author.name);
   return authorText(author);
 }
 
-/** What happened there, without its subject. */
+/** Describes what a span did, without the subject. */
 export function actionOf({ kind, change }: Span): Text {
-  if (kind === 'rules') return { en: 'wrote its rules', ko: '규칙 기록' };
+  if (kind === 'rules') return { en: 'synced its rules', ko: '규칙 동기화' };
   return describeChange(change);
 }
 
-/** A time that nobody measured is not shown, except how long an actor took from the news to its write: two facts. */
+/** Returns the duration of a span, if it is known. */
 export const timeOf = ({ ms }: Span): Text | undefined => (ms === undefined ? undefined : formatDuration(ms));

@@ -3,12 +3,12 @@ import { richText } from '../rich-text.tsx';
 import type { SpansProps } from './spans-props.ts';
 import { actionOf, lineOf, timeOf } from './span-labels.ts';
 
-/** On a narrow page the train's stops are a list, a line for each write. */
-export function SpanList({ store, spans, place, go }: SpansProps) {
+/** Replaces the diagram on narrow screens, with one item per write. */
+export function SpanList({ store, spans, index, go }: SpansProps) {
   const isActor = (i: number): boolean => spans[i]?.kind === 'actor' || spans[i]?.kind === 'rules';
-  const current = spans.findLastIndex((_, i) => i <= place && isActor(i));
+  const current = spans.findLastIndex((_, i) => i <= index && isActor(i));
   return (
-    <ol class="stops">
+    <ol class="span-list">
       {spans.map((span, i) => {
         const time = timeOf(span);
         return isActor(i) ? (

@@ -1,11 +1,11 @@
 import type { Span } from '../../model/trace-spans.ts';
 import type { Store } from '../store.ts';
 
-/** What the diagram, the list and the details of a journey's stops have in common. */
+/** The props shared by the diagram, the list and the span details. */
 export interface SpansProps {
   readonly store: Store;
   readonly spans: readonly Span[];
-  /** Of the selected stop. */
-  readonly place: number;
-  readonly go: (place: number) => void;
+  /** The index of the selected span. */
+  readonly index: number;
+  readonly go: (index: number) => void;
 }

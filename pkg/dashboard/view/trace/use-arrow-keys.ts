@@ -1,12 +1,12 @@
 import { useEffect, useRef } from 'preact/hooks';
 
-/** Up and down go from stop to stop, unless somebody chooses from a list or types. The diagram's focus goes along. */
-export function useArrowKeys(count: number, place: number, go: (place: number) => void): void {
-  // Keys may come faster than pictures.
-  const current = useRef(place);
-  current.current = place;
+/** Selects the previous or next span with the Up and Down keys, except in form controls. The focus follows. */
+export function useArrowKeys(count: number, index: number, go: (index: number) => void): void {
+  // Key presses can arrive faster than renders.
+  const current = useRef(index);
+  current.current = index;
   useEffect(() => {
-    const walk = (event: KeyboardEvent): void => {
+    const onKeyDown = (event: KeyboardEvent): void => {
       const by = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
       const target = event.target as Element;
       if (by === 0 || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -14,10 +14,10 @@ export function useArrowKeys(count: number, place: number, go: (place: number) =
       event.preventDefault();
       current.current = Math.max(0, Math.min(count - 1, current.current + by));
       go(current.current);
-      if (target.matches('.stop'))
-        requestAnimationFrame(() => document.querySelector<SVGElement>('.stop.sel')?.focus());
+      if (target.matches('.span-marker'))
+        requestAnimationFrame(() => document.querySelector<SVGElement>('.span-marker.sel')?.focus());
     };
-    addEventListener('keydown', walk);
-    return () => removeEventListener('keydown', walk);
+    addEventListener('keydown', onKeyDown);
+    return () => removeEventListener('keydown', onKeyDown);
   });
 }

@@ -1,5 +1,5 @@
 import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { modelOf } from '../model/model.ts';
+import { modelOf } from './model.ts';
 import { knownNodes } from './known-nodes.ts';
 
 function names(nodes: readonly string[], podNodes: readonly string[]): readonly string[] {
@@ -14,5 +14,6 @@ function names(nodes: readonly string[], podNodes: readonly string[]): readonly 
 test('takes node names from pods when nodes cannot be listed', () => {
   expect(names(['w1', 'w2'], ['w2'])).toEqual(['w1', 'w2']);
   expect(names([], ['w2', '', 'w1', 'w2'])).toEqual(['w1', 'w2']);
-  expect(names([], [])).toEqual(['']);
+  expect(names([], [])).toEqual([]);
+  expect(names(['w1'], ['deleted', 'w1'])).toEqual(['w1', 'deleted']);
 });

@@ -1,0 +1,39 @@
+import { History } from '../../recording/history/history.ts';
+import { Steps } from '../../recording/history/steps.ts';
+import type { BrowserTransport } from '../source/browser-transport.ts';
+import { readIdentity, type Identity } from '../source/identity.ts';
+import { LiveCluster } from '../source/live-cluster.ts';
+import { watchSteps } from '../source/steps-feed.ts';
+import type { Source, Store } from './store.ts';
+
+/** Makes a cluster the store's source. */
+export function connect(store: Store, transport: BrowserTransport, extras: Pick<Source, 'tools'> = {}): void {
+  let identity: Identity | undefined;
+  const defaultNamespace = readIdentity(transport).then((result) => {
+    identity = result;
+    const namespace = store.state.scope || result.namespace;
+    store.update(namespace === undefined ? {} : { namespace });
+    return result.namespace ?? 'default';
+  });
+  const start = (scope: string): void => {
+    const history = new History();
+    const fallbackNamespace = scope === '' ? defaultNamespace : Promise.resolve(scope);
+    const cluster = new LiveCluster(transport, history, () => store.redraw(), { fallbackNamespace });
+    const stop = new AbortController();
+    const source: Source = {
+      transport,
+      identity: () => identity,
+      switchNamespace: start,
+      connection: () => cluster.connection,
+      now: () => cluster.now(),
+      close: () => stop.abort(),
+      ...extras,
+    };
+    store.setSource(source, history, new Steps());
+    cluster.run(stop.signal).catch((err: unknown) => {
+      if (!stop.signal.aborted) throw err;
+    });
+    void watchSteps(transport, (events) => store.addSteps(events), stop.signal);
+  };
+  start(store.state.scope);
+}

@@ -1,0 +1,49 @@
+import type { Text } from '../model/language.ts';
+import { labels } from './labels.ts';
+import { richText } from './rich-text.tsx';
+import type { Store } from './store.ts';
+
+/** Shown instead of a view until the state at the cursor is known. */
+export function Loading({ store }: { readonly store: Store }) {
+  const { error, lostSince } = store.source.connection();
+  const unreachable = {
+    en: 'Cannot reach the API server. Retrying…',
+    ko: 'API 서버에 연결할 수 없습니다. 다시 시도하는 중…',
+  };
+  return (
+    <div class="placeholder" role="status" aria-busy="true">
+      <p>{error ?? store.t(lostSince === undefined ? labels.loading : unreachable)}</p>
+    </div>
+  );
+}
+
+export function forbiddenText(resources: readonly string[], namespace: string | undefined): Text {
+  const names = resources.map((name) => `\`${name.split('.')[0]}\``).join(', ');
+  return namespace
+    ? {
+        en: `Forbidden: you cannot list ${names} in namespace \`${namespace}\`.`,
+        ko: `권한 없음: \`${namespace}\` 네임스페이스에서 ${names} 목록을 볼 수 없습니다.`,
+      }
+    : {
+        en: `Forbidden: you cannot list ${names} at the cluster scope.`,
+        ko: `권한 없음: 클러스터 범위에서 ${names} 목록을 볼 수 없습니다.`,
+      };
+}
+
+/** Returns the namespaced resources that the user cannot list. Without them, the views are incomplete. */
+export const missingResources = (store: Store): readonly string[] =>
+  [...store.source.connection().forbidden].filter((name) => name !== 'nodes');
+
+export function ForbiddenNotice({ store }: { readonly store: Store }) {
+  const missing = missingResources(store);
+  if (missing.length === 0) return null;
+  const { namespace } = store.source.connection();
+  const advice = missing.includes('pods')
+    ? { en: 'Select a namespace in which you have access.', ko: '권한이 있는 네임스페이스를 선택하세요.' }
+    : { en: 'This view may be incomplete.', ko: '이 화면은 완전하지 않을 수 있습니다.' };
+  return (
+    <p class="notice" role="status">
+      {richText(store.t(forbiddenText(missing, namespace)))} {store.t(advice)}
+    </p>
+  );
+}

@@ -1,0 +1,275 @@
+import { writeFileSync } from 'node:fs';
+import type { Browser, Page } from 'playwright-core';
+import { SystemClock } from '../../../pkg/base/clock.ts';
+import type { Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
+import { browserErrorsOf, nextFrame, openBrowser } from './browser.ts';
+import { FakeServer } from './fake-server.ts';
+import { largeCluster } from './large-cluster.ts';
+import { accessibilityViolations, horizontalOverflow, windowSizes } from './layout-checks.ts';
+import { serveDashboard, type Served } from './serve.ts';
+
+let cluster: BrokenCluster;
+let browser: Browser;
+/** The servers and pages of the current test. */
+let opened: { readonly served: Served; readonly page: Page; readonly errors: readonly string[] }[] = [];
+
+const kubectl = (command: string): Promise<string> => cluster.kubectl(...command.split(' '));
+
+async function apply(object: object): Promise<void> {
+  const file = `${cluster.kubeconfig}.json`;
+  writeFileSync(file, JSON.stringify(object));
+  await cluster.kubectl('apply', '-f', file);
+}
+
+const widgetCrd = {
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: 'widgets.example.com' },
+  spec: {
+    group: 'example.com',
+    scope: 'Namespaced',
+    names: { plural: 'widgets', kind: 'Widget' },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+        additionalPrinterColumns: [{ name: 'Color', type: 'string', jsonPath: '.spec.color' }],
+      },
+    ],
+  },
+};
+
+const widget = (name: string, color: string): object => ({
+  apiVersion: 'example.com/v1',
+  kind: 'Widget',
+  metadata: { name, namespace: 'shop', labels: { tier: 'gadgets' } },
+  spec: { color },
+});
+
+beforeAll(async () => {
+  [cluster, browser] = await Promise.all([startBrokenCluster(), openBrowser()]);
+  await Promise.all([apply(widgetCrd), kubectl('create namespace shop'), kubectl('create namespace empty')]);
+  await Promise.all(
+    [
+      'create deployment web --image=nginx:1.27 --replicas=2',
+      'create deployment cart --image=nginx:1.3O -n shop',
+      'create deployment pay --image=nginx:1.27 -n shop',
+      'create secret generic login --from-literal=password=hunter2 -n shop',
+      'create serviceaccount dev -n shop',
+      'create rolebinding dev --clusterrole=admin --serviceaccount=shop:dev -n shop',
+      'create rolebinding dev --clusterrole=admin --serviceaccount=shop:dev -n empty',
+      'wait --for=condition=Established crd/widgets.example.com',
+    ].map(kubectl),
+  );
+  await apply(widget('knob', 'red'));
+  await apply(widget('knob', 'blue'));
+  await kubectl('set image deployment/web nginx=nginx:1.28');
+  await kubectl('rollout status deployment/web');
+});
+afterEach(async () => {
+  const all = opened;
+  opened = [];
+  for (const { page, served } of all) {
+    await page.close();
+    await served.stop();
+  }
+  expect(all.flatMap(({ errors }) => errors)).toEqual([]);
+});
+afterAll(async () => {
+  await browser?.close();
+  await cluster?.stop();
+});
+
+const backendOf = (kubeconfig: string): Backend => new KubeconfigBackend(kubeconfig, undefined, new SystemClock());
+
+/** Opens the dashboard with extra URL parameters, by default as the cluster's administrator. */
+async function open(parameters = '', backend = backendOf(cluster.kubeconfig)): Promise<Page> {
+  const served = await serveDashboard(backend);
+  const page = await browser.newPage({ viewport: windowSizes[0], locale: 'en' });
+  opened.push({ served, page, errors: browserErrorsOf(page) });
+  await page.goto(`${served.address}&${parameters}`);
+  return page;
+}
+
+const rowNames = (page: Page): Promise<readonly string[]> =>
+  page.locator('#view [role=rowgroup] [role=row] > :first-child .link').allTextContents();
+const link = (page: Page, name: string) => page.locator('#view').getByRole('button', { name, exact: true });
+const openTab = (page: Page, name: string): Promise<void> => page.locator('.tabs').getByText(name).click();
+const drawerText = (page: Page, text: string | RegExp): Promise<void> =>
+  page.locator('.drawer-body').getByText(text).first().waitFor();
+
+describe('the administrator of one namespace', () => {
+  async function openAsDev(namespace: string): Promise<Page> {
+    const config = JSON.parse(await kubectl('config view --raw -o json')) as { clusters: { name: string }[] };
+    const token = (await kubectl('create token dev -n shop')).trim();
+    const contexts = [{ name: 'team', context: { cluster: config.clusters[0]?.name, user: 'dev', namespace } }];
+    const file = `${cluster.kubeconfig}.dev`;
+    writeFileSync(
+      file,
+      JSON.stringify({ ...config, 'current-context': 'team', contexts, users: [{ name: 'dev', user: { token } }] }),
+    );
+    return open('', backendOf(file));
+  }
+
+  test('sees that namespace with its nodes, problems and history', async () => {
+    const page = await openAsDev('shop');
+    await page.locator('.problem-link').waitFor();
+    expect([...(await rowNames(page))].sort()).toEqual(['cart', 'pay']);
+    expect(await page.locator('.node .link').first().textContent()).toMatch(/^worker-/);
+    expect(await page.locator('.notice').count()).toBe(0);
+    await page.locator('.identity', { hasText: 'Context team' }).getByText('system:serviceaccount:shop:dev').waitFor();
+    expect(await page.getByLabel('Namespace').inputValue()).toBe('shop');
+    await link(page, 'pay').click();
+    await openTab(page, 'History');
+    await drawerText(page, 'created Deployment');
+  });
+
+  test('is told when a namespace is forbidden, and can type another one', async () => {
+    const page = await openAsDev('default');
+    await page.locator('.notice', { hasText: /Forbidden: you cannot list pods.* in namespace default/ }).waitFor();
+    expect(await page.locator('body').textContent()).not.toMatch(/No workloads|No problems|0 pods/);
+    await page.getByLabel('Namespace').selectOption({ label: 'Type a name…' });
+    await page.getByPlaceholder('Namespace').fill('empty');
+    await page.keyboard.press('Enter');
+    await page.getByText('No workloads in namespace empty').waitFor();
+    await page.waitForURL(/namespace=empty/);
+  });
+});
+
+test('filters workloads by namespace, label and problems', async () => {
+  const page = await open();
+  await page.locator('.problem-link').waitFor();
+  const namesAfter = async (action: Promise<unknown>): Promise<readonly string[]> => {
+    await action;
+    await nextFrame(page);
+    return [...(await rowNames(page))].sort();
+  };
+  expect(await namesAfter(page.getByLabel('Namespace').selectOption('shop'))).toEqual(['cart', 'pay']);
+  expect(await namesAfter(page.getByLabel('Problems only').check())).toEqual(['cart']);
+  await page.getByLabel('Problems only').uncheck();
+  expect(await namesAfter(page.getByLabel('Filter by name').fill('app=pay'))).toEqual(['pay']);
+});
+
+test('the drawer of a Deployment has its summary, YAML, events and diffs', async () => {
+  const page = await open();
+  await link(page, 'web').press('Enter');
+  await drawerText(page, 'app=web');
+  await openTab(page, 'YAML');
+  await drawerText(page, /image: nginx:1.28/);
+  await openTab(page, 'Events');
+  await drawerText(page, 'ScalingReplicaSet');
+  await openTab(page, 'History');
+  const update = page.locator('.revisions li', { hasText: 'updated web: image nginx:1.28' });
+  await update.locator('summary', { hasText: 'kubernetes-admin' }).click();
+  expect(await update.locator('.removed', { hasText: 'image' }).textContent()).toContain('nginx:1.27');
+  expect(await update.locator('.added', { hasText: 'image' }).textContent()).toContain('nginx:1.28');
+  await page.keyboard.press('Escape');
+  await page.waitForFunction("document.activeElement.textContent === 'web'");
+});
+
+test('the drawer of a pod names its status, links to its owner, and types commands without running them', async () => {
+  const page = await open('namespace=shop');
+  await page.locator('.pod.failing[aria-label]').click();
+  await drawerText(page, /^(ImagePullBackOff|ErrImagePull)$/);
+  expect(await page.getByRole('button', { name: 'Shell' }).isDisabled()).toBe(true);
+  await page
+    .locator('.drawer')
+    .getByRole('button', { name: /^ReplicaSet\/cart-/ })
+    .click();
+  await page.locator('.drawer').getByRole('button', { name: 'Deployment/cart' }).click();
+  await page.getByRole('button', { name: 'Delete', exact: true }).click();
+  await page.waitForFunction(`[...document.querySelectorAll('#term, #term input')]
+    .some((element) => (element.value ?? element.textContent).includes('kubectl delete deployments.apps/cart -n shop'))`);
+  expect(await kubectl('get deployment cart -n shop -o name')).toContain('cart');
+  await link(page, 'pay').click();
+  await page.locator('.drawer h2', { hasText: 'pay' }).waitFor();
+  expect(await page.getByRole('button', { name: 'Shell' }).getAttribute('title')).toMatch(
+    /^kubectl exec -it pods\/pay-\S+ -n shop -c nginx -- sh$/,
+  );
+});
+
+test('a custom resource has a live table with its columns, and a history', async () => {
+  const page = await open();
+  await page.getByRole('button', { name: 'Resources' }).click();
+  await page.locator('.kinds').getByText('Widget').click();
+  await page.getByRole('columnheader', { name: 'Color' }).waitFor();
+  await apply(widget('dial', 'green'));
+  await page.getByRole('cell', { name: 'green' }).waitFor();
+  await link(page, 'knob').click();
+  await openTab(page, 'History');
+  await page.locator('.yaml-diff .removed', { hasText: 'color: red' }).waitFor();
+  expect(await page.locator('.revisions summary').first().textContent()).toContain('kubernetes-admin');
+});
+
+test('search finds objects of any kind by name and by label, and a Secret is hidden until revealed', async () => {
+  const page = await open();
+  await link(page, 'web').waitFor();
+  await page.keyboard.press('/');
+  const query = page.getByRole('combobox', { name: 'Search by name' });
+  await query.fill('tier=gadgets');
+  await page.locator('#results').getByText('knob').waitFor();
+  await query.fill('shop login');
+  await page.locator('#results').getByText('Secret · shop').waitFor();
+  await query.press('Enter');
+  await openTab(page, 'YAML');
+  await drawerText(page, 'kind: Secret');
+  const encoded = Buffer.from('hunter2').toString('base64');
+  expect(await page.content()).not.toContain(encoded);
+  await page.getByLabel('Show Secret data').check();
+  await drawerText(page, encoded);
+});
+
+test.each(['light', 'dark'] as const)(
+  'the drawer fits the window and meets WCAG AA in %s mode',
+  async (colorScheme) => {
+    const page = await open('object=deployments.apps/default/web');
+    await page.emulateMedia({ colorScheme });
+    await drawerText(page, 'app=web');
+    for (const tab of ['Summary', 'YAML', 'Events', 'Logs', 'History']) {
+      await openTab(page, tab);
+      for (const size of windowSizes.toReversed()) {
+        await page.setViewportSize(size);
+        await nextFrame(page);
+        expect([tab, size.width, await horizontalOverflow(page)]).toEqual([tab, size.width, 0]);
+      }
+      expect(await accessibilityViolations(page)).toEqual([]);
+    }
+  },
+);
+
+describe('5,000 pods in 50 namespaces', () => {
+  test('nothing is shown until every list has returned', async () => {
+    const server = new FakeServer(largeCluster(5, 5));
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    const handle = server.handle.bind(server);
+    server.handle = (request, response) =>
+      request.url === '/api/v1/pods' ? void released.then(() => handle(request, response)) : handle(request, response);
+    const page = await open('', server);
+    await page.locator('.identity').waitFor();
+    await page.locator('#view').getByText('Loading…').waitFor();
+    expect(await page.locator('body').textContent()).not.toMatch(/No workloads|No problems|app-0/);
+    release();
+    await page.getByText('5 workloads, 100 pods').waitFor();
+  });
+
+  test('only the visible rows are rendered, and scrolling reaches the last one', async () => {
+    const page = await open('', new FakeServer(largeCluster(250, 50)));
+    const scrollToEnd = async (rowCount: number): Promise<void> => {
+      await page.evaluate("document.querySelector('.table-frame').scrollTo(0, 1e9)");
+      await page.locator(`[aria-rowindex="${rowCount + 1}"]`).waitFor();
+      expect((await rowNames(page)).length).toBeLessThan(70);
+    };
+    await page.getByText('250 workloads, 5,000 pods').waitFor();
+    await scrollToEnd(250);
+    await page.getByRole('button', { name: 'Resources' }).click();
+    await page.locator('.objects[aria-rowcount="5001"]').waitFor();
+    await scrollToEnd(5000);
+    await page.getByLabel('Namespace').selectOption('team-7');
+    await page.locator('.objects[aria-rowcount="101"]').waitFor();
+  });
+});
