@@ -4,7 +4,8 @@ import { spend } from '../base/work.ts';
 
 /** Returns the length in UTF-8 bytes. */
 export function byteLength(text: string): number {
-  return Buffer.byteLength(text, 'utf8');
+  // Browsers have no Buffer. It is faster where it exists, because it does not copy the text.
+  return typeof Buffer === 'undefined' ? new TextEncoder().encode(text).length : Buffer.byteLength(text, 'utf8');
 }
 
 /**

@@ -12,6 +12,7 @@
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { formatDouble } from '../../cel/value/text.ts';
+import { byteLength } from '../text.ts';
 import { naturalOrder } from './natural-order.ts';
 import { scalarText, yamlKey } from './yaml-scalar.ts';
 import { runSliced, spend, type Sliced } from '../../base/work.ts';
@@ -75,7 +76,7 @@ class YamlWriter {
       if (this.#isDue()) yield;
       if (!first) this.line(indent);
       first = false;
-      if (Buffer.byteLength(key) > simpleKeyBytesMax || key.includes('\n')) {
+      if (byteLength(key) > simpleKeyBytesMax || key.includes('\n')) {
         this.#write('? ');
         this.#scalar(key, indent);
         this.line(indent);
