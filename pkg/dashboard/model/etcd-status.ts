@@ -10,7 +10,7 @@ export interface LogCell {
   readonly isCommitted: boolean;
 }
 
-export interface MemberStatus {
+export interface MemberView {
   readonly member: SampledMember;
   readonly isLeader: boolean;
   readonly state: Text;
@@ -24,7 +24,7 @@ export interface MemberStatus {
 
 export interface EtcdStatus {
   readonly headline: Text;
-  readonly members: readonly MemberStatus[];
+  readonly members: readonly MemberView[];
   readonly leader: SampledMember | undefined;
 }
 
@@ -62,7 +62,7 @@ function cellsOf(
   { raft, status }: SampledMember,
   first: number,
   leader: SampledMember | undefined,
-): MemberStatus['cells'] {
+): MemberView['cells'] {
   if (raft === undefined) return undefined;
   const agreed = new Map(leader?.raft?.entries.map(([index, term]) => [index, term]));
   const counted = leader?.status?.commit ?? 0;

@@ -3,9 +3,14 @@ import { modelOf } from './model.ts';
 import { knownNodes } from './known-nodes.ts';
 
 function names(nodes: readonly string[], podNodes: readonly string[]): readonly string[] {
-  const pod = (nodeName: string, i: number) => ({ metadata: { name: `p${i}` }, spec: { nodeName, containers: [] } });
+  const pod = (nodeName: string, i: number) => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: `p${i}` },
+    spec: { nodeName, containers: [] },
+  });
   const cluster = new ClusterState([
-    ...nodes.map((name) => [`nodes//${name}`, { metadata: { name } }] as const),
+    ...nodes.map((name) => [`nodes//${name}`, { apiVersion: 'v1', kind: 'Node', metadata: { name } }] as const),
     ...podNodes.map((name, i) => [`pods/default/p${i}`, pod(name, i)] as const),
   ]);
   return knownNodes(modelOf(cluster)).map(({ name }) => name);

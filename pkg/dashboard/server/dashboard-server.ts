@@ -10,7 +10,7 @@ import type { StaticFiles } from './static-files.ts';
 import { isLoopbackHost, checkRequest, type Rejection } from './request-guard.ts';
 
 /** The data source behind the dashboard. It only receives requests that carry the token. */
-export interface Backend {
+export interface DashboardBackend {
   handle(request: IncomingMessage, response: ServerResponse): void;
   upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void;
   close(): void;
@@ -22,7 +22,7 @@ export interface DashboardServerOptions {
   readonly files: StaticFiles;
   /** Grants full access to the backend. */
   readonly token: string;
-  readonly backend: Backend;
+  readonly backend: DashboardBackend;
   /** A socket that already listens on 127.0.0.1, or its file descriptor. */
   readonly socket: SocketServer | { readonly fd: number };
 }

@@ -6,7 +6,7 @@ import type { Clock } from '../../base/clock.ts';
 import { KubeconfigError, loadKubeconfig } from '../../client/kubeconfig.ts';
 import type { KubeContext } from '../model/kube-context.ts';
 import { ApiProxy } from './api-proxy.ts';
-import type { Backend } from './dashboard-server.ts';
+import type { DashboardBackend } from './dashboard-server.ts';
 
 function currentContext(file: string): string {
   return (readYaml(readFileSync(file)) as { readonly 'current-context'?: string })['current-context'] ?? '';
@@ -17,7 +17,7 @@ function currentContext(file: string): string {
  * refresh the credentials, so that the dashboard never shows one cluster and writes to another. The file need not exist
  * yet.
  */
-export class KubeconfigBackend implements Backend {
+export class KubeconfigBackend implements DashboardBackend {
   readonly #file: string;
   readonly #clock: Clock;
   #context: string | undefined;

@@ -3,10 +3,10 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream';
-import type { Backend } from './dashboard-server.ts';
+import type { DashboardBackend } from './dashboard-server.ts';
 
 /** Serves one recording file instead of a cluster. */
-export class RecordingBackend implements Backend {
+export class RecordingBackend implements DashboardBackend {
   readonly #file: string;
   /** The URL path of the recording. */
   readonly path: string;

@@ -63,6 +63,8 @@ export interface Snapshot {
   readonly isNow: boolean;
   /** True while the state at the cursor is not known yet. The other fields must then not be shown. */
   readonly isLoading: boolean;
+  /** False until the problem rules have loaded. Until then, an empty `problems` does not mean that there are none. */
+  readonly isDiagnosed: boolean;
   /** The number of changes up to the cursor. */
   readonly count: number;
   readonly revision: number;
@@ -131,12 +133,11 @@ export class Store {
 
   constructor(redraw: () => void) {
     this.#redraw = redraw;
-    const onSettled = (): void => {
+    void problemsLoaded.then(() => {
       this.#hasProblemRules = true;
       this.#cached = undefined;
       redraw();
-    };
-    problemsLoaded.then(onSettled, onSettled);
+    });
   }
 
   /** The namespace that the views show, or empty for all. */
@@ -208,10 +209,10 @@ export class Store {
       this.#cached = { key, model, workloads, problems };
     }
     const { model, workloads, problems } = this.#cached;
-    const isLoading = !isReady || !this.#hasProblemRules || (!isNow && !hasHistory);
+    const isLoading = !isReady || (!isNow && !hasHistory);
     // Before the first change, the state is that of the revision before it.
     const revision = changes[count - 1]?.revision ?? (changes[0] === undefined ? listed : changes[0].revision - 1);
-    return { time, isNow, isLoading, count, revision, model, workloads, problems };
+    return { time, isNow, isLoading, isDiagnosed: this.#hasProblemRules, count, revision, model, workloads, problems };
   }
 
   /** Moves the cursor to just after a change. */

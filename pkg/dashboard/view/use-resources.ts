@@ -14,6 +14,12 @@ const cache = new WeakMap<BrowserTransport, readonly Resource[]>();
 
 export const isWatched = (name: string): boolean => watchedResources.some((one) => resourceName(one) === name);
 
+/** Adds the watched resources, which discovery omits while their API group is unavailable. */
+function withWatched(discovered: readonly Resource[]): readonly Resource[] {
+  const names = new Set(discovered.map(resourceName));
+  return [...discovered, ...watchedResources.filter((resource) => !names.has(resourceName(resource)))];
+}
+
 export interface Resources {
   /** The watched resources until discovery has finished, and in a recording. */
   readonly all: readonly Resource[];
@@ -24,7 +30,7 @@ export interface Resources {
 /** Returns the resources that the cluster serves. */
 export function useResources({ source: { transport } }: Store): Resources {
   const { value, error } = useRequest('', transport && ((signal) => listableResources(transport, signal)), refreshMs);
-  if (transport !== undefined && value !== undefined) cache.set(transport, value);
+  if (transport !== undefined && value !== undefined) cache.set(transport, withWatched(value));
   const all = (transport && cache.get(transport)) ?? watchedResources;
   return { all, isLoading: transport !== undefined && value === undefined && error === undefined, error };
 }

@@ -3,10 +3,10 @@ import type { Duplex } from 'node:stream';
 import { acceptWebSocket } from '../../../pkg/base/web-socket.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { ObjectId } from '../../../pkg/recording/history/change.ts';
-import type { Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
 /** Serves fixed lists and idle watches, so that a benchmark measures only the dashboard. */
-export class FakeServer implements Backend {
+export class FakeServer implements DashboardBackend {
   readonly #lists = new Map<string, string>();
 
   constructor(objects: readonly (readonly [ObjectId, ApiObject])[]) {

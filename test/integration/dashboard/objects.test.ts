@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import type { Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 import { browserErrorsOf, nextFrame, openBrowser } from './browser.ts';
@@ -84,7 +84,8 @@ afterAll(async () => {
   await cluster?.stop();
 });
 
-const backendOf = (kubeconfig: string): Backend => new KubeconfigBackend(kubeconfig, undefined, new SystemClock());
+const backendOf = (kubeconfig: string): DashboardBackend =>
+  new KubeconfigBackend(kubeconfig, undefined, new SystemClock());
 
 /** Opens the dashboard with extra URL parameters, by default as the cluster's administrator. */
 async function open(parameters = '', backend = backendOf(cluster.kubeconfig)): Promise<Page> {

@@ -3,7 +3,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { findDashboardBundle, StaticFiles } from '../../../pkg/dashboard/server/static-files.ts';
 import { dashboardUrl } from '../../../pkg/dashboard/server/dashboard-url.ts';
-import { DashboardServer, type Backend } from '../../../pkg/dashboard/server/dashboard-server.ts';
+import { DashboardServer, type DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 
 const token = 'of-the-test';
 
@@ -15,7 +15,7 @@ export interface Served {
 const present = path.resolve(__dirname, '../../../dist');
 
 /** Serves a build of the dashboard, by default the current one, as `coxswain dashboard` does. */
-export async function serveDashboard(backend: Backend, recording?: string, dist = present): Promise<Served> {
+export async function serveDashboard(backend: DashboardBackend, recording?: string, dist = present): Promise<Served> {
   const built = findDashboardBundle(dist);
   if (built === undefined) throw new Error(`${dist} has no dashboard: run "make build"`);
   const socket = createServer();

@@ -1,4 +1,4 @@
-import { nameOfMember, type LogCell, type MemberStatus } from '../../model/etcd-status.ts';
+import { nameOfMember, type LogCell, type MemberView } from '../../model/etcd-status.ts';
 import { untranslated, type Text } from '../../model/language.ts';
 import { formatTime } from '../format-time.ts';
 import type { Store } from '../store.ts';
@@ -25,7 +25,7 @@ function Cell({ store, cell }: { readonly store: Store; readonly cell: LogCell |
   );
 }
 
-function whyNoCells({ member: { raft, status, isUnreachable } }: MemberStatus): Text {
+function whyNoCells({ member: { raft, status, isUnreachable } }: MemberView): Text {
   if (raft !== undefined)
     return {
       en: `Its log ends at index ${raft.lastIndex}, before the visible range.`,
@@ -46,7 +46,7 @@ export function MemberLog({
   index,
 }: {
   readonly store: Store;
-  readonly etcd: MemberStatus;
+  readonly etcd: MemberView;
   readonly index: number;
 }) {
   const { member, state, vote, cells } = etcd;

@@ -1,4 +1,4 @@
-import type { MemberStatus } from '../../model/etcd-status.ts';
+import type { MemberView } from '../../model/etcd-status.ts';
 
 const [width, height, radius] = [300, 236, 27];
 
@@ -11,7 +11,7 @@ function placeOf(index: number, count: number): readonly [number, number] {
 }
 
 /** Draws the members and their connections. The list next to it has the same information as text. */
-export function MemberRing({ members }: { readonly members: readonly MemberStatus[] }) {
+export function MemberRing({ members }: { readonly members: readonly MemberView[] }) {
   const places = members.map((_, i) => placeOf(i, members.length));
   const pairs = members.flatMap((one, i) =>
     members.slice(i + 1).map((other, j) => [one, other, i, i + 1 + j] as const),

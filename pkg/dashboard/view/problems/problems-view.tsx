@@ -5,7 +5,7 @@ import type { Problem } from '../../model/problems.ts';
 import { formatDuration } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';
-import { missingResources } from '../notices.tsx';
+import { Loading, missingResources } from '../notices.tsx';
 import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
@@ -113,7 +113,8 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
 
 /** Lists the problems and explains the selected one. */
 export function ProblemsView({ store }: { readonly store: Store }) {
-  const { problems } = store.snapshot();
+  const { problems, isDiagnosed } = store.snapshot();
+  if (!isDiagnosed) return <Loading store={store} />;
   const { problem: key } = store.state;
   const selected = key === undefined ? problems[0] : problems.find((problem) => problem.key === key);
   if (problems.length === 0) return <NoProblems store={store} />;

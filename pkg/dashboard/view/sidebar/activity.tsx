@@ -49,7 +49,7 @@ function ProblemCards({ store, problems }: { readonly store: Store; readonly pro
 
 /** The current problems and the most recent changes. */
 export function Activity({ store }: { readonly store: Store }) {
-  const { workloads, problems, count, isNow, isLoading } = store.snapshot();
+  const { workloads, problems, count, isNow, isLoading, isDiagnosed } = store.snapshot();
   if (isLoading) return null;
   const { language } = store.state;
   const recent = recentChanges(store, count);
@@ -59,7 +59,7 @@ export function Activity({ store }: { readonly store: Store }) {
   const none = store.source.connection().hasHistory ? { en: 'No changes.', ko: '변경이 없습니다.' } : labels.loading;
   return (
     <>
-      {(problems.length > 0 || !missingResources(store).includes('pods')) && (
+      {isDiagnosed && (problems.length > 0 || !missingResources(store).includes('pods')) && (
         <section class="health">
           <h2>{store.t(headlineOf({ workloads }, problems))}</h2>
           <ProblemCards store={store} problems={problems} />
