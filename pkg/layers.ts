@@ -178,7 +178,8 @@ const optionalEtcdPart = (optional: string, ...others: readonly string[]): Packa
   uses: [...etcdImports, 'pkg/etcd', ...others],
 });
 
-const modelImports = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/recording/history'];
+const diagnosisImports = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/recording/history'];
+const modelImports = [...diagnosisImports, 'pkg/diagnosis'];
 
 const dashboard: Readonly<Record<string, PackageRule>> = {
   'pkg/dashboard/view': {
@@ -253,7 +254,8 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/http2', 'pkg/pki'] },
   'pkg/cri/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
   'pkg/recording/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
-  'pkg/recording': { layer: 2, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/recording/history'] },
+  'pkg/diagnosis': { layer: 2, pure: true, uses: diagnosisImports },
+  'pkg/recording': { layer: 2, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/recording/history', 'pkg/diagnosis'] },
   'pkg/iptables': { layer: 2, uses: ['pkg/base'] },
   'pkg/pki': { layer: 2, uses: ['pkg/base', 'pkg/api'] },
   ...apiserver,

@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import { authorOf } from '../../recording/history/author.ts';
-import { untranslated } from '../model/language.ts';
+import { untranslated } from '../../diagnosis/model/language.ts';
 import { LessonError } from './lesson-error.ts';
 import { ask, type Kubectl } from './lesson-kubectl.ts';
 import { withNode, type Lesson, type NodeChange } from './lesson.ts';

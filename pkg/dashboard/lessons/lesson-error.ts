@@ -1,4 +1,4 @@
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 
 /** Why a lesson could not be begun or left, for whoever learns. */
 export class LessonError extends Error {

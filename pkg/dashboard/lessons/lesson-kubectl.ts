@@ -1,4 +1,4 @@
-import { untranslated } from '../model/language.ts';
+import { untranslated } from '../../diagnosis/model/language.ts';
 import { LessonError } from './lesson-error.ts';
 
 export interface Answer {

@@ -4,7 +4,7 @@ import { findOwnWork, leaveLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import type { Lesson } from './lesson.ts';
 import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { modelOf } from '../model/model.ts';
+import { modelOf } from '../../diagnosis/model/model.ts';
 import { lessons, lessonsOn } from './lessons.ts';
 import { Classroom } from './testing/lesson-cluster.ts';
 

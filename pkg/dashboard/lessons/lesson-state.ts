@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { objectsOf, type Model } from '../model/model.ts';
-import type { PodView } from '../model/pod-view.ts';
-import type { Workload } from '../model/workloads.ts';
+import { objectsOf, type Model } from '../../diagnosis/model/model.ts';
+import type { PodView } from '../../diagnosis/model/pod-view.ts';
+import type { Workload } from '../../diagnosis/model/workloads.ts';
 
 /** What a check looks at: the cluster as the page shows it, and where the lesson takes place. */
 export interface Seen {

@@ -1,4 +1,4 @@
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 import type { Seen } from './lesson-state.ts';
 
 export const topicNames = ['steps', 'pods', 'services', 'placement', 'changes', 'rights', 'machines'] as const;

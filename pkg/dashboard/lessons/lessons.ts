@@ -1,5 +1,5 @@
-import type { Text } from '../model/language.ts';
-import type { Model } from '../model/model.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
+import type { Model } from '../../diagnosis/model/model.ts';
 import type { Lesson, TopicName } from './lesson.ts';
 import { changes } from './topics/rollouts.ts';
 import { hasMachines, machines } from './topics/nodes.ts';

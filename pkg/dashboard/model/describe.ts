@@ -1,5 +1,5 @@
 import { partsOf, type Change } from '../../recording/history/change.ts';
-import type { Text } from './language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 import { describeDisruptionBudget, describeQuota, describeVolumeClaim } from './describe/storage-and-policy.ts';
 import { describeEvent } from './describe/event.ts';
 import { describeCronJob, describeJob } from './describe/job.ts';

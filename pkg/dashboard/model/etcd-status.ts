@@ -1,5 +1,5 @@
 import type { SampledMember, EtcdSample } from './etcd-samples.ts';
-import type { Text } from './language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 
 /** One entry of a member's Raft log. */
 export interface LogCell {

@@ -1,8 +1,8 @@
 import type { Event } from '../../generated/types/core-v1.ts';
 import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
 import { isRoutine, describeChange } from './describe.ts';
-import type { Problem } from './problems.ts';
-import { lookup } from './lookup.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
+import { lookup } from '../../diagnosis/model/lookup.ts';
 
 /** The maximum number of changes to show. */
 const linesMax = 8;

@@ -1,6 +1,6 @@
 import { headlineOf } from './headline.ts';
-import type { Model } from './model.ts';
-import type { Problem } from './problems.ts';
+import type { Model } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
 
 const cluster = (...workloads: readonly (readonly [kind: string, ready: number, wanted: number])[]): Model =>
   ({ workloads: workloads.map(([kind, ready, wanted]) => ({ kind, ready, wanted })) }) as unknown as Model;

@@ -1,6 +1,6 @@
-import type { Text } from './language.ts';
-import type { Model } from './model.ts';
-import type { Problem } from './problems.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
+import type { Model } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
 
 /** Kinds whose pods are expected to keep running. */
 const longRunningKinds: ReadonlySet<string> = new Set(['Deployment', 'StatefulSet', 'DaemonSet', 'ReplicaSet']);

@@ -1,5 +1,5 @@
 import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { modelOf } from './model.ts';
+import { modelOf } from '../../diagnosis/model/model.ts';
 import { knownNodes } from './known-nodes.ts';
 
 function names(nodes: readonly string[], podNodes: readonly string[]): readonly string[] {

@@ -1,6 +1,6 @@
 import type { Node } from '../../generated/types/core-v1.ts';
-import { byName } from './by-name.ts';
-import type { Model, NodeView } from './model.ts';
+import { byName } from '../../diagnosis/model/by-name.ts';
+import type { Model, NodeView } from '../../diagnosis/model/model.ts';
 
 /** Returns a placeholder for a node of which only the name is known. */
 export const placeholderNode = (name: string): NodeView => ({

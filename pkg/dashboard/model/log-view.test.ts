@@ -2,7 +2,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Change } from '../../recording/history/change.ts';
 import type { LogLine } from './log-buffer.ts';
 import { splitAtMatches, filterLines, linesUntil, stripAnsi, deletedPods } from './log-view.ts';
-import type { Workload } from './workloads.ts';
+import type { Workload } from '../../diagnosis/model/workloads.ts';
 
 const line = (at: number, pod: string, text: string): LogLine => ({
   at,

@@ -1,7 +1,7 @@
 import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
 import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
 import type { LogLine } from './log-buffer.ts';
-import type { Workload } from './workloads.ts';
+import type { Workload } from '../../diagnosis/model/workloads.ts';
 
 export interface LogFilter {
   /** A case-insensitive substring. */

@@ -1,7 +1,7 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { modelOf, type Model } from './model.ts';
-import { problemsOf } from './problems.ts';
+import { modelOf, type Model } from '../../diagnosis/model/model.ts';
+import { problemsOf } from '../../diagnosis/problems.ts';
 
 const history = recordedHistory();
 const { length } = history.changes;

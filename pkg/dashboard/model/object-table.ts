@@ -1,6 +1,6 @@
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
-import { byName } from './by-name.ts';
+import { byName } from '../../diagnosis/model/by-name.ts';
 
 export interface ObjectRow {
   readonly id: ObjectId;

@@ -1,9 +1,9 @@
-import { byName } from './by-name.ts';
+import { byName } from '../../diagnosis/model/by-name.ts';
 import { knownNodes } from './known-nodes.ts';
-import type { Model, NodeView } from './model.ts';
-import type { Problem } from './problems.ts';
+import type { Model, NodeView } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
 import { parseQuery } from './search-query.ts';
-import type { Workload } from './workloads.ts';
+import type { Workload } from '../../diagnosis/model/workloads.ts';
 
 /** With more nodes than this, nodes are grouped into pools. */
 const nodesMax = 8;

@@ -1,8 +1,8 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { History } from '../../recording/history/history.ts';
-import { modelOf } from './model.ts';
+import { modelOf } from '../../diagnosis/model/model.ts';
 import { ProblemIntervals } from './problem-intervals.ts';
-import { problemsOf } from './problems.ts';
+import { problemsOf } from '../../diagnosis/problems.ts';
 
 const history = recordedHistory();
 

@@ -1,9 +1,9 @@
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { History } from '../../recording/history/history.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import type { Text } from './language.ts';
-import { modelOf, type Model } from './model.ts';
-import type { Problem } from './problems.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
+import { modelOf, type Model } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
 
 export interface ProblemInterval {
   /** The key of the problem. */

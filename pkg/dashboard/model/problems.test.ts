@@ -2,9 +2,9 @@ import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import { preparedProblems } from '../../../test/integration/dashboard/prepared-problems.ts';
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { evidenceOf, subjectName } from './evidence.ts';
-import { modelOf } from './model.ts';
+import { modelOf } from '../../diagnosis/model/model.ts';
 import { describeChange } from './describe.ts';
-import { problemsOf } from './problems.ts';
+import { problemsOf } from '../../diagnosis/problems.ts';
 
 const history = recordedHistory();
 const { changes } = history;

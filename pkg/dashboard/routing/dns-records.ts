@@ -6,7 +6,7 @@ import { endpointRows, serviceRow } from '../../addons/dns/cluster/cluster-view.
 import { ClusterZone } from '../../addons/dns/cluster/cluster-zone.ts';
 import type { DnsRecord } from '../../addons/dns/message.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import { objectsOf } from '../model/model.ts';
+import { objectsOf } from '../../diagnosis/model/model.ts';
 
 /** Adapts a cluster state to the DNS server's view. The state is immutable, so cache tokens never expire. */
 function namesOf(cluster: ClusterState): ClusterNames {

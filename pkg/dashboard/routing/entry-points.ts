@@ -1,6 +1,6 @@
 import { isHeadless } from '../../api/service-backends.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 
 /** How a request enters a Service. */
 export type EntryPoint =

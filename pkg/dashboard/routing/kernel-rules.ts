@@ -4,7 +4,7 @@ import { rulesIn, type RuleTable } from '../../proxy/iptables/chains.ts';
 import { renderRules } from '../../proxy/iptables/render.ts';
 import { servicePorts, type ServicePortModel } from '../../proxy/service-model.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import { objectsOf } from '../model/model.ts';
+import { objectsOf } from '../../diagnosis/model/model.ts';
 
 /** One line of iptables-save. */
 export interface Rule {

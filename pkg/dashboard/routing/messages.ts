@@ -1,5 +1,5 @@
 import type { ServicePortModel } from '../../proxy/service-model.ts';
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 import type { EntryPoint } from './entry-points.ts';
 import type { ProxyMode } from './proxy-mode.ts';
 

@@ -1,4 +1,4 @@
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 
 /** Formats a time as `13:52:06.51` in the browser's time zone. */
 export function formatTime(time: number, digits = 0): string {

@@ -1,5 +1,5 @@
-import type { Model } from '../model/model.ts';
-import type { Problem } from '../model/problems.ts';
+import type { Model } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
 
 let find: (model: Model) => readonly Problem[] = () => [];
 
@@ -7,7 +7,7 @@ let find: (model: Model) => readonly Problem[] = () => [];
  * Resolves when the problem rules have loaded. They are a separate chunk, which loads while the cluster is being
  * listed.
  */
-export const problemsLoaded: Promise<void> = import('../model/problems.ts').then(({ problemsOf }) => {
+export const problemsLoaded: Promise<void> = import('../../diagnosis/problems.ts').then(({ problemsOf }) => {
   find = problemsOf;
 });
 

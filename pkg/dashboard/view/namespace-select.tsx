@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { byName } from '../model/by-name.ts';
+import { byName } from '../../diagnosis/model/by-name.ts';
 import { listCollection } from '../source/collection.ts';
 import { labels } from './labels.ts';
 import type { Store } from './store.ts';

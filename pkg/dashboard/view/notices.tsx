@@ -1,4 +1,4 @@
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 import { labels } from './labels.ts';
 import { richText } from './rich-text.tsx';
 import type { Store } from './store.ts';

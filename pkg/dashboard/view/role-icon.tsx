@@ -1,5 +1,5 @@
 import type { Author, Role } from '../../recording/history/change.ts';
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 
 /** The CSS class and color variable of each kind of author. */
 export const styleOfRole: Readonly<Record<Role, string>> = {

@@ -1,4 +1,4 @@
-import type { Text } from '../model/language.ts';
+import type { Text } from '../../diagnosis/model/language.ts';
 import type { Store } from './store.ts';
 
 interface SelectProps {

@@ -4,10 +4,10 @@ import { partsOf, type Change, type ObjectId } from '../../recording/history/cha
 import { History } from '../../recording/history/history.ts';
 import type { RecordingTitle } from '../../recording/history/recording.ts';
 import { Steps } from '../../recording/history/steps.ts';
-import type { Language, Text } from '../model/language.ts';
-import { modelOf, type Model } from '../model/model.ts';
-import type { Problem } from '../model/problems.ts';
-import type { Workload } from '../model/workloads.ts';
+import type { Language, Text } from '../../diagnosis/model/language.ts';
+import { modelOf, type Model } from '../../diagnosis/model/model.ts';
+import type { Problem } from '../../diagnosis/problems.ts';
+import type { Workload } from '../../diagnosis/model/workloads.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
 import { connecting, type Connection } from '../source/connection.ts';
 import type { Identity } from '../source/identity.ts';

@@ -1,5 +1,5 @@
-import { languages, type Language } from '../model/language.ts';
-import { lookup } from '../model/lookup.ts';
+import { languages, type Language } from '../../diagnosis/model/language.ts';
+import { lookup } from '../../diagnosis/model/lookup.ts';
 import { viewNames, type Store, type ViewState } from './store.ts';
 
 /** The state fields that appear in the URL as plain strings. */

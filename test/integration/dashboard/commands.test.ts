@@ -3,8 +3,8 @@ import type { ApiObject } from '../../../pkg/client/resource.ts';
 import { idOf } from '../../../pkg/recording/history/change.ts';
 import { ClusterState } from '../../../pkg/recording/history/cluster-state.ts';
 import { watchedResources } from '../../../pkg/recording/watched-resources.ts';
-import { modelOf } from '../../../pkg/dashboard/model/model.ts';
-import { problemsOf, type Problem } from '../../../pkg/dashboard/model/problems.ts';
+import { modelOf } from '../../../pkg/diagnosis/model/model.ts';
+import { problemsOf, type Problem } from '../../../pkg/diagnosis/problems.ts';
 import { preparedProblems } from './prepared-problems.ts';
 import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 

@@ -1,4 +1,4 @@
-import type { Model } from '../../model/model.ts';
+import type { Model } from '../../../diagnosis/model/model.ts';
 import type { Lesson } from '../lesson.ts';
 import { ownPods } from '../lesson-state.ts';
 

@@ -1,8 +1,8 @@
 import type { ContainerState, ContainerStatus } from '../../../generated/types/core-v1.ts';
-import { exitReason } from '../exit-reason.ts';
-import type { Text } from '../language.ts';
+import { exitReason } from '../../../diagnosis/model/exit-reason.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { routine, type Description } from './description.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../../../diagnosis/model/lookup.ts';
 
 /** Explanations of waiting reasons. They follow the reason, as kubectl prints it. */
 const explanations: Readonly<Record<string, Text>> = {

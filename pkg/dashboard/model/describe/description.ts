@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Change } from '../../../recording/history/change.ts';
-import type { Text } from '../language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 
 /** A sentence about a change, without its subject. */
 export interface Description extends Text {

@@ -1,4 +1,4 @@
-import type { Text } from '../language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 
 /** Kind names as the Kubernetes documentation writes them in each language. */
 const names: Readonly<Record<string, Text>> = {

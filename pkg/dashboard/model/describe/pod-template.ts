@@ -1,5 +1,5 @@
 import type { Container, PodTemplateSpec } from '../../../generated/types/core-v1.ts';
-import { untranslated, type Text } from '../language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { changedKeys, sameJson } from './description.ts';
 
 /** The only field that `kubectl rollout restart` changes. */

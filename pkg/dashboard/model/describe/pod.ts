@@ -3,7 +3,7 @@ import type { Author } from '../../../recording/history/change.ts';
 import { shortName } from '../short-name.ts';
 import { describeContainers } from './container.ts';
 import { routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../../../diagnosis/model/lookup.ts';
 
 const conditionOf = (pod: Pod | undefined, type: string): PodCondition | undefined =>
   pod?.status?.conditions?.find((condition) => condition.type === type);

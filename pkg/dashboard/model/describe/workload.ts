@@ -1,6 +1,6 @@
 import type { PodTemplateSpec } from '../../../generated/types/core-v1.ts';
 import type { Condition, LabelSelector } from '../../../generated/types/meta-v1.ts';
-import type { Text } from '../language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { counted, listed, routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';
 import { templateChanges } from './pod-template.ts';
 

@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { modelOf, type Model } from '../model.ts';
+import { modelOf, type Model } from '../../../diagnosis/model/model.ts';
 import { placementMatrix } from './placement-matrix.ts';
 
 const node = (name: string, spec: object = {}, labels: object = {}): ApiObject =>

@@ -2,10 +2,17 @@ import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
 import type { SchedulingOutcome as Verdict } from '../../../base/step.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { untranslated, type Text } from '../language.ts';
-import type { NodeView, Model } from '../model.ts';
-import { amountText } from './amounts.ts';
-import { filters, labelText, missingLabels, failureReason, insufficientResources, type Filter } from './filters.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
+import type { NodeView, Model } from '../../../diagnosis/model/model.ts';
+import { amountText } from '../../../diagnosis/placement/amounts.ts';
+import {
+  filters,
+  labelText,
+  missingLabels,
+  failureReason,
+  insufficientResources,
+  type Filter,
+} from '../../../diagnosis/placement/filters.ts';
 
 export interface PlacementMatrix {
   readonly columns: readonly { readonly filter: string; readonly title: Text }[];

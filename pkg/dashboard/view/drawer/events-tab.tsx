@@ -1,9 +1,9 @@
 import { ageOf } from '../../../api/meta/time.ts';
 import type { Event } from '../../../generated/types/core-v1.ts';
 import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
-import { lastSeen } from '../../model/events-about.ts';
-import { objectsOf } from '../../model/model.ts';
-import type { Workload } from '../../model/workloads.ts';
+import { lastSeen } from '../../../diagnosis/model/events-about.ts';
+import { objectsOf } from '../../../diagnosis/model/model.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { forbiddenText } from '../notices.tsx';
 import { richText } from '../rich-text.tsx';
 import type { Store } from '../store.ts';

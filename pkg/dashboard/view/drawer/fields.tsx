@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 
 export type Field = readonly [label: Text, value: ComponentChildren];

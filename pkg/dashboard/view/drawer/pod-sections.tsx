@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod } from '../../../generated/types/core-v1.ts';
-import type { PodView } from '../../model/pod-view.ts';
+import type { PodView } from '../../../diagnosis/model/pod-view.ts';
 import { labels } from '../labels.ts';
 import { ObjectLink } from '../object-link.tsx';
 import { podStatus } from '../overview/pod-status.ts';

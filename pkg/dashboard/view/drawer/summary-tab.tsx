@@ -3,12 +3,12 @@ import { apiVersionOf, type ApiObject, type Resource } from '../../../client/res
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { Condition } from '../../../generated/types/meta-v1.ts';
 import { partsOf, resourceName, type ObjectId } from '../../../recording/history/change.ts';
-import { untranslated } from '../../model/language.ts';
-import { servicesFor, type Model } from '../../model/model.ts';
+import { untranslated } from '../../../diagnosis/model/language.ts';
+import { servicesFor, type Model } from '../../../diagnosis/model/model.ts';
 import { cellText } from '../../model/object-table.ts';
 import { lastAppliedAnnotation } from '../../model/object-yaml.ts';
-import type { PodView } from '../../model/pod-view.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { PodView } from '../../../diagnosis/model/pod-view.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { historyTable } from '../../source/history-table.ts';
 import { viewLabels } from '../labels.ts';
 import { ObjectLink } from '../object-link.tsx';

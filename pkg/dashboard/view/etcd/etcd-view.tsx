@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { EtcdSamples } from '../../model/etcd-samples.ts';
 import { pollEtcdStatus, type EtcdFeedError } from '../../source/etcd-feed.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { etcdStatus } from '../../model/etcd-status.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';

@@ -1,5 +1,5 @@
 import { nameOfMember, type LogCell, type MemberView } from '../../model/etcd-status.ts';
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { formatTime } from '../format-time.ts';
 import type { Store } from '../store.ts';
 

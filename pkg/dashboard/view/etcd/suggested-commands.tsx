@@ -1,5 +1,5 @@
 import { nameOfMember, type EtcdStatus } from '../../model/etcd-status.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { CopyButton } from '../copy-button.tsx';
 import type { Store } from '../store.ts';
 

@@ -5,7 +5,7 @@ import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { lookAt } from '../../lessons/lesson-state.ts';
 import { watchedResources } from '../../../recording/watched-resources.ts';
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 
 type State =

@@ -1,4 +1,4 @@
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 
 export const lessonWords = {
   all: { en: 'All lessons', ko: '전체 실습' },

@@ -1,7 +1,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { withNode } from '../../lessons/lesson.ts';
 import { lessonsOn } from '../../lessons/lessons.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { CloseButton } from '../close-button.tsx';
 import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';

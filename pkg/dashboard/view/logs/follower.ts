@@ -1,6 +1,6 @@
 import type { ObjectId } from '../../../recording/history/change.ts';
 import { containerRuns, isFakeContainer, type ContainerRun } from '../../model/container-runs.ts';
-import { modelOf, type Model } from '../../model/model.ts';
+import { modelOf, type Model } from '../../../diagnosis/model/model.ts';
 import { LogReader } from '../../source/log-reader.ts';
 import type { Store } from '../store.ts';
 

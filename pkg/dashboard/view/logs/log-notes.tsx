@@ -1,7 +1,7 @@
 import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
 import type { LogBuffer } from '../../model/log-buffer.ts';
 import type { LogProblem } from '../../source/log-reader.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 

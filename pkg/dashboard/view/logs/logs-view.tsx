@@ -2,7 +2,7 @@ import { useEffect, useMemo, useState } from 'preact/hooks';
 import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
 import { isFakeContainer } from '../../model/container-runs.ts';
 import { filterLines, linesUntil, deletedPods } from '../../model/log-view.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
 import { missingResources } from '../notices.tsx';

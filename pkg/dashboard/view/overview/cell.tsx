@@ -1,6 +1,6 @@
-import type { Text } from '../../model/language.ts';
-import type { PodState } from '../../model/pod-view.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
+import type { PodState } from '../../../diagnosis/model/pod-view.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import type { Store } from '../store.ts';
 import type { Highlight, Highlights } from './highlights.ts';
 import { podStatus } from './pod-status.ts';

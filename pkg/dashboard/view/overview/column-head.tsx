@@ -1,4 +1,4 @@
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { unscheduled, type Column } from '../../model/overview-grid.ts';
 import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';

@@ -1,6 +1,6 @@
 import { useMemo, useRef } from 'preact/hooks';
 import { overviewColumns, overviewRows, type Column, type Row } from '../../model/overview-grid.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { FilterInput } from '../filter-input.tsx';
 import { labels, viewLabels } from '../labels.ts';
 import { Memo } from '../memo.tsx';

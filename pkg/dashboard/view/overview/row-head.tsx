@@ -1,5 +1,5 @@
 import type { Row } from '../../model/overview-grid.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';
 import { podStatus } from './pod-status.ts';

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { WorkerClient } from '../../source/playground/worker-client.ts';
-import type { Language, Text } from '../../model/language.ts';
+import type { Language, Text } from '../../../diagnosis/model/language.ts';
 import { Icon } from '../icon.tsx';
 import type { Store } from '../store.ts';
 import { linkTo } from './shared-link.ts';

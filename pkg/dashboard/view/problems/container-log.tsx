@@ -1,5 +1,5 @@
 import { partsOf } from '../../../recording/history/change.ts';
-import type { Problem } from '../../model/problems.ts';
+import type { Problem } from '../../../diagnosis/problems.ts';
 import type { Store } from '../store.ts';
 
 /** The number of lines to show. The Logs view has the rest. */

@@ -1,6 +1,6 @@
 import { evidenceOf } from '../../model/evidence.ts';
 import { describeChange } from '../../model/describe.ts';
-import type { Problem } from '../../model/problems.ts';
+import type { Problem } from '../../../diagnosis/problems.ts';
 import { formatTime } from '../format-time.ts';
 import { authorText, RoleIcon } from '../role-icon.tsx';
 import type { Store } from '../store.ts';

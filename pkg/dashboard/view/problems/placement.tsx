@@ -1,6 +1,6 @@
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { placementMatrix, type PlacementMatrix } from '../../model/placement/placement-matrix.ts';
-import type { Problem } from '../../model/problems.ts';
+import type { Problem } from '../../../diagnosis/problems.ts';
 import { Memo } from '../memo.tsx';
 import type { Store } from '../store.ts';
 

@@ -1,7 +1,7 @@
 import { partsOf } from '../../../recording/history/change.ts';
 import { subjectName } from '../../model/evidence.ts';
 import { headlineOf } from '../../model/headline.ts';
-import type { Problem } from '../../model/problems.ts';
+import type { Problem } from '../../../diagnosis/problems.ts';
 import { formatDuration } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';

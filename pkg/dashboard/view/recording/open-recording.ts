@@ -1,8 +1,8 @@
 import { History } from '../../../recording/history/history.ts';
 import { readRecording } from '../../../recording/history/recording.ts';
 import { Steps } from '../../../recording/history/steps.ts';
-import { byName } from '../../model/by-name.ts';
-import type { Text } from '../../model/language.ts';
+import { byName } from '../../../diagnosis/model/by-name.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { connecting } from '../../source/connection.ts';
 import { decompressRecording } from '../../../recording/compression.ts';
 import { preloadEverything } from '../preload.ts';

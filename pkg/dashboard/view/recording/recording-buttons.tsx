@@ -1,6 +1,6 @@
 import { useRef } from 'preact/hooks';
 import { Icon } from '../icon.tsx';
-import type { Language } from '../../model/language.ts';
+import type { Language } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 import { failure, openRecording } from './open-recording.ts';
 import { saveRecording } from './save-recording.ts';

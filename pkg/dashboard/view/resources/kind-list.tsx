@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Resource } from '../../../client/resource.ts';
 import { resourceName } from '../../../recording/history/change.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 
 /** The most used built-in resources, by category. */

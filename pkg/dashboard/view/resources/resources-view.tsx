@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Resource } from '../../../client/resource.ts';
 import { resourceName } from '../../../recording/history/change.ts';
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { ObjectTable } from '../../model/object-table.ts';
 import { parseQuery } from '../../model/search-query.ts';
 import { historyTable } from '../../source/history-table.ts';

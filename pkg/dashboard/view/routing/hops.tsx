@@ -3,8 +3,8 @@ import type { Backend } from '../../routing/backends.ts';
 import { ruleText } from '../../routing/kernel-rules.ts';
 import type { Route } from '../../routing/route.ts';
 import { leaves, noDestination } from '../../routing/messages.ts';
-import type { Text } from '../../model/language.ts';
-import type { Workload } from '../../model/workloads.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
+import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 

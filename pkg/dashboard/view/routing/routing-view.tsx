@@ -4,7 +4,7 @@ import { entryPointKey, entryPointsOf } from '../../routing/entry-points.ts';
 import { knownNodes, placeholderNode } from '../../model/known-nodes.ts';
 import { routeRequest, type Route } from '../../routing/route.ts';
 import { modeText } from '../../routing/messages.ts';
-import { servicesFor, type NodeView, type Model, type ServiceView } from '../../model/model.ts';
+import { servicesFor, type NodeView, type Model, type ServiceView } from '../../../diagnosis/model/model.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 import { OriginSelect, ServiceSelect, type Origin } from './selectors.tsx';

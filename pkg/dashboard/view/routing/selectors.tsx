@@ -1,6 +1,6 @@
 import { entryPointKey, entryPointsOf, entryPointText, type EntryPoint } from '../../routing/entry-points.ts';
-import type { Text } from '../../model/language.ts';
-import type { NodeView, ServiceView } from '../../model/model.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
+import type { NodeView, ServiceView } from '../../../diagnosis/model/model.ts';
 import type { Store } from '../store.ts';
 import { Select } from '../select.tsx';
 

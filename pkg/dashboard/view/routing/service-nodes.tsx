@@ -1,6 +1,6 @@
 import type { Backend } from '../../routing/backends.ts';
 import type { Route } from '../../routing/route.ts';
-import type { NodeView } from '../../model/model.ts';
+import type { NodeView } from '../../../diagnosis/model/model.ts';
 import { podStatus } from '../overview/pod-status.ts';
 import type { PodOfService } from './hops.tsx';
 

@@ -1,7 +1,7 @@
 import { partsOf, type Change } from '../../../recording/history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import { headlineOf } from '../../model/headline.ts';
-import type { Problem } from '../../model/problems.ts';
+import type { Problem } from '../../../diagnosis/problems.ts';
 import { ChangeLine } from '../change-line.tsx';
 import { labels } from '../labels.ts';
 import { Memo } from '../memo.tsx';

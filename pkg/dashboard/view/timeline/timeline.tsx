@@ -1,6 +1,6 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { partsOf } from '../../../recording/history/change.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Connection } from '../../source/connection.ts';
 import { formatTime } from '../format-time.ts';
 import { RoleIcon, nameOfRole } from '../role-icon.tsx';

@@ -1,4 +1,4 @@
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 
 /** Labels for the phases of a step. Other phases are shown by name. */
 const labels: Readonly<Record<string, Text>> = {

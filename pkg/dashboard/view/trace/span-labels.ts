@@ -1,6 +1,6 @@
 import { describeChange } from '../../model/describe.ts';
 import type { Span } from '../../model/trace-spans.ts';
-import { untranslated, type Text } from '../../model/language.ts';
+import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { formatDuration } from '../format-time.ts';
 import { authorText, nameOfRole } from '../role-icon.tsx';
 

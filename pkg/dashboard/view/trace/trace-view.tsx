@@ -2,7 +2,7 @@ import { useMemo, useState } from 'preact/hooks';
 import { partsOf, type Change, type ObjectId } from '../../../recording/history/change.ts';
 import { traceRoots, traceChange, type Trace } from '../../model/trace.ts';
 import { spansOf, type Span } from '../../model/trace-spans.ts';
-import type { Text } from '../../model/language.ts';
+import type { Text } from '../../../diagnosis/model/language.ts';
 import { formatDuration } from '../format-time.ts';
 import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';

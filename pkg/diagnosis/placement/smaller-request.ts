@@ -1,7 +1,7 @@
-import { quantityToNumber } from '../../../api/quantity.ts';
-import { podRequests } from '../../../api/resources.ts';
-import type { NodeView, Model } from '../model.ts';
-import type { Workload } from '../workloads.ts';
+import { quantityToNumber } from '../../api/quantity.ts';
+import { podRequests } from '../../api/resources.ts';
+import type { NodeView, Model } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
 import { freeOn } from './amounts.ts';
 
 /** Common request values, in descending order. */

@@ -1,6 +1,6 @@
-import { quantityOfInteger, quantityToNumber } from '../../../api/quantity.ts';
-import { crashesOf, crashTrouble } from './crash.ts';
-import { joined, availabilityNote } from './earlier-version.ts';
+import { quantityOfInteger, quantityToNumber } from '../../api/quantity.ts';
+import { crashesOf, crashTrouble } from './crash-loop.ts';
+import { joined, availabilityNote } from './rollback.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, type Cause } from './problem.ts';
 

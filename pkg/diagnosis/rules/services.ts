@@ -1,8 +1,8 @@
-import { matchesLabels, requirementsOfMap } from '../../../api/selectors/label-selector.ts';
-import type { ServicePort } from '../../../generated/types/core-v1.ts';
-import { sameItems } from '../reuse.ts';
-import { servicesFor, type Model, type ServiceView } from '../model.ts';
-import type { Workload } from '../workloads.ts';
+import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
+import type { ServicePort } from '../../generated/types/core-v1.ts';
+import { sameItems } from '../model/reuse.ts';
+import { servicesFor, type Model, type ServiceView } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { timeOf, type Problem } from './problem.ts';
 

@@ -1,9 +1,9 @@
-import type { ContainerStateTerminated } from '../../../generated/types/core-v1.ts';
-import { exitReason } from '../exit-reason.ts';
-import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
-import { failedProbe } from './failed-probe.ts';
+import type { ContainerStateTerminated } from '../../generated/types/core-v1.ts';
+import { exitReason } from '../model/exit-reason.ts';
+import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
+import { failedProbe } from './probes.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload, type Problem } from './problem.ts';
-import type { Workload } from '../workloads.ts';
+import type { Workload } from '../model/workloads.ts';
 
 export interface Crash {
   readonly pod: PodOfWorkload;

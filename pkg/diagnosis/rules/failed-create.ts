@@ -1,14 +1,14 @@
-import { checkDns1123Subdomain } from '../../../api/names.ts';
-import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuantity } from '../../../api/quantity.ts';
-import type { ApiObject } from '../../../client/resource.ts';
-import type { ResourceQuota } from '../../../generated/types/core-v1.ts';
-import type { Condition } from '../../../generated/types/meta-v1.ts';
-import type { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { eventsAbout } from '../events-about.ts';
-import type { Text } from '../language.ts';
-import { lookup } from '../lookup.ts';
-import type { Workload } from '../workloads.ts';
-import { joined } from './earlier-version.ts';
+import { checkDns1123Subdomain } from '../../api/names.ts';
+import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuantity } from '../../api/quantity.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import type { ResourceQuota } from '../../generated/types/core-v1.ts';
+import type { Condition } from '../../generated/types/meta-v1.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import type { Text } from '../model/language.ts';
+import { lookup } from '../model/lookup.ts';
+import type { Workload } from '../model/workloads.ts';
+import { joined } from './rollback.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, timeOf, type Cause } from './problem.ts';
 

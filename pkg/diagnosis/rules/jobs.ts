@@ -1,15 +1,15 @@
-import type { ApiObject } from '../../../client/resource.ts';
-import type { Job } from '../../../generated/types/batch-v1.ts';
-import type { ContainerStateTerminated, Pod } from '../../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../../recording/history/change.ts';
-import type { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { exitReason } from '../exit-reason.ts';
-import type { Text } from '../language.ts';
-import { objectsOf } from '../model.ts';
-import type { Workload } from '../workloads.ts';
-import { joined } from './earlier-version.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import type { Job } from '../../generated/types/batch-v1.ts';
+import type { ContainerStateTerminated, Pod } from '../../generated/types/core-v1.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { exitReason } from '../model/exit-reason.ts';
+import type { Text } from '../model/language.ts';
+import { objectsOf } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
+import { joined } from './rollback.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../model/lookup.ts';
 
 /** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
 function latestJob(

@@ -1,12 +1,12 @@
-import { selectorMatches } from '../../../api/selectors/label-selector.ts';
-import type { PodDisruptionBudget } from '../../../generated/types/policy-v1.ts';
-import type { Text } from '../language.ts';
-import { objectsOf, type NodeView, type Model } from '../model.ts';
-import { joined } from './earlier-version.ts';
-import type { Workload } from '../workloads.ts';
+import { selectorMatches } from '../../api/selectors/label-selector.ts';
+import type { PodDisruptionBudget } from '../../generated/types/policy-v1.ts';
+import type { Text } from '../model/language.ts';
+import { objectsOf, type NodeView, type Model } from '../model/model.ts';
+import { joined } from './rollback.ts';
+import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { timeOf, type PodOfWorkload, type Problem } from './problem.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../model/lookup.ts';
 
 const idOf = ({ name }: NodeView): string => `nodes//${name}`;
 

@@ -1,6 +1,6 @@
 // A tenant chooses the text of events and the size of workloads, and an administrator's dashboard reads them.
-import { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { modelOf } from '../model.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { modelOf } from '../model/model.ts';
 import { problemsOf } from '../problems.ts';
 
 const resources = { Pod: 'pods', Event: 'events', Node: 'nodes', StatefulSet: 'statefulsets.apps' };

@@ -1,6 +1,6 @@
-import type { ApiObject } from '../../../client/resource.ts';
-import { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { modelOf } from '../model.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { modelOf } from '../model/model.ts';
 import { problemsOf, type Problem } from '../problems.ts';
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,5 @@
-import { untranslated } from '../language.ts';
-import { availabilityNote } from './earlier-version.ts';
+import { untranslated } from '../model/language.ts';
+import { availabilityNote } from './rollback.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** No rule knows this trouble: what the server says of a pod that does not run, as it is. */

@@ -1,8 +1,8 @@
-import { eventsAbout } from '../events-about.ts';
-import type { Text } from '../language.ts';
-import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import type { Text } from '../model/language.ts';
+import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
-import { stuckContainers } from './waiting-container.ts';
+import { stuckContainers } from './containers.ts';
 
 const reasons = new Set([
   'ErrImagePull',

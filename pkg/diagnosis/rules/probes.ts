@@ -1,9 +1,9 @@
-import type { Container, Probe } from '../../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { eventsAbout } from '../events-about.ts';
-import type { Text } from '../language.ts';
-import type { Workload } from '../workloads.ts';
-import { joined, rollbackCommand, availabilityNote } from './earlier-version.ts';
+import type { Container, Probe } from '../../generated/types/core-v1.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import type { Text } from '../model/language.ts';
+import type { Workload } from '../model/workloads.ts';
+import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 

@@ -1,25 +1,25 @@
-import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
-import { sameItems } from './reuse.ts';
-import { servicesFor, type Model, type ServiceView } from './model.ts';
-import { cannotStart } from './problems/cannot-start.ts';
-import { crash } from './problems/crash.ts';
-import { joined } from './problems/earlier-version.ts';
-import { failedJob, failedPod } from './problems/failed-for-good.ts';
-import { probeFails } from './problems/failed-probe.ts';
-import { inOwnWords } from './problems/in-own-words.ts';
-import { lostServices } from './problems/lost-services.ts';
-import { missingSettings } from './problems/missing-settings.ts';
-import { noImage } from './problems/no-image.ts';
-import { noMachine } from './problems/no-machine.ts';
-import { outOfMemory } from './problems/out-of-memory.ts';
-import { refusedPods } from './problems/refused-pods.ts';
-import { stuckRollout } from './problems/stuck-rollout.ts';
-import type { Cause, Problem } from './problems/problem.ts';
-import { troubledMachines } from './problems/troubled-machines.ts';
-import { unboundVolume } from './problems/unbound-volume.ts';
-import type { Workload } from './workloads.ts';
+import type { Objects, ClusterState } from '../recording/history/cluster-state.ts';
+import { sameItems } from './model/reuse.ts';
+import { servicesFor, type Model, type ServiceView } from './model/model.ts';
+import { cannotStart } from './rules/pod-setup.ts';
+import { crash } from './rules/crash-loop.ts';
+import { joined } from './rules/rollback.ts';
+import { failedJob, failedPod } from './rules/jobs.ts';
+import { probeFails } from './rules/probes.ts';
+import { inOwnWords } from './rules/not-ready.ts';
+import { lostServices } from './rules/services.ts';
+import { missingSettings } from './rules/container-config.ts';
+import { noImage } from './rules/image-pull.ts';
+import { noMachine } from './rules/unschedulable.ts';
+import { outOfMemory } from './rules/oom-killed.ts';
+import { refusedPods } from './rules/failed-create.ts';
+import { stuckRollout } from './rules/rollout.ts';
+import type { Cause, Problem } from './rules/problem.ts';
+import { troubledMachines } from './rules/nodes.ts';
+import { unboundVolume } from './rules/volumes.ts';
+import type { Workload } from './model/workloads.ts';
 
-export type { Problem } from './problems/problem.ts';
+export type { Problem } from './rules/problem.ts';
 
 /** What keeps pods from running. One workload may have several, and none hides another. */
 const causes: readonly Cause[] = [

@@ -1,7 +1,7 @@
-import { quantityToNumber } from '../../../api/quantity.ts';
-import { podRequests } from '../../../api/resources.ts';
-import type { Text } from '../language.ts';
-import type { NodeView, Model } from '../model.ts';
+import { quantityToNumber } from '../../api/quantity.ts';
+import { podRequests } from '../../api/resources.ts';
+import type { Text } from '../model/language.ts';
+import type { NodeView, Model } from '../model/model.ts';
 
 /** Quantities by resource name, in cores, bytes or pods. */
 export type Amounts = Readonly<Record<string, number>>;

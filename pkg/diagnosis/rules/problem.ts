@@ -1,7 +1,7 @@
-import type { ObjectId } from '../../../recording/history/change.ts';
-import type { Text } from '../language.ts';
-import type { Model } from '../model.ts';
-import type { Workload } from '../workloads.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { Text } from '../model/language.ts';
+import type { Model } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
 
 /** One cause for which something does not run, however many pods it stops. */
 export interface Problem {

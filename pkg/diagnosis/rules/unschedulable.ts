@@ -1,7 +1,7 @@
-import { quantityToNumber } from '../../../api/quantity.ts';
-import { podRequests } from '../../../api/resources.ts';
-import type { Text } from '../language.ts';
-import type { NodeView, Model } from '../model.ts';
+import { quantityToNumber } from '../../api/quantity.ts';
+import { podRequests } from '../../api/resources.ts';
+import type { Text } from '../model/language.ts';
+import type { NodeView, Model } from '../model/model.ts';
 import { amountText, freeOn } from '../placement/amounts.ts';
 import {
   untoleratedTaint,
@@ -11,9 +11,9 @@ import {
   type Filter,
 } from '../placement/filters.ts';
 import { smallerRequest } from '../placement/smaller-request.ts';
-import type { Workload } from '../workloads.ts';
-import { joined, availabilityNote } from './earlier-version.ts';
-import { waitsForVolume } from './unbound-volume.ts';
+import type { Workload } from '../model/workloads.ts';
+import { joined, availabilityNote } from './rollback.ts';
+import { waitsForVolume } from './volumes.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 

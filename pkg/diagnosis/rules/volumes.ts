@@ -1,9 +1,9 @@
-import type { PersistentVolumeClaim } from '../../../generated/types/core-v1.ts';
-import type { ApiObject } from '../../../client/resource.ts';
-import { claimNames } from '../../../api/volumes.ts';
-import { eventsAbout } from '../events-about.ts';
-import type { Text } from '../language.ts';
-import { joined, availabilityNote } from './earlier-version.ts';
+import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import { claimNames } from '../../api/volumes.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import type { Text } from '../model/language.ts';
+import { joined, availabilityNote } from './rollback.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
 
 /** The scheduler's words about a pod that waits for a volume and not for a machine. */

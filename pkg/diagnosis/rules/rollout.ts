@@ -1,4 +1,4 @@
-import type { Deployment } from '../../../generated/types/apps-v1.ts';
+import type { Deployment } from '../../generated/types/apps-v1.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, timeOf, type Cause } from './problem.ts';
 

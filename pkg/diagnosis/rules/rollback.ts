@@ -1,5 +1,5 @@
-import type { Text } from '../language.ts';
-import type { Workload } from '../workloads.ts';
+import type { Text } from '../model/language.ts';
+import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, type PodOfWorkload } from './problem.ts';
 

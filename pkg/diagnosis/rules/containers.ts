@@ -1,5 +1,5 @@
-import type { Container, ContainerStatus } from '../../../generated/types/core-v1.ts';
-import type { Workload } from '../workloads.ts';
+import type { Container, ContainerStatus } from '../../generated/types/core-v1.ts';
+import type { Workload } from '../model/workloads.ts';
 import type { PodOfWorkload } from './problem.ts';
 
 export interface StuckContainer {

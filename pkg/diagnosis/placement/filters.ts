@@ -1,12 +1,12 @@
-import { quantityToNumber } from '../../../api/quantity.ts';
-import { podRequests } from '../../../api/resources.ts';
-import { fitsNode } from '../../../api/selectors/node-affinity.ts';
-import { findToleration, findUntoleratedTaint } from '../../../api/tolerations.ts';
-import type { Pod, Taint } from '../../../generated/types/core-v1.ts';
-import { untranslated, type Text } from '../language.ts';
-import type { NodeView, Model } from '../model.ts';
+import { quantityToNumber } from '../../api/quantity.ts';
+import { podRequests } from '../../api/resources.ts';
+import { fitsNode } from '../../api/selectors/node-affinity.ts';
+import { findToleration, findUntoleratedTaint } from '../../api/tolerations.ts';
+import type { Pod, Taint } from '../../generated/types/core-v1.ts';
+import { untranslated, type Text } from '../model/language.ts';
+import type { NodeView, Model } from '../model/model.ts';
 import { amountText, freeOn } from './amounts.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../model/lookup.ts';
 
 /** The scheduler filters that can be evaluated from API objects alone, in the scheduler's order. */
 export const filters = ['NodeUnschedulable', 'TaintToleration', 'NodeAffinity', 'NodeResourcesFit'] as const;

@@ -1,7 +1,7 @@
-import { eventsAbout } from '../events-about.ts';
-import { availabilityNote } from './earlier-version.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import { availabilityNote } from './rollback.ts';
 import { shownBy, timeOf, type Cause } from './problem.ts';
-import { lookup } from '../lookup.ts';
+import { lookup } from '../model/lookup.ts';
 
 /** A kubelet tries all of these again, and what fails once may work the next time. */
 const failuresMin = 3;

@@ -1,9 +1,9 @@
-import { checkDns1123Subdomain } from '../../../api/names.ts';
-import type { Pod } from '../../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { eventsAbout } from '../events-about.ts';
-import type { Text } from '../language.ts';
-import { joined, availabilityNote } from './earlier-version.ts';
+import { checkDns1123Subdomain } from '../../api/names.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { eventsAbout } from '../model/events-about.ts';
+import type { Text } from '../model/language.ts';
+import { joined, availabilityNote } from './rollback.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
 
