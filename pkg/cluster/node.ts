@@ -1,5 +1,4 @@
 import type { DriverName } from './config/driver-features.ts';
-import type { LoadedImage } from './images/load-images.ts';
 
 /** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
 export interface CommandResult {
@@ -91,8 +90,6 @@ export interface NodeDriver {
    * Workers may still be booting when it resolves; commands on them wait until they are up.
    */
   up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]>;
-  /** Copies images to all nodes. Absent if the nodes pull loaded images from the layout in the state directory. */
-  loadImages?(sources: readonly string[], progress: (detail: string) => void): Promise<readonly LoadedImage[]>;
   /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
   readonly surplus?: readonly ClusterNode[];
   /** Powers a node off and deletes its disk. */

@@ -1,13 +1,11 @@
 import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from './shared-disk.ts';
+import { FakeNode } from '../testing/fake-node.ts';
 
 test("a kubelet that shares the host's disk gets only a memory eviction threshold", async () => {
-  const written = new Map<string, string>();
-  const node = (sharesDisk: boolean): ClusterNode =>
-    ({
-      sharesDisk,
-      writeFile: (file: string, text: string) => Promise.resolve(written.set(file, text)),
-    }) as unknown as ClusterNode;
+  const fake = new FakeNode('m-k8s');
+  const written = fake.files;
+  const node = (sharesDisk: boolean): ClusterNode => Object.assign(fake, { sharesDisk });
   expect(await sharedDiskFlags(node(false))).toEqual([]);
   expect(written.size).toBe(0);
   expect(await sharedDiskFlags(node(true))).toEqual(['--patches=/etc/kubernetes/patches']);

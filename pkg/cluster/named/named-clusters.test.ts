@@ -11,6 +11,7 @@ import { chooseDriver } from './drivers.ts';
 import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+import { MachineError, startCluster } from '../library.ts';
 
 let home = '';
 beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
@@ -209,4 +210,14 @@ test('suggested commands select the right cluster', () => {
   expect(withClusterSelector({ stateDirectory: 'a b' }, '"coxswain create"')).toBe(
     `"coxswain cluster up --state-dir='a b'"`,
   );
+});
+
+test('the library keeps its former names, and validates the driver before it starts anything', async () => {
+  const error = new MachineError('timeout', 'cause', 'fix');
+  expect([error instanceof ClusterError, error.name]).toEqual([true, 'MachineError']);
+  const stateDirectory = path.join(home, 'state');
+  await expect(startCluster({ stateDirectory, driver: 'vagrant', quick: true })).rejects.toThrow(
+    '--quick: not supported by the vagrant driver',
+  );
+  expect(existsSync(stateDirectory)).toBe(false);
 });

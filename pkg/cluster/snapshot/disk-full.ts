@@ -20,7 +20,7 @@ export async function reportFullDisk<T>(directory: string, work: Promise<T>): Pr
   });
 }
 
-/** Throws unless the file system of `folder` has `bytes` free. */
+/** Throws unless the file system of `directory` has `bytes` free. */
 export async function requireSpace(directory: string, bytes: number): Promise<void> {
   const { bavail, bfree, bsize } = await statfs(directory);
   const free = (process.getuid?.() === 0 ? bfree : bavail) * bsize;

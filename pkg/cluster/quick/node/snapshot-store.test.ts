@@ -4,17 +4,10 @@ import { listedImages } from '../../drivers/docker/served-images.ts';
 import { partialImages } from './image-index.ts';
 import { podGroups } from './pod-processes.ts';
 import { SnapshotStore } from './snapshot-store.ts';
+import { snapshotOf } from '../../testing/snapshot-of.ts';
 
-const state = (...uids: readonly string[]): Snapshot => {
-  const items = uids.map((uid) => [
-    uid,
-    {
-      key: { namespace: 'default', name: uid },
-      object: { metadata: { name: uid, uid }, spec: { containers: [{ name: 'c' }] } },
-    },
-  ]);
-  return new Map([['/pods/', { resource: { name: 'pods' }, items: new Map(items as never) }]]) as unknown as Snapshot;
-};
+const state = (...uids: readonly string[]): Snapshot =>
+  snapshotOf('pods', ...uids.map((uid) => ({ metadata: { name: uid, uid }, spec: { containers: [{ name: 'c' }] } })));
 
 function rig(): {
   readonly states: SnapshotStore;

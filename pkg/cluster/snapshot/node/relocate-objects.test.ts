@@ -13,6 +13,7 @@ import { dnsObjects } from '../../quick/node/dns.ts';
 import { expectedOf, waitForExpected } from './expected-workloads.ts';
 import { relocateObjects } from './relocate-objects.ts';
 import { isInternal, ObjectPacker, packObjects, unpackObjects } from '../../../embedded/state/packed-objects.ts';
+import { snapshotOf } from '../../testing/snapshot-of.ts';
 
 const clock = new SystemClock();
 const place = { address: '172.17.0.3', podNetworkCidr: '172.16.0.0/16' };
@@ -85,10 +86,6 @@ test('a restored control plane has all objects of the snapshot, and its own addr
   expect(service).toMatchObject({ spec: { clusterIP: '10.96.0.10' } });
 });
 
-const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
-  new Map([
-    [name, { resource: { name }, items: new Map(objects.map((object, index) => [String(index), { object }])) }],
-  ]) as unknown as Snapshot;
 const moved = (name: string, ...objects: readonly object[]): readonly unknown[] =>
   [...relocateObjects(snapshotOf(name, ...objects), place).values()].flatMap(({ items }) =>
     [...items.values()].map(({ object }) => object),

@@ -3,13 +3,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree } from '../../../base/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../../base/testing/odd-files.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
-
-const snapshotOf = (name: string, ...objects: readonly object[]): Snapshot =>
-  new Map([
-    [name, { resource: { name }, items: new Map(objects.map((object, index) => [String(index), { object }])) }],
-  ]) as unknown as Snapshot;
+import { snapshotOf } from '../../testing/snapshot-of.ts';
 
 const pod = (phase: string, ...volumes: readonly object[]): object => ({
   metadata: { namespace: 'shop', name: 'web', uid: 'u-1' },
