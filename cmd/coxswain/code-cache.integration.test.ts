@@ -31,7 +31,7 @@ function run(script: string, flags: readonly string[] = []): readonly string[] {
 }
 
 const load = `import { compileBundle } from './code-cache.ts';
-import { setHeapFlagsAside } from './heap-flags.ts';
+import { suspendHeapFlags } from './heap-flags.ts';
 import { getHeapStatistics } from 'node:v8';
 const program = compileBundle(process.argv[2]);`;
 
@@ -39,7 +39,7 @@ test('the code cache is accepted with any heap size, and the heap keeps its size
   expect(run(`${load} program.run(); program.writeCache();`)).toEqual(['runs program.cjs']);
   const tell = 'console.log(program.fromCache, getHeapStatistics().heap_size_limit < 200e6); program.run();';
   expect(run(`${load} ${tell}`, heapFlags)).toEqual(['false true', 'runs program.cjs']);
-  const aside = load.replace('const program', 'setHeapFlagsAside();\nconst program');
+  const aside = load.replace('const program', 'suspendHeapFlags();\nconst program');
   expect(run(`${aside} ${tell}`, heapFlags)).toEqual(['true true', 'runs program.cjs']);
 });
 

@@ -19,15 +19,15 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(home, { recursive: true, force: true }));
 
-const tools = readdirSync(path.join(deployDirectory, 'lab/tools')).map((name) => `bin/${name}`);
-const ofLab = [
+const tools = readdirSync(path.join(deployDirectory, 'node/tools')).map((name) => `bin/${name}`);
+const clusterFiles = [
   ...['lab/host-port', 'lab/nodes/m-k8s/pid', 'lab/saved/disks', 'lab/begun.json'],
   ...['lab/quick.json', 'lab/nodes.former/w1-k8s/pid'],
   ...['bin/coxswain.cjs', 'bin/docker', 'cache/debs/a.deb', ...tools],
 ];
 
 test('a purge removes a state directory that held only the cluster', async () => {
-  for (const file of ofLab) write(file);
+  for (const file of clusterFiles) write(file);
   write('kubeconfig', 'server: https://127.0.0.1:7443\nuser: kubernetes-admin\n');
   await purge();
   expect(existsSync(home)).toBe(false);
@@ -42,7 +42,7 @@ test("leftovers from an earlier release's purge do not block a new cluster", asy
 
 test("a purge removes only the cluster's files from a shared directory", async () => {
   const kept = ['thesis.tex', 'bin/backup', 'cache/photos/1.jpg', 'lab/notes.txt'];
-  for (const file of [...ofLab, ...kept]) write(file);
+  for (const file of [...clusterFiles, ...kept]) write(file);
   write('kubeconfig', 'server: https://k8s.example.com:6443\nuser: kubernetes-admin\n');
   await purge();
   const files = readdirSync(home, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
@@ -76,7 +76,7 @@ const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']
 (canMount ? test : test.skip)(
   'nothing is removed while a file system is mounted among the files (needs root)',
   async () => {
-    for (const file of ofLab) write(file);
+    for (const file of clusterFiles) write(file);
     const place = path.join(home, 'cache/debs/disk');
     mkdirSync(place);
     spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', place]);
