@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
-# install_pkg.sh [Main]   kubeadm, kubelet, kubectl and crictl with containerd and all that it needs; etcdctl for the control plane
+# Usage: install_pkg.sh [Main]
+#
+# Installs kubeadm, kubelet, kubectl, crictl and containerd. With "Main", also installs etcdctl.
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 packages=()
-# A new package comes into an empty folder.
+# The directory is emptied whenever a new package is uploaded.
 if [ ! -e /var/cache/coxswain/installed ]; then packages+=(/var/cache/coxswain/*.deb); fi
 if [ "${1:-}" = Main ] && ! command -v etcdctl >/dev/null; then packages+=(etcd-client); fi
 if [ ${#packages[@]} -gt 0 ]; then
@@ -14,6 +16,6 @@ fi
 kubeadm version
 systemctl enable kubelet
 
-# The first import of the images takes a while; without them the control plane would wait in silence.
+# The first import takes a while. Without this step, kubeadm would wait for it silently.
 echo 'importing the images'
 systemctl start coxswain-images

@@ -1,15 +1,18 @@
 #!/usr/bin/env bash
-# master_node.sh NETWORK   makes this machine the control plane
+# Usage: master_node.sh NETWORK
+#
+# Initializes the control plane on this VM.
 set -euo pipefail
-# kubeadm keeps the second file until an init is over: one that was interrupted goes on.
+# kubeadm keeps the progress file until init has finished, so an interrupted init is resumed.
 if [ ! -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/tmp/kubeadm-progress.json ]; then
-  # With an endpoint etcd has one member here, not three, and another control plane may join.
+  # With a control plane endpoint, etcd has one member instead of three, and more control plane nodes can join.
   kubeadm init --token 123456.1234567890123456 --token-ttl 0 \
     --pod-network-cidr=172.16.0.0/16 --apiserver-advertise-address="$1.10" \
     --control-plane-endpoint="$1.10" --timeout 30m
 fi
 
-# kubectl for root and for "vagrant ssh m-k8s"; a file that still works may have contexts of the user's
+# Configures kubectl for root and for "vagrant ssh m-k8s". A working kubeconfig is kept, because the user may have added
+# contexts.
 for home in "$HOME" /home/vagrant; do
   if kubectl --kubeconfig="$home/.kube/config" get --raw /readyz >/dev/null 2>&1; then continue; fi
   mkdir -p "$home/.kube"

@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# build_package.sh   builds this project's Debian package on a machine from coxswain-source.tar.gz beside it, as coxswain.deb. The images in it are made
-# of Debian's packages: on Ubuntu, whose apt knows none of Debian's mirrors, DEBIAN_MIRROR names another one than Debian's own. Not for /tmp, which Debian 13
-# has in memory: this takes 2 GB.
+# Builds coxswain.deb on a VM from the coxswain-source.tar.gz next to this script. The images are built from Debian
+# packages, and DEBIAN_MIRROR selects another mirror. The build needs 2 GB, so do not run it in /tmp, which is a tmpfs
+# in Debian 13.
 set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 here=$(dirname "$(readlink -f "$0")") build=$(dirname "$(readlink -f "$0")")/coxswain-build
 apt-get -q update
-apt-get -q install -y --no-install-recommends npm jq zstd unzip libjemalloc2 iptables nftables conntrack ipset ipvsadm iproute2 ca-certificates debian-archive-keyring haproxy containerd
-# The images need the program alone.
+apt-get -q install -y --no-install-recommends npm jq zstd unzip libjemalloc2 iptables nftables \
+  conntrack ipset ipvsadm iproute2 ca-certificates debian-archive-keyring haproxy containerd
+# Only the executable is needed.
 systemctl disable --now --quiet haproxy.service || true
 rm -rf "$build"; mkdir -p "$build/tools"; cd "$build"
 tar -xzf "$here/coxswain-source.tar.gz"
-# The distributions' Node.js is too old. The npm registry has newer ones as packages.
+# The distributions' Node.js is too old. The npm registry has newer versions as packages.
 npm install --prefix tools --no-audit --no-fund --loglevel=error node@24
 PATH=$PWD/tools/node_modules/node/bin:$PATH
 npm install --no-save --no-audit --no-fund --loglevel=error

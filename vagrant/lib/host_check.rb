@@ -2,10 +2,10 @@ require 'etc'
 require 'ipaddr'
 require 'socket'
 
-# What would make "vagrant up" fail halfway, or leave machines that cannot reach one another, told with its fix before
-# any machine is made.
+# Before any VM is created, reports the problems that would make "vagrant up" fail halfway or leave VMs that cannot reach
+# each other.
 module HostCheck
-  # What is known of the host. A fact that cannot be found out is nil, and nothing is concluded from it.
+  # Properties of the host. One that cannot be determined is nil, and is not checked.
   Facts = Struct.new(:system, :arm, :virtualbox, :vbox_ranges, :kvm, :cpu_virtualization, :free_mb, :networks,
                      :vagrant, keyword_init: true)
   Problem = Struct.new(:cause, :fix)
@@ -14,7 +14,7 @@ module HostCheck
 
   module_function
 
-  # All problems of a host with `machines` in the network `net`, the first three numbers of an address.
+  # Returns all problems of running `machines` in the network `net`, which is the first three octets of an address.
   def problems(facts, provider, net, machines, emulation: false)
     found = network_problems(facts, provider, net) + memory_problems(facts, machines)
     found + (provider == 'libvirt' ? kvm_problems(facts, emulation) : virtualbox_problems(facts, provider))
@@ -22,10 +22,10 @@ module HostCheck
 
   def network_problems(facts, provider, net)
     name, = facts.networks&.find { |_, range| range.include?(IPAddr.new("#{net}.10")) }
-    elsewhere = 'take another one: NETWORK=192.168.56 vagrant up'
+    elsewhere = 'choose another network: NETWORK=192.168.56 vagrant up'
     found = []
     if name
-      found << Problem.new("this computer's own network on #{name} has the addresses #{net}.x that the machines would get", elsewhere)
+      found << Problem.new("the host's network on #{name} overlaps the VMs' addresses #{net}.x", elsewhere)
     end
     if provider == 'virtualbox' && vbox_restricts?(facts) && facts.vbox_ranges.none? { |range| range.include?(IPAddr.new("#{net}.10")) }
       found << Problem.new("VirtualBox does not allow host-only networks with the addresses #{net}.x",
@@ -34,7 +34,7 @@ module HostCheck
     found
   end
 
-  # Since 6.1.28, on Linux and Solaris; on macOS up to 6.1.
+  # VirtualBox restricts host-only networks since 6.1.28, on Linux and Solaris, and on macOS before version 7.
   def vbox_restricts?(facts)
     return false if facts.virtualbox.nil? || facts.vbox_ranges.nil? || facts.system == 'windows'
 
@@ -45,17 +45,17 @@ module HostCheck
     needed = machines.sum { |row| row[:memory] }
     return [] if facts.free_mb.nil? || needed <= facts.free_mb
 
-    [Problem.new("the machines need #{needed} MB of memory, and #{facts.free_mb} MB are free",
-                 'end other programs, or take fewer workers: WORKERS=1 vagrant up')]
+    [Problem.new("the VMs need #{needed} MB of memory, and #{facts.free_mb} MB are free",
+                 'close other applications, or use fewer workers: WORKERS=1 vagrant up')]
   end
 
   def kvm_problems(facts, emulation)
     return [] if facts.kvm || emulation
 
-    [Problem.new('this computer offers no KVM (/dev/kvm does not exist), without which libvirt hangs',
-                 "switch on virtualization (VT-x, AMD-V) in the firmware, then: sudo modprobe kvm_intel or kvm_amd\n" \
-                 '        in a virtual machine, let its host allow nested virtualization' \
-                 "\n        or emulate the processor, about ten times slower: EMULATION=1 vagrant up")]
+    [Problem.new('this host has no KVM (/dev/kvm does not exist), without which libvirt hangs',
+                 "enable virtualization (VT-x, AMD-V) in the firmware, then: sudo modprobe kvm_intel or kvm_amd\n" \
+                 '        if this host is a VM, enable nested virtualization' \
+                 "\n        or emulate the CPU, which is about ten times slower: EMULATION=1 vagrant up")]
   end
 
   def virtualbox_problems(facts, provider)
@@ -63,25 +63,25 @@ module HostCheck
 
     found = []
     if facts.cpu_virtualization == false
-      found << Problem.new('the processor offers no virtualization (neither vmx nor svm), which VirtualBox needs',
-                           'switch on virtualization (VT-x, AMD-V) in the firmware')
+      found << Problem.new('the CPU does not support virtualization (neither vmx nor svm), which VirtualBox needs',
+                           'enable virtualization (VT-x, AMD-V) in the firmware')
     end
     if facts.arm && facts.virtualbox && facts.virtualbox < Gem::Version.new('7.1')
       found << Problem.new("VirtualBox #{facts.virtualbox} does not run on Apple Silicon", 'install VirtualBox 7.1 or newer')
     end
     if facts.arm && facts.vagrant < Gem::Version.new('2.4')
-      found << Problem.new("Vagrant #{facts.vagrant} fetches boxes for Intel processors only", 'install Vagrant 2.4 or newer')
+      found << Problem.new("Vagrant #{facts.vagrant} fetches boxes for Intel CPUs only", 'install Vagrant 2.4 or newer')
     end
     found
   end
 
-  # Raises with every problem found. Asked by each machine; the host is looked at once.
+  # Raises an error with every problem found. Each VM calls this, but the host is checked only once.
   def run(machine, net, machines, emulation:)
     LOCK.synchronize do
       @checked ||= begin
         starting = machines.reject { |row| running?(machine, row[:name]) }
         found = problems(facts, machine.provider_name.to_s, net, starting, emulation: emulation)
-        raise Refusal, found unless found.empty?
+        raise Failure, found unless found.empty?
 
         true
       end
@@ -111,14 +111,14 @@ module HostCheck
     File.exist?('/proc/cpuinfo') && Etc.uname[:machine] == 'x86_64' ? File.read('/proc/cpuinfo').match?(/\b(vmx|svm)\b/) : nil
   end
 
-  # On macOS, which gives memory back when asked, all but two GB count as free.
+  # macOS reclaims memory on demand, so all but 2 GB count as free there.
   def free_mb
     if File.exist?('/proc/meminfo') then File.read('/proc/meminfo')[/^MemAvailable:\s+(\d+)/, 1].to_i / 1024
     elsif Vagrant::Util::Platform.darwin? then `sysctl -n hw.memsize`.to_i / 1024**2 - 2048
     end
   end
 
-  # Networks of the host's own interfaces: [name, range]. Those that VirtualBox and libvirt made are not among them.
+  # Returns [name, range] for the host's interfaces, except those of VirtualBox and libvirt.
   def networks
     return nil if Vagrant::Util::Platform.windows?
 
@@ -127,8 +127,8 @@ module HostCheck
   end
   LOCK = Mutex.new
 
-  # Ends "vagrant up" with the causes and fixes, and without a stack trace.
-  class Refusal < Vagrant::Errors::VagrantError
+  # Aborts "vagrant up" with the causes and fixes, and without a stack trace.
+  class Failure < Vagrant::Errors::VagrantError
     def initialize(problems)
       @problems = problems
       super()

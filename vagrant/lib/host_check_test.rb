@@ -1,7 +1,7 @@
 # ruby vagrant/lib/host_check_test.rb   (minitest comes with Ruby)
 require 'minitest/autorun'
 
-# As much of Vagrant as the checks need when nothing is asked of the real host.
+# A stub with the parts of Vagrant that the checks need.
 module Vagrant
   module Errors
     class VagrantError < StandardError; end
@@ -27,7 +27,7 @@ class HostCheckTest < Minitest::Test
     assert_empty causes('virtualbox', vbox_ranges: [IPAddr.new('192.168.0.0/16')])
   end
 
-  def test_virtualbox_refuses_the_network_unless_it_is_allowed
+  def test_virtualbox_rejects_the_network_unless_it_is_allowed
     assert_match(/does not allow host-only networks with the addresses 192.168.1.x/, causes('virtualbox').join)
     assert_empty causes('virtualbox', net: '192.168.56')
     assert_empty causes('virtualbox', virtualbox: Gem::Version.new('6.1.12'))
@@ -36,26 +36,26 @@ class HostCheckTest < Minitest::Test
   end
 
   def test_the_network_must_not_be_one_of_the_host
-    assert_match(/own network on wlan0/, causes('libvirt', networks: [['wlan0', IPAddr.new('192.168.1.23/24')]]).join)
+    assert_match(/host's network on wlan0/, causes('libvirt', networks: [['wlan0', IPAddr.new('192.168.1.23/24')]]).join)
   end
 
-  def test_without_kvm_only_emulation_goes
-    assert_match(/offers no KVM/, causes('libvirt', kvm: false).join)
+  def test_without_kvm_only_emulation_works
+    assert_match(/has no KVM/, causes('libvirt', kvm: false).join)
     assert_empty causes('libvirt', kvm: false, emulation: true)
   end
 
-  def test_memory_of_all_machines_must_be_free
-    assert_equal ['the machines need 3584 MB of memory, and 3000 MB are free'], causes('libvirt', free_mb: 3000)
+  def test_memory_of_all_vms_must_be_free
+    assert_equal ['the VMs need 3584 MB of memory, and 3000 MB are free'], causes('libvirt', free_mb: 3000)
     assert_empty causes('libvirt', free_mb: nil)
   end
 
-  def test_apple_silicon_needs_newer_programs
+  def test_apple_silicon_needs_newer_versions
     old = causes('virtualbox', system: 'darwin', arm: true, vagrant: Gem::Version.new('2.3.4'))
-    assert_equal ['VirtualBox 7.0.14 does not run on Apple Silicon', 'Vagrant 2.3.4 fetches boxes for Intel processors only'], old
+    assert_equal ['VirtualBox 7.0.14 does not run on Apple Silicon', 'Vagrant 2.3.4 fetches boxes for Intel CPUs only'], old
   end
 
-  def test_the_refusal_names_each_cause_with_its_fix
-    refusal = HostCheck::Refusal.new([HostCheck::Problem.new('a', 'b'), HostCheck::Problem.new('c', 'd')])
-    assert_equal "failed: a\nfix:    b\n\nfailed: c\nfix:    d", refusal.message
+  def test_the_failure_names_each_cause_with_its_fix
+    failure = HostCheck::Failure.new([HostCheck::Problem.new('a', 'b'), HostCheck::Problem.new('c', 'd')])
+    assert_equal "failed: a\nfix:    b\n\nfailed: c\nfix:    d", failure.message
   end
 end

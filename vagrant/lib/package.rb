@@ -1,8 +1,8 @@
 require 'digest'
 require 'fileutils'
 
-# Brings the Debian package of this project onto a machine. One that is not built yet is built on the first machine that
-# needs it, and kept for the others in dist/package.
+# Uploads Coxswain's Debian package to a VM. If it has not been built, the first VM that needs it builds it, and it is
+# kept in dist/package for the others.
 class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   ROOT = File.expand_path('../..', __dir__)
   SOURCES = %w[.npmrc cmd pkg deploy package.json package-lock.json LICENSE].freeze
@@ -29,7 +29,7 @@ class PackageProvisioner < Vagrant.plugin('2', :provisioner)
   end
 
   def build_package
-    machine.ui.info('Package: not built yet; building it here, which takes some minutes')
+    machine.ui.info('Package: not built yet; building it here, which takes a few minutes')
     FileUtils.mkdir_p(File.join(ROOT, 'dist/package'))
     source = File.join(ROOT, 'dist/package/source.tar.gz')
     system('tar', '-C', ROOT, '-czf', source, *SOURCES, exception: true)

@@ -1,7 +1,7 @@
 # ruby vagrant/lib/vagrantfile_test.rb   (minitest comes with Ruby)
 require 'minitest/autorun'
 
-# As much of Vagrant as the Vagrantfile needs: it records the networks of each machine.
+# A stub of Vagrant's configuration that records the networks of each VM.
 class Recorder
   attr_reader :networks, :machines
 
@@ -22,7 +22,7 @@ class Recorder
     self
   end
 
-  # Everything else is taken as it is, with its block where the Vagrantfile gives one that needs no provider.
+  # All other calls are accepted and ignored.
   def method_missing(*)
     self
   end
@@ -57,14 +57,14 @@ end
 load File.expand_path('../Vagrantfile', __dir__)
 
 class VagrantfileTest < Minitest::Test
-  # A port without an address is open to the whole network of the host, and boxes have a password that everybody knows.
-  def test_ports_of_machines_answer_on_the_loopback_of_the_host_only
+  # Without a host address, a port is open to the host's whole network, and boxes have a well-known password.
+  def test_forwarded_ports_listen_on_the_loopback_interface_only
     ports = Vagrant::CONFIG.machines.values.flat_map(&:networks).select { |type, _| type == 'forwarded_port' }
     assert_equal 3, ports.size
     assert_equal ['127.0.0.1'], ports.map { |_, options| options[:host_ip] }.uniq
   end
 
-  def test_machines_have_no_network_that_others_can_reach
+  def test_vms_have_no_public_network
     types = Vagrant::CONFIG.machines.values.flat_map(&:networks).map(&:first).uniq
     assert_equal %w[forwarded_port private_network], types.sort
   end

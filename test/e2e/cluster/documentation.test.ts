@@ -48,7 +48,7 @@ describe('a workload is reachable', () => {
     const commands = blockOf('docs/networking.md', 'kubectl get ingress').replace('ADDRESS/', `${address}/`);
     expect(
       await eventually(
-        'nginx answers',
+        'nginx responds',
         () => runOn('m-k8s', commands),
         (output) => output.includes('nginx!'),
       ),

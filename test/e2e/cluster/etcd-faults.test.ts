@@ -17,7 +17,7 @@ describe('etcd under faults, with clients at full speed', () => {
     members = [await etcd.add('e1'), await etcd.add('e2'), await etcd.add('e3', 96 * mebibyte)];
     for (const host of members) etcd.start(host, members);
     await eventually(
-      'the cluster answers',
+      'the cluster responds',
       () => etcd.ctl(members, 'put', 'ready', 'yes', '--command-timeout=2s'),
       (text) => text === 'OK\n',
     );

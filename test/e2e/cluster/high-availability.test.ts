@@ -40,7 +40,7 @@ async function holder(): Promise<string | undefined> {
 
 async function healthy(): Promise<void> {
   await eventually(
-    'every machine votes, and every node and pod of the control plane is well',
+    'all etcd members, nodes and control plane pods are healthy',
     async () => {
       const nodes = await kubectl('get', 'nodes', '--no-headers');
       const pods = await kubectl('get', 'pods', '-n', 'kube-system', '-l', 'tier=control-plane', '--no-headers');
@@ -93,7 +93,7 @@ test('with two nodes lost, pods and cached reads keep working, writes fail with 
   const pods = await readyPods('app=steady', 3);
   const last = 'm3-k8s';
   await Promise.all(names.filter((name) => name !== last).map((name) => clusterNode(name).powerOff()));
-  await eventually('the machine that is left has the address', holder, (name) => name === last);
+  await eventually('the remaining node has the address', holder, (name) => name === last);
 
   const here = pods.filter(({ spec }) => spec.nodeName === last).map(({ status }) => status.podIP);
   expect(here).not.toEqual([]);

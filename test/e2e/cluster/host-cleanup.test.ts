@@ -78,7 +78,7 @@ async function upAndKill(reached: () => boolean): Promise<void> {
   const ended = new Promise((resolve) => {
     command.once('close', resolve);
   });
-  await eventually('the lab is on its way', () => Promise.resolve(reached()), Boolean, 170_000);
+  await eventually('the start reaches the chosen step', () => Promise.resolve(reached()), Boolean, 170_000);
   process.kill(-(command.pid ?? 0), 'SIGKILL');
   await ended;
 }
@@ -96,8 +96,8 @@ test('"up", "status" and "down" leave nothing on the host', () => {
 }, 400_000);
 
 test.each([
-  ['while the lab boots', () => existsSync(path.join(root, 'cgroup')), undefined],
-  ['while its machines boot, and one of them is killed, too', () => nodePids(root, 'm-k8s') !== undefined, 'm-k8s'],
+  ['while the sandbox boots', () => existsSync(path.join(root, 'cgroup')), undefined],
+  ['while its nodes boot, along with one of them,', () => nodePids(root, 'm-k8s') !== undefined, 'm-k8s'],
 ])('a start that is killed %s leaves nothing on the host after "down"', async (_, reached, nodeName) => {
   const before = host();
   await upAndKill(reached);

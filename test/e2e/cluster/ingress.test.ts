@@ -99,7 +99,7 @@ spec:
 `;
 
 /** Sends a request from a node, and returns the status and the body. */
-async function page(address: string, path: string, host: string, ...flags: readonly string[]): Promise<string> {
+async function request(address: string, path: string, host: string, ...flags: readonly string[]): Promise<string> {
   const { stdout } = await curl(
     'w2-k8s',
     `http://${address}${path}`,
@@ -162,11 +162,11 @@ describe('ingress and gateway', () => {
   test("the course's Ingress routes to its backend, by address and by node port", async () => {
     await eventually(
       'the page',
-      () => page(address, '/api', 'myapp.example.com'),
+      () => request(address, '/api', 'myapp.example.com'),
       (text) => text.includes('Welcome to nginx!'),
     );
-    expect(await page(address, '/', 'myapp.example.com')).toContain('404');
-    expect(await page(address, '/api', 'other.example.com')).toContain('404');
+    expect(await request(address, '/', 'myapp.example.com')).toContain('404');
+    expect(await request(address, '/api', 'other.example.com')).toContain('404');
     const nodePort = await kubectl(
       'get',
       'service',
@@ -177,7 +177,7 @@ describe('ingress and gateway', () => {
       'jsonpath={.spec.ports[0].nodePort}',
     );
     const node = await kubectl('get', 'node', 'w1-k8s', '-o', 'jsonpath={.status.addresses[0].address}');
-    expect(await page(`${node}:${nodePort}`, '/api', 'myapp.example.com')).toContain('Welcome to nginx!');
+    expect(await request(`${node}:${nodePort}`, '/api', 'myapp.example.com')).toContain('Welcome to nginx!');
     expect(await kubectl('get', 'ingress', '-n', namespace)).toMatch(
       /my-ingress +coxswain +myapp\.example\.com +\S+ +80/,
     );
@@ -195,10 +195,10 @@ describe('ingress and gateway', () => {
       (await json<Addressed>('get', 'gateway', 'mygateway', '-n', namespace)).status.addresses?.[0]?.value ?? '';
     await eventually(
       'the page',
-      () => page(gateway, '/status/200', 'a.example.com'),
+      () => request(gateway, '/status/200', 'a.example.com'),
       (text) => text.includes('Welcome to nginx!'),
     );
-    expect(await page(gateway, '/other', 'a.example.com')).toContain('404');
+    expect(await request(gateway, '/other', 'a.example.com')).toContain('404');
     const secure = await curl(
       'w2-k8s',
       'https://b.example.com/delay/1',
@@ -231,7 +231,7 @@ describe('ingress and gateway', () => {
     await kubectl('exec', '-n', 'kube-system', edge?.metadata.name ?? '', '--', 'sh', '-c', script);
     await eventually(
       'the proxy is back',
-      () => page(address, '/api', 'myapp.example.com'),
+      () => request(address, '/api', 'myapp.example.com'),
       (text) => text.includes('Welcome to nginx!'),
     );
     const proxyKilled = await withoutProxy.stop();

@@ -79,7 +79,7 @@ describe('kill -9 each process in turn', () => {
     const ip = (await json<{ readonly spec: { readonly clusterIP: string } }>('get', 'service', 'steady')).spec
       .clusterIP;
     await eventually(
-      'the service answers',
+      'the service responds',
       () => curl('w1-k8s', `http://${ip}/`),
       (answer) => answer.stdout.includes('Welcome to nginx!'),
     );

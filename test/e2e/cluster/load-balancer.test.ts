@@ -31,7 +31,7 @@ const addressOf = (name: string): Promise<string> =>
 /** Returns the node whose interface has the address. */
 const ownerOf = (address: string): Promise<string> =>
   eventually(
-    `a machine has ${address}`,
+    `a node has ${address}`,
     async () => {
       const names = ['m-k8s', 'w1-k8s', 'w2-k8s'];
       const answers = await Promise.all(
@@ -66,7 +66,7 @@ test("a Service responds at an address from the pool, and at the host's 127.0.0.
   const owner = await ownerOf(address);
   const client = owner === 'm-k8s' ? 'w1-k8s' : 'm-k8s';
   await eventually(
-    'it answers',
+    'it responds',
     () => curl(client, `http://${address}:${port}/`),
     ({ stdout }) => stdout.includes('nginx'),
   );
@@ -116,7 +116,7 @@ test('the address moves to another node when its node loses power', async () => 
     );
   }
   await eventually(
-    'it answers',
+    'it responds',
     () => curl('m-k8s', `http://${address}:${port}/`),
     ({ code }) => code === 0,
   );
@@ -133,7 +133,7 @@ test('the address moves to another node when its node loses power', async () => 
   await clusterNode(owner).powerOn();
   await tryKubectl(['label', 'node', 'm-k8s', 'node.kubernetes.io/exclude-from-external-load-balancers-']);
   await eventually(
-    'the machine is back',
+    'the node is Ready again',
     () => kubectl('wait', '--for=condition=Ready', `node/${owner}`, '--timeout=5s'),
     () => true,
     120_000,

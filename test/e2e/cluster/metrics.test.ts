@@ -64,7 +64,7 @@ test.each(Object.keys(asked) as (keyof typeof asked)[])(
   async (name) => {
     const missing = (text: string): readonly string[] =>
       asked[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
-    const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0, 30_000).catch(
+    const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0).catch(
       sources[name],
     );
     expect(missing(text)).toEqual([]);

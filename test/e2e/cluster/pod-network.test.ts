@@ -106,7 +106,7 @@ test('a cluster without the built-in pod network works with one from a manifest'
   ];
   await kubectl(...command, '--', 'wget', '-T', '20', '-qO-', 'http://web.default.svc.cluster.local');
   await eventually(
-    'a pod of one node reads a page of the other one',
+    'a pod reaches a Service on the other node',
     () => kubectl('logs', 'asks'),
     (page) => page.includes('Welcome to nginx!'),
   );

@@ -53,7 +53,7 @@ const inKeeper = (script: string): Promise<string> => kubectl('exec', 'deploymen
 /** Waits until a pod reaches, by name, a Service with endpoints on both nodes. */
 const webResponds = (): Promise<unknown> =>
   eventually(
-    'the Service answers by its name',
+    'the Service responds by its name',
     () => inKeeper('for i in 1 2 3 4 5 6 7 8; do wget -qO- -T 2 http://web/ || exit 1; done').catch(() => ''),
     (text) => text.split('Welcome to nginx!').length >= 9,
   );
@@ -80,7 +80,7 @@ test('a two-node quick cluster has DNS, Services across nodes, and load balancer
   expect((await kubectl('get', 'nodes', '-o', 'name')).trim().split('\n')).toEqual(['node/m-k8s', 'node/w1-k8s']);
   await webResponds();
   await eventually(
-    'the load balancer answers',
+    'the load balancer responds',
     () => kubectl('get', 'service', 'web', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
     (address) => /^192\.168\.1\.2\d\d$/.test(address),
   );

@@ -119,7 +119,7 @@ describe('the course, from nodes to draining', () => {
     }>('get', 'service', 'nginx-deployment');
     const nodePort = spec.ports[0]?.nodePort;
     await eventually(
-      'the service answers in a pod',
+      'the service responds in a pod',
       () => kubectl('exec', 'nginx-pod', '--', 'wget', '-T', '5', '-qO-', `http://${spec.clusterIP}/`),
       (page) => page.includes('Welcome to nginx!'),
     );

@@ -19,7 +19,7 @@ function park(name: string, containers: string): Promise<string> {
 
 function serving(): Promise<unknown> {
   return eventually(
-    'the API answers',
+    'the API responds',
     () => kubectl('get', '--raw', '/readyz'),
     (text) => text.includes('ok'),
     400_000,
@@ -55,7 +55,7 @@ test("a running cluster moves to upstream's etcd and back", async () => {
       ETCDCTL_API=3 /usr/bin/etcdctl snapshot restore ${parked}/move.db --name=etcd-$i --data-dir=${folder}/etcd-$i \\
         --initial-cluster="$cluster" --initial-advertise-peer-urls="https://$address:$((2380 + 100 * i))"
     done
-    # Upstream's program is the machine's own; a real cluster would name an image of it.
+    # Upstream's binary is mounted from the node. A real cluster would use an image.
     sed -E '/^ +- coxswain$/d; s#^( +)- etcd$#\\1- /usr/bin/etcd#; s#path: /var/lib/etcd$#path: ${folder}#
       s#^( +)volumeMounts:#&\\n\\1  - { name: upstream, mountPath: /usr/bin/etcd, readOnly: true }#
       s#^( +)volumes:#&\\n\\1  - { name: upstream, hostPath: { path: /usr/bin/etcd, type: File } }#' ${parked}/etcd.yaml > ${parked}/upstream.yaml

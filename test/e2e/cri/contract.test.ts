@@ -297,7 +297,7 @@ describe.each(engines)('%s', (name, start) => {
     const port = { protocol: 'TCP', container_port: 80, host_port: 8099, host_ip: '' } as const;
     const config = containerConfig('', { image: { image: 'docker.io/library/nginx:1.22.1' }, command: [] });
     await run(config, podConfig({ port_mappings: [port] }));
-    await until('nginx answers', async () => (await fetch('http://192.168.1.50:8099/').catch(() => undefined))?.ok);
+    await until('nginx responds', async () => (await fetch('http://192.168.1.50:8099/').catch(() => undefined))?.ok);
   });
 
   test('execSync returns both outputs and the exit code, and kills the command after its timeout', async () => {
@@ -364,7 +364,7 @@ describe.each(engines)('%s', (name, start) => {
       openStream(attached, { streamtype }),
     );
     input?.stream.write(Buffer.from('hello\n'));
-    await until('it answers', () => Promise.resolve(lines?.text().includes('got hello')));
+    await until('it responds', () => Promise.resolve(lines?.text().includes('got hello')));
     attached.close();
   });
 
@@ -474,7 +474,7 @@ describe.each(engines)('%s', (name, start) => {
     for (const daemon of [...engine.daemons].reverse()) {
       await daemon.stop('SIGKILL');
       daemon.start();
-      await until('the runtime answers again', () =>
+      await until('the runtime responds again', () =>
         engine.cri.containerStatus(id).then(
           ({ state }) => state === 'CONTAINER_RUNNING',
           (err: unknown) => {

@@ -1,8 +1,10 @@
 #!/bin/bash
-# debian-root.sh ROOT PACKAGE...   makes the file system of a Debian 13 machine with systemd and these packages below ROOT, in a minute or two. Needs root and
-# debootstrap. Services do not start while their packages are installed here or later, until ROOT/usr/sbin/policy-rc.d is removed.
+# Usage: debian-root.sh ROOT PACKAGE...
+#
+# Creates a Debian 13 root filesystem with systemd and these packages. Requires root and debootstrap. Installing a
+# package starts no service until ROOT/usr/sbin/policy-rc.d is removed.
 set -euo pipefail
-# Mounts end with the namespace, however the script ends.
+# A private mount namespace ensures that no mount outlives the script.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$@"
 root=$1; shift
 in_root() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive LC_ALL=C "$@"; }

@@ -1,10 +1,10 @@
 #!/bin/bash
-# guest.sh   Runs in the machine of user-mode-linux, as root: the lab's scripts make a machine that limits a container, and "coxswain cluster up" a cluster of one
-# node that limits a pod. Neither leaves anything.
+# Runs as root in the User Mode Linux guest. Checks that a bare node, a cluster and a rootless cluster enforce limits,
+# and that none of them leaves anything behind.
 export COXSWAIN_OFFLINE=1 PATH=/srv/bin:/usr/sbin:/usr/bin HOME=/root KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
 cd /srv/coxswain || exit
 say() { read -r up _ < /proc/uptime; printf '  %s %-60s %6.0f s\n' "$1" "$2" "$up"; }
-step() { # step TITLE COMMAND...: ends the trial when it fails
+step() { # step TITLE COMMAND...: ends the test if the command fails
   local title=$1; shift
   if "$@" 2>&1 | tee /tmp/step.log | grep '^ *\(ok\|!!\|failed:\) '; [ "${PIPESTATUS[0]}" = 0 ]; then say ok "$title"; return; fi
   say '!!' "$title"; tail -40 /tmp/step.log; tail -n 20 {.coxswain,/srv/dev/state}/lab/nodes/*/var-log/*.log 2> /dev/null; finish
@@ -13,34 +13,34 @@ finish() { sync; if [ -d /run/systemd/system ]; then systemctl poweroff -ff; els
 coxswain() { node dist/coxswain/start.cjs "$@"; }
 
 unified_alone() { [ "$(stat -fc %T /sys/fs/cgroup)" = cgroup2fs ]; }
-in_lab() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
-on_machine() { in_lab nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
+in_sandbox() { nsenter -t "$(< /srv/lab/pid)" -m -n -p -u -i -- "$@"; }
+on_bare_node() { in_sandbox nsenter -t "$(< /srv/lab/nodes/m-k8s/pid)" -m -n -p -u -i -- "$PWD/deploy/node/join.sh" "$@"; }
 sandbox() { node dist/sandbox.cjs "$1" /srv/lab "${@:2}"; }
-boot_machine() { sandbox boot-node m-k8s 192.168.1.10; }
-one_machine() {
+boot_node() { sandbox boot-node m-k8s 192.168.1.10; }
+start_bare_node() {
   mkdir -p /srv/lab/nodes/m-k8s/var-lib; touch /srv/lab/hosts
   cp -a .coxswain/cache/containerd/root /srv/lab/nodes/m-k8s/var-lib/containerd
-  sandbox start && boot_machine
+  sandbox start && boot_node
 }
 one_container() {
-  on_machine setsid -f "$PWD/deploy/node/supervise.sh" /var/log/containerd.log - containerd
-  for _ in $(seq 600); do on_machine ctr version && break; sleep 1; done
-  on_machine ctr -n k8s.io run -d --net-host --memory-limit 67108864 --cgroup /kubepods/web docker.io/library/nginx:1.22.1 web || return 1
+  on_bare_node setsid -f "$PWD/deploy/node/supervise.sh" /var/log/containerd.log - containerd
+  for _ in $(seq 600); do on_bare_node ctr version && break; sleep 1; done
+  on_bare_node ctr -n k8s.io run -d --net-host --memory-limit 67108864 --cgroup /kubepods/web docker.io/library/nginx:1.22.1 web || return 1
   local folder; folder=$(echo /sys/fs/cgroup/coxswain-lab.*/m-k8s/kubepods/web)
   head "$folder"/{memory.max,cgroup.procs}
   [ "$(< "$folder/memory.max")" = 67108864 ] && [ -n "$(< "$folder/cgroup.procs")" ]
 }
 boot_again() {
   local pid; pid=$(< /srv/lab/nodes/m-k8s/pid)
-  in_lab kill -KILL "$pid"; while in_lab test -e "/proc/$pid"; do sleep 0.1; done
-  boot_machine && on_machine true
+  in_sandbox kill -KILL "$pid"; while in_sandbox test -e "/proc/$pid"; do sleep 0.1; done
+  boot_node && on_bare_node true
 }
-no_lab() {
+remove_sandbox() {
   sandbox stop; rm -rf /srv/lab; ! ls -d /sys/fs/cgroup/coxswain-lab.*
 }
-# Each call goes on where the last one gave up: this machine has one processor, and its system calls are slow.
+# Each attempt resumes the previous one. The guest has one CPU and slow system calls, so a start can time out.
 up() { for _ in 1 2 3; do coxswain cluster up --has-images --workers=0 && return; done; return 1; }
-# run_pod NAME RESOURCES: none for the processor are requested, because the control plane has taken the only one.
+# run_pod NAME RESOURCES: the pod requests no CPU, because the control plane has reserved the only one.
 run_pod() {
   kubectl apply -f - << END
 apiVersion: v1
@@ -104,10 +104,10 @@ down_for_user() {
   return 1
 }
 
-say ok 'the machine is up'
-# Node.js 24 uses io_uring, over which the kernel of user-mode-linux panics.
+say ok 'the guest is up'
+# Node.js 24 uses io_uring, which makes the User Mode Linux kernel panic.
 if [ -e /proc/sys/kernel/io_uring_disabled ]; then echo 2 > /proc/sys/kernel/io_uring_disabled; fi
-step 'cgroup v2 alone' unified_alone
+step 'only cgroup v2 is mounted' unified_alone
 parts=$(< /srv/test/parts)
 if [ -d /run/systemd/system ] && [ "$parts" != scripts ]; then
   export KUBECONFIG=/srv/dev/state/kubeconfig
@@ -121,16 +121,16 @@ if [ -d /run/systemd/system ] && [ "$parts" != scripts ]; then
   export KUBECONFIG=/srv/coxswain/.coxswain/kubeconfig
 fi
 if [ "$parts" = rootless ]; then echo 'RESULT ok'; finish; fi
-step 'the scripts alone make a machine' one_machine
+step 'a bare node boots' start_bare_node
 step 'its containerd runs nginx, and the kernel has the memory limit' one_container
 step 'the control plane has its weight' control_plane_is_heavier
-step 'the machine boots again after a power-off' boot_again
-step 'nothing is left of it' no_lab
+step 'the node boots again after a power-off' boot_again
+step 'nothing is left behind' remove_sandbox
 if [ "$parts" = scripts ]; then echo 'RESULT ok'; finish; fi
 step 'coxswain cluster up --workers=0' up
 step 'a pod of nginx runs, and the kernel has its memory limit' limited
-step 'a service of a machine restarts' restart_kubelet
-step 'with swap, a pod has its part of it' swapping
+step 'a service on a node restarts' restart_kubelet
+step 'with swap, a pod gets its share' swapping
 step 'coxswain cluster down leaves no cgroup' down
 echo 'RESULT ok'
 finish

@@ -1,10 +1,12 @@
 #!/bin/bash
-# make-stock.sh IMAGE   makes the disk of a stock Debian 13 with kubectl, the user "dev", and the modules of
-# user-mode-linux. Its systemd, or plain-init in place of that, runs /srv/test/guest.sh. Does nothing when it is there already.
+# Usage: make-stock.sh IMAGE
+#
+# Creates the disk image of a stock Debian 13 with kubectl, the user "dev" and the User Mode Linux modules, unless it
+# exists. Its systemd, or plain-init.sh, runs /srv/test/guest.sh.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")") image=$1 root=${1%.img} inputs=$(cat "$0" "$here"/{debian-root,plain-init}.sh <(ls /usr/lib/uml/modules) | sha256sum)
 [ "$(cat "$image.inputs" 2> /dev/null)" != "$inputs" ] || exit 0
-# The first steps of guest.sh run the lab's scripts without the toolbox, so they need tini.
+# uidmap and the systemd user session are for the rootless cluster.
 "$here/debian-root.sh" "$root" tini kubectl uidmap libpam-systemd dbus-user-session
 chroot "$root" useradd --uid 1000 --no-create-home --home-dir /srv/dev dev
 mkdir -p "$root/lib/modules"; cp -r /usr/lib/uml/modules/. "$root/lib/modules/"
@@ -18,7 +20,7 @@ StandardError=inherit
 [Install]
 WantedBy=multi-user.target
 END
-# A machine that cannot start would wait for somebody at its console.
+# Otherwise a guest that fails to boot would wait at its console forever.
 printf '[Service]\nExecStartPre=\nExecStart=\nExecStart=systemctl poweroff -ff\n' | install -D /dev/stdin "$root/etc/systemd/system/emergency.service.d/end.conf"
 chroot "$root" systemctl -q enable trial.service
 chroot "$root" systemctl -q mask getty@tty1.service apt-daily.timer apt-daily-upgrade.timer

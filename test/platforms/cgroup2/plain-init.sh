@@ -1,5 +1,5 @@
 #!/bin/bash
-# plain-init.sh   The first process of the machine when it runs without systemd.
+# The guest's PID 1 when it runs without systemd.
 export PATH=/usr/sbin:/usr/bin
 mount -t proc proc /proc; mount -t sysfs sys /sys; mountpoint -q /dev || mount -t devtmpfs dev /dev
 mount -t tmpfs run /run; mount -t tmpfs tmp /tmp; mount /srv

@@ -1,12 +1,14 @@
 #!/bin/bash
-# enter.sh ROOT FOLDER   Becomes the newcomer on the system in ROOT. run.sh has given this process namespaces of its own for mounts and processes: what is
-# mounted here, and all that the newcomer starts, ends with it. What is written lies in FOLDER.
+# Usage: enter.sh ROOT DIRECTORY
+#
+# Runs new-user.sh on the system in ROOT, with all changes written to DIRECTORY. run.sh calls this in new mount and PID
+# namespaces, so its mounts and processes end with it.
 set -euo pipefail
 root=$1 folder=$2 given=$2/clones/given
-# In memory, if there is much of it: sooner written, and gone at once.
+# A tmpfs is faster to write and to remove, if there is enough memory.
 if [ "$(awk '/^MemAvailable/ {print $2}' /proc/meminfo)" -gt 8000000 ]; then mount -t tmpfs -o mode=755 host "$folder"; fi
 mkdir -p "$folder"/{written,work,root,clones}
-# A clone of the commit that is checked out: what is not committed is not tried.
+# This clones the checked-out commit, so uncommitted changes are not tested.
 git clone -q --bare "$(git rev-parse --path-format=absolute --git-common-dir)" "$folder/repository.git"
 git -C "$folder/repository.git" update-ref refs/heads/main "$(git rev-parse HEAD)"; git -C "$folder/repository.git" symbolic-ref HEAD refs/heads/main
 if [ -n "$quick" ]; then
@@ -15,13 +17,13 @@ if [ -n "$quick" ]; then
   if [ -d .coxswain/cache/debs ]; then cp -a .coxswain/cache/debs "$given/.coxswain/cache/"; fi
 fi
 mount -t overlay overlay -o "lowerdir=$root,upperdir=$folder/written,workdir=$folder/work" "$folder/root"
-cp test/platforms/hosts/new-user.sh "$folder/root/usr/local/bin/newcomer"; cd "$folder/root"; mkdir -p old repository srv/clones
+cp test/platforms/hosts/new-user.sh "$folder/root/usr/local/bin/new-user"; cd "$folder/root"; mkdir -p old repository srv/clones
 mount --rbind /dev dev; mount -t proc proc proc; mount --rbind /sys sys; mount -t tmpfs -o mode=755 run run
 mount -t tmpfs -o mode=1777,nosuid,nodev tmp tmp
 mount --bind "$folder/repository.git" repository
-# Not on the overlay: the containers of a cluster are overlays themselves.
+# Not on the overlay, because a cluster's containers are overlays themselves.
 mount --bind "$folder/clones" srv/clones
 cp -L /etc/resolv.conf etc/resolv.conf
 pivot_root . old; umount -l /old; cd /
 exec env -i ${home:+HOME="$home"} COXSWAIN_OFFLINE=1 TERM=dumb PATH=/usr/local/bin:/usr/bin:/bin:/usr/games FOLDER="/srv/clones/${clones:?}" THEN="$THEN" \
-  ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt} bash newcomer
+  ${NODE_EXTRA_CA_CERTS:+NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt} bash new-user

@@ -1,14 +1,18 @@
 #!/bin/bash
-# make-root.sh HOST ROOT   Makes the system of a host (see README.md) in the directory ROOT, unless it is there. Hosts of one release share what debootstrap made.
+# Usage: make-root.sh HOST ROOT
+#
+# Creates the root filesystem of a test host (see test/README.md), unless it exists. Hosts of the same release share the
+# output of debootstrap.
 set -euo pipefail
 umask 022
 host=$1 root=$2
 [ ! -e "$root/.complete" ] || exit 0
-# Mounts end with the namespace, however the script ends.
+# A private mount namespace ensures that no mount outlives the script.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$@"
 suite=${host%%-*} node=
 case $host in ubuntu-24) suite=trixie node=24 ;; *-*) node=${host#*-} ;; quick) suite=trixie ;; user) suite=trixie node=24 ;; esac
-as_ubuntu() { # apt knows an archive of Ubuntu's only, which lacks some packages. What it has are Debian's: their files come from Debian's mirror.
+# Simulates Ubuntu: apt sees only an index that lacks the packages which Ubuntu lacks. Files come from Debian's mirror.
+as_ubuntu() {
   local archive=/usr/local/share/ubuntu index packages architecture sum size
   architecture=$(chroot "$root" dpkg --print-architecture) index=$root$archive/dists/noble packages=main/binary-$architecture/Packages
   mkdir -p "$index/${packages%/*}"
@@ -23,7 +27,7 @@ packages=(make git)
 # ordinary-user.sh unmounts the old root with busybox.
 [ "$host" != user ] || packages+=(uidmap busybox-static)
 [ -n "$node" ] || packages+=(nodejs)
-# Debian's npm is some 500 packages.
+# Debian's npm consists of about 500 packages.
 npm=registry; [ -n "$node" ] || [ "$host" = quick ] || { npm=debian; packages+=(npm); }
 base=${root%/*}/base-$suite
 if [ ! -e "$base/.complete" ]; then
@@ -40,10 +44,10 @@ echo force-unsafe-io > "$root/etc/dpkg/dpkg.cfg.d/unsafe-io"
 mount -t proc proc "$root/proc"; mount --rbind /dev "$root/dev"; cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive LC_ALL=C apt-get -q install -y --no-install-recommends "${packages[@]}"
 umount "$root/proc"; umount -l "$root/dev"
-# A registry with a certificate of its own authority is trusted in the root, too.
+# If the npm registry needs a private CA, the test host must trust it too.
 [ -z "${NODE_EXTRA_CA_CERTS:-}" ] || cp -L "$NODE_EXTRA_CA_CERTS" "$root/etc/ssl/certs/ca-certificates.crt"
 if [ $npm = registry ]; then
-  # The program of nodejs.org is in npm's package "node"; npm itself comes from the registry.
+  # The npm package "node" contains the nodejs.org binary. npm itself also comes from the registry.
   work=$(mktemp -d); trap 'rm -rf "$work"' EXIT
   (cd "$work" && npm init -y > /dev/null && npm install --no-audit --no-fund --loglevel=error ${node:+"node@$node"} npm@11 > /dev/null)
   [ -z "$node" ] || install -D -m 755 "$(readlink -f "$work/node_modules/node/bin/node")" "$root/usr/local/bin/node"

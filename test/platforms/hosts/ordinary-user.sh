@@ -1,6 +1,8 @@
 #!/bin/bash
-# ordinary-user.sh [HOST...]   An ordinary user starts a cluster on each of these hosts (see README.md), and the times
-# until nginx answers on localhost are printed. Needs root to make the hosts, and "make package" for all but "clone".
+# Usage: ordinary-user.sh [HOST...]
+#
+# Starts a rootless cluster on each test host (see test/README.md), and prints the time until nginx responds on
+# localhost. Requires root to create the hosts, and "make package" for all hosts but "clone".
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 cache=$PWD/.cache/hosts packages=${PACKAGES:-$PWD/dist/package}
@@ -62,7 +64,7 @@ enter() {
   done
   mount -t devpts -o newinstance devpts "$root/dev/pts"; mount -t tmpfs shm "$root/dev/shm"
   ln -s /proc/self/fd "$root/dev/fd"; ln -s fd/0 "$root/dev/stdin"; ln -s fd/1 "$root/dev/stdout"; ln -s fd/2 "$root/dev/stderr"
-  # A chroot may not create user namespaces. Node.js becomes the user, because the bare host has no other way.
+  # A chroot may not create user namespaces. Node.js switches to the user, because the bare host has no tool for that.
   cp "$cache/user/usr/bin/busybox" "$root/run/"; mkdir "$root/run/old"
   cd "$root"; pivot_root . run/old; /run/busybox umount -l /run/old; /run/busybox rm /run/busybox; cd /home/dev
   /usr/bin/env -i HOME=/home/dev PATH=/home/dev/.local/bin:/usr/local/bin:/usr/bin:/bin \
@@ -71,7 +73,7 @@ enter() {
 }
 if [ "${1:-}" = --enter ]; then enter "$2" "$3"; exit; fi
 
-[ "$(id -u)" = 0 ] || { echo 'ordinary-user.sh: making the hosts needs root' >&2; exit 77; }
+[ "$(id -u)" = 0 ] || { echo 'ordinary-user.sh: creating the hosts needs root' >&2; exit 77; }
 [ $# -gt 0 ] || set -- debian clone
 mkdir -p "$cache"; work=
 trap 'rm -rf --one-file-system "$work"' EXIT; trap 'exit 143' TERM INT
@@ -79,7 +81,7 @@ test/platforms/hosts/make-root.sh user "$cache/user" > "$cache/user-root.log" 2>
 for host in "$@"; do
   case $host in
     debian | bare | single-id) network=(--net) ;;
-    # npm and Debian's mirror are outside. The cluster is offline there.
+    # This host needs the npm registry and Debian's mirror. Its cluster is offline.
     clone) network=() ;;
     *) echo "ordinary-user.sh: unknown host $host; choose from debian, bare, single-id and clone" >&2; exit 2 ;;
   esac

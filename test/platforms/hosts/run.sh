@@ -1,13 +1,15 @@
 #!/bin/bash
-# run.sh HOST...   README's first commands on each of these hosts (see README.md), and then those in THEN. Ends with one line for each, and with 1 if one failed,
-# or with 77 where none can be tried. QUICK=1 gives them the downloads of this checkout.
+# Usage: run.sh HOST...
+#
+# Runs the README's first commands, and then those in $THEN, on each test host (see test/README.md). Prints one line per
+# host. Exits with 1 if one failed, or with 77 if none can be tested. QUICK=1 reuses this checkout's downloads.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
-lack() { echo "hosts: SKIPPED, and nobody knows whether README's first commands work on other machines: $1" >&2; exit 77; }
-[ "$(id -u)" = 0 ] || lack 'this needs root'
-command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null || lack 'debootstrap is not installed'
-unshare --mount --pid --fork true || lack 'this machine makes no namespaces'
-! (exec 3<> /dev/tcp/127.0.0.1/6443) 2> /dev/null || lack 'port 6443 is in use, perhaps by a cluster of yours'
+skip() { echo "hosts: SKIPPED, so the README's commands are untested on other systems: $1" >&2; exit 77; }
+[ "$(id -u)" = 0 ] || skip 'this needs root'
+command -v debootstrap > /dev/null || apt-get -q install -y --no-install-recommends debootstrap > /dev/null || skip 'debootstrap is not installed'
+unshare --mount --pid --fork true || skip 'this host cannot create namespaces'
+! (exec 3<> /dev/tcp/127.0.0.1/6443) 2> /dev/null || skip 'port 6443 is in use, perhaps by a cluster of yours'
 cache=$PWD/.cache/hosts; mkdir -p "$cache"
 failed=0 summary=() folder=
 trap 'rm -rf --one-file-system "$folder"' EXIT; trap 'exit 143' TERM INT
@@ -16,10 +18,10 @@ for host in "$@"; do
   echo "== $host"
   log=$cache/$host.log folder=$(mktemp -d "$cache/run.XXXXXX") clones='my projects' home=/root quick=${QUICK:-}
   case $host in trixie-24) clones="it's [mine], new" ;; bookworm-22) home='' ;; quick) quick=1 ;; esac
-  test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || lack "the system of $host could not be made: $(tail -n 3 "$cache/$host-root.log")"
+  test/platforms/hosts/make-root.sh "$host" "$cache/$host" > "$cache/$host-root.log" 2>&1 || skip "failed to create the root filesystem of $host: $(tail -n 3 "$cache/$host-root.log")"
   began=$SECONDS code=0
   unshare --mount --pid --fork --kill-child=SIGKILL --propagation private -- test/platforms/hosts/enter.sh "$cache/$host" "$folder" 2>&1 | tee "$log" || code=$?
-  # Of a cluster that ended with its host, these stay.
+  # A cluster that was killed with its host leaves its cgroups behind.
   node --import tsx test/support/sandbox.ts sweep
   faults=
   grep -q 'Response from .*: Welcome to nginx' "$log" || faults+=', no page'

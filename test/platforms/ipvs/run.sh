@@ -1,15 +1,17 @@
 #!/bin/bash
-# run.sh   Tries kube-proxy's mode ipvs in an emulated machine with Debian's kernel, since few kernels of containers and test machines have ip_vs. The
-# machine has no network but its own. Needs dist/, and the packages that it names; a few minutes. KEEP_LOG=file keeps what the machine wrote.
-# IPVS_PARTS=writer, proxy or modes tries one part, where the time (IPVS_SECONDS) does not suffice for all.
+# Tests kube-proxy's IPVS mode in an emulated VM with Debian's kernel, because few CI kernels have ip_vs. The VM has no
+# external network. Requires dist/.
+#
+# KEEP_LOG=FILE keeps the VM's output. IPVS_PARTS=writer, proxy or modes runs one part, if IPVS_SECONDS is too short for
+# all.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 for program in qemu-system-x86_64 ipvsadm ipset conntrack modprobe; do
   command -v "$program" > /dev/null || { echo "run.sh: needs $program; apt-get install qemu-system-x86 ipvsadm ipset conntrack kmod" >&2; exit 1; }
 done
 cache=$PWD/.cache/ipvs; mkdir -p "$cache"
-work=$(mktemp -d); machine=
-trap '[ -z "$machine" ] || kill "$machine" 2> /dev/null || true; rm -rf "$work"' EXIT; trap 'exit 143' TERM INT
+work=$(mktemp -d); vm=
+trap '[ -z "$vm" ] || kill "$vm" 2> /dev/null || true; rm -rf "$work"' EXIT; trap 'exit 143' TERM INT
 
 kernel=$(apt-cache depends linux-image-cloud-amd64 | awk '$1 == "Depends:" {print $2; exit}')
 packages=$cache/$kernel
@@ -58,13 +60,13 @@ END
 chmod +x "$root/init"
 (cd "$root" && find . | "$packages/bin/busybox" cpio -o -H newc 2> /dev/null) > "$work/initramfs"
 
-# Without the protection against Meltdown, which costs an emulator most of its time.
+# Meltdown mitigations are off, because they would take most of the emulator's time.
 options='console=ttyS0 quiet panic=-1 mitigations=off nokaslr no_timer_check'" parts=${IPVS_PARTS:-writer,proxy,modes}"
 log=${KEEP_LOG:-$work/log}; : > "$log"
 timeout "${IPVS_SECONDS:-900}" qemu-system-x86_64 -accel tcg -cpu max -smp 1 -m 2048 -nic none -nographic -no-reboot -monitor none -serial "file:$log" \
   -kernel "$packages/boot/vmlinuz-${kernel#linux-image-}" -initrd "$work/initramfs" -append "$options" < /dev/null &
-machine=$!
-# In the background: bash hears a signal only between programs in the foreground.
-tail --pid="$machine" -n +1 -F "$log" 2> /dev/null & shown=$!
-wait "$machine" || true; machine=; wait "$shown" || true
+vm=$!
+# This runs in the background, because bash handles signals only between foreground commands.
+tail --pid="$vm" -n +1 -F "$log" 2> /dev/null & shown=$!
+wait "$vm" || true; vm=; wait "$shown" || true
 grep -q '^RESULT ok' "$log"

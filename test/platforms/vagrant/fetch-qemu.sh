@@ -1,7 +1,8 @@
 #!/bin/bash
-# fetch-qemu.sh DIR   unpacks the QEMU of Debian's backports into DIR, once: it emulates a processor with 1.7 times less work than that of Debian 12.
-# Newer systems have a newer one.
-# apt has a configuration of its own here, so that the machine's package lists stay as they are.
+# Usage: fetch-qemu.sh DIR
+#
+# Unpacks the QEMU of bookworm-backports into DIR once. It emulates a CPU 1.7 times as fast as that of Debian 12. apt
+# uses a private configuration here, so the host's package lists are unchanged.
 set -euo pipefail
 [ ! -x "$1/usr/bin/qemu-system-x86_64" ] || exit 0
 if dpkg --compare-versions "$(dpkg-query --show --showformat '${Version}' qemu-system-x86)" ge 1:8; then exit 0; fi

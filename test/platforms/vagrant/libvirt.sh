@@ -1,10 +1,12 @@
 #!/bin/bash
-# lab.sh start WORK | in WORK COMMAND... | stop WORK   libvirt in network, mount and process namespaces of its own, without systemd and without a way
-# out. All that runs in it, virtual machines included, ends with its first process. WORK must have a short name: sockets lie below it.
+# Usage: libvirt.sh start WORK | in WORK COMMAND... | stop WORK
+#
+# Runs libvirt in its own network, mount and PID namespaces, without systemd or an external network. Everything in them,
+# including VMs, ends with their PID 1. WORK must be a short path, because it holds sockets.
 set -euo pipefail
 verb=$1; [ "$verb" = inside ] || { mkdir -p "$2"; }
 work=$(readlink -f "$2"); shift 2
-# The number may be a stranger's after a reboot; the command line has this folder.
+# The PID may be reused after a reboot, so the command line must contain this directory.
 first() { local pid; pid=$(cat "$work/pid" 2>/dev/null) && grep -qszxF "$work" "/proc/$pid/cmdline" && echo "$pid"; }
 case $verb in
 start)
@@ -23,16 +25,16 @@ inside)
   for pair in etc=/etc/libvirt lib=/var/lib/libvirt run=/run/libvirt cache=/var/cache/libvirt log=/var/log/libvirt; do
     mkdir -p "${pair#*=}"; mount --bind "$work/${pair%%=*}" "${pair#*=}"
   done
-  # A newer QEMU than the machine's own, from fetch-qemu.sh. It must stand where the package puts it.
+  # Uses the newer QEMU from fetch-qemu.sh, which must be at the package's own path.
   if [ -x "$work/qemu/usr/bin/qemu-system-x86_64" ]; then
     for part in usr/bin/qemu-system-x86_64 usr/lib/x86_64-linux-gnu/qemu usr/share/qemu usr/share/seabios; do mount --bind "$work/qemu/$part" "/$part"; done
   fi
   ip link set lo up
   exec /usr/sbin/libvirtd ;;
 in)
-  pid=$(first) || { echo "the lab in $work is not up" >&2; exit 1; }
+  pid=$(first) || { echo "libvirt is not running in $work" >&2; exit 1; }
   export HOME=$work/home VAGRANT_HOME=$work/home/.vagrant.d VAGRANT_CHECKPOINT_DISABLE=1 VAGRANT_DEFAULT_PROVIDER=libvirt
   exec nsenter -t "$pid" -m -n -p --wd="$PWD" -- "$@" ;;
 stop) if pid=$(first); then kill -KILL "$pid"; while [ -e "/proc/$pid" ]; do sleep 0.1; done; fi; rm -f "$work/pid" ;;
-*) echo 'usage: lab.sh start|in|stop WORK [COMMAND...]' >&2; exit 2 ;;
+*) echo 'usage: libvirt.sh start|in|stop WORK [COMMAND...]' >&2; exit 2 ;;
 esac

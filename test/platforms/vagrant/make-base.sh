@@ -1,10 +1,12 @@
 #!/bin/bash
-# make-base.sh DIR   makes the root of a Debian 13 machine below DIR: what every Vagrant box has (SSH, the user vagrant, a kernel, GRUB), and all that the
-# package of this project depends on. Does nothing when it is there already: a minute of work that new packages need not repeat.
+# Usage: make-base.sh DIR
+#
+# Creates a Debian 13 root filesystem with what every Vagrant box has (SSH, the user vagrant, a kernel, GRUB) and the
+# dependencies of Coxswain's package. It is kept, so that a new package does not repeat this minute of work.
 set -euo pipefail
 mkdir -p "$1"; root=$(readlink -f "$1")/root inputs=$(sha256sum <"$0")
 [ "$(cat "$root.inputs" 2>/dev/null)" != "$inputs" ] || exit 0
-# Mounts of the build end with its namespace, however it ends.
+# A private mount namespace ensures that no mount outlives the script.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$1"
 
 in_root() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRONTEND=noninteractive LC_ALL=C "$@"; }

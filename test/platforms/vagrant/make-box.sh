@@ -1,18 +1,20 @@
 #!/bin/bash
-# make-box.sh WORK PACKAGE.deb   makes WORK/debian13.box, a Vagrant box for libvirt, from Debian's packages: Debian 13 with SSH, as the boxes on the net are,
-# and with PACKAGE and its images installed already. An emulated machine would take half an hour for that, and has no way out to fetch what it depends on.
-# Needs root, but neither loop devices nor grub-install. Does nothing when the box was made of the same inputs before.
+# Usage: make-box.sh WORK PACKAGE.deb
+#
+# Creates WORK/debian13.box, a Debian 13 Vagrant box for libvirt with PACKAGE and its images preinstalled. An emulated
+# VM would take half an hour to install them, and has no network for the dependencies. Requires root, but neither loop
+# devices nor grub-install. An existing box with the same inputs is kept.
 set -euo pipefail
 here=$(dirname "$(readlink -f "$0")") work=$(readlink -f "$1") package=$(readlink -f "$2")
 root=$work/root image=$work/box.raw inputs=$(cat "$0" "$here/make-base.sh" "$package" | sha256sum)
 [ "$(cat "$work/debian13.inputs" 2>/dev/null)" != "$inputs" ] || exit 0
-# Mounts of the build end with its namespace, however it ends.
+# A private mount namespace ensures that no mount outlives the script.
 [ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount --propagation private -- "$0" "$work" "$package"
 
 echo 'box: the base system'
 IN_NAMESPACE='' "$here/make-base.sh" "$work/base" >"$work/box.log" 2>&1
 rm -rf --one-file-system "$root" "$image" "$work/debian13.box"; mkdir -p "$root"
-# What is added lies in memory above the base, which stays as it is.
+# Changes go to an in-memory overlay, so the base stays unchanged.
 mount -t tmpfs -o size=6G,mode=755 tmpfs "$root"; mkdir "$root"/{upper,temporary,whole}
 mount -t overlay -o "lowerdir=$work/base/root,upperdir=$root/upper,workdir=$root/temporary" overlay "$root/whole"
 layers=$root root=$root/whole
@@ -27,7 +29,7 @@ echo 'box: the images'
 state=$(mktemp -d) # a private /run, and a containerd whose root is that of the box
 mount -t tmpfs tmpfs /run
 mkdir -p "$root/var/lib/containerd"
-mount -t tmpfs -o size=4G tmpfs "$root/var/lib/containerd" # Layers of containers cannot lie on an overlay.
+mount -t tmpfs -o size=4G tmpfs "$root/var/lib/containerd" # Container layers cannot be stored on an overlay.
 echo 'disabled_plugins = ["io.containerd.grpc.v1.cri"]' >"$state/config.toml"
 containerd --config "$state/config.toml" --root "$root/var/lib/containerd" --state /run/containerd --address /run/containerd/containerd.sock >>"$work/box.log" 2>&1 &
 containerd=$!
@@ -38,7 +40,7 @@ umount /run; rm -r "$state"
 
 echo 'box: the disk'
 truncate -s 20G "$image"
-# One partition from the first MiB on. GRUB's boot sector goes before the partition table, its core into the gap after it.
+# One partition starts at 1 MiB. GRUB's boot sector precedes the partition table, and its core image follows it.
 python3 - "$image" <<'END'
 import os, struct, sys
 sectors, start = os.path.getsize(sys.argv[1]) // 512, 2048

@@ -1,24 +1,26 @@
 #!/bin/bash
-# run.sh   brings the Vagrantfile's machines up under software emulation and does with them what the course does. Needs root and about an hour; all that
-# it starts is in a network without a way out, and ends with it. WORKERS=0 tries the control plane alone; KEEP=1 leaves the machines for a look;
-# VAGRANT_LAB is its folder, of a short name, where the box stays for the next time.
+# Starts the Vagrantfile's VMs under software emulation, and runs the course's steps on them. Requires root and about an
+# hour. Everything runs without an external network, and is removed afterwards.
+#
+# WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_LAB is a directory with a short
+# path, which caches the box.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/vagrant work=${VAGRANT_LAB:-/tmp/coxswain-vagrant} workers=${WORKERS:-2} passed=0 failed=0
 export EMULATION=1 BOX=coxswain/debian13 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
 export KUBECONFIG=$work/state/kubeconfig
-# One after the other: they share the processors that emulate them.
+# The VMs start one at a time, because they share the CPUs that emulate them.
 export VAGRANT_NO_PARALLEL=1
 mkdir -p "$work/state"
-# Nothing can be fetched inside the lab: packages and images are those of the checkout.
+# The VMs cannot download anything, so packages and images come from the checkout.
 ln -sfn "$PWD/.coxswain/cache" "$work/state/cache"
 
-in_lab() { "$here/lab.sh" in "$work/lab" "$@"; }
-on() { local machine=$1; shift; in_lab ssh -F "$work/state/vagrant-ssh-config" "$machine" "$@"; }
-kubectl() { in_lab "$PWD/.cache/clients/kubectl" --request-timeout=5m "$@"; }
-step() { # step TITLE COMMAND...: its output is shown when it fails, and nothing after it is tried
+in_libvirt() { "$here/libvirt.sh" in "$work/lab" "$@"; }
+on() { local vm=$1; shift; in_libvirt ssh -F "$work/state/vagrant-ssh-config" "$vm" "$@"; }
+kubectl() { in_libvirt "$PWD/.cache/clients/kubectl" --request-timeout=5m "$@"; }
+step() { # step TITLE COMMAND...: if it fails, shows its output and skips the remaining steps
   local title=$1 begun=$SECONDS code; shift
-  # Not as a condition: bash would ignore "set -e" in all that runs for it.
+  # This must not be a condition, because bash would then ignore "set -e" in the command.
   set +e; (set -e; "$@") >"$work/step.log" 2>&1; code=$?; set -e
   if [ $code = 0 ]; then printf '  ok %-66s %5d s\n' "$title" $((SECONDS - begun)); passed=$((passed + 1)); return; fi
   printf '  !! %-66s %5d s\n' "$title" $((SECONDS - begun)); failed=1
@@ -26,8 +28,8 @@ step() { # step TITLE COMMAND...: its output is shown when it fails, and nothing
 }
 finish() {
   if [ -z "${KEEP:-}" ]; then
-    in_lab vagrant destroy --force >/dev/null 2>&1 || true
-    "$here/lab.sh" stop "$work/lab"
+    in_libvirt vagrant destroy --force >/dev/null 2>&1 || true
+    "$here/libvirt.sh" stop "$work/lab"
   fi
   echo "$passed passed, $failed failed"
 }
@@ -35,27 +37,27 @@ finish() {
 eventually() { local end=$((SECONDS + 1800)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 3; done; }
 
 box() { "$here/make-box.sh" "$work" dist/package/coxswain_*_amd64.deb; }
-lab() {
+start_libvirt() {
   "$here/fetch-qemu.sh" "$work/lab/qemu"
-  "$here/lab.sh" start "$work/lab"
+  "$here/libvirt.sh" start "$work/lab"
   [ "$(cat "$work/lab/box" 2>/dev/null)" = "$(cat "$work/debian13.inputs")" ] && return
-  # Machines that were left from the box before, and libvirt's copy of it.
-  in_lab vagrant destroy --force; rm -f "$work"/lab/lib/images/*_box.img; in_lab virsh pool-refresh default || true
-  in_lab vagrant box add --force --name "$BOX" "$work/debian13.box"; cp "$work/debian13.inputs" "$work/lab/box"
+  # Removes the VMs of the previous box, and libvirt's copy of it.
+  in_libvirt vagrant destroy --force; rm -f "$work"/lab/lib/images/*_box.img; in_libvirt virsh pool-refresh default || true
+  in_libvirt vagrant box add --force --name "$BOX" "$work/debian13.box"; cp "$work/debian13.inputs" "$work/lab/box"
 }
-up() { in_lab node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"; }
-refuses_without_kvm() { ! EMULATION='' in_lab vagrant up >"$work/refusal" 2>&1 && grep -q '^failed: this computer offers no KVM' "$work/refusal"; }
+up() { in_libvirt node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"; }
+fails_without_kvm() { ! EMULATION='' in_libvirt vagrant up >"$work/refusal" 2>&1 && grep -q '^failed: this host has no KVM' "$work/refusal"; }
 nodes_have_their_addresses() {
   local expected='m-k8s=192.168.1.10 ' i
   for ((i = 1; i <= workers; i++)); do expected+="w$i-k8s=192.168.1.$((100 + i)) "; done
   [ "$(kubectl get nodes -o 'jsonpath={range .items[*]}{.metadata.name}={.status.addresses[?(@.type=="InternalIP")].address} {end}')" = "$expected" ]
 }
 kubelet_is_a_service() { on m-k8s 'systemctl status kubelet | grep "active (running)" && sudo journalctl -u kubelet | grep -m1 "kubelet\["'; }
-crictl_lists_the_control_plane() { # ... and etcdctl is there for the lessons about backups
+crictl_lists_the_control_plane() { # also checks etcdctl, which the backup lessons need
   on m-k8s 'sudo crictl ps --name "^(etcd|kube-apiserver)$" -q' | wc -l | grep -x 2
   on m-k8s 'sudo etcdctl --cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/server.crt --key /etc/kubernetes/pki/etcd/server.key --command-timeout 60s member list' | grep m-k8s
 }
-pod_limits_are_in_the_kernel() { # on a machine that has cgroup v2 alone, as Debian's systemd mounts it
+pod_limits_are_in_the_kernel() { # Debian's systemd mounts only cgroup v2
   local limits="{ requests: { cpu: 10m }, limits: { memory: 64Mi, cpu: 500m } }" uid folder
   kubectl apply -f - <<END
 { apiVersion: v1, kind: Pod, metadata: { name: limited }, spec: { nodeName: m-k8s, terminationGracePeriodSeconds: 1,
@@ -74,7 +76,7 @@ deploy_nginx() {
 }
 service_answers() {
   local port; port=$(kubectl get service nginx-deployment -o 'jsonpath={.spec.ports[0].nodePort}')
-  eventually in_lab curl -sS --max-time 60 -o "$work/page" "http://192.168.1.10:$port/" && grep -i '<title>' "$work/page" &&
+  eventually in_libvirt curl -sS --max-time 60 -o "$work/page" "http://192.168.1.10:$port/" && grep -i '<title>' "$work/page" &&
     on w1-k8s "curl -sS --max-time 60 http://$(kubectl get service nginx-deployment -o 'jsonpath={.spec.clusterIP}')/" | grep -i '<title>'
 }
 drain() {
@@ -83,14 +85,14 @@ drain() {
   kubectl rollout status deployment/nginx-deployment --timeout=30m
 }
 is_ready() { [ "$(kubectl get node "$1" -o 'jsonpath={.status.conditions[?(@.type=="Ready")].status}')" = "$2" ]; }
-halt() { in_lab vagrant halt w1-k8s && eventually is_ready w1-k8s Unknown; }
-start_again() { in_lab vagrant up w1-k8s && eventually is_ready w1-k8s True && kubectl uncordon w1-k8s; }
+halt() { in_libvirt vagrant halt w1-k8s && eventually is_ready w1-k8s Unknown; }
+start_again() { in_libvirt vagrant up w1-k8s && eventually is_ready w1-k8s True && kubectl uncordon w1-k8s; }
 
 trap finish EXIT
 step 'package' make package
 step 'box of Debian 13 with the package' box
-step 'libvirt in a network of its own' lab
-step 'a host without KVM is refused, with the fix' refuses_without_kvm
+step 'libvirt in a network of its own' start_libvirt
+step 'a host without KVM is rejected with a fix' fails_without_kvm
 step "m-k8s and $workers workers, every node Ready (cluster up)" up
 step 'each node has its address of the host-only network' nodes_have_their_addresses
 step 'systemctl status kubelet, journalctl -u kubelet' kubelet_is_a_service
@@ -98,8 +100,8 @@ step 'crictl ps, etcdctl member list' crictl_lists_the_control_plane
 step "a pod's limits are in the kernel's cgroup v2" pod_limits_are_in_the_kernel
 if [ "$workers" -gt 0 ]; then
   step "the course's nginx Deployment" deploy_nginx
-  step 'its Service answers on a node port and inside' service_answers
+  step 'its Service responds on a node port and in the cluster' service_answers
   step 'kubectl drain w1-k8s' drain
-  step 'vagrant halt w1-k8s; the node is seen to be gone' halt
+  step 'vagrant halt w1-k8s; the node becomes Unknown' halt
   step 'vagrant up w1-k8s; the node is Ready again' start_again
 fi
