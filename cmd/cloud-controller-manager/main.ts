@@ -16,7 +16,8 @@ import { optionRows, componentName } from './options.ts';
 
 function selected(options: Options): readonly CloudController[] {
   const provider = options.string('cloud-provider');
-  if (provider !== 'local') throw new OptionError(`--cloud-provider: there is only local, not "${provider}"`);
+  if (provider !== 'local')
+    throw new OptionError(`--cloud-provider: unsupported provider "${provider}"; the only one is local`);
   const words = options.list('controllers');
   for (const word of words) {
     const plain = word.replace(/^-/, '');
@@ -30,7 +31,7 @@ function selected(options: Options): readonly CloudController[] {
   );
 }
 
-/** Runs the controllers on shared informers, with the rights of this process's own user. */
+/** Runs the controllers on shared informers, with the permissions of this process's own user. */
 async function runCloud(
   client: ApiClient,
   controllers: readonly CloudController[],
@@ -69,7 +70,7 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
 
 export async function main(argv: readonly string[]): Promise<void> {
   const prose =
-    'Runs the loops of a cloud provider. kube-controller-manager runs them itself unless it has --cloud-provider=external.';
+    "Run the cloud provider's controllers. kube-controller-manager runs them itself unless it has --cloud-provider=external.";
   const options = parseOptions({ name: componentName, version: 'Kubernetes v1.36.2', prose, rows: optionRows }, argv);
   const logger = createLogger(componentName, options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, (signal) => run(options, logger, signal));

@@ -7,7 +7,12 @@ import { optionRows as managerRows } from '../kube-controller-manager/options.ts
 export const componentName = 'cloud-controller-manager';
 const shared = /^(kubeconfig|master|leader-elect.*|bind-address|secure-port|tls-cert-file|tls-private-key-file|v)$/;
 export const optionRows: readonly OptionRow[] = [
-  { name: 'cloud-provider', type: 'string', default: 'local', prose: 'The provider; there is one: local.' },
+  {
+    name: 'cloud-provider',
+    type: 'string',
+    default: 'local',
+    prose: 'Name of the cloud provider. The only one is local.',
+  },
   {
     name: 'controllers',
     type: 'list',

@@ -29,7 +29,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'cluster-dns',
       version: 'v1.36.2',
-      prose: 'Serves the DNS names of Services and pods. Replaces CoreDNS, with the same Corefile.',
+      prose: 'Serve DNS for Services and pods. A replacement for CoreDNS that reads the same Corefile.',
       rows,
     },
     argv.map((word) => (/^-[a-z]{2,}/.test(word) ? `-${word}` : word)),

@@ -43,15 +43,19 @@ const rows: readonly OptionRow[] = [
     name: 'cni-bin-dir',
     type: 'list',
     default: '/opt/cni/bin,/usr/lib/cni',
-    prose: 'Directories of CNI plugins. The first one that has a plugin counts.',
+    prose: 'Directories of CNI plugins, searched in order.',
   },
-  { name: 'cni-cache-dir', type: 'string', default: '/var/lib/cni/results', prose: "Directory of the pods' networks." },
+  {
+    name: 'cni-cache-dir',
+    type: 'string',
+    default: '/var/lib/cni/results',
+    prose: 'Directory of CNI network configurations.',
+  },
   {
     name: 'streaming-bind-addr',
     type: 'string',
     default: '127.0.0.1:0',
-    prose:
-      'Address for exec, attach and port-forward, which only the kubelet of this machine calls. Port 0: any free one.',
+    prose: 'Address for exec, attach and port-forward, used only by the local kubelet. Port 0 chooses a free port.',
   },
   {
     name: 'state-dir',
@@ -66,7 +70,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'cri-docker',
       version: 'v1.36.2',
-      prose: 'Serves the container runtime interface (CRI) with a Docker Engine.',
+      prose: 'Serve the Container Runtime Interface (CRI) on top of Docker Engine.',
       rows,
     },
     argv,

@@ -28,14 +28,19 @@ const rows: readonly OptionRow[] = [
     prose: 'Directory that the proxy reads its configuration from.',
   },
   { name: 'namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the proxy and its Services.' },
-  { name: 'service', type: 'string', default: 'ingress', prose: 'Service whose address Ingresses get.' },
-  { name: 'http-port', type: 'int', default: '8080', prose: 'Port on which the proxy takes HTTP for Ingresses.' },
-  { name: 'https-port', type: 'int', default: '8443', prose: 'Port on which the proxy takes HTTPS for Ingresses.' },
+  {
+    name: 'service',
+    type: 'string',
+    default: 'ingress',
+    prose: 'Service whose address is published in the status of Ingresses.',
+  },
+  { name: 'http-port', type: 'int', default: '8080', prose: 'Port on which the proxy serves HTTP for Ingresses.' },
+  { name: 'https-port', type: 'int', default: '8443', prose: 'Port on which the proxy serves HTTPS for Ingresses.' },
   {
     name: 'gateway-port-min',
     type: 'int',
     default: '10000',
-    prose: "The lowest of the proxy's ports that are given to Gateways.",
+    prose: 'Lowest proxy port to assign to Gateways.',
   },
   {
     name: 'gateway-api',
@@ -43,12 +48,12 @@ const rows: readonly OptionRow[] = [
     default: 'true',
     prose: 'Install the Gateway API where it is missing, and serve it.',
   },
-  { name: 'access-log', type: 'bool', default: 'false', prose: 'Have the proxy log each request.' },
-  { name: 'proxy-healthz-port', type: 'int', default: '10254', prose: 'Port on which the proxy answers /healthz.' },
+  { name: 'access-log', type: 'bool', default: 'false', prose: "Enable the proxy's access log." },
+  { name: 'proxy-healthz-port', type: 'int', default: '10254', prose: 'Port on which the proxy serves /healthz.' },
   { name: 'healthz-port', type: 'int', default: '10256', prose: 'Port of /healthz, /readyz and /metrics.' },
 ];
 
-/** For clients that ask for a host without a certificate. Its tools are loaded when the first Ingress needs them. */
+/** The default certificate, for hosts without their own. The PKI code is loaded when the first Ingress needs it. */
 async function makeCertificate(nowMs: number): Promise<Certificate> {
   const { createSelfSigned } = await import('../../pkg/pki/certificates.ts');
   const { cert, key } = await createSelfSigned('coxswain-ingress', nowMs);
@@ -60,7 +65,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'ingress-controller',
       version: 'v1.36.2',
-      prose: 'Serves Ingresses and Gateways by a HAProxy that shares a directory with it.',
+      prose: 'Serve Ingresses and Gateways through an HAProxy that shares a directory with this process.',
       rows,
     },
     argv,

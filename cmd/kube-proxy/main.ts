@@ -33,7 +33,7 @@ function readSettings(options: Options): ReturnType<typeof proxySettings> {
       withFlags(file === undefined ? {} : parseConfiguration(readFileSync(file)), options),
     );
     if (!['', 'iptables', 'nftables', 'ipvs'].includes(settings.mode))
-      throw new OptionError(`mode: "${settings.mode}" is none of iptables, nftables, ipvs`);
+      throw new OptionError(`mode: "${settings.mode}" is not one of iptables, nftables, ipvs`);
     return { settings, warnings };
   } catch (cause) {
     throw new OptionError(`${file === undefined ? '' : `--config=${file}: `}${errorMessage(cause)}`, { cause });
@@ -97,7 +97,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   if (settings.mode === 'ipvs')
     logger.warn(
       {},
-      'NetworkPolicies of node-network see the answers of connections to Services, not the requests: a single datagram gets through',
+      "in IPVS mode, node-network's NetworkPolicies see only the responses of Service connections, so a single datagram can get through",
     );
   applyKernelValues(kernelValues(settings, availableParallelism()), logger);
   const checks = { sync: () => proxies.map((proxy) => proxy.problem).find((problem) => problem !== undefined) };
@@ -127,7 +127,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   );
 }
 
-/** The page on which tests and tools learn how Services are served. */
+/** The endpoint from which tests and tools read the proxy mode. */
 function answerMode(mode: string, request: IncomingMessage, response: ServerResponse): boolean {
   if (request.url !== '/proxyMode') return false;
   response
@@ -141,7 +141,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'kube-proxy',
       version: 'v1.36.2',
-      prose: 'Routes traffic for Services on one node.',
+      prose: 'Route Service traffic on one node.',
       rows: [...optionRows, ...acceptedRows(acceptedFlags)],
     },
     argv,

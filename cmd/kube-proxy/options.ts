@@ -5,7 +5,7 @@ import type { OptionRow, Options } from '../../pkg/base/options.ts';
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */
 const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], path: string, prose: string])[] = [
   ['kubeconfig', 'string', 'clientConnection.kubeconfig', 'Kubeconfig for the API server.'],
-  ['hostname-override', 'string', 'hostnameOverride', 'Name of the node; default: the host name.'],
+  ['hostname-override', 'string', 'hostnameOverride', 'Name of the node. Defaults to the hostname.'],
   ['cluster-cidr', 'string', 'clusterCIDR', 'Address range of all pods; one for each family, separated by a comma.'],
   [
     'detect-local-mode',
@@ -52,8 +52,13 @@ const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], pat
     'How long changes are collected before rules are written (default 50ms).',
   ],
   ['ipvs-scheduler', 'string', 'ipvs.scheduler', 'How IPVS selects a backend: rr (default), wrr, lc, wlc, sh, ...'],
-  ['ipvs-exclude-cidrs', 'list', 'ipvs.excludeCIDRs', 'Address ranges whose virtual servers are left alone.'],
-  ['ipvs-strict-arp', 'bool', 'ipvs.strictARP', 'Answer ARP only for addresses of the interface that is asked.'],
+  ['ipvs-exclude-cidrs', 'list', 'ipvs.excludeCIDRs', 'CIDRs whose IPVS virtual servers are not managed.'],
+  [
+    'ipvs-strict-arp',
+    'bool',
+    'ipvs.strictARP',
+    'Enable strict ARP: reply only for addresses of the receiving interface.',
+  ],
   ['ipvs-sync-period', 'duration', 'ipvs.syncPeriod', 'The same as --iptables-sync-period, for the mode ipvs.'],
   ['ipvs-min-sync-period', 'duration', 'ipvs.minSyncPeriod', 'The same as --iptables-min-sync-period.'],
   [
@@ -123,7 +128,7 @@ export const acceptedFlags: AcceptedFlags = {
     ['feature-gates', 'string', '', 'feature gates have the defaults of version 1.36'],
     ['kube-api-burst', 'int', '10', notNeeded],
     ['kube-api-qps', 'float', '5', notNeeded],
-    ['kube-api-content-type', 'string', 'application/vnd.kubernetes.protobuf', 'this client speaks JSON'],
+    ['kube-api-content-type', 'string', 'application/vnd.kubernetes.protobuf', 'the client always uses JSON'],
     ['log-flush-frequency', 'duration', '5s', 'logs are not buffered'],
     ['log-json-info-buffer-size', 'string', '', notNeeded],
     ['log-json-split-stream', 'bool', 'false', notNeeded],
@@ -151,7 +156,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'iptables-backend',
     type: 'string',
     default: 'auto',
-    prose: 'nft, legacy, or auto: the backend with more existing rules on this machine.',
+    prose: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
 ];
 

@@ -32,20 +32,25 @@ const rows: readonly OptionRow[] = [
     default: '443',
     prose: 'HTTPS port of the metrics API, /livez, /readyz and /metrics.',
   },
-  { name: 'cert-dir', type: 'string', ignored: true, prose: 'The certificate is made at start and kept in memory.' },
+  {
+    name: 'cert-dir',
+    type: 'string',
+    ignored: true,
+    prose: 'The certificate is generated at startup and kept in memory.',
+  },
   { name: 'tls-cert-file', type: 'string', prose: 'Serving certificate; default: a self-signed one.' },
   { name: 'tls-private-key-file', type: 'string', prose: 'Private key of the serving certificate.' },
   {
     name: 'metric-resolution',
     type: 'duration',
     default: '1m0s',
-    prose: 'Time between two questions to a kubelet; at least 10s.',
+    prose: 'Interval between kubelet scrapes; at least 10s.',
   },
   {
     name: 'kubelet-preferred-address-types',
     type: 'list',
     default: addressTypes,
-    prose: 'Which address of a node to use, the best first.',
+    prose: 'Node address types to use, in order of preference.',
   },
   {
     name: 'kubelet-use-node-status-port',
@@ -63,7 +68,7 @@ const rows: readonly OptionRow[] = [
   {
     name: 'kubelet-certificate-authority',
     type: 'string',
-    prose: "Authorities of kubelets' serving certificates; default: those of the API server.",
+    prose: "CA bundle for kubelet serving certificates. Defaults to the API server's CA.",
   },
   { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more for debugging.' },
   ...accessRows,
@@ -118,7 +123,12 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    { name: 'metrics-server', version: 'v0.8.0', prose: 'Serves what nodes and pods use: metrics.k8s.io.', rows },
+    {
+      name: 'metrics-server',
+      version: 'v0.8.0',
+      prose: 'Serve node and pod resource metrics at metrics.k8s.io.',
+      rows,
+    },
     argv,
   );
   await runMain(createLogger('metrics-server'), (signal) => run(options, signal));

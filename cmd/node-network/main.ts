@@ -32,7 +32,7 @@ export const optionRows: readonly OptionRow[] = [
     type: 'string',
     default: 'auto',
     prose:
-      'Nodes whose pods are reached by VXLAN: auto (those that are not on a network of this machine), always, or never.',
+      "When to reach other nodes' pods through VXLAN: auto (if the node is not on a directly connected network), always, or never.",
   },
   {
     name: 'cni-conf-dir',
@@ -51,7 +51,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'iptables-backend',
     type: 'string',
     default: 'auto',
-    prose: 'nft, legacy, or auto: the backend with more existing rules on this machine.',
+    prose: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
   { name: 'healthz-port', type: 'int', default: '10253', prose: 'Port of /healthz and /metrics on 127.0.0.1.' },
 ];
@@ -61,7 +61,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'node-network',
       version: 'v1.36.2',
-      prose: 'Configures pod addresses and routes on one node, and enforces network policies there.',
+      prose: 'Configure pod addresses and routes on one node, and enforce network policies there.',
       rows: optionRows,
     },
     argv,

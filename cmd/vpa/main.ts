@@ -14,14 +14,14 @@ import { vpaRoles } from '../../pkg/addons/vpa/roles.ts';
 
 const rows: readonly OptionRow[] = [
   { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server; not needed in a pod.' },
-  { name: 'interval', type: 'duration', default: '1m0s', prose: 'Time between two looks at a pod; at least 10s.' },
+  { name: 'interval', type: 'duration', default: '1m0s', prose: 'Interval between usage samples; at least 10s.' },
   { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
   { name: 'port', type: 'int', default: '8000', prose: 'HTTPS port of the webhook, /livez, /readyz and /metrics.' },
   {
     name: 'webhook-service',
     type: 'string',
     default: 'vpa-webhook.kube-system',
-    prose: 'Service of the webhook, as NAME.NAMESPACE; its certificate is made for it.',
+    prose: 'Service of the webhook, as NAME.NAMESPACE. The certificate is issued for it.',
   },
 ];
 const shortestIntervalMs = 10_000;
@@ -39,7 +39,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     address: options.string('bind-address'),
     port: options.int('port'),
     tls,
-    checks: { 'cluster-view': () => (view.synced ? undefined : 'the first lists are not complete') },
+    checks: { 'cluster-view': () => (view.synced ? undefined : 'informer caches have not synced yet') },
     registry: createRegistry(),
     extra: admissionWebhook(reviewer),
   });
@@ -51,7 +51,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'vpa',
       version: 'v1.36.2',
-      prose: 'Recommends requests for pods by what they use, and applies them: VerticalPodAutoscalers.',
+      prose: 'Recommend and apply pod resource requests for VerticalPodAutoscalers.',
       rows,
     },
     argv,

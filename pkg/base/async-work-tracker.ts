@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { workListener, type WorkRecord } from './work-listener.ts';
+import { workListener, type TracedWork } from './work-listener.ts';
 
-const storage = new AsyncLocalStorage<WorkRecord>();
+const storage = new AsyncLocalStorage<TracedWork>();
 
 /** Enables tracking of the revisions that each traced step writes. This has no cost until a dashboard connects. */
 export function enableWorkTracking(): void {

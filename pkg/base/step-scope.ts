@@ -1,7 +1,7 @@
 import type { Clock } from './clock.ts';
 import { HighResolutionTime } from './high-resolution-time.ts';
 import type { Step, StepRecorder } from './step.ts';
-import { workListener, type WorkRecord } from './work-listener.ts';
+import { workListener, type TracedWork } from './work-listener.ts';
 
 const times = new WeakMap<Clock, HighResolutionTime>();
 
@@ -41,11 +41,11 @@ export async function traceWork<T>(
   notes: StepRecorder | undefined,
   clock: Clock,
   work: () => Promise<T>,
-  describe: (done: WorkRecord) => Omit<Step, 'at' | 'tookMs' | 'wrote' | 'parts'> | undefined,
+  describe: (done: TracedWork) => Omit<Step, 'at' | 'tookMs' | 'wrote' | 'parts'> | undefined,
 ): Promise<T> {
   if (notes?.wanted !== true) return work();
   listen();
-  const done: WorkRecord = { wrote: [], parts: [] };
+  const done: TracedWork = { wrote: [], parts: [] };
   const at = stepTimeMs(clock);
   const startMs = clock.monotonicMs();
   try {

@@ -1,7 +1,7 @@
 import type { Step } from './step.ts';
 
 /** The writes and calls of one traced operation so far. */
-export interface WorkRecord {
+export interface TracedWork {
   /** The revisions of its writes. */
   readonly wrote: number[];
   readonly parts: NonNullable<Step['parts']>[number][];
@@ -9,8 +9,8 @@ export interface WorkRecord {
 
 /** Tracks which of the concurrent operations is currently running. */
 export interface WorkTracker {
-  run<T>(done: WorkRecord, work: () => Promise<T>): Promise<T>;
-  current(): WorkRecord | undefined;
+  run<T>(done: TracedWork, work: () => Promise<T>): Promise<T>;
+  current(): TracedWork | undefined;
   /** Disables tracking and its overhead until the next `run`. */
   rest(): void;
 }

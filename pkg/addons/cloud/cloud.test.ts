@@ -27,7 +27,7 @@ describe('the pool', () => {
     asked: undefined,
     ...fields,
   });
-  test('gives the address that is asked for, then the present one, then the lowest free one of each family', () => {
+  test('prefers the requested address, then the current one, then the lowest free one of each family', () => {
     expect(allocateAddresses(pool, claim({}), new Set())).toEqual(['192.168.1.200']);
     expect(allocateAddresses(pool, claim({}), new Set(['192.168.1.200']))).toEqual(['192.168.1.201']);
     expect(allocateAddresses(pool, claim({ current: ['192.168.1.201'] }), new Set())).toEqual(['192.168.1.201']);
@@ -42,16 +42,16 @@ describe('the pool', () => {
     ['is not in the pool', { asked: '10.0.0.1' }, 'the address 10.0.0.1 is not in the pool'],
     ['belongs to another', { asked: '192.168.1.200' }, 'the address 192.168.1.200 belongs to another Service'],
     ['are all taken', {}, 'all addresses of the pool are taken'],
-  ])('says why there is none: %s', (_, fields, message) => {
+  ])('explains why no address is available: %s', (_, fields, message) => {
     expect(() => allocateAddresses(pool, claim(fields), new Set(['192.168.1.200', '192.168.1.201']))).toThrow(message);
   });
-  test('refuses a text that is no range', () => {
+  test('rejects an invalid range', () => {
     for (const text of ['192.168.1.9-192.168.1.1', '192.168.1', '192.168.1.1-fd00::1', '10.0.0.0/8-10.0.0.1'])
       expect(() => parsePool(text)).toThrow(`the pool has "${text}"`);
   });
 });
 
-test('an address stays where it is answered, and goes to the machine with the fewest when it is not', () => {
+test('an address stays on a healthy node, and otherwise moves to the node with the fewest', () => {
   const usable = ['w1', 'w2'];
   expect([
     ...assignAddresses([
@@ -135,7 +135,7 @@ test('a Service loses the addresses that its load balancer no longer has', async
   await done;
 });
 
-test('a Service gets an address, which moves when its machine no longer answers, and is free again afterwards', async () => {
+test('a Service gets an address, which moves when its node is unhealthy and is released afterwards', async () => {
   const { clock, server, transport, context } = rig();
   const down = new Set<string>();
   const requested: string[] = [];
@@ -158,7 +158,7 @@ test('a Service gets an address, which moves when its machine no longer answers,
   const stop = new AbortController();
   const done = runServices([context.informers, ...running], stop.signal);
   await advanceSeconds(clock, 5);
-  // Without a pool, Services without a class wait for another program.
+  // Without a pool, Services without a class are left to another controller.
   expect(addressOf(server, 'web')).toBeUndefined();
   expect(requested).toEqual([]);
 
@@ -188,7 +188,7 @@ test('a Service gets an address, which moves when its machine no longer answers,
   expect(server.get(services, 'default/web')?.metadata.finalizers ?? []).toEqual([]);
   expect([addressOf(server, 'web'), addressOf(server, 'late')]).toEqual([undefined, '10.0.0.200']);
 
-  // Another program can take over, and nothing keeps the Service from being deleted.
+  // Another controller can take over, and nothing blocks the Service's deletion.
   server.remove(configMaps, `kube-system/${poolName}`);
   await advanceSeconds(clock, 5);
   expect(addressOf(server, 'late')).toBeUndefined();
@@ -235,7 +235,7 @@ test('a restart keeps the addresses: nothing is released before the pool has bee
   await done;
 });
 
-test('with externalTrafficPolicy Local, the machine is one whose own health port answers', async () => {
+test('with externalTrafficPolicy Local, the address goes to a node whose health check port responds', async () => {
   const { clock, server, context } = rig();
   const running = new AddressAnnouncer(context, (ip, port) => Promise.resolve(ip === '10.0.0.2' && port === 32000));
   for (const [name, ip] of [
@@ -253,7 +253,7 @@ test('with externalTrafficPolicy Local, the machine is one whose own health port
   await done;
 });
 
-test("a waiting node gets the provider's facts, and a node without a machine is deleted", async () => {
+test('initializes a waiting node from the provider, and deletes a node without an instance', async () => {
   const { clock, server, context } = rig();
   const taint = { key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' as const };
   server.seed(nodes, node('new', '10.0.0.1', { taints: [taint, { key: 'mine', effect: 'NoSchedule' }] }));

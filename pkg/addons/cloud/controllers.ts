@@ -24,7 +24,7 @@ export interface CloudController {
   readonly name: string;
   /** The name that --controllers accepted before version 1.28. */
   readonly alias?: string;
-  /** The service account in kube-system whose rights it needs. */
+  /** The service account in kube-system whose permissions it needs. */
   readonly account: string;
   readonly make: (context: CloudContext) => Runnable;
 }
@@ -53,7 +53,7 @@ export const localControllers: readonly CloudController[] = [
     account: 'node-controller',
     make: (context) =>
       new NodeController(context, {
-        // A machine that does not answer may come back: only its owner knows that it is gone.
+        // An unreachable node may come back, so only its owner can decide that it is gone.
         find: ({ metadata, spec }) =>
           Promise.resolve({ providerId: spec.providerID ?? `local://${metadata.name ?? ''}`, instanceType: 'local' }),
       }),

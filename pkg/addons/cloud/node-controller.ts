@@ -10,7 +10,7 @@ import type { InstanceMetadata, Instances } from './provider.ts';
 const uninitialized = 'node.cloudprovider.kubernetes.io/uninitialized';
 const recheckMs = 5_000;
 
-/** Writes what the provider knows into nodes that wait for it, and deletes nodes whose machines are gone. */
+/** Initializes new nodes with the provider's metadata, and deletes nodes whose instances are gone. */
 export class NodeController implements Runnable {
   readonly name = 'cloud-node-controller';
   readonly #context: CloudContext;

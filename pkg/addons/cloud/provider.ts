@@ -1,6 +1,6 @@
 import type { LoadBalancerStatus, Node, Service } from '../../generated/types/core-v1.ts';
 
-/** What a provider knows about the machine of a node. */
+/** The provider's metadata for a node's instance. */
 export interface InstanceMetadata {
   /** PROVIDER://ID, for `spec.providerID`. */
   readonly providerId: string;
@@ -10,7 +10,7 @@ export interface InstanceMetadata {
 }
 
 export interface Instances {
-  /** Returns undefined when there is no such machine any more. Throws when the provider does not know. */
+  /** Returns undefined if the instance no longer exists. Throws if the provider cannot tell. */
   find(node: Node): Promise<InstanceMetadata | undefined>;
 }
 
@@ -20,7 +20,7 @@ export interface Route {
   readonly destination: string;
 }
 
-/** Routes between machines that the provider's network needs to carry the traffic of pods. */
+/** Routes between nodes, which the provider's network needs to carry pod traffic. */
 export interface Routes {
   list(): Promise<readonly Route[]>;
   create(route: Route): Promise<void>;
@@ -33,15 +33,15 @@ export interface Balancers {
   /** Whether Services of this class (undefined: without a class) are this provider's. */
   serves(loadBalancerClass: string | undefined): boolean;
   /**
-   * Makes or changes the load balancer of a Service and returns where it listens. Idempotent. Throws BalancerError for
-   * what the user can mend.
+   * Creates or updates the load balancer of a Service and returns its addresses. Idempotent. Throws BalancerError for
+   * problems that the user can fix.
    */
   ensure(service: Service): Promise<LoadBalancerStatus>;
   /** Removes the load balancer; does nothing if there is none. */
   release(service: Service): Promise<void>;
   /** Resolves when `serves` knows the provider's configuration. */
   waitUntilReady(signal: AbortSignal): Promise<void>;
-  /** Reports that other Services than the changed one may get another answer, for example after a pool has grown. */
+  /** Reports that other Services may need to be synced again, for example after a pool has grown. */
   onChange(listener: () => void): void;
 }
 

@@ -65,7 +65,7 @@ export class ServiceController implements Runnable {
     );
   }
 
-  /** Also when the provider no longer serves it: nobody else would remove the finalizer. */
+  /** True even if the provider no longer serves it, because no other controller would remove the finalizer. */
   #wasOurs({ metadata, status }: Service): boolean {
     const provider =
       status?.conditions?.find(({ type }) => type === providerCondition)?.message ??
@@ -101,7 +101,7 @@ export class ServiceController implements Runnable {
       throw err;
     }
     if (sameJson(status, service.status?.loadBalancer ?? {})) return;
-    // Null: a merge patch keeps what it does not name.
+    // Use null, because a merge patch keeps omitted fields.
     await this.#patch(service, { status: { loadBalancer: { ingress: status.ingress ?? null } } });
     events.record(service, { type: 'Normal', reason: 'EnsuredLoadBalancer', message: 'Ensured load balancer' });
   }
@@ -120,7 +120,9 @@ export class ServiceController implements Runnable {
     events.record(service, { type: 'Normal', reason: 'DeletedLoadBalancer', message: 'Deleted load balancer' });
   }
 
-  /** Writes to the status subresource, which also takes metadata and needs no right to change the Service itself. */
+  /**
+   * Patches the status subresource, which also accepts metadata and needs no permission to update the Service itself.
+   */
   async #patch(service: Service, body: object): Promise<void> {
     const { namespace = '', name = '', resourceVersion } = service.metadata;
     const part = body as { readonly metadata?: object };

@@ -27,7 +27,7 @@ export interface IngressControllerDependencies extends ClientDependencies {
   readonly others: readonly RouteSource[];
   readonly proxy: Proxy;
   readonly events: EventRecorder;
-  /** Makes a certificate for clients that ask for a host without one. */
+  /** Creates the default certificate, for hosts without their own. */
   readonly makeCertificate: () => Promise<Certificate>;
 }
 
@@ -36,8 +36,8 @@ const collectMs = 20;
 const everything = 'everything';
 
 /**
- * Keeps one proxy working by the cluster's Ingresses and other routes, and tells their owners. The whole plan is
- * computed anew after each change: it is cheap, and only what differs reaches the proxy and the API server.
+ * Keeps one proxy in sync with the cluster's Ingresses and other routes, and reports their status. The whole plan is
+ * recomputed after each change, which is cheap; only differences reach the proxy and the API server.
  */
 export class IngressController implements LifecycleService {
   readonly name = 'ingress controller';
@@ -87,7 +87,7 @@ export class IngressController implements LifecycleService {
     for (const plan of plans) await plan.publish(signal);
   }
 
-  /** Each fault is an event once, and again when it comes back. */
+  /** Records an event for each problem once, and again if it recurs. */
   #report(faults: readonly IngressProblem[]): void {
     const found = new Map(faults.map((fault) => [faultKey(fault), fault]));
     for (const [key, { ingress, reason, message }] of found)

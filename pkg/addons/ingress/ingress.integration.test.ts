@@ -29,7 +29,7 @@ const rule = (host: string | undefined, ...paths: readonly object[]): object => 
 const get = (path: string, host = 'shop.example.com', more: Partial<Asked> = {}): Promise<Answer> =>
   rig.ask({ port: rig.http, path, host, ...more });
 
-/** "backend PATH", or the status of an answer that no backend gave. */
+/** Returns "backend PATH", or the status of a response that did not come from a backend. */
 async function route(path: string, host?: string, more: Partial<Asked> = {}): Promise<string> {
   const { status, backend, seen } = await get(path, host, more);
   return backend === undefined ? String(status) : `${backend} ${seen?.path ?? ''}`;
@@ -84,7 +84,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     });
   });
 
-  test('only our classes are served; what is wrong is told in events', async () => {
+  test('serves only its own classes, and reports problems in events', async () => {
     const spec = (service: string, ingressClassName?: string): object => ({
       ingressClassName,
       rules: [rule(`${service}.example.com`, row('/', service))],
@@ -124,7 +124,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     expect([other.backend, other.certificate]).toEqual(['api', 'fallback']);
   });
 
-  test('a client cannot make up what proxies tell about it', async () => {
+  test('a client cannot spoof forwarding headers', async () => {
     ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
     await served('/', 'web /');
     const made = [
@@ -201,7 +201,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     session.destroy();
   });
 
-  test('a canary gets its share, and those who ask for it', async () => {
+  test('a canary gets its weight, plus the requests that select it', async () => {
     const spec = (service: string): object => ({ rules: [rule('shop.example.com', row('/', service))] });
     ingress({ name: 'stable', spec: spec('web') });
     ingress({

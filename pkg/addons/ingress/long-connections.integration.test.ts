@@ -46,7 +46,7 @@ function route(name: string, service: string, annotations: Readonly<Record<strin
   } as never);
 }
 
-/** Starts a gRPC server; gives its port, and a function that ends it as a pod ends: it answers what has begun. */
+/** Starts a gRPC server. Returns its port and a function that shuts it down gracefully. */
 async function startGreeter(
   name: string,
   access = ServerCredentials.createInsecure(),
@@ -192,7 +192,7 @@ const hello = (client: Client, text: string): Promise<string> =>
       if (round % 4 === 3) route(`more-${round}`, 'greeter');
       await rig.until(`${response} is heard`, () => responses.includes(response));
       rig.setEndpoints('shop', 'greeter', [next.port]);
-      // A server ends when it is asked no more, as with a preStop hook.
+      // A server stops once it gets no more requests, as with a preStop hook.
       await rig.until(`${response} is all that is heard`, () => responses.slice(-20).every((row) => row === response));
       await current.end();
       current = next;

@@ -1,6 +1,5 @@
 /**
- * What the proxy must do, as plain values: the same for an Ingress and for an HTTPRoute. `haproxy` turns it into a
- * configuration.
+ * The desired proxy behavior as plain data, shared by Ingress and HTTPRoute. `haproxy` renders it as a configuration.
  */
 export interface ProxyModel {
   readonly frontends: readonly Frontend[];
@@ -14,8 +13,8 @@ export interface Frontend {
   /** How many labels `*` in a host stands for: one in an Ingress, any number in the Gateway API. */
   readonly wildcardLabels: 'one' | 'many';
   /**
-   * What a request says of proxies before this one. An Ingress drops it, as ingress-nginx does, so that no client can make
-   * up its own address; a Gateway adds to it.
+   * How incoming forwarding headers are handled. An Ingress drops them, as ingress-nginx does, so that clients cannot
+   * spoof their address. A Gateway appends to them.
    */
   readonly forwarded: 'drop' | 'append';
   readonly sections: readonly Section[];
@@ -44,7 +43,7 @@ export interface Section {
 export interface Route {
   readonly hostname: string;
   readonly match: Match;
-  /** Chosen at random by weight. Without one, the answer is 500. */
+  /** Chosen at random by weight. Without any target, the response is 500. */
   readonly targets: readonly Target[];
   /** Among equal matches the smallest wins: time of creation, then name, then position. */
   readonly order: readonly [created: string, name: string, position: number];
@@ -73,7 +72,7 @@ export interface Target {
   readonly backend: Backend;
 }
 
-/** A port of a Service and what happens to a request on its way there. Equal backends are one in the proxy. */
+/** A Service port with the actions applied to its requests. Equal backends are merged in the proxy. */
 export interface Backend {
   /** Without one, an action answers. */
   readonly service?: ServicePortKey;
@@ -91,7 +90,7 @@ export interface Backend {
 export interface BackendTls {
   /** The server's name, which its certificate must have. */
   readonly hostname: string;
-  /** Certificates of those who may have signed it. */
+  /** The trusted CA certificates. */
   readonly authorities: string;
 }
 
@@ -104,14 +103,14 @@ export interface ServicePortKey {
   readonly port: number;
 }
 
-/** Applied in this order. An action that answers ends the list. */
+/** Applied in order. An action that responds ends the list. */
 export type Action =
   | { readonly kind: 'set-header' | 'add-header'; readonly on: Side; readonly name: string; readonly value: string }
   | { readonly kind: 'remove-header'; readonly on: Side; readonly name: string }
   | { readonly kind: 'set-path'; readonly value: string }
   | { readonly kind: 'replace-prefix'; readonly prefix: string; readonly value: string }
   | { readonly kind: 'replace-path'; readonly pattern: string; readonly value: string }
-  /** Sends a copy of each request, or of a share of them, and ignores the answer. */
+  /** Mirrors all requests, or a fraction of them, and ignores the response. */
   | { readonly kind: 'mirror'; readonly url: string; readonly share: number }
   | { readonly kind: 'allow-from'; readonly ranges: readonly string[] }
   | { readonly kind: 'limit-body'; readonly bytes: number }
@@ -119,7 +118,7 @@ export type Action =
   | {
       readonly kind: 'redirect';
       readonly status: number;
-      /** What comes before the path; parts that are absent stay as the client asked. */
+      /** The origin of the redirect. Absent parts keep the values from the request. */
       readonly scheme?: 'http' | 'https';
       readonly host?: string;
       readonly port?: number;
@@ -128,7 +127,7 @@ export type Action =
       /** Only for this path. */
       readonly onlyPath?: string;
     }
-  /** For scripts of pages from elsewhere: answers what browsers ask first, and adds the headers to each response. */
+  /** CORS: responds to preflight requests and adds the headers to each response. */
   | { readonly kind: 'allow-origins'; readonly headers: readonly (readonly [name: string, value: string])[] }
   | { readonly kind: 'answer'; readonly status: number; readonly text: string };
 

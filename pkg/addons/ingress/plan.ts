@@ -15,7 +15,7 @@ export interface IngressFrontend {
   readonly faults: readonly IngressProblem[];
 }
 
-/** The frontend that all Ingresses share. `fallback` is for clients that ask for a host without a certificate. */
+/** The frontend that all Ingresses share. `fallback` is the default certificate. */
 export function planIngressFrontend(
   ingresses: readonly Ingress[],
   classes: readonly IngressClass[],

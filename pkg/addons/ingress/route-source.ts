@@ -4,7 +4,7 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
 import type { Frontend } from './model.ts';
 
-/** An informer that `ClusterState` runs for somebody. */
+/** An additional informer that `ClusterState` runs. */
 export interface Watch {
   readonly informer: Informer<never>;
   /** Whether a change may alter the plan. Absent: each one may. */
@@ -13,7 +13,7 @@ export interface Watch {
 
 /** Objects other than Ingresses that bring requests into the cluster. */
 export interface RouteSource {
-  /** What it reads, for the `ClusterState`. */
+  /** The informers that `ClusterState` runs for this source. */
   readonly watches: readonly Watch[];
   /** Plans from the present state; `services` are those in the proxy's namespace. */
   plan(view: ClusterView, services: readonly Service[]): RoutePlan;

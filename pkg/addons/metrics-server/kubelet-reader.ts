@@ -5,14 +5,14 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import type { ReadKubelet } from './scraper.ts';
 
 export interface KubeletAccess {
-  /** Which address of a node to use, the best first. */
+  /** Node address types, in order of preference. */
   readonly addressTypes: readonly string[];
   readonly port: number;
   /** Use the port in the node's status where there is one. */
   readonly useStatusPort: boolean;
   /** Do not verify serving certificates. */
   readonly insecure: boolean;
-  /** PEM file; undefined for the authorities of the API server. */
+  /** A PEM file. Defaults to the API server's CA. */
   readonly caPath: string | undefined;
 }
 
@@ -30,8 +30,8 @@ export function kubeletUrl({ metadata, status }: Node, { addressTypes, port, use
 }
 
 /**
- * Asks kubelets with the credentials of `config`, over one connection each. It is closed when the signal of the node's
- * first request aborts: that has to be one that lasts as long as the node.
+ * Scrapes kubelets with the credentials of `config`, over one connection each. The connection is closed when the signal
+ * of the node's first request aborts, so that signal must last as long as the node.
  */
 export function kubeletReader(
   config: ClientConfig,

@@ -13,7 +13,7 @@ export const metricsGroup = 'metrics.k8s.io';
 const version = 'v1beta1';
 const apiVersion = `${metricsGroup}/${version}`;
 
-/** The objects whose use is served; only their metadata is needed. */
+/** The objects whose usage is served. Only their metadata is needed. */
 export interface MeasuredObjects {
   list(namespace?: string): readonly { readonly metadata: ObjectMeta }[];
   get(key: string): { readonly metadata: ObjectMeta } | undefined;
@@ -30,7 +30,7 @@ export interface MetricsResponse {
   readonly body: JsonObject;
 }
 
-/** What a request asks for: all objects of a kind, or one. */
+/** A parsed request for all objects of a kind, or for one. */
 export interface MetricsRequest {
   readonly resource: 'nodes' | 'pods';
   readonly namespace: string | undefined;
@@ -87,7 +87,7 @@ const pages: Readonly<Record<string, JsonObject>> = {
   [`/apis/${apiVersion}`]: { kind: 'APIResourceList', apiVersion: 'v1', groupVersion: apiVersion, resources },
 };
 
-/** A page of discovery, which everyone may read. */
+/** Returns a discovery document, which needs no authorization. */
 export function discoveryDocument(path: string): JsonObject | undefined {
   const key = path.replace(/\/$/, '');
   return Object.hasOwn(pages, key) ? pages[key] : undefined;
@@ -100,7 +100,7 @@ export function errorResponse(status: number, reason: string, message: string): 
   };
 }
 
-/** Returns what a path asks for, or undefined for one that is not served. */
+/** Parses a request path. Returns undefined if it is not served. */
 export function parseMetricsPath(path: string): MetricsRequest | undefined {
   const segments = path.split('/').filter((segment) => segment !== '');
   if (segments.slice(0, 3).join('/') !== `apis/${apiVersion}`) return undefined;
@@ -126,7 +126,7 @@ function tableOf(items: readonly JsonObject[]): JsonObject {
     metadata: {},
     columnDefinitions: [
       { ...column('Name'), format: 'name', description: 'Name of the object.' },
-      { ...column('cpu'), description: 'Processor time in cores.' },
+      { ...column('cpu'), description: 'CPU usage in cores.' },
       { ...column('memory'), description: 'Working set in bytes.' },
       { ...column('Window'), description: 'The time over which it was measured.' },
     ],
@@ -142,7 +142,7 @@ function tableOf(items: readonly JsonObject[]): JsonObject {
   };
 }
 
-/** Answers a request that is allowed. */
+/** Serves an authorized request. */
 export function serveMetrics(
   { resource, name, namespace }: MetricsRequest,
   query: URLSearchParams,
@@ -164,7 +164,7 @@ export function serveMetrics(
     return errorResponse(404, 'NotFound', `${plural}.${metricsGroup} "${key}" not found`);
   }
   if (query.get('watch') === 'true' || query.get('watch') === '1')
-    return errorResponse(405, 'MethodNotAllowed', 'metrics are not watched: list them again');
+    return errorResponse(405, 'MethodNotAllowed', 'watch is not supported for metrics; list them instead');
   try {
     const labels = parseLabelSelector(query.get('labelSelector') ?? '');
     const fields = parseFieldSelector(query.get('fieldSelector') ?? '');

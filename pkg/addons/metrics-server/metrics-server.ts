@@ -9,14 +9,14 @@ import {
   type MetricsSources,
 } from './metrics-api.ts';
 
-/** Answers the paths below /apis. Who may ask is decided before, as for all pages of the port. */
+/** Serves the paths under /apis. Requests are authorized earlier, as for all endpoints of the port. */
 export class MetricsServer {
   readonly #sources: MetricsSources;
   constructor(sources: MetricsSources) {
     this.#sources = sources;
   }
 
-  /** Returns false for a path of others. */
+  /** Returns false for a path that it does not serve. */
   take(request: IncomingMessage, response: ServerResponse): boolean {
     const url = new URL(request.url ?? '/', 'https://localhost');
     if (url.pathname !== '/apis' && !url.pathname.startsWith('/apis/')) return false;

@@ -52,7 +52,7 @@ describe('samples of a kubelet', () => {
   });
 });
 
-describe('use between two samples', () => {
+describe('usage between two samples', () => {
   const point = (atMs: number, cpuSeconds: number, startMs?: number) => ({
     atMs,
     cpuSeconds,
@@ -77,7 +77,7 @@ describe('use between two samples', () => {
   });
 });
 
-test('a kubelet is asked at its best address and port', () => {
+test('a kubelet is scraped at its preferred address and port', () => {
   const node = {
     metadata: { name: 'w1' },
     status: {
@@ -200,7 +200,7 @@ describe('the metrics API', () => {
   });
   afterEach(() => rig.end());
 
-  it('knows the use of nodes and pods two seconds after the first sample', async () => {
+  it('reports node and pod usage two seconds after the first sample', async () => {
     await advanceSeconds(clock, 3);
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/nodes/w1').body).toMatchObject({
       kind: 'NodeMetrics',
@@ -221,7 +221,7 @@ describe('the metrics API', () => {
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/pods?labelSelector=app%3Dother').body['items']).toEqual([]);
   });
 
-  it('asks each kubelet every 15 seconds, also one that is away', async () => {
+  it('scrapes each kubelet every 15 seconds, even if it is down', async () => {
     await advanceSeconds(clock, 3);
     rig.away.add('w2');
     rig.asked.length = 0;
@@ -234,7 +234,7 @@ describe('the metrics API', () => {
     expect(rig.scraper.health()).toBe('no kubelet has answered for three intervals');
   });
 
-  it('says nothing about a node that has not answered twice, until it does again', async () => {
+  it('omits a node after two failed scrapes, until it responds again', async () => {
     const known = (): unknown => (rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items'] as unknown[]).length;
     await advanceSeconds(clock, 3);
     rig.away.add('w2');
@@ -254,7 +254,7 @@ describe('the metrics API', () => {
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items']).toHaveLength(1);
   });
 
-  it('answers discovery, tables, and what is not there', async () => {
+  it('serves discovery, tables and 404s', async () => {
     await advanceSeconds(clock, 3);
     expect(rig.get('/apis/metrics.k8s.io/v1beta1').body).toMatchObject({ kind: 'APIResourceList' });
     expect(rig.get('/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods/gone').body['message']).toBe(

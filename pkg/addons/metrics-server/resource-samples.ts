@@ -1,4 +1,4 @@
-/** Cumulative processor time and present memory of a node or a container at one moment. */
+/** The cumulative CPU time and current memory usage of a node or container at one point in time. */
 export interface UsagePoint {
   readonly atMs: number;
   readonly cpuSeconds: number;
@@ -33,7 +33,7 @@ const fields: Readonly<Record<string, readonly ['node' | 'container', 'cpuSecond
   container_start_time_seconds: ['container', 'startMs'],
 };
 
-/** A point needs both values; their moment is that of the processor time. */
+/** A point needs both values. Its timestamp is that of the CPU time. */
 function complete(draft: Draft, nowMs: number): UsagePoint | undefined {
   const { cpuSeconds, memoryBytes } = draft;
   if (cpuSeconds === undefined || memoryBytes === undefined || memoryBytes === 0) return undefined;

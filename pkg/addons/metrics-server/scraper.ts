@@ -20,28 +20,31 @@ export interface ScraperOptions {
   readonly logger: Logger;
 }
 
-/** After a sample that does not give the use of all: a rate needs two, and people wait for the first. */
+/**
+ * The delay after a sample that leaves some usage unknown. A rate needs two samples, and users are waiting for the
+ * first result.
+ */
 const soonMs = { node: 2_000, pods: 5_000 };
-/** One answer may be missing. After two, what is known is no longer the present use, and nobody should scale by it. */
+/** One failed scrape is tolerated. After two, the data is stale and must not drive autoscaling. */
 const failuresMax = 2;
 
-/** Reads the use of every node's kubelet at a fixed interval. */
+/** Scrapes every node's kubelet at a fixed interval. */
 export class Scraper implements Runnable {
   readonly name = 'scraper';
   readonly #options: ScraperOptions;
   readonly #running = new Map<string, LinkedSignal>();
-  /** Undefined: no kubelet has answered yet, so that there is nothing to serve. */
+  /** Undefined until a kubelet has responded. */
   #lastSuccessMs: number | undefined;
   constructor(options: ScraperOptions) {
     this.#options = options;
   }
 
-  /** Undefined when a kubelet answered within three intervals. */
+  /** Returns undefined if a kubelet responded within the last three intervals. */
   health(): string | undefined {
     const { clock, resolutionMs } = this.#options;
     if (this.#lastSuccessMs === undefined) return 'no metrics to serve';
     return clock.monotonicMs() - this.#lastSuccessMs > 3 * resolutionMs
-      ? 'no kubelet has answered for three intervals'
+      ? 'no kubelet has responded for three intervals'
       : undefined;
   }
 
@@ -76,8 +79,8 @@ export class Scraper implements Runnable {
         failures = 0;
       } catch (err) {
         if (signal.aborted) return;
-        // Once: a node that is off stays so for a while.
-        if (failures === 0) logger.warn({ node: name, err: errorMessage(err) }, 'no usage data from the kubelet');
+        // Log once, because a node that is down tends to stay down.
+        if (failures === 0) logger.warn({ node: name, err: errorMessage(err) }, 'failed to scrape kubelet');
         if (++failures === failuresMax) store.remove(name);
       }
       const missing = store.node(name) === undefined ? 'node' : store.isWhole(name) ? undefined : 'pods';

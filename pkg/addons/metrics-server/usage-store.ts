@@ -1,6 +1,6 @@
 import type { NodeSample, UsagePoint } from './resource-samples.ts';
 
-/** Use over a window of time that ended at `atMs`. */
+/** Usage over a window that ended at `atMs`. */
 export interface Usage {
   readonly atMs: number;
   readonly windowMs: number;
@@ -13,12 +13,12 @@ interface Pair {
   readonly previous: NodeSample | undefined;
 }
 
-/** A new container's start alone would look like steady work in a shorter time. */
+/** Over a shorter window, a new container's startup would look like steady load. */
 const shortestMs = 5_000;
 
 /**
- * Returns the use between two points. A container that started after the previous point, or has none, is measured from
- * its start, unless that is longer ago than `longestMs`: the average of hours is not the present use.
+ * Returns the usage between two points. A container that started after the previous point, or has none, is measured
+ * from its start, unless that is longer ago than `longestMs`, because an average over hours is not current usage.
  */
 export function usageBetween(previous: UsagePoint | undefined, last: UsagePoint, longestMs: number): Usage | undefined {
   const { startMs } = last;
@@ -69,7 +69,7 @@ export class UsageStore {
     return usageBetween(pair.previous.node, pair.last.node, this.#longestMs);
   }
 
-  /** Returns the use of each container of the pod "namespace/name", or undefined while that of one is unknown. */
+  /** Returns the usage of each container of the pod "namespace/name", or undefined while any is unknown. */
   pod(key: string): ReadonlyMap<string, Usage> | undefined {
     const pair = this.#nodes.get(this.#nodeOfPod.get(key) ?? '');
     const points = pair?.last.pods.get(key);
@@ -84,7 +84,7 @@ export class UsageStore {
     return usages;
   }
 
-  /** Whether the use of the node and of all its pods is known. */
+  /** Whether the usage of the node and all its pods is known. */
   isWhole(node: string): boolean {
     const pods = this.#nodes.get(node)?.last.pods.keys() ?? [];
     return this.node(node) !== undefined && [...pods].every((pod) => this.pod(pod) !== undefined);

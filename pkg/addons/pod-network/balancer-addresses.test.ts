@@ -16,7 +16,7 @@ const shown = `1: lo    inet 127.0.0.1/8 scope host lo\\       valid_lft forever
 7: eth0    inet6 fd00::7/64 scope global \\       valid_lft forever preferred_lft forever
 `;
 
-test('adds what is assigned, removes only what is ours, and tells the neighbours', async () => {
+test('adds assigned addresses, removes only its own, and notifies neighbors', async () => {
   const calls: string[] = [];
   const later = { isFirst: false };
   const run = (

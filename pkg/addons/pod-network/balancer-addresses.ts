@@ -2,9 +2,9 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import type { CommandRunner } from '../../iptables/iptables.ts';
 import { internalAddress } from './routes.ts';
 
-/** Written by the controller that assigns load-balancer addresses to machines (pkg/addons/cloud). */
+/** Written by the controller that assigns load balancer addresses to nodes (pkg/addons/cloud). */
 const annotation = 'coxswain.io/load-balancer-addresses';
-/** Marks the addresses that are ours: other addresses of the machine are never removed. */
+/** Marks our own addresses, so that other addresses of the node are never removed. */
 const metric = 158;
 
 export function assignedAddresses({ metadata }: Node): readonly string[] {
@@ -31,10 +31,10 @@ export function parseAddresses(
 }
 
 /**
- * Gives this machine the addresses that are assigned to it and takes away those that no longer are. Neighbours are
- * notified, because they may know the address at another machine. Returns what has changed.
+ * Adds the addresses that are assigned to this node and removes those that no longer are. Neighbors are notified,
+ * because they may have cached another node for the address. Returns the changes.
  *
- * `isFirst`: an earlier process may have been killed before it notified them, so they get all addresses.
+ * `isFirst`: a previous process may have been killed before it notified them, so all addresses are announced.
  */
 export async function syncBalancerAddresses(
   self: Node,

@@ -18,7 +18,7 @@ const bitsPerByte = 8;
 const burstSeconds = 0.1;
 /** Ten packets, so that a connection with a low limit still gets going. */
 const burstBytesMin = 15_000;
-/** What runtimes ask for, and the most that tc takes. */
+/** The burst that runtimes request, which is the maximum that tc accepts. */
 const burstBytesMax = 2 ** 32 / bitsPerByte;
 
 export function burstBytes(bitsPerSecond: number): number {
@@ -32,8 +32,8 @@ export function burstCommand({ device, bitsPerSecond }: BandwidthLimit): string 
 }
 
 /**
- * Makes the limits of the pods' bandwidth hold from the start. Container runtimes have the CNI plugin allow a burst of
- * 512 MB, which most pods never use up; here a burst is what a pod may send in a tenth of a second.
+ * Enforces pod bandwidth limits from the first packet. Container runtimes have the CNI plugin allow a 512 MB burst,
+ * which most pods never exhaust. This reduces the burst to a tenth of a second of traffic.
  */
 export class BurstLimiter implements Runnable {
   readonly name = 'burst limiter';
@@ -58,7 +58,7 @@ export class BurstLimiter implements Runnable {
     if (fresh.length > 0) {
       const commands = fresh.map((limit) => `${burstCommand(limit)}\n`).join('');
       const { code, stderr } = await this.#deps.run('tc', ['-force', '-batch', '-'], commands);
-      // Results of pods that ended with the machine stay until the runtime removes them.
+      // Results of pods that died in a reboot remain until the runtime removes them.
       const errors = stderr.split('\n').filter((line) => !/^$|^Cannot find device|^Command failed/.test(line));
       if (code !== 0 && errors.length > 0) throw new Error(`tc cannot limit bursts: ${errors.slice(0, 3).join(' ')}`);
       this.#deps.logger.debug({ limits: fresh }, 'limited the bursts of pods');

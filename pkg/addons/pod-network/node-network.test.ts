@@ -17,7 +17,7 @@ import { cniConfigName } from './cni-config.ts';
 import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 
-// Virtual hours pass in a second, but that takes longer on a busy machine.
+// Hours of virtual time take about a second, or longer on a busy host.
 const minute = 60;
 
 let signals: AbortListenerCounter;
@@ -42,7 +42,7 @@ function node(index: number): Node {
   };
 }
 
-test('a route that the kernel refuses does not keep the node from having pods', async () => {
+test('a route that the kernel rejects does not prevent pods on the node', async () => {
   const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
   const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
@@ -135,7 +135,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   expect((await stat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
   expect(signals.most).toBe(listeners);
 
-  // How a node is reached is remembered; one without a route is asked for again, alone.
+  // How a node is reached is cached. Only the one without a route is looked up again.
   kernel.unreachable.add('192.168.1.104');
   for (const index of [4, 5]) server.seed(nodes, node(index));
   await advanceSeconds(clock, 1);

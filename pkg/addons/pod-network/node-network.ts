@@ -32,7 +32,7 @@ export interface NodeNetworkOptions {
   readonly nodeName: string;
   /** Contain all pod ranges of the cluster, one for each family; traffic to other addresses is masqueraded. */
   readonly clusterCidrs: readonly string[];
-  /** Which nodes are reached by VXLAN: those that are not on a network of this machine, all, or none. */
+  /** Which nodes are reached through VXLAN: those not on a directly connected network, all, or none. */
   readonly tunnel: 'auto' | 'always' | 'never';
   readonly cniConfDir: string;
   /** A directory that is empty after a boot, at the same path for the container runtime. */
@@ -69,15 +69,15 @@ export class NodeNetwork implements Runnable {
   readonly #options: NodeNetworkOptions;
   readonly #deps: NodeNetworkDependencies;
   #written = '';
-  /** Whether an address of a node is on a network of this machine. */
+  /** Whether each node address is on a directly connected network. */
   readonly #isDirect = new Map<string, boolean>();
   #hasTunnel = false;
   #hasLookedForSix = false;
   /** By pod range. */
   readonly #rules = new Map<string, Rounds<ClusterRule>>();
-  /** The pod ranges for which the bridge was looked at. */
+  /** The pod ranges for which the bridge was checked. */
   #bridgeRanges = '';
-  /** Undefined until the first look: an earlier process may have left some. */
+  /** Undefined until the first check, because a previous process may have left some. */
   #balancerAddresses: string | undefined;
   /** Why the last round failed; undefined: it succeeded. */
   #lastError: string | undefined = 'not yet synced';
@@ -115,7 +115,7 @@ export class NodeNetwork implements Runnable {
     const all = this.#deps.nodes.list();
     const self = all.find((node) => node.metadata.name === this.#options.nodeName);
     const problems: unknown[] = [];
-    // A single node with an address that leads nowhere must not keep this one from having pods.
+    // One node with an unreachable address must not prevent pods on this one.
     await this.#syncRoutes(all).catch((err: unknown) => problems.push(err));
     if (self !== undefined && podRanges(self).length > 0) await this.#syncPods(self);
     if (problems.length > 0) throw problems[0];
@@ -129,7 +129,7 @@ export class NodeNetwork implements Runnable {
     await this.#syncBalancerAddresses(self);
   }
 
-  /** Looks only when there is or was something to do: most nodes never have such an address. */
+  /** Runs only if there are or were addresses. Most nodes never have one. */
   async #syncBalancerAddresses(self: Node): Promise<void> {
     const wanted = assignedAddresses(self).join();
     if (wanted === '' && this.#balancerAddresses === '') return;
@@ -157,14 +157,14 @@ export class NodeNetwork implements Runnable {
     logger.info({ changes }, 'changed routes');
   }
 
-  /** Pods have a default route of IPv6 always. The machine's own programs need one to reach a Service. */
+  /** Pods always have an IPv6 default route. Host processes need one to reach a Service. */
   async #lookForSix(): Promise<void> {
     this.#hasLookedForSix = true;
     const { stdout } = await this.#deps.run('ip', ['-6', 'route', 'show', 'default'], '');
     if (stdout.trim() === '')
       this.#deps.logger.warn(
         {},
-        'this machine has no default route of IPv6: its own programs reach Services at their IPv4 addresses only',
+        'this node has no IPv6 default route, so host processes can reach Services only at their IPv4 addresses',
       );
   }
 
@@ -181,7 +181,7 @@ export class NodeNetwork implements Runnable {
       return;
     }
     const lines = addresses.map((address) => `route get ${address}\n`).join('');
-    // Goes on after a node without a route, which is absent from the answer and looked up again.
+    // Continues past a node without a route, which is missing from the output and looked up again later.
     const { stdout } = await this.#deps.run('ip', ['-o', '-force', '-batch', '-'], lines);
     for (const [address, isDirect] of directAddresses(stdout)) this.#isDirect.set(address, isDirect);
   }
@@ -190,11 +190,11 @@ export class NodeNetwork implements Runnable {
     const { run, logger } = this.#deps;
     if ((await run('ip', ['link', 'show', tunnelDevice], '')).code === 0) return;
     const { code, stderr } = await run('ip', ['-batch', '-'], tunnelCommands(this.#options.mtu - tunnelOverhead));
-    if (code !== 0) throw new Error(`ip cannot make ${tunnelDevice}: ${stderr.trim()}`);
-    logger.info({ device: tunnelDevice }, 'some nodes are on another network: their pods are reached by VXLAN');
+    if (code !== 0) throw new Error(`failed to create ${tunnelDevice}: ${stderr.trim()}`);
+    logger.info({ device: tunnelDevice }, 'some nodes are on another network; reaching their pods through VXLAN');
   }
 
-  /** Writes all rules if one is missing, for example after another program flushed a table. */
+  /** Writes all rules if one is missing, for example after another process flushed a table. */
   async #syncRules(clusterCidr: string): Promise<void> {
     const iptables = this.#deps.iptables(parseCidr(clusterCidr)?.family ?? 'IPv4');
     const own = ownRules(clusterCidr);

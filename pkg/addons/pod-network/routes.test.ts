@@ -37,7 +37,7 @@ describe('routes', () => {
     expect(routeChanges(desiredRoutes(three, 'm'), desiredRoutes(three, 'm'), 158)).toEqual([]);
   });
 
-  test('a node on another network is reached by the tunnel, and so are pods of a family that its machine lacks', () => {
+  test('a node on another network is reached through the tunnel, as are pods of a family that the node lacks', () => {
     const shown =
       '10.2.0.2 via 10.1.0.1 dev eth0 src 10.1.0.2 uid 0 \\    cache \n10.1.0.9 dev eth0 src 10.1.0.2 \\    cache \n' +
       'fd00::2 from :: via fe80::1 dev eth0 src fd00::1 metric 1024 pref medium\n';

@@ -10,12 +10,12 @@ export interface NodeRoute {
   readonly tunnel: boolean;
 }
 
-/** Device that wraps packets. It takes the other end from the route, so it needs no entry for a node. */
+/** The VXLAN device. It takes the remote end from the route, so it needs no per-node entry. */
 export const tunnelDevice = 'coxswain-vxlan';
 /** The port of VXLAN-GPE: what is wrapped are IP packets without an Ethernet header. */
 const tunnelPort = 4790;
 const tunnelId = 158;
-/** Bytes that the wrapping takes from each packet, for IPv6 between the nodes. */
+/** The encapsulation overhead per packet, assuming IPv6 between the nodes. */
 export const tunnelOverhead = 56;
 
 /** Commands for `ip -batch` that make the device. */
@@ -23,8 +23,8 @@ export const tunnelCommands = (mtu: number): string =>
   `link add ${tunnelDevice} mtu ${mtu} type vxlan dstport ${tunnelPort} external gpe\nlink set ${tunnelDevice} up\n`;
 
 /**
- * Returns the routes that this node needs: one to every other node's pod range, through that node's address.
- * `isDirect`: whether an address is on a network of this machine.
+ * Returns the routes that this node needs: one to every other node's pod range, through that node's address. `isDirect`
+ * reports whether an address is on a directly connected network.
  */
 export function desiredRoutes(
   nodes: readonly Node[],
@@ -48,7 +48,7 @@ export function podRanges(node: Node): readonly string[] {
   return node.spec.podCIDR === undefined || node.spec.podCIDR === '' ? [] : [node.spec.podCIDR];
 }
 
-/** The first address of a node on the machines' network, of this family if one is given. */
+/** Returns a node's first internal address, of this family if one is given. */
 export function internalAddress(node: Node, family?: IpFamily): string | undefined {
   return node.status.addresses?.find(
     ({ type, address }) => type === 'InternalIP' && (family === undefined || ipFamily(address) === family),
@@ -88,8 +88,8 @@ export function parseRoutes(text: string): readonly NodeRoute[] {
 }
 
 /**
- * Parses the output of `ip -o route get` for several addresses: whether each is reached without another machine in
- * between. Addresses without a route are absent:
+ * Parses the output of `ip -o route get` for several addresses, and reports whether each is reached without a gateway.
+ * Addresses without a route are absent:
  *
  *   192.168.1.102 dev eth0 src 192.168.1.101 uid 0 \    cache
  *   fd00::2 from :: via fe80::1 dev eth0 proto ra src fd00::1 metric 1024 pref medium

@@ -4,7 +4,7 @@ import type { Quantities } from './types.ts';
 export const resourceNames = ['cpu', 'memory'] as const;
 export type ResourceName = (typeof resourceNames)[number];
 
-/** Whole numbers: thousandths of a core, and bytes. */
+/** Integers: millicores and bytes. */
 export type Amounts = Readonly<Partial<Record<ResourceName, number>>>;
 
 /** Reads cpu and memory; other resources are not scaled. */

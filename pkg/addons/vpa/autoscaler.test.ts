@@ -17,7 +17,7 @@ afterEach(() => rig.end());
 const mode = (updateMode: string, more: JsonObject = {}): JsonObject => ({ updatePolicy: { updateMode, ...more } });
 
 describe('recommendations', () => {
-  test('with mode Off the status says what pods should request, within the policy, and no pod changes', async () => {
+  test('with mode Off, the status has a recommendation within the policy and no pod changes', async () => {
     await begin({
       ...mode('Off'),
       resourcePolicy: {
@@ -46,13 +46,13 @@ describe('recommendations', () => {
     expect(rig.reasons()).toEqual([]);
   });
 
-  test('an idle container gets the least of all, at once', async () => {
+  test('an idle container gets the minimum immediately', async () => {
     await begin(mode('Off'));
     await rig.use('1m', '1Mi', 2);
     expect(rig.recommended()['target']).toEqual({ cpu: '25m', memory: '262144k' });
   });
 
-  test('a container that the pods had before is not recommended for, and takes no part of the least', async () => {
+  test('a removed container gets no recommendation and no share of the pod minimum', async () => {
     rig = new VpaRig();
     rig.autoscale(mode('Off'));
     rig.api.seed(checkpoints, {
@@ -84,7 +84,7 @@ describe('recommendations', () => {
     expect(rig.recommended()['target']).toEqual(before);
   });
 
-  test('a container that was killed for want of memory gets more', async () => {
+  test('an OOM-killed container gets more memory', async () => {
     await begin(mode('Off'), 2, { requests: { memory: '1Gi' } });
     await rig.use('10m', '300Mi', 5);
     const small = rig.recommended()['uncappedTarget'];
@@ -120,7 +120,7 @@ describe('recommendations', () => {
     );
   });
 
-  test('the status says why nothing is recommended', async () => {
+  test('the status explains why there is no recommendation', async () => {
     await begin(mode('Off'));
     rig.api.failNext(100, 404, 'NotFound', (_, path) => path.includes('metrics.k8s.io'));
     await rig.use('1m', '1Mi', 1);
@@ -195,14 +195,14 @@ describe('updates', () => {
     expect(rig.pods()).toHaveLength(left);
   });
 
-  test('a pod that its disruption budget keeps does not stop another one', async () => {
+  test('a pod protected by its PodDisruptionBudget does not block another', async () => {
     await begin(mode('Recreate'));
     rig.api.failNext(1000, 429, 'TooManyRequests', (_, path) => path.endsWith('web-1-0/eviction'));
     await rig.use('900m', '500Mi', 5);
     expect(rig.pods().map(({ metadata }) => metadata.name)).toEqual(['web-1-0']);
   });
 
-  test('nothing is evicted while another program admits the pods; a lost certificate is registered again', async () => {
+  test('evicts nothing while another webhook admits the pods, and registers a lost certificate again', async () => {
     await begin(mode('Recreate'));
     const present = (): unknown => rig.api.get(webhookConfigurations, configurationName)?.webhooks?.[0]?.clientConfig;
     const register = (clientConfig: object): void => {
@@ -237,7 +237,7 @@ describe('admission', () => {
     JSON.parse(Buffer.from(response?.patch ?? 'W10=', 'base64').toString('utf8'));
   const newPod = (): object => ({ ...rig.pods()[0], metadata: { ...rig.pods()[0]?.metadata, name: undefined } });
 
-  test('a new pod gets the recommendation, and says from whom', async () => {
+  test('a new pod gets the recommendation and an annotation that names the autoscaler', async () => {
     await begin(mode('Initial'));
     await rig.use('900m', '1Mi', 10);
     expect(patchOf(await review(newPod()))).toEqual([
@@ -264,7 +264,7 @@ describe('admission', () => {
     expect(await review(newPod())).toEqual({ uid: 'r1', allowed: true });
   });
 
-  test('an autoscaler that cannot work is refused, with every fault named', async () => {
+  test('rejects an invalid autoscaler with all its errors', async () => {
     await begin(mode('Off'));
     const resource = { group: 'autoscaling.k8s.io', version: 'v1', resource: 'verticalpodautoscalers' };
     const judge = async (spec: object): Promise<readonly string[]> => {

@@ -20,12 +20,12 @@ export interface AutoscalerDependencies {
   readonly intervalMs: number;
 }
 
-/** New pods are measured this soon, and somebody may be waiting for the first recommendation. */
+/** Sample new pods early, because a user may be waiting for the first recommendation. */
 const firstMs = 15_000;
 
 /**
- * Looks at each namespace with autoscalers in every interval, and at once when one is made or changed. A namespace
- * without any costs nothing.
+ * Syncs each namespace with autoscalers on every interval, and immediately when one is created or changed. Other
+ * namespaces cost nothing.
  */
 export class Autoscaler implements Runnable {
   readonly name = 'vertical pod autoscaler';
@@ -46,7 +46,7 @@ export class Autoscaler implements Runnable {
     }
     view.autoscalers.onChange(({ kind, object, previous }) => {
       if (kind === 'deleted') recommender.forget(keyOf(object));
-      // Its status is written here, and is no reason to look again.
+      // Status updates come from this controller and need no sync.
       else if (previous?.metadata.generation !== object.metadata.generation || kind === 'added')
         this.#queue.add(object.metadata.namespace ?? '');
     });

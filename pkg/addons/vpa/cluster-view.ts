@@ -7,7 +7,7 @@ import type { LimitRange, Pod } from '../../generated/types/core-v1.ts';
 import { containerBounds, type ContainerBounds } from './pod-resources.ts';
 import { verticalPodAutoscalers, type VerticalPodAutoscaler } from './types.ts';
 
-/** Keeps of a pod what is read here; the rest is most of it. */
+/** Keeps only the pod fields that are read here, which are a small part. */
 function slim(pod: Pod): Pod {
   const { name, namespace, uid, resourceVersion, ownerReferences, deletionTimestamp } = pod.metadata;
   const { phase, startTime, conditions, containerStatuses } = pod.status;

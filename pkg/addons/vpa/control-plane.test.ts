@@ -30,7 +30,7 @@ let admin: ApiClient;
 let client: ApiClient;
 let running: Promise<void>;
 
-/** A busy machine may need most of the test's own time. */
+/** A busy host may need most of the test's timeout. */
 async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   const startMs = clock.monotonicMs();
   while (!(await holds())) {
@@ -49,7 +49,7 @@ const collections: Readonly<Record<string, string>> = {
   MutatingWebhookConfiguration: '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations',
 };
 
-/** Stands for metrics-server: custom objects that are served where its own are. */
+/** Stands in for metrics-server with custom objects served at its paths. */
 const measuredPods: JsonObject = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -91,7 +91,7 @@ beforeAll(async () => {
   const port = await freePort();
   for (const document of parseAllDocuments(readFileSync(manifest, 'utf8'))) {
     const object = document.toJS() as JsonObject;
-    // Pods of made-up nodes answer nobody: the program of this test is called at its own port instead.
+    // Pods on fake nodes serve nothing, so the webhook is called at this test's own port instead.
     const text = JSON.stringify(object)
       .replace('"replicas":1', '"replicas":0')
       .replace('"service":{"namespace":"kube-system","name":"vpa-webhook"}', `"url":"https://localhost:${port}/"`);
@@ -190,7 +190,7 @@ test('running pods are resized in place', async () => {
   await deploy('db', { requests: { cpu: '10m' }, limits: { cpu: '20m' } });
   await until('two pods', async () => (await podsOf('db')).length === 2);
   const before = (await podsOf('db')).map(({ metadata }) => metadata.uid);
-  // A kubelet that can resize says what its containers have.
+  // A kubelet that supports resizing reports its containers' resources.
   const containerStatuses = [{ name: 'app', resources: { requests: { cpu: '10m' } } }];
   for (const { metadata } of await podsOf('db'))
     await admin.patch(
@@ -204,7 +204,7 @@ test('running pods are resized in place', async () => {
   expect(after[0]?.spec.containers[0]?.resources?.limits).toEqual({ cpu: '1254m' });
 });
 
-test('an autoscaler that cannot work is refused by the API server', async () => {
+test('the API server rejects an invalid autoscaler', async () => {
   await expect(autoscale('other', 'InPlace')).rejects.toThrow(
     'admission webhook "vpa.k8s.io" denied the request: VerticalPodAutoscaler.autoscaling.k8s.io "other" is invalid: spec.updatePolicy.updateMode: Forbidden: InPlace is not supported; InPlaceOrRecreate is',
   );

@@ -107,7 +107,7 @@ describe('the kinds', () => {
   });
 });
 
-describe('the rights', () => {
+describe('the permissions', () => {
   const rig = new VpaRig();
   beforeAll(async () => {
     rig.autoscale({ updatePolicy: { updateMode: 'InPlaceOrRecreate' } });
@@ -146,7 +146,7 @@ describe('the rights', () => {
       expect(used).toContain(call);
   });
 
-  test('the webhook has the name under which the program registers', () => {
+  test('the webhook has the name that the VPA registers', () => {
     const configuration = objectOf('MutatingWebhookConfiguration');
     expect(configuration['metadata']).toEqual({ name: configurationName });
   });

@@ -37,7 +37,7 @@ export function workloadOf({
   return workloads.find((row) => row.kind === kind && (apiVersion === '' || apiVersionOf(row) === apiVersion));
 }
 
-/** Finds the workload to which a pod belongs in the end, and remembers it for each of its owners. */
+/** Finds a pod's top-level workload, and caches it for each of its owners. */
 export class Owners {
   readonly #client: ApiClient;
   readonly #tops = new BoundedCache<string, Owner>(remembered);
@@ -54,14 +54,14 @@ export class Owners {
     const known = this.#tops.get(direct.uid);
     if (known !== undefined) return known;
     const owner = await this.#read(resource, namespace, direct.name, options);
-    // A controller that is gone, or whose name somebody else has by now, is all that is known.
+    // If the controller is gone or its name was reused, the reference is all that is known.
     if (owner?.metadata.uid !== direct.uid) return direct;
     const top = controllerOf(owner) ?? direct;
     this.#tops.set(direct.uid, top);
     return top;
   }
 
-  /** Returns why a target cannot have recommendations, in upstream's words, or undefined. */
+  /** Returns upstream's message for why a target cannot have recommendations, or undefined. */
   async faultOf(
     { kind, name, apiVersion = '' }: TargetReference,
     namespace: string,

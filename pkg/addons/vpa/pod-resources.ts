@@ -3,13 +3,13 @@ import { amountsOf, mapAmounts, proportion, type Amounts } from './amounts.ts';
 import { capToPolicy, clamp, policyOf } from './policy.ts';
 import type { VerticalPodAutoscaler } from './types.ts';
 
-/** The least and the most that a container of a namespace may request or be limited to. */
+/** The minimum and maximum requests and limits of a container in a namespace. */
 export interface ContainerBounds {
   readonly min: Amounts;
   readonly max: Amounts;
 }
 
-/** What one container should have. Its limits keep their ratio to its requests. */
+/** The recommended resources of one container. Its limits keep their ratio to its requests. */
 export interface ContainerResources {
   readonly index: number;
   readonly name: string;

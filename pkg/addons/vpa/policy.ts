@@ -28,7 +28,7 @@ export function capToPolicy(amounts: Amounts, { minAllowed, maxAllowed }: Contai
   return clamp(amounts, amountsOf(minAllowed), amountsOf(maxAllowed));
 }
 
-/** Returns what the autoscaler asks for that this program does not do, as the path of a field and the reason. */
+/** Returns the unsupported settings of an autoscaler, as field paths with reasons. */
 export function unsupportedIn({
   spec,
 }: VerticalPodAutoscaler): { readonly field: string; readonly why: string } | undefined {

@@ -10,14 +10,14 @@ import { Recommender } from './recommender/recommender.ts';
 import { Updater } from './updater/updater.ts';
 
 export interface VpaRoles {
-  /** Answers the API server's questions about new pods and autoscalers. */
+  /** Handles admission reviews of pods and autoscalers. */
   readonly reviewer: Reviewer;
   readonly view: ClusterView;
   /** To be run together, in this order. */
   readonly services: readonly Runnable[];
 }
 
-/** Connects the three roles. `ca` is the authority of the webhook's certificate. */
+/** Wires up the three roles. `ca` is the CA of the webhook's certificate. */
 export function vpaRoles(
   client: ApiClient,
   { ca, intervalMs }: { readonly ca: string; readonly intervalMs: number },

@@ -27,7 +27,7 @@ export interface EvictionRequirement {
 export const updateModes = ['Auto', 'InPlaceOrRecreate', 'Initial', 'Off', 'Recreate'] as const;
 
 export interface UpdatePolicy {
-  /** A mode that is not in `updateModes` is in the schema, and refused. */
+  /** A mode that is not in `updateModes` passes the schema but is rejected. */
   readonly updateMode?: string;
   readonly minReplicas?: number;
   readonly evictAfterOOMSeconds?: number;

@@ -52,7 +52,7 @@ afterEach(async () => {
 });
 afterAll(() => rmSync(dir, { recursive: true }));
 
-test('a runtime that is away fails calls at once, and is found when it comes back', async () => {
+test('calls fail immediately while the runtime is down, and succeed when it is back', async () => {
   const channel = open();
   await expect(version(channel)).rejects.toMatchObject({
     code: 'unavailable',

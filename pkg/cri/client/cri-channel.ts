@@ -46,7 +46,7 @@ export interface ReceiveOptions extends CallOptions {
   readonly request?: object;
 }
 
-/** Makes the result of a call from the bytes of its answer, which `decode` decodes. */
+/** Builds a call's result from the raw response, which `decode` decodes. */
 export type ResponseDecoder<Response, Result> = (bytes: Uint8Array, decode: () => Response) => Result;
 
 /** Parses `unix:///run/containerd/containerd.sock` or a plain path. Throws CriError badAddress otherwise. */
@@ -55,7 +55,7 @@ export function socketPath(endpoint: string): string {
   if (!path.startsWith('/'))
     throw new CriError(
       'badAddress',
-      `container runtime endpoint "${endpoint}" is not a unix socket: give unix:///path/to.sock`,
+      `container runtime endpoint "${endpoint}" is not a Unix socket; use unix:///path/to.sock`,
     );
   if (Buffer.byteLength(path) > socketPathBytesMax) {
     throw new CriError(
@@ -154,7 +154,7 @@ export class CriChannel {
         if (outcome.kind === 'message') resolve(outcome.message);
         else if (outcome.kind === 'status' && outcome.code === 0) resolve(Buffer.alloc(0));
         else if (outcome.kind === 'status') reject(criError(outcome.code, outcome.details));
-        else if (isLate) reject(criError(deadlineExceeded, `no answer within ${(timeoutMs ?? 0) / 1000} s`));
+        else if (isLate) reject(criError(deadlineExceeded, `no response within ${(timeoutMs ?? 0) / 1000} s`));
         else if (signal?.aborted === true || this.#closed) reject(criError(cancelled, 'the call was cancelled'));
         else reject(criError(unavailable, outcome.reason));
       };

@@ -52,17 +52,17 @@ import {
 } from './wire-shapes.ts';
 
 const operations = published(
-  new Counter('kubelet_runtime_operations_total', 'Calls of the container runtime.', ['operation_type']),
+  new Counter('kubelet_runtime_operations_total', 'Cumulative number of runtime operations.', ['operation_type']),
 );
 const operationErrors = published(
-  new Counter('kubelet_runtime_operations_errors_total', 'Calls of the container runtime that failed.', [
+  new Counter('kubelet_runtime_operations_errors_total', 'Cumulative number of runtime operation errors.', [
     'operation_type',
   ]),
 );
 const operationTimes = published(
   new Histogram(
     'kubelet_runtime_operations_duration_seconds',
-    'How long a call of the container runtime takes.',
+    'Duration in seconds of runtime operations.',
     ['operation_type'],
     exponentialBounds(0.005, 2.5, 14),
   ),
@@ -131,7 +131,7 @@ export class CriClient {
     );
   }
 
-  /** Tells what changes something, with upstream's name of the span. */
+  /** Traces mutating calls, with upstream's span name. */
   async #reported<T>(method: string, call: () => Promise<T>): Promise<T> {
     const startMs = this.#clock.monotonicMs();
     try {
@@ -234,7 +234,7 @@ export class CriClient {
   async podSandboxStatus(id: string, options?: CallOptions): Promise<SandboxStatus> {
     const { status } = await this.#query<PodSandboxStatusResponse>('PodSandboxStatus', { pod_sandbox_id: id }, options);
     if (status === undefined || status === null)
-      throw new CriError('failed', `the runtime gave no status for sandbox ${id}`);
+      throw new CriError('failed', `the runtime returned no status for sandbox ${id}`);
     return readSandboxStatus(status);
   }
   /** Returns the same array as before if all sandboxes are listed and none has changed. */
@@ -251,7 +251,7 @@ export class CriClient {
     );
   }
 
-  /** Lists what has these labels. Only the list of everything is remembered, which the kubelet asks for every second. */
+  /** Lists items with these labels. Only the unfiltered list is cached, which the kubelet requests every second. */
   async #list<Response, Item>(
     method: string,
     itemsOf: (response: Response) => readonly Item[],
@@ -310,7 +310,7 @@ export class CriClient {
   async containerStatus(id: string, options?: CallOptions): Promise<ContainerStatus> {
     const { status } = await this.#query<ContainerStatusResponse>('ContainerStatus', { container_id: id }, options);
     if (status === undefined || status === null)
-      throw new CriError('failed', `the runtime gave no status for container ${id}`);
+      throw new CriError('failed', `the runtime returned no status for container ${id}`);
     return readContainerStatus(status);
   }
   /**

@@ -55,6 +55,6 @@ test.each([
   expect(requested).toContain(filter);
 });
 
-test('a runtime without events says so', async () => {
+test('reports a runtime without event support', async () => {
   await expect(client.follow(() => undefined)).rejects.toMatchObject({ code: 'unimplemented' });
 });

@@ -21,8 +21,8 @@ const descriptor = {
 const filters = ['/tasks/delete', '/containers/delete'].map((topic) => `namespace==k8s.io,topic=="${topic}"`);
 
 /**
- * Tells when containers end or are removed. Containerd offers events of its own in every version; its `GetContainerEvents`
- * is newer and has room for one reader only. Other runtimes are asked for the latter.
+ * Reports when containers exit or are removed. It uses containerd's native events, which every version has;
+ * containerd's `GetContainerEvents` is newer and supports only one reader. Other runtimes use `GetContainerEvents`.
  */
 export class EventClient {
   readonly #containerd: CriChannel;

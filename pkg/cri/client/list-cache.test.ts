@@ -4,7 +4,7 @@ import { ListCache } from './list-cache.ts';
 
 const root = protobuf.Root.fromJSON(criDescriptor as protobuf.INamespace);
 
-/** The answer of a runtime, with its items and their labels in this order. */
+/** A runtime's response, with its items and their labels in this order. */
 function response(type: string, field: string, items: readonly (readonly [id: string, state: number])[]): Uint8Array {
   const found = root.lookupType(`runtime.v1.${type}`);
   return found

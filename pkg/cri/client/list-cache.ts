@@ -1,14 +1,14 @@
 import protobuf from 'protobufjs/light.js';
 
-/** Tags of the wire format: field 1 with a length, which is the id of an item and, in the answer, the item itself. */
+/** The wire tag of length-delimited field 1, which is an item's ID and, in the response, the item itself. */
 const firstField = (1 << 3) | 2;
 
 /**
- * The last answer of a call that lists containers or sandboxes. While the runtime has the same ones in the same states,
- * the answer is given again without being decoded: on an idle node that is nearly always so, and decoding the labels and
- * annotations costs a hundred times as much as finding the ids and states.
+ * Caches the last response of a container or sandbox list call. While the IDs and states are unchanged, as is nearly
+ * always true on an idle node, it is reused without decoding. Decoding labels and annotations costs a hundred times as
+ * much as extracting IDs and states.
  *
- * The bytes themselves cannot be compared: containerd lists in another order each time, and so it does with labels.
+ * The raw bytes cannot be compared, because containerd orders items and labels differently each time.
  */
 export class ListCache<Answer> {
   readonly #stateTag: number;

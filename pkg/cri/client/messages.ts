@@ -80,7 +80,7 @@ export interface LinuxResources {
   readonly cpu_shares?: number;
   readonly memory_limit_in_bytes?: number;
   readonly oom_score_adj?: number;
-  /** The processors to run on, such as `0-2,5`. */
+  /** The CPUs to run on, such as `0-2,5`. */
   readonly cpuset_cpus?: string;
   /** The NUMA nodes to take memory from, such as `0,1`. */
   readonly cpuset_mems?: string;
@@ -152,7 +152,7 @@ export interface ContainerConfig {
     readonly host_path: string;
     readonly permissions: string;
   }[];
-  /** Devices that the runtime looks up in the machine's CDI files. */
+  /** Devices that the runtime resolves from the node's CDI specs. */
   readonly CDI_devices?: readonly { readonly name: string }[];
   readonly labels: StringMap;
   readonly annotations: StringMap;
@@ -206,7 +206,7 @@ export interface ContainerStatus extends Omit<Container, 'sandboxId'> {
   readonly stopSignal: string;
   /** The limits in the container's cgroup; undefined if the runtime does not report them. */
   readonly resources?: LinuxResources | undefined;
-  /** Who the first process was when it started; undefined if the runtime does not report it. */
+  /** The user of the first process at start, or undefined if the runtime does not report it. */
   readonly user?: ContainerUser | undefined;
 }
 

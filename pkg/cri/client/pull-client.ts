@@ -32,8 +32,8 @@ interface Part {
 }
 
 /**
- * How far the pull of an image is. CRI has no call for it: containerd lists what it downloads, for all pulls together; cri-docker says
- * it in the verbose status of the image.
+ * Reports the progress of an image pull, for which CRI has no call. containerd lists its downloads for all pulls
+ * together, and cri-docker reports progress in the verbose image status.
  */
 export class PullClient {
   readonly #endpoint: string;

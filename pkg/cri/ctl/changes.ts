@@ -8,9 +8,9 @@ import type {
   PullImageResponse,
 } from '../../generated/grpc/cri.ts';
 import { needArguments } from './inspect.ts';
-import type { Runtime } from './runtime.ts';
+import type { RuntimeConnection } from './runtime.ts';
 
-/** Goes on after a failure, so that one bad name does not keep the others from their turn; throws at the end. */
+/** Continues after a failure, so that one bad name does not block the others, and throws at the end. */
 async function forEach(names: readonly string[], change: (name: string) => Promise<string>): Promise<void> {
   const failures: string[] = [];
   for (const name of names)
@@ -23,23 +23,23 @@ async function forEach(names: readonly string[], change: (name: string) => Promi
   if (failures.length > 0) throw new Error(failures.join('\n'));
 }
 
-export function startContainers(options: Options, runtime: Runtime): Promise<void> {
-  return forEach(needArguments(options, 'id of a container'), async (id) => {
+export function startContainers(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return forEach(needArguments(options, 'container ID'), async (id) => {
     await runtime.call('StartContainer', { container_id: id });
     return id;
   });
 }
 
-export function stopContainers(options: Options, runtime: Runtime): Promise<void> {
-  return forEach(needArguments(options, 'id of a container'), async (id) => {
+export function stopContainers(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return forEach(needArguments(options, 'container ID'), async (id) => {
     await runtime.call('StopContainer', { container_id: id, timeout: options.int('timeout') });
     return id;
   });
 }
 
-export async function removeContainers(options: Options, runtime: Runtime): Promise<void> {
+export async function removeContainers(options: Options, runtime: RuntimeConnection): Promise<void> {
   const { containers = [] } = await runtime.call<ListContainersResponse>('ListContainers');
-  const ids = options.bool('all') ? containers.map(({ id = '' }) => id) : needArguments(options, 'id of a container');
+  const ids = options.bool('all') ? containers.map(({ id = '' }) => id) : needArguments(options, 'container ID');
   await forEach(ids, async (id) => {
     const running = containers.some((row) => row.id?.startsWith(id) === true && row.state === 'CONTAINER_RUNNING');
     if (running && !options.bool('force')) throw new Error('is running; stop it first, or add --force');
@@ -49,16 +49,16 @@ export async function removeContainers(options: Options, runtime: Runtime): Prom
   });
 }
 
-export function stopPods(options: Options, runtime: Runtime): Promise<void> {
-  return forEach(needArguments(options, 'id of a pod'), async (id) => {
+export function stopPods(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return forEach(needArguments(options, 'pod ID'), async (id) => {
     await runtime.call('StopPodSandbox', { pod_sandbox_id: id });
     return `Stopped sandbox ${id}`;
   });
 }
 
-export async function removePods(options: Options, runtime: Runtime): Promise<void> {
+export async function removePods(options: Options, runtime: RuntimeConnection): Promise<void> {
   const { items = [] } = await runtime.call<ListPodSandboxResponse>('ListPodSandbox');
-  const ids = options.bool('all') ? items.map(({ id = '' }) => id) : needArguments(options, 'id of a pod');
+  const ids = options.bool('all') ? items.map(({ id = '' }) => id) : needArguments(options, 'pod ID');
   await forEach(ids, async (id) => {
     const ready = items.some((row) => row.id?.startsWith(id) === true && row.state === 'SANDBOX_READY');
     if (ready && !options.bool('force')) throw new Error('is ready; stop it first, or add --force');
@@ -68,7 +68,7 @@ export async function removePods(options: Options, runtime: Runtime): Promise<vo
   });
 }
 
-export async function removeImages(options: Options, runtime: Runtime): Promise<void> {
+export async function removeImages(options: Options, runtime: RuntimeConnection): Promise<void> {
   let names = options.args;
   if (options.bool('all') || options.bool('prune')) {
     const { images = [] } = await runtime.call<ListImagesResponse>('ListImages');
@@ -79,7 +79,7 @@ export async function removeImages(options: Options, runtime: Runtime): Promise<
     names = images
       .filter((image) => options.bool('all') || (!isUsed(image) && image.pinned !== true))
       .map(({ id = '' }) => id);
-  } else needArguments(options, 'name or id of an image, or --prune');
+  } else needArguments(options, 'image name or ID, or --prune');
   await forEach(names, async (name) => {
     const { image } = await runtime.call<ImageStatusResponse>('ImageStatus', { image: { image: name } });
     if (image === undefined || image === null) throw new Error('no such image');
@@ -89,9 +89,9 @@ export async function removeImages(options: Options, runtime: Runtime): Promise<
   });
 }
 
-export async function pullImage(options: Options, runtime: Runtime): Promise<void> {
-  const [image, ...more] = needArguments(options, 'name of an image');
-  if (more.length > 0) throw new OptionError(`one image at a time: "${more.join(' ')}" is too much`);
+export async function pullImage(options: Options, runtime: RuntimeConnection): Promise<void> {
+  const [image, ...more] = needArguments(options, 'image name');
+  if (more.length > 0) throw new OptionError(`expected one image, got extra arguments "${more.join(' ')}"`);
   const [username = '', ...password] = options.string('creds').split(':');
   const auth = options.has('auth')
     ? { auth: options.string('auth') }

@@ -9,7 +9,7 @@ export interface CrictlCommandLine {
 
 export interface VerbFlags {
   readonly rows: readonly OptionRow[];
-  /** Words behind the first one are not ours: they may look like flags. */
+  /** Arguments after the first belong to the container's command, even if they look like flags. */
   readonly takesCommand?: true;
 }
 
@@ -20,14 +20,14 @@ function takesNext(word: string, rows: readonly OptionRow[]): boolean {
   return row !== undefined && row.type !== 'bool';
 }
 
-/** The place of the first word that is neither a flag nor its value. */
+/** Returns the index of the first argument that is neither a flag nor a flag's value. */
 function firstWord(words: readonly string[], rows: readonly OptionRow[]): number {
   let at = 0;
   while (at < words.length && (words[at] ?? '').startsWith('-')) at += takesNext(words[at] ?? '', rows) ? 2 : 1;
   return at;
 }
 
-/** -it as -i -t, when each letter is a flag without a value. */
+/** Expands -it to -i -t, if each letter is a flag without a value. */
 function apart(word: string, rows: readonly OptionRow[]): readonly string[] {
   const letters = /^-([a-z]{2,})$/i.exec(word)?.[1]?.split('') ?? [];
   const all =
@@ -36,8 +36,8 @@ function apart(word: string, rows: readonly OptionRow[]): readonly string[] {
   return all ? letters.map((letter) => `-${letter}`) : [word];
 }
 
-/** crictl -r SOCKET exec -it ID sh -c "ls -l": whose flag is which. */
-export function splitCommandLine(
+/** Assigns the flags of a command line such as `crictl -r SOCKET exec -it ID sh -c "ls -l"` to their commands. */
+export function splitCrictlArguments(
   argv: readonly string[],
   globalRows: readonly OptionRow[],
   verb: (name: string) => VerbFlags | undefined,

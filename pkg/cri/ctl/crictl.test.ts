@@ -1,5 +1,5 @@
 import { parseOptions } from '../../base/options.ts';
-import { splitCommandLine } from './command-line.ts';
+import { splitCrictlArguments } from './command-line.ts';
 import { describe as describeStatus } from './inspect.ts';
 import { choose, imageNames, cpuPercent } from './lists.ts';
 import { globalRows, optionRows } from './options.ts';
@@ -7,7 +7,7 @@ import { ago, formatTable, protoJson, shortId, size } from './print.ts';
 import { exitCode } from './streams.ts';
 
 const split = (...argv: readonly string[]) =>
-  splitCommandLine(argv, globalRows, (name) =>
+  splitCrictlArguments(argv, globalRows, (name) =>
     name === 'exec' ? { rows: optionRows.exec, takesCommand: true } : { rows: optionRows.ps },
   );
 
@@ -21,7 +21,7 @@ test('flags belong to crictl, to its command, or to the command in the container
   expect(split('--version')).toEqual({ global: ['--version'], name: '', rest: [] });
 });
 
-test('the words after a container are its command, whatever they look like', () => {
+test('arguments after the container are its command, even if they look like flags', () => {
   const { rest } = split('exec', 'abc', 'sh', '-c', 'ls --all');
   expect(parseOptions({ name: '', version: '', prose: '', rows: optionRows.exec }, rest).args).toEqual([
     'abc',
@@ -55,7 +55,7 @@ test('containers are chosen by name, namespace, state and label, the newest firs
   expect(chosen('--id', 'b')).toEqual(['b2']);
 });
 
-test('a message of the runtime has the field names that scripts ask for, and keeps the keys of users', () => {
+test('JSON output has the field names that scripts expect, and keeps user-defined keys', () => {
   const status = { pod_sandbox_id: 'x', created_at: '1700000000123456789', labels: { my_label: 'a_b' } };
   expect(protoJson([status])).toEqual([
     { podSandboxId: 'x', createdAt: '1700000000123456789', labels: { my_label: 'a_b' } },

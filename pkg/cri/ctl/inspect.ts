@@ -2,14 +2,14 @@ import type { Options } from '../../base/options.ts';
 import { OptionError } from '../../base/options.ts';
 import type { VersionResponse } from '../../generated/grpc/cri.ts';
 import { formatObject, protoJson } from './print.ts';
-import type { Runtime } from './runtime.ts';
+import type { RuntimeConnection } from './runtime.ts';
 
 interface Verbose {
   readonly status?: object | null;
   readonly info?: Readonly<Record<string, string>>;
 }
 
-/** The runtime's own remarks are JSON in text; they stand beside the status, so that `jq .info.pid` finds them. */
+/** The runtime's verbose info is JSON in strings. It is placed next to the status, so that `jq .info.pid` works. */
 export function describe({ status, info = {} }: Verbose): object {
   const read = (text: string): unknown => {
     try {
@@ -25,7 +25,7 @@ export function describe({ status, info = {} }: Verbose): object {
 }
 
 export function needArguments(options: Options, what: string): readonly string[] {
-  if (options.args.length === 0) throw new OptionError(`which one? Give the ${what}`);
+  if (options.args.length === 0) throw new OptionError(`missing argument: ${what}`);
   return options.args;
 }
 
@@ -40,20 +40,20 @@ async function print(
   process.stdout.write(formatObject(found.length === 1 ? found[0] : found, options.string('output')));
 }
 
-export function inspectContainers(options: Options, runtime: Runtime): Promise<void> {
-  return print(options, needArguments(options, 'id of a container; "crictl ps -a" lists them'), (name) =>
+export function inspectContainers(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return print(options, needArguments(options, 'container ID; "crictl ps -a" lists them'), (name) =>
     runtime.call('ContainerStatus', { container_id: name, verbose: true }),
   );
 }
 
-export function inspectPods(options: Options, runtime: Runtime): Promise<void> {
-  return print(options, needArguments(options, 'id of a pod; "crictl pods" lists them'), (name) =>
+export function inspectPods(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return print(options, needArguments(options, 'pod ID; "crictl pods" lists them'), (name) =>
     runtime.call('PodSandboxStatus', { pod_sandbox_id: name, verbose: true }),
   );
 }
 
-export function inspectImages(options: Options, runtime: Runtime): Promise<void> {
-  return print(options, needArguments(options, 'name or id of an image; "crictl images" lists them'), async (name) => {
+export function inspectImages(options: Options, runtime: RuntimeConnection): Promise<void> {
+  return print(options, needArguments(options, 'image name or ID; "crictl images" lists them'), async (name) => {
     const { image, info } = await runtime.call<{ readonly image?: object | null } & Verbose>('ImageStatus', {
       image: { image: name },
       verbose: true,
@@ -63,11 +63,11 @@ export function inspectImages(options: Options, runtime: Runtime): Promise<void>
   });
 }
 
-export function showStatus(options: Options, runtime: Runtime): Promise<void> {
+export function showStatus(options: Options, runtime: RuntimeConnection): Promise<void> {
   return print(options, [''], () => runtime.call('Status', { verbose: true }));
 }
 
-export async function showVersion(_: Options, runtime: Runtime): Promise<void> {
+export async function showVersion(_: Options, runtime: RuntimeConnection): Promise<void> {
   const response = await runtime.call<VersionResponse>('Version');
   process.stdout.write(`Version:  ${response.version}
 RuntimeName:  ${response.runtime_name}

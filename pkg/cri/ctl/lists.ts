@@ -13,7 +13,7 @@ import type {
 } from '../../generated/grpc/cri.ts';
 import { podNameLabel, podNamespaceLabel } from '../../kubelet/contracts/labels.ts';
 import { ago, formatObject, formatTable, protoJson, shortId, size } from './print.ts';
-import type { Runtime } from './runtime.ts';
+import type { RuntimeConnection } from './runtime.ts';
 
 type Row = Container | PodSandbox;
 
@@ -57,7 +57,7 @@ interface Facts {
 }
 
 interface Listing<T> {
-  /** The field of the answer, in the JSON form. */
+  /** The field name in JSON output. */
   readonly field: string;
   readonly items: readonly T[];
   readonly id: (item: T) => string;
@@ -68,7 +68,7 @@ interface Listing<T> {
 function print<T>(options: Options, listing: Listing<T>): void {
   const format = options.string('output');
   if (!['table', 'json', 'yaml'].includes(format))
-    throw new OptionError(`--output: "${format}" is none of json, yaml, table`);
+    throw new OptionError(`--output: "${format}" is not one of json, yaml, table`);
   const text =
     format !== 'table'
       ? formatObject({ [listing.field]: protoJson(listing.items) }, format)
@@ -78,7 +78,7 @@ function print<T>(options: Options, listing: Listing<T>): void {
   process.stdout.write(text);
 }
 
-export async function listContainers(options: Options, runtime: Runtime): Promise<void> {
+export async function listContainers(options: Options, runtime: RuntimeConnection): Promise<void> {
   const { containers = [] } = await runtime.call<ListContainersResponse>('ListContainers');
   const everything = options.bool('all') || options.bool('latest') || options.int('last') > 0;
   const shown = containers.filter(
@@ -112,7 +112,7 @@ export async function listContainers(options: Options, runtime: Runtime): Promis
   });
 }
 
-export async function listPods(options: Options, runtime: Runtime): Promise<void> {
+export async function listPods(options: Options, runtime: RuntimeConnection): Promise<void> {
   const { items = [] } = await runtime.call<ListPodSandboxResponse>('ListPodSandbox');
   print(options, {
     field: 'items',
@@ -143,7 +143,7 @@ export function imageNames({ repo_tags = [], repo_digests = [] }: Image): readon
   });
 }
 
-export async function listImages(options: Options, runtime: Runtime): Promise<void> {
+export async function listImages(options: Options, runtime: RuntimeConnection): Promise<void> {
   const [wanted = ''] = options.args;
   const { images = [] } = await runtime.call<ListImagesResponse>('ListImages', {
     filter: { image: { image: wanted } },
@@ -169,14 +169,14 @@ export async function listImages(options: Options, runtime: Runtime): Promise<vo
   });
 }
 
-/** Percent of one processor between two looks at the same container. */
+/** Returns a container's CPU usage between two samples, in percent of one CPU. */
 export function cpuPercent(before: ContainerStats | undefined, after: ContainerStats): number {
   const used = (row?: ContainerStats): number => Number(row?.cpu?.usage_core_nano_seconds?.value ?? 0);
   const elapsed = Number(after.cpu?.timestamp ?? 0) - Number(before?.cpu?.timestamp ?? 0);
   return before === undefined || elapsed <= 0 ? 0 : ((used(after) - used(before)) / elapsed) * 100;
 }
 
-export async function listStats(options: Options, runtime: Runtime): Promise<void> {
+export async function listStats(options: Options, runtime: RuntimeConnection): Promise<void> {
   const filter = { id: options.string('id'), pod_sandbox_id: options.string('pod') };
   const request = { filter: { ...filter, label_selector: Object.fromEntries(options.map('label')) } };
   const check = async (): Promise<readonly ContainerStats[]> =>

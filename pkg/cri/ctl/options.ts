@@ -14,75 +14,77 @@ const text = (name: string, prose: string, short?: string, value?: string): Opti
   ...(value !== undefined && { default: value }),
 });
 
-/** Before the command, as upstream has them. */
+/** Global flags, which come before the command as in upstream. */
 export const globalRows: readonly OptionRow[] = [
   text(
     'runtime-endpoint',
-    "Socket of the container runtime; else that of the configuration file, else containerd's.",
+    "Socket of the container runtime. Defaults to the one in the configuration file, or else containerd's.",
     'r',
   ),
-  text('image-endpoint', 'Accepted when it is the same socket.', 'i'),
+  text('image-endpoint', 'Must equal --runtime-endpoint if set.', 'i'),
   {
     name: 'timeout',
     short: 't',
     type: 'duration',
     default: '20s',
-    prose: 'Longest wait for an answer. Pulls may take half an hour.',
+    prose: 'Timeout for runtime calls. Pulls may take up to 30 minutes.',
   },
   text('config', 'Configuration file.', 'c', '/etc/crictl.yaml'),
-  { ...flag('debug', '', 'D'), prose: 'No more is printed.', ignored: true },
+  { ...flag('debug', '', 'D'), prose: 'No additional output is printed.', ignored: true },
 ];
 
-export const output = (value: string): OptionRow => text('output', 'json, yaml or table.', 'o', value);
-const quiet = flag('quiet', 'Print ids only.', 'q');
-const whole = flag('no-trunc', 'Print whole ids.');
-const id = text('id', 'With an id that begins so.');
-const label: OptionRow = { name: 'label', type: 'list', prose: 'With this label: key=value.' };
-const name = text('name', 'With a name that matches this regular expression.');
-const namespace = text('namespace', 'Of pods in a namespace that matches this regular expression.');
+export const output = (value: string): OptionRow => text('output', 'Output format: json, yaml or table.', 'o', value);
+const quiet = flag('quiet', 'Print only IDs.', 'q');
+const whole = flag('no-trunc', 'Do not truncate IDs.');
+const id = text('id', 'Filter by ID prefix.');
+const label: OptionRow = { name: 'label', type: 'list', prose: 'Filter by label, as key=value.' };
+const name = text('name', 'Filter by name, as a regular expression.');
+const namespace = text('namespace', 'Filter by pod namespace, as a regular expression.');
 const newest: readonly OptionRow[] = [
-  flag('latest', 'The newest one only.', 'l'),
-  { name: 'last', short: 'n', type: 'int', default: '0', prose: 'The newest ones: so many.' },
+  flag('latest', 'Show only the most recent one.', 'l'),
+  { name: 'last', short: 'n', type: 'int', default: '0', prose: 'Show only the N most recent ones.' },
 ];
 
 const listRows = [output('table'), quiet, whole, id, label, name, namespace, ...newest];
-const podOfContainer = text('pod', 'Of the pod whose id begins so.', 'p');
+const podOfContainer = text('pod', 'Filter by pod ID prefix.', 'p');
 
 export const optionRows = {
   ps: [
     ...listRows,
-    flag('all', 'Show the ended ones too.', 'a'),
+    flag('all', 'Include containers that are not running.', 'a'),
     podOfContainer,
-    text('state', 'created, running, exited or unknown.', 's'),
-    text('image', 'Made of this image.'),
+    text('state', 'Filter by state: created, running, exited or unknown.', 's'),
+    text('image', 'Filter by image.'),
   ],
-  pods: [...listRows, text('state', 'ready or notready.', 's')],
+  pods: [...listRows, text('state', 'Filter by state: ready or notready.', 's')],
   images: [output('table'), quiet, whole, flag('digests', 'Show digests.')],
   stats: [
     output('table'),
     id,
     label,
     podOfContainer,
-    flag('all', 'Show the ended ones too.', 'a'),
-    { name: 'seconds', short: 's', type: 'int', default: '1', prose: 'Measure the processor for so long.' },
+    flag('all', 'Include containers that are not running.', 'a'),
+    { name: 'seconds', short: 's', type: 'int', default: '1', prose: 'Sample CPU usage for this many seconds.' },
   ],
   inspect: [output('json')],
   logs: [
-    flag('follow', 'Go on with what is written.', 'f'),
-    { name: 'tail', type: 'int', default: '-1', prose: 'The last lines only; -1 shows all.' },
-    flag('timestamps', 'Put the time before each line.', 't'),
-    flag('previous', 'Of the container that ended before this one.', 'p'),
-    text('since', 'Written later than this time, or within a duration such as 10m.'),
-    { name: 'limit-bytes', type: 'int', default: '0', prose: 'No more than this; 0 sets no limit.' },
+    flag('follow', 'Follow the log.', 'f'),
+    { name: 'tail', type: 'int', default: '-1', prose: 'Number of lines to show from the end; -1 shows all.' },
+    flag('timestamps', 'Show timestamps.', 't'),
+    flag('previous', 'Show the log of the previous container instance.', 'p'),
+    text('since', 'Show logs since this time, or for a duration such as 10m.'),
+    { name: 'limit-bytes', type: 'int', default: '0', prose: 'Maximum number of bytes to show; 0 means no limit.' },
   ],
   exec: [
-    flag('interactive', 'Pass standard input on.', 'i'),
-    flag('tty', 'Give the command a terminal.', 't'),
-    { ...flag('sync', '', 's'), prose: 'The output is always that of the command, in order.', ignored: true },
+    flag('interactive', 'Keep standard input open.', 'i'),
+    flag('tty', 'Allocate a terminal.', 't'),
+    { ...flag('sync', '', 's'), prose: 'Output is always that of the command, in order.', ignored: true },
   ],
-  attach: [flag('stdin', 'Pass standard input on.', 'i'), flag('tty', 'The container has a terminal.', 't')],
-  stop: [{ name: 'timeout', short: 't', type: 'int', default: '0', prose: 'Seconds until it is killed.' }],
-  remove: [flag('all', 'Remove all.', 'a'), flag('force', 'Stop it first.', 'f')],
-  rmi: [flag('all', 'Remove all.', 'a'), flag('prune', 'Remove those that no container uses.', 'q')],
-  pull: [text('creds', 'USER or USER:PASSWORD of the registry.'), text('auth', 'Base64 of USER:PASSWORD.')],
+  attach: [flag('stdin', 'Keep standard input open.', 'i'), flag('tty', "Use the container's terminal.", 't')],
+  stop: [
+    { name: 'timeout', short: 't', type: 'int', default: '0', prose: 'Seconds to wait before killing the container.' },
+  ],
+  remove: [flag('all', 'Remove all.', 'a'), flag('force', 'Stop it first if it is running.', 'f')],
+  rmi: [flag('all', 'Remove all.', 'a'), flag('prune', 'Remove all unused images.', 'q')],
+  pull: [text('creds', 'Registry credentials, as USER or USER:PASSWORD.'), text('auth', 'Base64 of USER:PASSWORD.')],
 } as const satisfies Readonly<Record<string, readonly OptionRow[]>>;

@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 
 const idCharacters = 13;
 
-/** The first characters of an id, which every command takes for the whole of it. */
+/** Returns an ID prefix, which every command accepts in place of the full ID. */
 export function shortId(id: string): string {
   return id.replace(/^sha256:/, '').slice(0, idCharacters);
 }
@@ -26,7 +26,7 @@ const units: readonly (readonly [name: string, seconds: number, until: number])[
   ['years', 365 * 86_400, Infinity],
 ];
 
-/** "5 minutes ago", in the words that Docker and crictl use. */
+/** Formats an age such as "5 minutes ago", as Docker and crictl do. */
 export function ago(createdNs: number, nowMs: number): string {
   const seconds = Math.floor((nowMs - createdNs / 1e6) / 1000);
   if (seconds < 1) return 'Less than a second ago';

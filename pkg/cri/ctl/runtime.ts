@@ -8,8 +8,8 @@ const defaultEndpoint = 'unix:///run/containerd/containerd.sock';
 const slowMs = 30 * 60_000;
 const slowCalls = new Set(['PullImage', 'StopContainer', 'StopPodSandbox', 'ExecSync']);
 
-/** The calls of a container runtime by name, with every field of the answer and 64-bit numbers as text. */
-export class Runtime {
+/** Calls container runtime methods by name. Responses include every field, with 64-bit numbers as strings. */
+export class RuntimeConnection {
   readonly endpoint: string;
   readonly clock: Clock = new SystemClock();
   readonly #channel: CriChannel;
@@ -19,7 +19,7 @@ export class Runtime {
     this.#timeoutMs = options.durationMs('timeout') || slowMs;
     const image = options.optional('image-endpoint');
     if (image !== undefined && image !== this.endpoint)
-      throw new OptionError('--image-endpoint: a second socket for images is not supported; leave it out');
+      throw new OptionError('--image-endpoint: a separate image socket is not supported');
     this.#channel = new CriChannel(this.endpoint, this.clock, {
       ...criServices,
       readAs: { longs: String, enums: String, defaults: true, arrays: true, objects: true },
@@ -36,7 +36,10 @@ export class Runtime {
   }
 }
 
-/** A flag, a variable, the configuration file, containerd's usual socket: the first that is there. */
+/**
+ * Returns the first that is set: the flag, the environment variable, the configuration file, or containerd's default
+ * socket.
+ */
 function findEndpoint(options: Options): string {
   const given = options.optional('runtime-endpoint') ?? process.env['CONTAINER_RUNTIME_ENDPOINT'];
   if (given !== undefined && given !== '') return given;

@@ -6,7 +6,7 @@ import { readUpgrade } from '../../apiserver/streams/upgrade.ts';
 import type { ContainerStatusResponse, ExecResponse } from '../../generated/grpc/cri.ts';
 import { readLog } from '../../kubelet/logs/log-reader.ts';
 import { needArguments } from './inspect.ts';
-import type { Runtime } from './runtime.ts';
+import type { RuntimeConnection } from './runtime.ts';
 
 interface Streams {
   readonly stdin: boolean;
@@ -15,17 +15,17 @@ interface Streams {
   readonly tty: boolean;
 }
 
-export async function execute(options: Options, runtime: Runtime): Promise<void> {
-  const [id, ...command] = needArguments(options, 'id of a container, and a command');
-  if (command.length === 0) throw new OptionError('which command? For example: crictl exec -it ID sh');
+export async function execute(options: Options, runtime: RuntimeConnection): Promise<void> {
+  const [id, ...command] = needArguments(options, 'container ID and command');
+  if (command.length === 0) throw new OptionError('missing argument: command; for example, crictl exec -it ID sh');
   const tty = options.bool('tty');
   const streams = { stdin: options.bool('interactive'), stdout: true, stderr: !tty, tty };
   const { url = '' } = await runtime.call<ExecResponse>('Exec', { container_id: id, cmd: command, ...streams });
   process.exitCode = await connect(url, streams);
 }
 
-export async function attach(options: Options, runtime: Runtime): Promise<void> {
-  const [id] = needArguments(options, 'id of a container');
+export async function attach(options: Options, runtime: RuntimeConnection): Promise<void> {
+  const [id] = needArguments(options, 'container ID');
   const tty = options.bool('tty');
   const streams = { stdin: options.bool('stdin'), stdout: true, stderr: !tty, tty };
   const { url = '' } = await runtime.call<ExecResponse>('Attach', { container_id: id, ...streams });
@@ -46,7 +46,7 @@ export function exitCode(text: string): number {
   return Number(code);
 }
 
-/** Joins this terminal with the runtime's streaming server until the command ends; returns its exit code. */
+/** Connects this terminal to the runtime's streaming server until the command exits, and returns its exit code. */
 async function connect(url: string, streams: Streams): Promise<number> {
   const headers = {
     connection: 'Upgrade',
@@ -65,7 +65,7 @@ async function connect(url: string, streams: Streams): Promise<number> {
   } as const;
   const response = await readUpgrade(nodeOutgoing().upgrade({ ...request, tls: 'none' }), (err) => err.message);
   if (response.kind === 'refused')
-    throw new Error(`the runtime refuses the stream: ${response.status} ${response.body}`);
+    throw new Error(`the runtime rejected the stream: ${response.status} ${response.body}`);
   const raw = streams.tty && process.stdin.isTTY;
   if (raw) process.stdin.setRawMode(true);
   try {
@@ -123,19 +123,19 @@ function join(
 function sinceMs(text: string, nowMs: number): number | undefined {
   if (text === '') return undefined;
   const time = /^\d{4}-/.test(text) ? Date.parse(text) : nowMs - parseDurationMs(text);
-  if (Number.isNaN(time)) throw new OptionError(`--since: "${text}" is neither a time nor a duration such as 10m`);
+  if (Number.isNaN(time)) throw new OptionError(`--since: "${text}" must be a time or a duration such as 10m`);
   return time;
 }
 
-export async function showLogs(options: Options, runtime: Runtime): Promise<void> {
-  const [id, ...more] = needArguments(options, 'id of a container; "crictl ps -a" lists them');
-  if (more.length > 0) throw new OptionError(`one container at a time: "${more.join(' ')}" is too much`);
+export async function showLogs(options: Options, runtime: RuntimeConnection): Promise<void> {
+  const [id, ...more] = needArguments(options, 'container ID; "crictl ps -a" lists them');
+  if (more.length > 0) throw new OptionError(`expected one container, got extra arguments "${more.join(' ')}"`);
   const query = async (): Promise<NonNullable<ContainerStatusResponse['status']>> =>
     (await runtime.call<ContainerStatusResponse>('ContainerStatus', { container_id: id })).status ?? {};
   const { log_path: path = '', metadata } = await query();
   if (path === '') throw new Error('the container has no log file');
   const attempt = (metadata?.attempt ?? 0) - 1;
-  if (options.bool('previous') && attempt < 0) throw new Error('there was no container before this one');
+  if (options.bool('previous') && attempt < 0) throw new Error('there is no previous container instance');
   const file = options.bool('previous') ? path.replace(/\d+\.log$/, `${attempt}.log`) : path;
   const [tail, limit] = [options.int('tail'), options.int('limit-bytes')];
   const log = readLog(

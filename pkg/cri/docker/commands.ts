@@ -18,7 +18,7 @@ export interface Session {
 const outputBytesMax = 16 * 1024 * 1024;
 const exitPollMs = 10;
 const exitPollMsMax = 2_000;
-/** Docker detaches at ctrl-p ctrl-q, and holds back every ctrl-p until then. Nobody types this. */
+/** Docker detaches on ctrl-p ctrl-q and holds back every ctrl-p until then. This sequence is unlikely to be typed. */
 const detachKeys = 'ctrl-_,ctrl-^,ctrl-_,ctrl-^,ctrl-_,ctrl-^';
 
 /** Calls in containers: exec and attach. */
@@ -68,7 +68,7 @@ export class Commands {
       const { Running: running, ExitCode: code } = await exec.inspect();
       if (!running && code !== null) return code;
       if (this.#clock.monotonicMs() > deadline)
-        throw new RuntimeError('failed', 'the command closed its output and runs on');
+        throw new RuntimeError('failed', 'the command closed its output but is still running');
       await sleep(this.#clock, exitPollMs);
     }
   }

@@ -99,7 +99,8 @@ export class Containers {
         mounts.push(await this.#deps.imageMounts.mount(mount));
         continue;
       }
-      // Like containerd: a path that does not exist becomes a folder. The kubelet has checked those that must exist.
+      // As with containerd, a missing path is created as a directory. The kubelet has already checked those that must
+      // exist.
       await mkdir(mount.host_path ?? '', { recursive: true }).catch((err: NodeJS.ErrnoException) => {
         if (err.code !== 'EEXIST')
           throw new RuntimeError('failed', `failed to mkdir "${mount.host_path}": ${err.message}`);
@@ -151,7 +152,7 @@ export class Containers {
     }
   }
 
-  /** Accepts a unique beginning of an id, as containerd does. Rejects with `notFound`. */
+  /** Accepts a unique ID prefix, as containerd does. Rejects with `notFound`. */
   async get(id: string): Promise<Listed<ContainerRecord>> {
     const matches = (await this.#deps.listing.containers()).filter((row) => id !== '' && row.id.startsWith(id));
     const [found, ...more] = matches;
@@ -196,7 +197,7 @@ export class Containers {
       );
   }
 
-  /** An exited container is reported with its complete log, which may hold its last words. */
+  /** An exited container is reported only once its log is complete, which may hold its termination message. */
   async status(id: string): Promise<{ readonly status: ContainerStatus; readonly pid: number }> {
     const { docker, images, logs } = this.#deps;
     const { record, ...row } = await this.get(id);

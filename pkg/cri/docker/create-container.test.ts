@@ -3,7 +3,7 @@ import { createContainer } from './create-container.ts';
 import { securityConfig } from './host-config.ts';
 import type { HostEnvironment } from './host-environment.ts';
 
-/** Docker 20.10 on a machine where root lacks a capability. */
+/** Docker 20.10 on a host where root lacks a capability. */
 const rejected = ['PERFMON', 'BPF', 'CHECKPOINT_RESTORE'];
 const engine = {
   createContainer: ({ HostConfig }: Docker.ContainerCreateOptions) => {
@@ -23,7 +23,7 @@ function create(environment: HostEnvironment, context: Parameters<typeof securit
   return createContainer(engine, environment, () => ({ HostConfig: securityConfig(context, environment) }));
 }
 
-test('an older engine gives a privileged container all capabilities that it knows, and refuses others by name', async () => {
+test('an older engine gives a privileged container all capabilities that it knows, and rejects others by name', async () => {
   const environment = {
     missingCapabilities: ['SYS_RESOURCE'],
     unknownCapabilities: new Set(),

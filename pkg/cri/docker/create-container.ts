@@ -2,12 +2,12 @@ import type Docker from 'dockerode';
 import { runtimeError } from './runtime-error.ts';
 import type { HostEnvironment } from './host-environment.ts';
 
-/** An engine has no other way to say it. */
+/** The engine reports this only in its message. */
 const unknownCapability = /unknown capability: "(?:CAP_)?([A-Z_]+)"/;
 
 /**
- * Creates a container. Engines before 23 do not know the capabilities that came with Linux 5.8 and 5.9, and refuse them
- * one at a time: "all" leaves those out from then on. Who asks for one of them by its name gets the refusal.
+ * Creates a container. Engines before 23 do not know the capabilities added in Linux 5.8 and 5.9, and reject them one
+ * at a time. "All" omits those from then on, but a container that requests one by name gets the error.
  */
 export async function createContainer(
   docker: Pick<Docker, 'createContainer'>,

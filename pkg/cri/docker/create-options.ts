@@ -31,7 +31,7 @@ export function sandboxOptions(
     ...(record.runtimeHandler === '' ? {} : { Runtime: record.runtimeHandler }),
     Sysctls: { ...config.linux?.sysctls },
     LogConfig: { Type: 'none', Config: {} },
-    // With an empty list Docker takes the machine's; a lone dot stands for none.
+    // With an empty list, Docker uses the host's search domains. A single dot means none.
     ...(dns === undefined
       ? {}
       : {

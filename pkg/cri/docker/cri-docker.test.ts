@@ -54,8 +54,8 @@ function frame(source: number, text: string): Buffer {
 }
 const at = (second: number): string => `2026-01-01T00:00:0${second}.000000001Z`;
 
-describe('what Docker is asked for', () => {
-  test('a sandbox leaves the network to CNI, keeps its record in a label, and has no search domains of the machine', () => {
+describe('Docker create options', () => {
+  test("a sandbox leaves networking to CNI, stores its record in a label, and has none of the host's search domains", () => {
     const options = sandboxOptions({ hostname: 'web', dns_config: { servers: ['10.96.0.10'] } }, sandbox, environment);
     expect(options).toMatchObject({
       name: 'k8s_POD_web_default_u1_0',
@@ -77,7 +77,7 @@ describe('what Docker is asked for', () => {
     expect(debug.HostConfig?.PidMode).toBe('container:def');
   });
 
-  test('privileged means everything that root has on this machine', () => {
+  test('privileged grants everything that root has on this host', () => {
     const config = { linux: { security_context: { privileged: true } } };
     expect(containerOptions(config, parts, environment).HostConfig).toMatchObject({ Privileged: true });
     const poor = { ...environment, missingCapabilities: ['SYS_RESOURCE'] };
@@ -114,7 +114,7 @@ describe('what Docker is asked for', () => {
     expect(swap({})).toEqual([0, 0]);
   });
 
-  test('what Docker cannot do is refused', () => {
+  test('rejects settings that Docker does not support', () => {
     const security = (security_context: object) => () =>
       containerOptions({ linux: { security_context } }, parts, environment);
     expect(security({ supplemental_groups_policy: 'Strict' })).toThrow('Strict is not supported');

@@ -72,7 +72,7 @@ export class CriServer implements Runnable {
 
   #fail(call: ServerCall, name: string, thrown: unknown): void {
     const { code, message } = runtimeError(thrown);
-    if (code === 'failed') this.#logger.warn({ call: name, cause: message }, 'a call failed');
+    if (code === 'failed') this.#logger.warn({ call: name, cause: message }, 'CRI call failed');
     call.fail(statusCodes[code], message);
   }
 

@@ -19,7 +19,7 @@ export function resourceConfig(
 ): HostConfig {
   if (resources === undefined) return {};
   const swap = resources.unified?.['memory.swap.max'];
-  // Docker limits the swap only together with the memory; that of the whole machine is no limit.
+  // Docker limits swap only together with memory. The host's total memory amounts to no limit.
   const memory = Number(resources.memory_limit_in_bytes ?? 0) || (swap === undefined ? 0 : environment.memoryBytes);
   const hugePages = (resources.hugepage_limits ?? []).filter(({ limit }) => Number(limit ?? 0) > 0);
   if (hugePages.length > 0) throw new RuntimeError('unimplemented', 'Docker cannot limit huge pages');
@@ -72,8 +72,8 @@ export function securityConfig(context: SecurityContext | undefined, environment
 }
 
 /**
- * Where root lacks some, "all" are those that it has, each by its name: Docker 25 and later refuse to drop what is not
- * there, and earlier ones to give it.
+ * If root lacks some capabilities, "all" lists the ones that it has by name. Docker 25 and later fail to drop a missing
+ * capability, and earlier versions fail to grant it.
  */
 function capabilities(
   add: readonly string[],
@@ -84,7 +84,7 @@ function capabilities(
   return { CapAdd: [...otherCapabilities([...missing, ...unknown, ...drop])], CapDrop: ['ALL'] };
 }
 
-/** Everything that Docker's privileged mode gives, except what root itself lacks on this machine. */
+/** Everything that Docker's privileged mode grants, except what root itself lacks on this host. */
 function privilegedConfig(environment: HostEnvironment): HostConfig {
   if (environment.missingCapabilities.length === 0) return { Privileged: true };
   return {

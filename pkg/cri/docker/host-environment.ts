@@ -2,12 +2,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { totalmem } from 'node:os';
 import path from 'node:path';
 
-/** What the machine allows, and what this runtime was told. */
+/** The host's capabilities and this runtime's settings. */
 export interface HostEnvironment {
   readonly pauseImage: string;
   /** Capabilities that root does not have here, as in most containers. Docker's own privileged mode fails without them. */
   readonly missingCapabilities: readonly string[];
-  /** Those that the engine has refused by name, because it is older than they are. */
+  /** Capabilities that the engine has rejected as unknown, because it predates them. */
   readonly unknownCapabilities: Set<string>;
   /** Scores below this one need CAP_SYS_RESOURCE. */
   readonly oomScoreMin: number;

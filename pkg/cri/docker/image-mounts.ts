@@ -23,7 +23,7 @@ export class ImageMounts {
     this.#images = images;
   }
 
-  /** Returns how a container gets an image's file or folder. */
+  /** Returns the mount through which a container gets an image's file or directory. */
   async mount(mount: Mount): Promise<DockerMount> {
     const { image: { image: reference = '' } = {}, image_sub_path: subPath = '', container_path: target = '' } = mount;
     const image = await this.#images.find(reference);

@@ -20,7 +20,7 @@ function engine(...labels: readonly Readonly<Record<string, string>>[]): [Docker
   return [docker as unknown as Docker, removed];
 }
 
-test("an image goes although pods that have ended name it, but not one of a person's own containers", async () => {
+test("removes an image that only terminated pods use, but not one that a user's own container uses", async () => {
   const [pods, removed] = engine({ [recordLabel]: '{}' });
   await new Images(pods, new VirtualClock(), undefined).remove('postgres');
   expect(removed).toEqual(['sha256:1']);
@@ -32,7 +32,7 @@ test("an image goes although pods that have ended name it, but not one of a pers
   expect(kept).toEqual([]);
 });
 
-/** What Docker 29 answers: its images lie in containerd, and older fields are gone. */
+/** Docker 29's responses: its images are stored in containerd, and older fields are gone. */
 function newEngine(): Images {
   const docker = {
     info: () => Promise.resolve({ DockerRootDir: '/' }),
@@ -43,7 +43,7 @@ function newEngine(): Images {
   return new Images(docker as unknown as Docker, new VirtualClock(), undefined);
 }
 
-test('an engine without the older fields tells the size of its images, and why a pull failed', async () => {
+test('reports image sizes and pull errors for an engine without the older fields', async () => {
   const { image_filesystems: [images] = [] } = await newEngine().filesystem();
   expect(images?.used_bytes).toEqual({ value: 7000 });
   await expect(newEngine().pull({ image: { image: 'nginx' } }, undefined)).rejects.toThrow('no route to host');
@@ -60,7 +60,7 @@ test('an engine that keeps its images in containerd mounts them itself', async (
   });
 });
 
-test('the kubelet is told to keep the image that sandboxes need', async () => {
+test('the sandbox image is reported as pinned', async () => {
   const rows = ['registry.k8s.io/pause:3.10', 'nginx:1'].map((tag) => ({ Id: tag, RepoTags: [tag], Size: 1 }));
   const docker = { listImages: () => Promise.resolve(rows) } as unknown as Docker;
   const images = await new Images(docker, new VirtualClock(), undefined, 'registry.k8s.io/pause:3.10').list('');

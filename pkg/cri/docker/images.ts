@@ -37,7 +37,7 @@ export class Images {
   readonly #clock: Clock;
   readonly #pulls = new Map<string, PullProgress>();
   #usage: { readonly atMs: number; readonly usage: FilesystemUsage } | undefined;
-  /** Asked for every image. The name's own registry becomes the first part of the path there, with __ for a colon. */
+  /** Used for every image. The image's registry becomes the first path component there, with __ for a colon. */
   readonly #mirror: string | undefined;
   /** Images that the mirror does not have come from their own registries. */
   readonly #isMirrorOptional: boolean;
@@ -109,7 +109,7 @@ export class Images {
     return this.#pinned !== undefined && names.includes(this.#pinned) ? { ...image, pinned: true } : image;
   }
 
-  /** While the image is pulled, `info.pull` says how far that is, whether or not an older one exists. */
+  /** During a pull, `info.pull` reports its progress, whether or not an older image exists. */
   async status(reference: string, verbose: boolean): Promise<ImageStatusResponse> {
     const found = await this.find(reference);
     const pull = verbose ? this.#pulls.get(normalizeImage(reference) ?? reference) : undefined;
@@ -159,7 +159,7 @@ export class Images {
     return found.Id;
   }
 
-  /** An image of a mirror has the name that was asked for. A digest names the same image everywhere. */
+  /** Tags an image from a mirror with the requested name. A digest names the same image everywhere. */
   async #rename(source: string, full: string): Promise<void> {
     if (full.includes('@')) return;
     const colon = full.lastIndexOf(':');
@@ -168,8 +168,8 @@ export class Images {
   }
 
   /**
-   * Removes an image with all of its names, also while containers of pods that have ended name it. Throws when one of
-   * somebody else's containers does: Docker can be the one that a person works with.
+   * Removes an image with all its names, even if containers of terminated pods use it. Throws if an unmanaged container
+   * does, because this may be the user's own Docker Engine.
    */
   async remove(reference: string): Promise<void> {
     const image = await this.find(reference);

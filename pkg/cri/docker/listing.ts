@@ -27,8 +27,8 @@ const actions = ['create', 'start', 'die', 'destroy', 'oom', 'pause', 'unpause',
 const reconnectMs = 200;
 
 /**
- * All containers of this runtime, listed again only after the engine has reported a change: the kubelet asks every second, and most
- * seconds nothing has happened. While the events cannot be read, nothing is cached.
+ * Caches all containers of this runtime, and lists them again only after the engine reports a change, because the
+ * kubelet lists every second and usually nothing has happened. Nothing is cached while the event stream is down.
  */
 export class Listing implements Runnable {
   readonly name = 'engine events';
@@ -40,7 +40,7 @@ export class Listing implements Runnable {
   #records = new Map<string, RuntimeRecord>();
   #cached: Promise<readonly Listed[]> | undefined;
   #following = false;
-  /** Called when the engine answers, at the start and after each interruption. */
+  /** Called when the engine is reachable, at startup and after each interruption. */
   #onConnected: () => void = () => undefined;
   constructor(docker: Docker, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#docker = docker;
@@ -57,7 +57,7 @@ export class Listing implements Runnable {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Call after every change made here, before its caller is answered: the engine's event may come later. */
+  /** Call this after every local change, before responding, because the engine's event may arrive later. */
   invalidate(): void {
     this.#cached = undefined;
   }
@@ -109,7 +109,7 @@ export class Listing implements Runnable {
         });
       } catch (err) {
         if (!signal.aborted && !quiet)
-          this.#logger.warn({ cause: errorMessage(err) }, 'the Docker Engine does not answer');
+          this.#logger.warn({ cause: errorMessage(err) }, 'cannot connect to Docker Engine');
         quiet = true;
       }
       this.#following = false;
@@ -124,7 +124,7 @@ export class Listing implements Runnable {
       abortSignal: signal,
     } as Docker.GetEventsOptions);
     connected();
-    this.#logger.info({}, 'following the events of the Docker Engine');
+    this.#logger.info({}, 'watching Docker Engine events');
     this.#following = true;
     this.invalidate();
     this.#onConnected();

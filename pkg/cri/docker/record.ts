@@ -1,8 +1,8 @@
 import type { ContainerMetadata, ImageSpec, NamespaceOption, PodSandboxMetadata } from '../../generated/grpc/cri.ts';
 
 /**
- * What this runtime must know about a container and Docker does not keep, as JSON in one of its labels: nothing else is
- * stored, so that a restart loses nothing.
+ * Container metadata that Docker does not keep, stored as JSON in a label. Nothing else is stored, so a restart loses
+ * nothing.
  */
 interface CommonRecord {
   /** Nanoseconds since 1970, as decimal text. Docker's own lists have seconds only. */

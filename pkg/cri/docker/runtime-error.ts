@@ -14,7 +14,7 @@ export const statusCodes = {
 } as const;
 export type RuntimeErrorCode = keyof typeof statusCodes;
 
-/** What a caller of this runtime is told. */
+/** An error that is returned to the CRI client. */
 export class RuntimeError extends Error {
   override readonly name = 'RuntimeError';
   readonly code: RuntimeErrorCode;
@@ -50,7 +50,7 @@ export function runtimeError(thrown: unknown): RuntimeError {
     );
   if (failure.name === 'AbortError') return new RuntimeError('cancelled', 'the call was cancelled', { cause: failure });
   if (failure.code !== undefined && connectionCodes.has(failure.code))
-    return new RuntimeError('unavailable', `the Docker Engine does not answer: ${errorMessage(failure)}`, {
+    return new RuntimeError('unavailable', `cannot connect to Docker Engine: ${errorMessage(failure)}`, {
       cause: failure,
     });
   return new RuntimeError('failed', errorMessage(failure), { cause: failure });

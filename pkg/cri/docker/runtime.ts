@@ -62,7 +62,7 @@ export class Runtime {
     this.streaming = new StreamingServer(options.streamingAddress, options.streamingPort, { clock, logger });
     listing.onConnected(() => {
       this.#resume().catch((err: unknown) => {
-        logger.warn({ err }, 'the containers of an earlier process are not followed');
+        logger.warn({ err }, 'failed to resume existing containers');
       });
     });
   }

@@ -169,7 +169,7 @@ export class Sandboxes {
     const matches = (await this.#deps.listing.sandboxes()).filter((row) => id !== '' && row.id.startsWith(id));
     return matches.length === 1 ? matches[0] : undefined;
   }
-  /** Accepts a unique beginning of an id, as containerd does. Rejects with `notFound`. */
+  /** Accepts a unique ID prefix, as containerd does. Rejects with `notFound`. */
   async get(id: string): Promise<Listed<SandboxRecord>> {
     const found = await this.#find(id);
     if (found === undefined)
@@ -228,7 +228,7 @@ export class Sandboxes {
   }
 }
 
-/** Docker refuses to kill what does not run. */
+/** Docker returns an error when it kills a container that is not running. */
 export function ignoreStopped(err: unknown): undefined {
   if (isRuntimeError(err, 'precondition')) return undefined;
   throw err;

@@ -32,7 +32,7 @@ interface EngineStats {
 
 const value = (number: number): UInt64Value => ({ value: Math.max(0, Math.round(number)) });
 
-/** Use of processor, memory and disk, as Docker reads it from the cgroups. */
+/** CPU, memory and disk usage, as Docker reads it from the cgroups. */
 export class Stats {
   readonly #docker: Docker;
   readonly #clock: Clock;

@@ -13,12 +13,12 @@ export class CommandError extends Error {
   }
 }
 
-export const badArguments = 128;
+export const badArgumentsExitCode = 128;
 
 export function openSnapshotFile(command: string, args: readonly string[]): SnapshotSource {
   const [file] = args;
   if (file === undefined || args.length > 1)
-    throw new CommandError(`${command} requires exactly one argument`, badArguments);
+    throw new CommandError(`${command} requires exactly one argument`, badArgumentsExitCode);
   if (!existsSync(file)) throw new CommandError(`stat ${file}: no such file or directory`);
   return snapshotSource(new NodeFileSystem(), file);
 }

@@ -6,7 +6,7 @@ import type { SnapshotSource } from '../snapshot/member-state.ts';
 import { restoreDirectory } from '../snapshot/restore-directory.ts';
 import { initialMembersOf } from '../snapshot/membership.ts';
 import { NodeFileSystem } from '../wal/node-file-system.ts';
-import { badArguments, CommandError, openSnapshotFile } from './snapshot-file.ts';
+import { badArgumentsExitCode, CommandError, openSnapshotFile } from './snapshot-file.ts';
 
 /** Creates a member's data directory from a snapshot. */
 export async function restoreSnapshot(options: Options): Promise<void> {
@@ -14,9 +14,9 @@ export async function restoreSnapshot(options: Options): Promise<void> {
   const dataDirectory = options.optional('data-dir');
   if (dataDirectory === undefined) throw new CommandError('required flag(s) "data-dir" not set');
   const bumpRevision = options.int('bump-revision');
-  if (bumpRevision < 0) throw new CommandError(`--bump-revision: ${bumpRevision} is negative`, badArguments);
+  if (bumpRevision < 0) throw new CommandError(`--bump-revision: ${bumpRevision} is negative`, badArgumentsExitCode);
   if (bumpRevision > 0 !== options.bool('mark-compacted'))
-    throw new CommandError('--mark-compacted required if --revision-bump > 0', badArguments);
+    throw new CommandError('--mark-compacted required if --revision-bump > 0', badArgumentsExitCode);
   const initialMembers = initialMembersOf(initialCluster(options), options.string('initial-cluster-token'));
   const name = options.string('name');
   const own = initialMembers.members.find((member) => member.name === name);
@@ -74,7 +74,7 @@ function initialCluster(options: Options): Map<string, string[]> {
     const at = pair.indexOf('=');
     const url = pair.slice(at + 1);
     if (at <= 0 || !URL.canParse(url))
-      throw new CommandError(`--initial-cluster: "${pair}" is not name=url`, badArguments);
+      throw new CommandError(`--initial-cluster: "${pair}" is not name=url`, badArgumentsExitCode);
     cluster.set(pair.slice(0, at), [...(cluster.get(pair.slice(0, at)) ?? []), url]);
   }
   return cluster;

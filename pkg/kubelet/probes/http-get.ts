@@ -6,7 +6,7 @@ import { insecureTlsOptions } from '../../base/insecure-tls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { HTTPHeader } from '../../generated/types/core-v1.ts';
-import { bodyBytesMax, ByteReader, type HttpResponse, NotHttp1Error, readResponse, utf8Of } from './http-response.ts';
+import { bodyBytesMax, ByteReader, type ProbeResponse, NotHttp1Error, readResponse, utf8Of } from './http-response.ts';
 
 export interface HttpGet {
   readonly url: string;
@@ -106,7 +106,7 @@ function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
   };
 }
 
-async function send(request: Request, own: Own): Promise<HttpResponse> {
+async function send(request: Request, own: Own): Promise<ProbeResponse> {
   const { protocol } = request.url;
   if (protocol === 'http:') return sendHttp1(await dial(request.url, own), request);
   if (protocol !== 'https:') throw new Error(`unsupported protocol scheme "${protocol.slice(0, -1)}"`);
@@ -144,7 +144,7 @@ async function dialTls({ url, host }: Request, protocol: string, own: Own): Prom
   return socket;
 }
 
-async function sendHttp1(socket: Socket, { target, host, headers }: Request): Promise<HttpResponse> {
+async function sendHttp1(socket: Socket, { target, host, headers }: Request): Promise<ProbeResponse> {
   const all = [{ name: 'Host', value: host }, ...headers];
   if (!all.some(({ name, value }) => name === 'Connection' && /\bclose\b/i.test(value)))
     all.push({ name: 'Connection', value: 'close' });
@@ -154,7 +154,7 @@ async function sendHttp1(socket: Socket, { target, host, headers }: Request): Pr
   return readResponse(socket);
 }
 
-async function sendHttp2(socket: TLSSocket, { url, target, host, headers }: Request, own: Own): Promise<HttpResponse> {
+async function sendHttp2(socket: TLSSocket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
   const http2 = await import('node:http2');
   const session = own(http2.connect(url, { createConnection: () => socket }).on('error', ignore));
   const fields: Record<string, string[]> = {};

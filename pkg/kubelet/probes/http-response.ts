@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 
 /** The status and headers of an HTTP response. */
-export interface HttpResponse {
+export interface ProbeResponse {
   readonly status: number;
   readonly location: string | undefined;
   /** Reads up to 10 KiB of the body and does not wait for the rest, which can be large or endless. */
@@ -66,7 +66,7 @@ const quoted = (text: string): string => JSON.stringify(text.slice(0, 100));
  * Reads a response by the rules of Go's client, which probe handlers are written for. Node's parser rejects much that
  * Go accepts: bare LF line endings, folded headers, large headers, and Content-Length together with Transfer-Encoding.
  */
-export async function readResponse(stream: Readable): Promise<HttpResponse> {
+export async function readResponse(stream: Readable): Promise<ProbeResponse> {
   const reader = new ByteReader(stream);
   let left = headerBytesMax;
   const nextLine = async (): Promise<string | undefined> => {

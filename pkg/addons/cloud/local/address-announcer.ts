@@ -7,23 +7,23 @@ import type { CloudContext } from '../contracts.ts';
 import { assignAddresses } from './assignment.ts';
 import { balancerAddresses, localClass } from './local-provider.ts';
 
-/** Annotation of a node with the addresses that its machine answers for. `node-network` gives them to the machine. */
+/** The node annotation with the load balancer addresses that the node announces. `node-network` configures them. */
 export const addressesAnnotation = 'coxswain.io/load-balancer-addresses';
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
-/** kube-proxy's own health port, which load balancers of clouds ask too. */
+/** kube-proxy's health port, which cloud load balancers also probe. */
 const proxyHealthPort = 10256;
 const probePeriodMs = 5_000;
 /** After a probe that has failed. */
 const suspicionPeriodMs = 1_000;
 const failuresMax = 2;
 
-/** Whether http://ADDRESS:PORT/healthz answers with 200. */
+/** Whether http://ADDRESS:PORT/healthz returns 200. */
 export type ProbeHealth = (address: string, port: number) => Promise<boolean>;
 
 /**
- * Chooses the machine that answers for each load-balancer address, and another one when it no longer does. Machines are
- * asked as a cloud's load balancer asks them: kube-proxy's health port, or the Service's own when only machines with
- * endpoints may serve it. Only machines with an address are asked regularly.
+ * Chooses the node that announces each load balancer address, and fails over when it becomes unhealthy. Nodes are
+ * probed as a cloud load balancer would: on kube-proxy's health port, or on the Service's health check port if only
+ * nodes with endpoints may serve it. Only nodes that hold an address are probed regularly.
  */
 export class AddressAnnouncer implements Runnable {
   readonly name = 'load-balancer-address-controller';
@@ -32,7 +32,7 @@ export class AddressAnnouncer implements Runnable {
   readonly #queue: WorkQueue;
   /** Failed probes in a row, by address and port. */
   readonly #failures = new Map<string, number>();
-  /** Probes of this round: Services share machines, and each is asked once. */
+  /** The probes of this round. Services share nodes, and each node is probed once. */
   #asked = new Map<string, Promise<boolean>>();
   /** Whether a probe of this round has failed. */
   #hasFailed = false;
@@ -64,7 +64,7 @@ export class AddressAnnouncer implements Runnable {
     }, signal);
   }
 
-  /** Returns whether there is an address to watch over. */
+  /** Returns whether there is any address to monitor. */
   async #assign(): Promise<boolean> {
     const { informers, logger } = this.#context;
     this.#asked = new Map();
@@ -104,7 +104,7 @@ export class AddressAnnouncer implements Runnable {
     return needs.length > 0;
   }
 
-  /** The present machine alone while it answers; all that answer when it does not. */
+  /** Returns only the current node while it is healthy, and otherwise all healthy nodes. */
   async #usable(instances: readonly Node[], owner: Node | undefined, port: number): Promise<readonly string[]> {
     const names = (list: readonly Node[]): readonly string[] => list.map(({ metadata }) => metadata.name ?? '');
     if (owner !== undefined && isEligible(owner) && (await this.#answers(owner, port, failuresMax)))
@@ -114,7 +114,7 @@ export class AddressAnnouncer implements Runnable {
     return names(others.filter((_, index) => responses[index]));
   }
 
-  /** Whether the machine answered, or has failed less than `failures` times in a row. */
+  /** Whether the node responded, or has failed fewer than `failures` times in a row. */
   async #answers(node: Node, port: number, failures: number): Promise<boolean> {
     const address = node.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     if (address === undefined) return false;

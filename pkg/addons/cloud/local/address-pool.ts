@@ -15,7 +15,7 @@ export function parsePool(text: string): readonly PoolRange[] {
     .map((part) => {
       const range = parseRange(part);
       if (range === undefined)
-        throw new BalancerError(`the pool has "${part}", which is neither FIRST-LAST nor a CIDR block nor an address`);
+        throw new BalancerError(`invalid pool entry "${part}": expected FIRST-LAST, a CIDR or an address`);
       return range;
     });
 }
@@ -38,8 +38,8 @@ export interface AddressClaim {
 }
 
 /**
- * Returns one address for each family of the Service that the pool has: the one that it asks for, else the one that it
- * has, else the lowest free one. Throws BalancerError when there is none.
+ * Returns one address for each of the Service's families that the pool has: the requested one, or else the current one,
+ * or else the lowest free one. Throws BalancerError if there is none.
  */
 export function allocateAddresses(
   pool: readonly PoolRange[],

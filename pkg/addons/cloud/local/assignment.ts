@@ -1,15 +1,15 @@
-/** Where one address may be answered. */
+/** The candidate nodes for one address. */
 export interface AddressNeed {
   readonly address: string;
   /** The machine that answers now. */
   readonly current: string | undefined;
-  /** Machines that can serve the address's Service, in any order. */
+  /** Nodes that can serve the address's Service, in any order. */
   readonly usable: readonly string[];
 }
 
 /**
- * Returns which machine answers for each address: the present one while it can, else the one with the fewest addresses.
- * An address that no machine can serve stays where it is.
+ * Assigns each address to a node: the current one if it is still usable, otherwise the one with the fewest addresses.
+ * An address that no node can serve stays where it is.
  */
 export function assignAddresses(needs: readonly AddressNeed[]): ReadonlyMap<string, string> {
   const result = new Map<string, string>();

@@ -11,8 +11,8 @@ export const poolName = 'load-balancer-addresses';
 export const localClass = 'coxswain.io/local';
 
 /**
- * Machines on a network that has no load balancer: Services get addresses of a pool, and one machine answers for each
- * (see AddressAnnouncer).
+ * A provider for networks without a load balancer. Services get addresses from a pool, and one node announces each (see
+ * AddressAnnouncer).
  */
 export class LocalProvider implements CloudProvider, Balancers {
   readonly name = 'local';
@@ -24,7 +24,7 @@ export class LocalProvider implements CloudProvider, Balancers {
   readonly #given = new Map<string, readonly string[]>();
   /** Undefined: no pool is configured, and only Services with this provider's class are served. */
   #pool: readonly PoolRange[] | undefined;
-  /** Why the pool's text cannot be used; the pool before it stays in `#pool`. */
+  /** Why the pool configuration is invalid. The previous pool stays in `#pool`. */
   #fault: BalancerError | undefined;
   #configMaps: Informer<ConfigMap> | undefined;
   constructor(services: Informer<Service>, logger: Logger) {
@@ -70,7 +70,9 @@ export class LocalProvider implements CloudProvider, Balancers {
     const key = keyOf(service);
     if (this.#fault !== undefined) return Promise.reject(this.#fault);
     if (this.#pool === undefined)
-      return Promise.reject(new BalancerError(`there is no ConfigMap ${poolName} in kube-system with a pool`));
+      return Promise.reject(
+        new BalancerError(`no address pool is configured: ConfigMap ${poolName} does not exist in kube-system`),
+      );
     const taken = new Set<string>();
     for (const other of this.#services.list()) {
       const id = keyOf(other);

@@ -40,7 +40,7 @@ export function durationArgument(place: FilePosition, text: string): number {
 export function numberArgument(place: FilePosition, text: string, min: number, max: number): number {
   const value = /^\d{1,15}$/.test(text) ? Number(text) : NaN;
   if (value >= min && value <= max) return value;
-  throw new CorefileError(place, `"${text}" is not a whole number from ${min} to ${max}`);
+  throw new CorefileError(place, `"${text}" is not an integer from ${min} to ${max}`);
 }
 
 /**
@@ -56,13 +56,13 @@ export function zoneList(
   return words.flatMap((word) => {
     const zones = zonesOf(word);
     if (zones === undefined)
-      throw new CorefileError(place, `"${word}" is neither a domain name nor an address range such as 10.0.0.0/16`);
+      throw new CorefileError(place, `"${word}" is not a domain name or a CIDR such as 10.0.0.0/16`);
     return zones;
   });
 }
 
 export function unknownOption(line: Line, plugin: string, known: readonly string[]): CorefileError {
-  const rest = known.length === 0 ? 'it has no options' : `supported are ${known.join(', ')}`;
+  const rest = known.length === 0 ? 'it has no options' : `supported options: ${known.join(', ')}`;
   return new CorefileError(line, `unsupported option "${line.name}" of the plugin ${plugin}: ${rest}; remove the line`);
 }
 

@@ -10,7 +10,7 @@ export interface Upstream {
 
 export interface ForwardOptions {
   readonly from: readonly string[];
-  /** None when a file such as /etc/resolv.conf names none, as on a machine without a network. */
+  /** Empty if a file such as /etc/resolv.conf names none, as on a host without a network. */
   readonly to: readonly Upstream[];
   readonly except: readonly string[];
   readonly transport: 'same as query' | 'prefer udp' | 'force tcp';

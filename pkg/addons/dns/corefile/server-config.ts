@@ -178,7 +178,7 @@ export function serverConfigs(blocks: readonly Block[], options: ConfigOptions):
       if (read === undefined)
         throw new CorefileError(
           line,
-          `unsupported plugin "${line.name}"; supported are ${Object.keys(plugins).join(', ')}. Remove the line, or use the image of CoreDNS`,
+          `unsupported plugin "${line.name}"; supported plugins: ${Object.keys(plugins).join(', ')}. Remove the line, or use the CoreDNS image`,
         );
       if (seen.has(line.name) && !repeatable.has(line.name))
         throw new CorefileError(line, `${line.name} appears twice in this block; remove one`);

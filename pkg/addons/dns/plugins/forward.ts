@@ -46,8 +46,8 @@ const queryMs = 5000;
 /** Applies without `max_concurrent`, where CoreDNS has no limit. Each query in flight holds a socket. */
 const defaultConcurrentMax = 1000;
 /**
- * The longest time between two checks of an upstream that does not answer: on a machine without a network none ever does.
- * Queries try it meanwhile, after all others.
+ * The maximum interval between checks of an unresponsive upstream; on a host without a network, none ever responds.
+ * Meanwhile, queries try it last.
  */
 const checkEveryMsMax = 15_000;
 
@@ -74,7 +74,7 @@ export class Forwarder {
       return failedReply('REFUSED');
     }
     if (to.length === 0) {
-      this.#deps.reportFailure(query, 'this machine has no name servers to forward to');
+      this.#deps.reportFailure(query, 'this host has no name servers to forward to');
       return failedReply('SERVFAIL');
     }
     this.#inFlight++;

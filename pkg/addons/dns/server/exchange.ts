@@ -48,7 +48,7 @@ export function systemExchange(clock: Clock): QueryUpstream {
       };
       const stop = (): void => settle(() => reject(signal.reason as Error));
       const timer = clock.after(timeoutMs, () =>
-        settle(() => reject(new Error(`no answer within ${timeoutMs / 1000} s`))),
+        settle(() => reject(new Error(`no response within ${timeoutMs / 1000} s`))),
       );
       const repeat = clock.after(repeatMs, () => open?.repeat());
       if (signal.aborted) {

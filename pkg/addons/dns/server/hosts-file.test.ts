@@ -5,7 +5,7 @@ import { VirtualClock } from '../../../base/clock.ts';
 import { advanceSeconds, settled } from '../../../client/testing/virtual-time.ts';
 import { followHostsFile } from './hosts-file.ts';
 
-test('names stay while their file is away', async () => {
+test('names are kept while their file is missing', async () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'hosts-'));
   const file = path.join(directory, 'hosts');
   const clock = new VirtualClock(0);

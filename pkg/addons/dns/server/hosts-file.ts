@@ -4,8 +4,8 @@ import { parseHosts } from '../corefile/hosts-options.ts';
 import type { HostsTable } from '../plugins/hosts.ts';
 
 /**
- * Keeps the table as the file is, looked at every `everyMs`; 0: once. While the file is missing or cannot be read, the
- * names that it had stay.
+ * Keeps the table in sync with the file, checking every `everyMs` (0 means once). While the file is missing or
+ * unreadable, its last names are kept.
  */
 export async function followHostsFile(
   table: Pick<HostsTable, 'replace'>,

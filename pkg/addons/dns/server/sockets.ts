@@ -5,7 +5,7 @@ import { UdpListener } from './udp-listener.ts';
 /** Responders by "address port". */
 export type RespondersByAddress = ReadonlyMap<string, Responder>;
 
-/** Errors of a machine without IPv6. */
+/** Errors on a host without IPv6. */
 const withoutFamily = new Set(['EAFNOSUPPORT', 'EADDRNOTAVAIL', 'EINVAL']);
 
 /**

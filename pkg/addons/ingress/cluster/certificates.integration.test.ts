@@ -19,7 +19,7 @@ function make(bits: number): { readonly cert: string; readonly key: string } {
   }
 }
 
-test('a certificate for which the proxy would refuse its configuration is a fault of its Secret', () => {
+test('a certificate that the proxy would reject is reported as a problem with its Secret', () => {
   const [good, weak] = [make(2048), make(1024)];
   const broken = '-----BEGIN CERTIFICATE-----\nTm90IG9uZQ==\n-----END CERTIFICATE-----\n';
   const check = (cert: string, key: string): unknown => {

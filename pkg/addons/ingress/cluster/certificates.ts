@@ -3,7 +3,7 @@ import { keyPairErrors } from '../../../base/key-pair.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 
-/** A value, or what is wrong with the reference to it. */
+/** A value, or the problem with the reference to it. */
 export type Resolved<T> = { readonly value: T } | { readonly fault: string };
 
 /** Secrets are replaced, never changed: each is checked once. */
@@ -29,8 +29,8 @@ function check({ data }: Secret): Resolved<string> {
 }
 
 /**
- * What OpenSSL has against a certificate, its chain or key: a key of 1024 bits, for example. The proxy would refuse its whole
- * configuration for it. The level is Debian's default, which the proxy has; Node's own is lower.
+ * Returns OpenSSL's objection to a certificate, chain or key, such as a 1024-bit key, for which the proxy would reject
+ * its whole configuration. It uses Debian's default security level, as the proxy does; Node's is lower.
  */
 function openSslFault(cert: string, key: string): string | undefined {
   try {

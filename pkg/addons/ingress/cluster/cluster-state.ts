@@ -14,8 +14,8 @@ const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';
 
 /**
- * What the controller reads, kept current by watches. `onChange` hears whether more than endpoints changed; endpoints of
- * Services that nobody routes to are not reported.
+ * The controller's informer caches. `onChange` is told whether more than endpoints changed. Endpoints of Services
+ * without routes are not reported.
  */
 export class ClusterState implements LifecycleService {
   readonly name = 'cluster state';
@@ -27,7 +27,7 @@ export class ClusterState implements LifecycleService {
   readonly #namespaces;
   readonly #all: readonly Watch[];
   #used: ReadonlySet<string> = new Set();
-  /** `others` are run with its own, and their changes reported. */
+  /** `others` are run alongside its own informers, and their changes are reported. */
   constructor(client: ApiClient, others: readonly Watch[], deps: ClientDependencies) {
     const informer = <T extends ApiObject>(resource: Resource<T>, fieldSelector?: string): Informer<T> =>
       new Informer(
@@ -67,7 +67,7 @@ export class ClusterState implements LifecycleService {
       (informer as unknown as Informer<ApiObject>).onChange((event) => {
         if (informer.resource.plural === endpointSlices.plural && !this.#used.has(serviceKey(event.object))) return;
         if (isNews?.(event) === false) return;
-        // A status is written by controllers, and says nothing about what is wanted.
+        // Ignore status updates, which do not affect the desired state.
         if (event.kind === 'updated' && isOnlyStatus(event.previous, event.object)) return;
         listener();
       });

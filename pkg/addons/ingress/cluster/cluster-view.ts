@@ -4,7 +4,7 @@ import type { Secret, Service, ServicePort } from '../../../generated/types/core
 import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
 import type { BackendProtocol, Server } from '../model.ts';
 
-/** What Ingresses and routes refer to. */
+/** The objects that Ingresses and routes refer to. */
 export interface ClusterView {
   service(namespace: string, name: string): Service | undefined;
   /** Only Secrets of type kubernetes.io/tls, and those named by an authentication annotation. */
@@ -20,12 +20,12 @@ const protocols: Readonly<Record<string, BackendProtocol>> = {
   https: 'https',
 };
 
-/** What the port's appProtocol says; plain HTTP otherwise. */
+/** Returns the port's appProtocol, defaulting to plain HTTP. */
 export function protocolOf({ appProtocol }: ServicePort): BackendProtocol {
   return protocols[appProtocol?.toLowerCase() ?? ''] ?? 'http';
 }
 
-/** The endpoints of one port of a Service that take requests, in a fixed order. */
+/** Returns the ready endpoints of one Service port, in a stable order. */
 export function serversOf(service: Service, port: number, slices: readonly EndpointSlice[]): readonly Server[] {
   const wanted = service.spec.ports?.find((row) => row.port === port);
   if (wanted === undefined) return [];

@@ -3,14 +3,14 @@ import { sleep, type Clock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { ingresses, namespaces } from '../../../client/resources.ts';
 
-/** After this time a cluster has its nodes, and a first application if somebody was waiting for it. */
+/** By this time a new cluster has its nodes and typically its first workload. */
 const startMs = 30_000;
 
 const checkIntervalMs = 1_000;
 
 /**
- * Waits while the cluster is being made, unless there is an Ingress already: its nodes and first pods need the processor more
- * than an ingress that nobody has asked for yet.
+ * Waits while the cluster is starting, unless an Ingress already exists. The nodes and first pods need the CPU more
+ * than an unused ingress controller does.
  */
 export async function waitForClusterStartup(
   client: ApiClient,

@@ -12,7 +12,7 @@ export interface StatusRow {
   readonly status: object;
 }
 
-/** Gives the Ingresses the addresses of the Service, where they have others. */
+/** Updates the status of Ingresses with the Service's addresses. */
 export async function writeIngresses(
   client: ApiClient,
   served: readonly Ingress[],
@@ -30,7 +30,7 @@ export async function writeIngresses(
   await writeStatuses(client, rows, signal);
 }
 
-/** Where a Service is reached: the load balancer's addresses, or that inside of the cluster while it has none. */
+/** Returns a Service's load balancer addresses, or its cluster IP while it has none. */
 export function addressesOf({ spec, status }: Service): readonly { readonly type: string; readonly value: string }[] {
   const outside = (status?.loadBalancer?.ingress ?? []).map(({ ip, hostname }) =>
     ip === undefined || ip === '' ? { type: 'Hostname', value: hostname ?? '' } : { type: 'IPAddress', value: ip },
@@ -39,7 +39,7 @@ export function addressesOf({ spec, status }: Service): readonly { readonly type
   return (spec.clusterIPs ?? []).map((value) => ({ type: 'IPAddress', value }));
 }
 
-/** Writes one after another. One that fails does not keep the others from being written. */
+/** Writes sequentially. One failure does not stop the others. */
 export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[], signal: AbortSignal): Promise<void> {
   const failures: unknown[] = [];
   for (const { resource, object, status } of rows)

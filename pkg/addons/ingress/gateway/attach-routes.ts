@@ -20,7 +20,7 @@ export interface Attached {
 }
 
 export interface Attachment {
-  /** What is true of the route for each of its parents that is served here. */
+  /** The route's status for each parent that this controller serves. */
   readonly parents: readonly ParentStatus[];
   readonly attached: readonly Attached[];
 }
@@ -33,7 +33,7 @@ export interface AttachContext {
   readonly findGateway: (namespace: string, name: string) => CheckedGateway | undefined;
 }
 
-/** Finds the listeners that take a route, and its rules there. */
+/** Finds the listeners that accept a route, and its rules for each. */
 export function attachRoute(route: AnyRoute, context: AttachContext): Attachment {
   const attached: Attached[] = [];
   const { metadata, spec, status } = route.object;
@@ -110,7 +110,7 @@ function listenersFor(
       hostnames: intersect(listener.listener.hostname ?? '', object.spec.hostnames ?? []),
     }))
     .filter(({ hostnames }) => hostnames.length > 0);
-  if (matching.length === 0) return refuse('NoMatchingListenerHostname', 'no listener is for one of the hostnames');
+  if (matching.length === 0) return refuse('NoMatchingListenerHostname', 'no listener matches any of the hostnames');
   return { accepted: { type: 'Accepted', status: true, reason: 'Accepted' }, listeners: matching };
 }
 

@@ -142,7 +142,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
     await it.routeHas('mirrored', 'ResolvedRefs=False UnsupportedProtocol');
   });
 
-  test('a policy that no Gateway uses any more says so', async () => {
+  test('a policy that no Gateway uses any more reports that in its status', async () => {
     await serveTls('left');
     policy('left', {});
     await has('left', 'Accepted=True Accepted');

@@ -4,13 +4,13 @@ import { caBundleOf, type GatewayView } from './ca-bundles.ts';
 import type { Finding } from './conditions.ts';
 import type { BackendTlsPolicy } from './types.ts';
 
-/** A BackendTLSPolicy, and what can be said about it without Gateways. */
+/** A BackendTLSPolicy with the validation results that do not depend on Gateways. */
 export interface CheckedPolicy {
   readonly policy: BackendTlsPolicy;
   /** The Services that it is for, as NAMESPACE/NAME. */
   readonly services: readonly string[];
   readonly findings: readonly Finding[];
-  /** Absent: it asks for what cannot be done, and no request may reach its Services. */
+  /** Absent if the policy is invalid, in which case no request may reach its Services. */
   readonly tls?: BackendTls;
 }
 
@@ -105,7 +105,7 @@ function validationOf(
     return {
       findings: [accepted('Invalid', 'wellKnownCACertificates is not supported; use caCertificateRefs'), resolved],
     };
-  // The proxy compares certificates with the name that it asks for.
+  // The proxy verifies certificates only against the SNI name.
   if (subjectAltNames.some((row) => row.hostname !== hostname))
     return { findings: [accepted('Invalid', 'subjectAltNames other than the hostname are not supported'), resolved] };
   if (cas.length === 0) return { findings: [accepted('NoValidCACertificate', faults[0]?.message), resolved] };

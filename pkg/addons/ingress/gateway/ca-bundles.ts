@@ -3,7 +3,7 @@ import type { ConfigMap } from '../../../generated/types/core-v1.ts';
 import type { Resolved } from '../cluster/certificates.ts';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 
-/** Where a ConfigMap has the certificates of authorities. */
+/** The ConfigMap key that holds the CA bundle. */
 export const caBundleKey = 'ca.crt';
 
 export interface GatewayView extends ClusterView {
@@ -13,7 +13,7 @@ export interface GatewayView extends ClusterView {
 
 const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
 
-/** The certificates of the authorities in a ConfigMap's key `ca.crt`, without other text, for which the proxy would refuse them. */
+/** Returns the CA certificates in a ConfigMap's `ca.crt`, stripped of other text that the proxy would reject. */
 export function caBundleOf(view: GatewayView, namespace: string, name: string): Resolved<string> {
   const text = view.configMap(namespace, name)?.data?.[caBundleKey];
   if (text === undefined) return { fault: `ConfigMap ${namespace}/${name} with a key ca.crt does not exist` };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { conditionsOf } from './conditions.ts';
 
-test('conditions of other controllers stay, and own ones that are no longer found go', () => {
+test('keeps conditions of other controllers and removes its own stale ones', () => {
   const condition = (type: string): Parameters<typeof conditionsOf>[1] => [
     { type, status: 'True', reason: 'Former', message: '', observedGeneration: 1, lastTransitionTime: 'then' },
   ];

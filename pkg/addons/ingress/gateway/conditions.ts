@@ -17,7 +17,10 @@ const ownTypes = new Set([
   'OverlappingTLSConfig',
 ]);
 
-/** Writes findings as conditions, beside those of other controllers. One whose status stays the same keeps its time. */
+/**
+ * Converts findings to conditions, keeping those of other controllers. A condition with an unchanged status keeps its
+ * time.
+ */
 export function conditionsOf(
   findings: readonly Finding[],
   previous: readonly Condition[] | undefined,

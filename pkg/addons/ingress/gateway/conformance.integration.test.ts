@@ -384,7 +384,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
     });
   });
 
-  describe('what an HTTPRoute does', () => {
+  describe('HTTPRoute filters and backends', () => {
     test('httproute-redirect-host-and-status', async () => {
       const redirect = (more: object): object => ({
         filters: [{ type: 'RequestRedirect', requestRedirect: { hostname: 'example.org', ...more } }],

@@ -65,7 +65,7 @@ export class GatewayApi implements RouteSource {
   }
 }
 
-/** Takes the place of a `GatewayApi` that is switched off: the Services that it had for Gateways go. */
+/** Replaces a disabled `GatewayApi`, and deletes the Services that it created for Gateways. */
 export function withoutGateways(client: ApiClient): RouteSource {
   return {
     watches: [],

@@ -16,7 +16,7 @@ const namesOf = (services: readonly Service[]): readonly string[] =>
   services.map(({ metadata }) => metadata.name ?? '');
 
 describe('the name of a Service', () => {
-  test('is that of one Gateway, which keeps it', () => {
+  test('is unique to one Gateway, and stable', () => {
     const [one, other] = [gateway('a', 'b-c'), gateway('a-b', 'c')];
     const services = plan([one, other]);
     expect(namesOf(services)).toEqual(['gateway-a-b-c', expect.stringMatching(/^gateway-a-b-c-[0-9a-f]{10}$/)]);

@@ -28,8 +28,8 @@ export function isGatewayService({ metadata }: Pick<Service, 'metadata'>): boole
 }
 
 /**
- * Each Gateway gets a Service of its own, and so an address of its own. The proxy tells them apart by the target ports,
- * which a Service keeps for as long as it exists.
+ * Each Gateway gets its own Service, and so its own address. The proxy distinguishes them by target port, which stays
+ * fixed for the lifetime of a Service.
  */
 export function planServices(
   gateways: readonly CheckedGateway[],

@@ -31,7 +31,7 @@ test('gateway-static-addresses, gateway-optional-address-value', () => {
   expect(conditionsOf({ type: 'IPAddress' })).toEqual(good);
 });
 
-test('parameters, which nobody reads, make a Gateway invalid', () => {
+test('unsupported parameters make a Gateway invalid', () => {
   const parametersRef = { group: '', kind: 'ConfigMap', name: 'c' };
   expect(conditionsFor({ infrastructure: { parametersRef } }, '192.168.1.9')).toContain(
     'Accepted=False InvalidParameters',

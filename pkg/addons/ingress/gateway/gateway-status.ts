@@ -6,7 +6,7 @@ import type { PlannedService } from './gateway-services.ts';
 import type { CheckedListener } from './listeners.ts';
 import type { Gateway, GatewayAddress } from './types.ts';
 
-/** What is true of a Gateway, given the Services that exist. */
+/** Computes a Gateway's status from the existing Services. */
 export function gatewayStatus(
   { gateway, listeners }: CheckedGateway,
   planned: readonly PlannedService[],

@@ -22,8 +22,8 @@ interface InstallDependencies {
 }
 
 /**
- * Installs the Gateway API and our GatewayClass, unless somebody else did: definitions of a later release, or of another
- * channel that serve the same versions, stay as they are. Tries until it succeeds.
+ * Installs the Gateway API CRDs and our GatewayClass. CRDs of a later release, or of another channel that serves the
+ * same versions, are left unchanged. Retries until it succeeds.
  */
 export async function installGatewayApi(client: ApiClient, deps: InstallDependencies): Promise<void> {
   const { clock, logger, signal } = deps;
@@ -46,7 +46,7 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
       signal.throwIfAborted();
       // The new kinds are served a moment after their definitions exist.
       if (!hasCode(err, 'notFound'))
-        logger.warn({ cause: errorMessage(err) }, 'the Gateway API could not be installed yet');
+        logger.warn({ cause: errorMessage(err) }, 'failed to install the Gateway API; retrying');
       await sleep(clock, againMs / (hasCode(err, 'notFound') ? 10 : 1), { signal });
     }
   }

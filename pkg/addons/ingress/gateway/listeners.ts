@@ -7,7 +7,7 @@ import type { Finding } from './conditions.ts';
 import { isPermitted } from './reference-grants.ts';
 import { gatewayGroup, type Gateway, type Listener, type ReferenceGrant, type RouteKind } from './types.ts';
 
-/** One listener, and what can be said about it without its routes. */
+/** A listener with the validation results that do not depend on its routes. */
 export interface CheckedListener {
   readonly listener: Listener;
   readonly supportedKinds: readonly RouteKind[];
@@ -75,7 +75,7 @@ function overlapOf(listener: Listener, all: readonly Listener[]): Finding | unde
       (coversHost(hostname, own, 'many') || coversHost(own, hostname, 'many')),
   );
   if (others.length === 0) return undefined;
-  const message = `hosts are also those of listeners ${others.map(({ name }) => name).join(', ')}`;
+  const message = `hostnames overlap with listeners ${others.map(({ name }) => name).join(', ')}`;
   return { type: 'OverlappingTLSConfig', status: true, reason: 'OverlappingHostnames', message };
 }
 
@@ -114,10 +114,10 @@ function readCertificates(
     if ('fault' in found) return refuse('InvalidCertificateRef', found.fault);
     certificates.push({ pem: found.value, hosts: hostname === undefined ? [] : [hostname] });
   }
-  return certificates.length > 0 ? { certificates } : refuse('InvalidCertificateRef', 'no certificate is given');
+  return certificates.length > 0 ? { certificates } : refuse('InvalidCertificateRef', 'no certificate is specified');
 }
 
-/** Whether the listener takes routes of this kind from this namespace. */
+/** Whether the listener accepts routes of this kind from this namespace. */
 export function admits(
   { listener, supportedKinds }: CheckedListener,
   gatewayNamespace: string,

@@ -36,7 +36,7 @@ export interface GatewayPlan {
   readonly classes: readonly StatusOf<GatewayClass>[];
   readonly routes: readonly { readonly object: HttpRoute | GrpcRoute; readonly status: RouteStatus }[];
   readonly tlsPolicies: readonly StatusOf<BackendTlsPolicy>[];
-  /** Returns what is true of the Gateways, given the Services that exist. */
+  /** Computes the Gateways' statuses from the existing Services. */
   readonly gateways: (services: readonly Service[]) => readonly StatusOf<Gateway>[];
 }
 
@@ -45,7 +45,7 @@ export interface StatusOf<T extends { readonly status?: unknown }> {
   readonly status: NonNullable<T['status']>;
 }
 
-/** What the Gateways of our classes and their routes mean for the proxy, and the status of each object. */
+/** Computes the proxy configuration and object statuses for the Gateways of our classes and their routes. */
 export function planGateways(
   objects: GatewayObjects,
   view: GatewayView,

@@ -4,7 +4,7 @@ import type { CheckedPolicy } from './backend-tls.ts';
 import { conditionsOf } from './conditions.ts';
 import { gatewayGroup, type AncestorStatus, type BackendTlsPolicy, type Gateway } from './types.ts';
 
-/** The API takes no more; those of other controllers count. */
+/** The API limit, including the entries of other controllers. */
 const ancestorsMax = 16;
 
 interface Written {
@@ -24,7 +24,10 @@ export function servicesOf(routes: readonly Route[]): ReadonlySet<string> {
   return new Set(targets.map(({ namespace, name }) => `${namespace}/${name}`));
 }
 
-/** What is true of a policy for each Gateway whose routes lead to its Services; nothing where there is nothing to say. */
+/**
+ * Computes a policy's status for each Gateway whose routes use its Services. Returns nothing if there is nothing to
+ * report.
+ */
 export function policyStatus(
   { policy, services, findings }: CheckedPolicy,
   gateways: readonly GatewayUse[],

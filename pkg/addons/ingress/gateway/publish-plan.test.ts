@@ -21,7 +21,7 @@ test('the Services of Gateways go when the Gateway API is switched off, and no o
   expect(server.all(services).map(({ metadata }) => metadata.name)).toEqual(['ingress']);
 });
 
-test("a Gateway's Service loses the address that the Gateway no longer asks for", async () => {
+test("a Gateway's Service loses an address that the Gateway no longer requests", async () => {
   const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };
   const server = new FakeApiServer(deps);
   const transport = new MemoryTransport(server);

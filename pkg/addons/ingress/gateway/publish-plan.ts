@@ -9,7 +9,7 @@ import { isGatewayService, type PlannedService } from './gateway-services.ts';
 import type { GatewayPlan } from './plan-gateways.ts';
 import { backendTlsPolicies, gatewayClasses, gateways, grpcRoutes, httpRoutes } from './types.ts';
 
-/** Writes to the API what the plan has and the API has not: the Services of Gateways, then what is true of each object. */
+/** Applies the plan to the API server: first the Services of Gateways, then the status of each object. */
 export async function publishPlan(
   client: ApiClient,
   plan: GatewayPlan,
@@ -48,7 +48,7 @@ export async function ensureServices(
     if (former === undefined) present.push(await createService(client, service, signal));
     else if (isSameService(former, service)) present.push(former);
     else {
-      // Null: a merge patch keeps what it does not name.
+      // Use null, because a merge patch keeps omitted fields.
       const spec = { ...service.spec, loadBalancerIP: service.spec.loadBalancerIP ?? null };
       present.push(await changeObject(client, services, former, { metadata: service.metadata, spec }, signal));
     }

@@ -13,7 +13,7 @@ export interface RouteContext {
   readonly policies: TlsPolicies;
 }
 
-/** Translates filters in their order. A filter that cannot be applied answers 500, as the specification wants it. */
+/** Translates filters in order. As the specification requires, an unsupported filter responds with 500. */
 export function actionsOf(
   filters: readonly RouteFilter[],
   { path }: Match,
@@ -99,7 +99,7 @@ function mirrorActions(
     findings.push(fault('InvalidKind', `Service ${backendRef.name} has no address to mirror requests to`));
   else if (found.policy !== undefined || ['https', 'h2'].includes(protocolOf(found.port)))
     findings.push(
-      fault('UnsupportedProtocol', `requests cannot be mirrored to Service ${backendRef.name}: it wants TLS`),
+      fault('UnsupportedProtocol', `requests cannot be mirrored to Service ${backendRef.name}, which requires TLS`),
     );
   else if (share > 0) {
     const host = address.includes(':') ? `[${address}]` : address;
@@ -122,7 +122,7 @@ type FoundService =
     }
   | { readonly finding: Finding };
 
-/** Resolves a reference to a port of a Service, or says why it cannot be. */
+/** Resolves a reference to a Service port, or returns why it is invalid. */
 export function findService(
   { group = '', kind = 'Service', name, port, ...ref }: BackendReference,
   { view, grants, policies, ...from }: RouteContext,

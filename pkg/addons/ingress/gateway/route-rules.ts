@@ -35,7 +35,7 @@ function grpcPath({ method: { type = 'Exact', service, method } = {} }: GrpcMatc
   return { type: 'RegularExpression', value: `/${service ?? '[^/]+'}/${method ?? '[^/]+'}` };
 }
 
-/** The routes of all rules for these hosts of one listener. Adds what is wrong with the route to `findings`. */
+/** Returns the routes of all rules for these hosts of one listener. Adds problems to `findings`. */
 export function routesOf(
   route: AnyRoute,
   hostnames: readonly string[],
@@ -130,7 +130,7 @@ function targetsOf(
   });
 }
 
-/** The shorter of both: each try has to answer within it. Zero is without a limit. */
+/** Returns the shorter of the two timeouts, which applies to each attempt. Zero means no limit. */
 function serverTimeoutMs({ request, backendRequest }: NonNullable<RouteRule['timeouts']> = {}): number | undefined {
   const given = [request, backendRequest].flatMap((text) => (text === undefined ? [] : [parseDurationMs(text)]));
   const limits = given.filter((ms) => ms > 0);

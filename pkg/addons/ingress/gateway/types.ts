@@ -183,7 +183,7 @@ export interface ReferenceGrant extends ApiObject {
   };
 }
 
-/** How the proxy makes sure of the servers of a Service. */
+/** How the proxy verifies the servers of a Service. */
 export interface BackendTlsPolicy extends ApiObject {
   readonly spec: {
     readonly targetRefs: readonly {

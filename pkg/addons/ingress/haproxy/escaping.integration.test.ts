@@ -7,7 +7,7 @@ import type { Action, Match, ProxyModel } from '../model.ts';
 import { isPattern, toPcre } from './patterns.ts';
 import { render } from './render.ts';
 
-/** Returns what the proxy has against its configuration for this route. */
+/** Returns HAProxy's configuration errors for this route. */
 function complaintsAbout(match: Partial<Match>, actions: readonly Action[]): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-texts-'));
   const route = {
@@ -52,7 +52,7 @@ const patterns = [
     expect(complaintsAbout({ headers: values, query: values }, [...texts, response])).toBe('');
   });
 
-  test('patterns of RE2 that PCRE2 would refuse', () => {
+  test('RE2 patterns that PCRE2 would reject', () => {
     expect(patterns.filter((text) => !isPattern(text))).toEqual([]);
     const headers = patterns.map((text) => ({ kind: 'regex', name: 'x', value: `^(?:${toPcre(text)})$` }) as const);
     expect(complaintsAbout({ headers }, [])).toBe('');

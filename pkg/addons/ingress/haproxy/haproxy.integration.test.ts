@@ -90,7 +90,7 @@ describe('route table', () => {
   });
 });
 
-test('no text of a user becomes a directive', () => {
+test('user input cannot inject a directive', () => {
   expect(word("it's\n  server evil 1.2.3.4")).toBe(`'it'"'"'s  server evil 1.2.3.4'`);
   expect(line('say "$HOME"\\')).toBe('"say \\"\\$HOME\\"\\\\\\n"');
 });
@@ -214,13 +214,13 @@ describe('Proxy', () => {
     expect(rows()).toMatch(/^h0\|\/ab\/ x_web_80_\w+\n$/);
   });
 
-  test('until a reload is done, the present process knows the new endpoints', async () => {
+  test('the running process gets new endpoints while a reload is pending', async () => {
     await proxy.apply(model(), () => [server(1)]);
     expect(await proxy.apply(model('/x'), () => [server(2)])).toBe('reloaded');
     expect(running.commands).toContain('set server x_web_80_44136fa3/s2 addr 10.0.0.1 port 2');
   });
 
-  test('a configuration that is refused leaves the former one in place, and its files', async () => {
+  test('a rejected configuration leaves the previous one and its files in place', async () => {
     await proxy.apply(model(), () => [server(1)]);
     const before = config();
     running.refusing = true;

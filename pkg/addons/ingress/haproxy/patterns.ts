@@ -3,7 +3,7 @@ import { RE2JS } from 're2js';
 /** Only RE2 takes `a(?i)+`. */
 const repeatedFlags = /\(\?[imsU-]+\)[*+?{]/;
 
-/** Whether a text is a regular expression of RE2, which programs written in Go have, that `toPcre` can write. */
+/** Whether the text is a valid RE2 (Go) regular expression that `toPcre` can translate. */
 export function isPattern(text: string): boolean {
   if (repeatedFlags.test(text)) return false;
   try {
@@ -22,8 +22,9 @@ const repeatedAssertion = /(?:[$^]|\\[AzbB])(?=[*+?{])/y;
 const character = /\\[0-7]{1,3}|\\[\s\S]|[\s\S]/uy;
 
 /**
- * Writes a valid pattern of RE2 for PCRE2, which the proxy has. They differ where a pattern is unusual: PCRE2 refuses `[\w-.]`, and the
- * proxy with it its whole configuration. The proxy compares bytes, so what is not ASCII stands as itself.
+ * Translates a valid RE2 pattern to PCRE2, which the proxy uses. They differ for unusual patterns: PCRE2 rejects
+ * `[\w-.]`, and the proxy would then reject its whole configuration. The proxy compares bytes, so non-ASCII characters
+ * are kept literally.
  */
 export function toPcre(pattern: string): string {
   let at = 0;

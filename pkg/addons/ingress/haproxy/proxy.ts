@@ -8,7 +8,7 @@ import type { ProxyModel, Server, ServicePortKey } from '../model.ts';
 import { backendsOf, render, type Rendered } from './render.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 
-/** Sends one line to a socket of the proxy and returns its answer. Rejects when nobody listens. */
+/** Sends one line to an HAProxy socket and returns the response. Rejects if nothing is listening. */
 export type RuntimeApi = (socket: string, command: string) => Promise<string>;
 
 export interface ProxyOptions {
@@ -31,9 +31,9 @@ const retryAfterMs = 20;
 const commandsMax = 50;
 
 /**
- * One HAProxy in master-worker mode. `apply` gives it a model: endpoints change in the running process; everything else
- * takes a reload, after which the former process answers what it has begun. The files always describe the present
- * state, so a proxy that is started again needs no help.
+ * One HAProxy in master-worker mode. `apply` updates endpoints in the running process. Any other change needs a reload,
+ * after which the old process finishes its requests. The files always describe the current state, so a restarted proxy
+ * needs no help.
  */
 export class Proxy {
   readonly #options: ProxyOptions;
@@ -50,7 +50,10 @@ export class Proxy {
     return this.#loaded !== undefined;
   }
 
-  /** Resolves when the proxy works by this model. Rejects when it refuses it, and keeps working by the former one. */
+  /**
+   * Resolves when the proxy uses this model. Rejects if the proxy rejects it, in which case the previous one stays in
+   * effect.
+   */
   async apply(
     model: ProxyModel,
     serversOf: (service: ServicePortKey) => readonly Server[],
@@ -71,7 +74,7 @@ export class Proxy {
       if (commands.length === 0) return 'unchanged';
       if (await this.#change(model, slots, commands, this.#loaded.id)) return 'endpoints';
     }
-    // The present process answers until the new one has started, and a stopping one takes no changes.
+    // The current process serves until the new one has started, and a stopping one accepts no changes.
     if (this.#loaded !== undefined) await this.#send(commands).catch(() => '');
     const id = `${version}-${this.#deps.clock.nowMs().toString(36)}`;
     await this.#load(this.#render(model, slots, id), id, signal);
@@ -100,11 +103,11 @@ export class Proxy {
     try {
       const response = await this.#send(commands);
       if (/^(?:No such|Invalid|Unknown|Require|Permission|Proxy is)/m.test(response)) {
-        this.#deps.logger.warn({ answer: response.trim() }, 'the proxy refused new endpoints; reloading');
+        this.#deps.logger.warn({ answer: response.trim() }, 'the proxy rejected the new endpoints; reloading');
         return false;
       }
     } catch (err) {
-      this.#deps.logger.warn({ cause: errorMessage(err) }, 'the proxy does not answer; reloading');
+      this.#deps.logger.warn({ cause: errorMessage(err) }, 'the proxy is not responding; reloading');
       return false;
     }
     this.#slots = slots;
@@ -150,8 +153,8 @@ export class Proxy {
   }
 
   /**
-   * The master counts its reloads. One that is asked while it starts or reloads may not hear it, so it is asked again
-   * until the count has changed; one that was started a moment ago has read the new files already.
+   * The master process counts its reloads. It may miss a request while it starts or reloads, so the request is repeated
+   * until the count changes. A master that has just started has already read the new files.
    */
   async #reload(id: string, signal: AbortSignal | undefined): Promise<void> {
     const { clock } = this.#deps;
@@ -170,7 +173,7 @@ export class Proxy {
         await this.#request('master.sock', 'reload').catch(() => '');
         if (isFirst) continue;
       } else if ((reloads !== undefined && failed !== '0') || clock.monotonicMs() > endMs)
-        throw new Error('the proxy did not take its configuration; the log of its container says why');
+        throw new Error('the proxy rejected its configuration; see its container log');
       await sleep(clock, retryAfterMs, signal === undefined ? {} : { signal });
     }
   }

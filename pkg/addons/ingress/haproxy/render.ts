@@ -19,7 +19,7 @@ export interface RenderOptions {
   readonly socketDirectory: string;
   readonly ipv6: boolean;
   readonly accessLog: boolean;
-  /** Where the proxy answers /healthz. */
+  /** The port on which the proxy serves /healthz. */
   readonly healthPort?: number;
   readonly slotsOf: (backend: string) => readonly Slot[];
 }
@@ -60,7 +60,7 @@ export function render(model: ProxyModel, options: RenderOptions): Rendered {
   const text = [
     globalSection(options),
     ...frontends,
-    // For the pod's readiness: it answers once there is a configuration.
+    // For the pod's readiness probe. It responds once there is a configuration.
     ...(options.healthPort === undefined
       ? []
       : [`frontend health\n  bind ${addressOf(options.healthPort, options)}\n  monitor-uri /healthz`]),
@@ -105,8 +105,8 @@ defaults
 }
 
 /**
- * Headers in which proxies tell what the client was, in lower case as HAProxy keeps them. Applications that follow CGI
- * take an underscore for a hyphen.
+ * Headers in which proxies describe the client, in lower case as HAProxy stores them. CGI-style applications treat an
+ * underscore as a hyphen.
  */
 const forwardedNames = '^(forwarded|x[-_](forwarded|original[-_]forwarded|real[-_]ip|scheme)([-_].*)?)$';
 
@@ -136,7 +136,7 @@ function renderFrontend(frontend: Frontend, options: RenderOptions, files: Recor
     'http-request set-header X-Forwarded-Proto %[var(txn.scheme)]',
     'http-request set-header X-Forwarded-Host %[req.hdr(host)]',
     'http-request set-header X-Real-IP %[src]',
-    // Retrying these could do the same thing twice. A connection that never came about is tried again all the same.
+    // Retrying these could repeat a side effect. Failed connection attempts are still retried.
     'http-request disable-l7-retry if { method POST PATCH }',
     'http-request set-var(txn.host) req.hdr(host),field(1,:),lower',
     'http-request set-var(txn.path) path',
@@ -245,7 +245,7 @@ function certificateList(
   return `${directory}/${name}.crt-list`;
 }
 
-/** How to speak to the servers of a backend. HAProxy compares a verified certificate with the name that it asks for. */
+/** Returns the connection options for a backend's servers. HAProxy verifies a certificate against the SNI name. */
 function serverOptions({ protocol = 'http', tls }: Backend, directory: string, files: Record<string, string>): string {
   if (protocol === 'http') return '';
   if (protocol === 'h2c') return ' proto h2';

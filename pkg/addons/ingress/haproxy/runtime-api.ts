@@ -2,13 +2,13 @@ import { connect } from 'node:net';
 
 const answerMs = 5_000;
 
-/** Asks a HAProxy command-line socket, which answers one line and closes. */
+/** Sends one command to an HAProxy CLI socket, which responds and closes. */
 export function callRuntimeApi(socket: string, command: string): Promise<string> {
   return new Promise((resolve, reject) => {
     let response = '';
     const connection = connect(socket);
     connection.setEncoding('utf8');
-    connection.setTimeout(answerMs, () => connection.destroy(new Error(`no answer from ${socket}`)));
+    connection.setTimeout(answerMs, () => connection.destroy(new Error(`no response from ${socket}`)));
     connection.on('data', (text: string) => {
       response += text;
     });

@@ -43,7 +43,7 @@ export function assignSlots(previous: readonly Slot[], servers: readonly Server[
   return result;
 }
 
-/** Commands that bring a running proxy from one state to the other: first what comes, then what goes. */
+/** Returns the commands that move a running proxy from one state to the other: additions first, then removals. */
 export function slotCommands(backend: string, before: readonly Slot[], after: readonly Slot[]): readonly string[] {
   const coming: string[] = [];
   const going: string[] = [];

@@ -7,7 +7,7 @@ const read = (annotations: Readonly<Record<string, string>>): ReturnType<typeof 
     ),
   );
 
-test('empty settings are none, except those that protect', () => {
+test('empty annotations are ignored, except security-related ones', () => {
   const empty = { 'rewrite-target': '', 'permanent-redirect': ' ', 'proxy-read-timeout': '', 'backend-protocol': '' };
   expect(read(empty)).toEqual(read({}));
   expect(read({ 'auth-url': '' }).actions).toMatchObject([{ kind: 'answer', status: 503 }]);

@@ -3,7 +3,7 @@ import type { Action, BackendProtocol } from '../model.ts';
 
 const prefix = 'nginx.ingress.kubernetes.io/';
 
-/** What an Ingress asks for by annotations, with the names that most charts use. */
+/** The settings from an Ingress's annotations, with the names that most charts use. */
 export interface IngressSettings {
   readonly regex: boolean;
   readonly rewriteTarget: string | undefined;
@@ -23,7 +23,7 @@ export interface IngressSettings {
       }
     | undefined;
   readonly actions: readonly Action[];
-  /** Sentences about annotations that have no effect. */
+  /** Messages about annotations that have no effect. */
   readonly faults: readonly string[];
 }
 
@@ -37,7 +37,7 @@ const protocols: Readonly<Record<string, BackendProtocol>> = {
   GRPCS: 'h2',
 };
 
-/** Annotations without an effect here that change nothing about the answers: how nginx buffers, for example. */
+/** Unsupported annotations that do not affect responses, such as nginx buffering. */
 const harmless = new Set([
   'proxy-buffering',
   'proxy-buffer-size',
@@ -91,7 +91,7 @@ const known = new Set([
   'canary-by-header-value',
 ]);
 
-/** Without these, a request would reach what it must not. */
+/** Access control annotations. Ignoring them would expose protected backends. */
 const protects = (name: string): boolean => name.startsWith('auth-') || name === 'denylist-source-range';
 
 const isOn = (text: string | undefined): boolean => text?.toLowerCase() === 'true';
@@ -117,7 +117,7 @@ function secondsOf(values: Values, faults: string[], ...names: readonly string[]
 export function readAnnotations(annotations: Readonly<Record<string, string>> = {}): IngressSettings {
   const values: Values = new Map(
     Object.entries(annotations).flatMap(([name, value]) =>
-      // Charts render settings that nobody made as empty ones.
+      // Charts render unset values as empty strings.
       name.startsWith(prefix) && (value.trim() !== '' || protects(name.slice(prefix.length)))
         ? [[name.slice(prefix.length), value] as const]
         : [],
@@ -127,7 +127,7 @@ export function readAnnotations(annotations: Readonly<Record<string, string>> = 
   const protecting = unknown.filter((name) => protects(name));
   const faults = unknown.map((name) =>
     protects(name)
-      ? `annotation ${prefix}${name} is not supported; requests are refused, because it protects them`
+      ? `annotation ${prefix}${name} is not supported; requests are denied because it controls access`
       : `annotation ${prefix}${name} is not supported and has no effect`,
   );
   const rewriteTarget = values.get('rewrite-target');

@@ -6,7 +6,7 @@ const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
 /** From before there were classes; still in many charts. */
 const classAnnotation = 'kubernetes.io/ingress.class';
 
-/** Whether an Ingress is to be served here, by its class, the annotation of old, or the default class. */
+/** Whether this controller serves an Ingress, based on its class, the legacy annotation or the default class. */
 export function isServed(ingress: Ingress, classes: readonly IngressClass[]): boolean {
   const ours = classes.filter(({ spec }) => spec.controller === ingressControllerName);
   const wanted = ingress.spec.ingressClassName ?? ingress.metadata.annotations?.[classAnnotation];

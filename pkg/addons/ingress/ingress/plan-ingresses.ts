@@ -34,7 +34,7 @@ const defaultPosition = 1_000_000;
 /** Sorts after every time of creation. */
 const afterAll = '~';
 
-/** Routes and certificates of all given Ingresses, and what is wrong with them. */
+/** Computes the routes, certificates and problems of all given Ingresses. */
 export function planIngresses(ingresses: readonly Ingress[], view: ClusterView): IngressPlan {
   const plans = ingresses.map((ingress) => new OneIngress(ingress, view));
   return {

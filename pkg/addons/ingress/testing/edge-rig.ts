@@ -46,21 +46,21 @@ export interface Answer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
-  /** The backend that answered, and what it was asked. */
+  /** The backend that responded, and the request that it received. */
   readonly backend?: string;
   readonly seen?: { readonly path: string; readonly method: string; readonly headers: IncomingHttpHeaders };
   /** Common name of the certificate. */
   readonly certificate?: string;
 }
 
-/** A busy machine takes long to start a proxy. */
+/** A proxy starts slowly on a busy host. */
 const timeoutMs = 45_000;
 const startScript = path.resolve(__dirname, '../../../../deploy/images/haproxy.sh');
 const selector = { 'k8s-app': 'ingress' };
 
-/** The controller with a real HAProxy on loopback, before an API server in memory and backends that say who they are. */
+/** The controller with a real HAProxy on loopback, an in-memory API server, and backends that identify themselves. */
 export class EdgeRig {
-  /** What the proxy and the controller had to say. */
+  /** The output of the proxy and the controller. */
   output = '';
   readonly clock = new SystemClock();
   readonly #deps = { clock: this.clock, random: new SeededRandom(1), logger: this.#logger() };
@@ -156,7 +156,7 @@ export class EdgeRig {
       });
     });
     server.keepAliveTimeout = 60_000;
-    // A protocol that repeats what it hears.
+    // An echo protocol.
     server.on('upgrade', (_, socket) => {
       socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: echo\r\n\r\n');
       socket.pipe(socket);
@@ -184,7 +184,7 @@ export class EdgeRig {
     this.setEndpoints(namespace, name, [(server.address() as AddressInfo).port]);
   }
 
-  /** A Service with one port, and one endpoint that answers by the Service's name. */
+  /** A Service with one port, and one endpoint that responds with the Service's name. */
   async serve(namespace: string, name: string, port = 8080, more: object = {}): Promise<void> {
     const target = await this.listen(name);
     this.server.seed(services, {

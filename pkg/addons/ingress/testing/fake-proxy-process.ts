@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import path from 'node:path';
 import type { RuntimeApi } from '../haproxy/proxy.ts';
 
-/** Answers on the sockets of a HAProxy that takes no time to load, and notes what it was told. */
+/** A fake HAProxy that loads instantly and records the commands on its sockets. */
 export class FakeProxyProcess {
   readonly commands: string[] = [];
   reloads = 0;

@@ -24,7 +24,7 @@ export const headers = (values: Readonly<Record<string, string>>): object => ({
   headers: Object.entries(values).map(([name, value]) => ({ name, value })),
 });
 
-/** Gateways and routes for tests, and what became of them. */
+/** Creates Gateways and routes for tests, and inspects their status. */
 export class GatewayCases {
   readonly #rig: EdgeRig;
   constructor(rig: EdgeRig) {
@@ -66,7 +66,7 @@ export class GatewayCases {
     } as never);
   }
 
-  /** What a request to a Gateway leads to: the name of a backend, or the status of an answer without one. */
+  /** Sends a request to a Gateway. Returns the backend's name, or the status if no backend responded. */
   async ask(gateway: string, path: string, more: Partial<Asked> & { readonly at?: number } = {}): Promise<string> {
     const { status, backend } = await this.answer(gateway, path, more);
     return backend ?? String(status);

@@ -6,13 +6,13 @@ import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
 
-/** A limit that the plugin `bandwidth` has set on one of this machine's devices, for one direction of a pod's traffic. */
+/** A limit that the `bandwidth` plugin has set on a host device, for one direction of a pod's traffic. */
 export interface BandwidthLimit {
   readonly device: string;
   readonly bitsPerSecond: number;
 }
 
-/** What network plugins have given to one pod. */
+/** The CNI result of one pod. */
 export interface PodAttachment {
   /** NAMESPACE/NAME */
   readonly key: string;
@@ -39,8 +39,8 @@ interface CachedResult {
 }
 
 /**
- * What enters the pod is limited at the machine's end of its link, what leaves it at a device that the plugin makes. Some
- * runtimes write the fields' names with a capital letter.
+ * Ingress is limited on the host side of the pod's link, and egress on a device that the plugin creates. Some runtimes
+ * capitalize the field names.
  */
 function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthLimit[] {
   const requested = capabilityArgs?.bandwidth ?? {};
@@ -117,10 +117,10 @@ export class CniResults implements Attachments {
       const watcher = watch(this.#directory, { persistent: false }, (_, name) => {
         if (name !== null) void this.#read(name);
       });
-      watcher.on('error', (err) => this.#logger.warn({ err }, 'cannot follow the CNI results'));
+      watcher.on('error', (err) => this.#logger.warn({ err }, 'cannot watch CNI results'));
       return watcher;
     } catch (err) {
-      this.#logger.warn({ err, directory: this.#directory }, 'cannot follow the CNI results');
+      this.#logger.warn({ err, directory: this.#directory }, 'cannot watch CNI results');
       return undefined;
     }
   }

@@ -29,7 +29,7 @@ export interface PolicyEnforcerDependencies extends ClientDependencies {
 const resyncMs = 30_000;
 const stopped = 'no network policies';
 
-/** What is watched while there are policies. */
+/** The informers that run while there are policies. */
 interface Watched {
   readonly pods: Informer<Pod>;
   readonly namespaces: Informer<Namespace>;
@@ -120,7 +120,7 @@ export class PolicyEnforcer implements Runnable {
     if (code !== 0)
       this.#deps.logger.warn(
         { cause: stderr.trim() },
-        'policies may not hold between pods of this node; load br_netfilter',
+        'policies may not be enforced between pods on this node; load br_netfilter',
       );
   }
 
@@ -139,7 +139,7 @@ export class PolicyEnforcer implements Runnable {
     });
     attachments.onChange(again);
     const ended = runServices([podInformer, namespaceInformer, attachments], link.signal).catch((err: unknown) => {
-      logger.warn({ cause: errorMessage(err) }, 'stopped watching pods; trying again');
+      logger.warn({ cause: errorMessage(err) }, 'pod watch stopped; retrying');
       this.#watched = undefined;
       this.#queue.addAfter('sync', 1_000);
     });
@@ -194,7 +194,7 @@ export class PolicyEnforcer implements Runnable {
     if (changes !== '') logger.debug({ policies: plan.policies.size, pods: plan.pods.size }, 'wrote policy rules');
   }
 
-  /** Another program may have flushed all rules, for example a restart of the nftables service. */
+  /** Another process may have flushed all rules, for example on a restart of the nftables service. */
   async #checkTable(): Promise<void> {
     const nowMs = this.#deps.clock.monotonicMs();
     if (this.#applied === undefined || nowMs < this.#checkedMs + resyncMs) return;

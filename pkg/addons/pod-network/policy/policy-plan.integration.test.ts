@@ -71,7 +71,7 @@ function planAllows(plan: PolicyPlan, connection: Connection, direction: Directi
   );
 }
 
-/** The API's definition, word by word: no sets, no groups. */
+/** A literal implementation of the API's definition, without sets or groups. */
 function oracleAllows(
   { policies, pods, namespaces }: PolicyInput,
   connection: Connection,

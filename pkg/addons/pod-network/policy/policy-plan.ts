@@ -21,7 +21,7 @@ export interface AllowRule {
   readonly ports?: readonly PortMatch[];
 }
 
-/** What the policies of a cluster mean for the pods of one node. */
+/** The effect of a cluster's policies on the pods of one node. */
 export interface PolicyPlan {
   /** Addresses of the pods that a selector finds. Rules of several policies with equal selectors share a set. */
   readonly podSets: ReadonlyMap<string, readonly string[]>;

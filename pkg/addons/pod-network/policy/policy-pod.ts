@@ -10,7 +10,7 @@ export interface NamedPort {
   readonly port: number;
 }
 
-/** What policies see of a pod that has an address of its own. */
+/** The policy-relevant fields of a pod that has its own address. */
 export interface PolicyPod {
   /** NAMESPACE/NAME */
   readonly key: string;

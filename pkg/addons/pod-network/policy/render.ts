@@ -13,8 +13,8 @@ const words = {
 } as const;
 
 /**
- * Both ends of a connection, as conntrack knows them: the client before, the server after address translation, and the
- * same for requests and answers. A changed rule therefore also stops connections that exist.
+ * The two ends of a connection in conntrack: the client before NAT and the server after it, identical for both
+ * directions. A changed rule therefore also cuts existing connections.
  */
 const client = (family: IpFamily): string => `ct original ${words[family].ip} saddr`;
 const server = (family: IpFamily): string => `ct reply ${words[family].ip} saddr`;

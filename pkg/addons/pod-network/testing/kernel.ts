@@ -1,7 +1,7 @@
 import { MemoryTables } from '../../../iptables/testing/memory-tables.ts';
 import type { CommandRunner } from '../../../iptables/iptables.ts';
 
-/** Routes, addresses and rules of a node. Counts the programs that are run for them. */
+/** The routes, addresses and rules of a fake node. Counts the commands that are run. */
 export class Kernel {
   readonly routes = new Map<string, string>();
   readonly tables = new MemoryTables();
@@ -9,7 +9,7 @@ export class Kernel {
   readonly unreachable = new Set<string>();
   /** With the rest of the line that `ip` prints. */
   readonly addresses = new Map([['192.168.1.101', 'brd 192.168.1.255 scope global eth0']]);
-  /** The addresses that neighbours know at this machine. */
+  /** The addresses that were announced to neighbors. */
   readonly announced = new Set<string>();
   #calls = new Map<string, number>();
   readonly run: CommandRunner = (command, args, input) => {

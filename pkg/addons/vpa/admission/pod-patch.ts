@@ -9,7 +9,7 @@ export interface PatchOperation {
   readonly value: JsonValue;
 }
 
-/** Returns the JSON patch that gives a pod its resources, and says so in upstream's annotations. */
+/** Returns the JSON patch that sets a pod's resources and upstream's annotations. */
 export function podPatch(
   { metadata, spec }: Pick<Pod, 'metadata' | 'spec'>,
   autoscaler: string,

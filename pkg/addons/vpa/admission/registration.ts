@@ -17,9 +17,9 @@ export const configurationName = 'vpa-webhook-config';
 const webhookName = 'vpa.k8s.io';
 
 /**
- * Tells the API server which certificate the webhook has: at the start, and whenever there is none. The configuration
- * itself comes from the manifest, so that it goes with the rest of it. The certificate of another VPA, which was
- * installed since, is left alone.
+ * Registers the webhook's CA bundle with the API server, at startup and whenever it is missing. The configuration
+ * itself comes from the manifest, so that it is deleted with the rest. The bundle of another VPA that was installed
+ * later is left alone.
  */
 export class WebhookRegistration implements Runnable {
   readonly name = 'webhook registration';
@@ -36,7 +36,7 @@ export class WebhookRegistration implements Runnable {
     this.#queue = new WorkQueue({ name: this.name, clock: deps.clock, logger: deps.logger, workers: 1 });
   }
 
-  /** Whether the API server asks this process about new pods. */
+  /** Whether the API server calls this webhook for new pods. */
   get isOurs(): boolean {
     return this.#presentBundle() === this.#caBundle;
   }

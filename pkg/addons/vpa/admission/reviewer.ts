@@ -20,7 +20,7 @@ export interface ReviewerDependencies {
 /** Less than the API server waits for the webhook. */
 const deadlineMs = 4_000;
 
-/** Answers the API server: new pods get their recommendation, and autoscalers that cannot work are refused. */
+/** Handles admission reviews: applies recommendations to new pods and rejects invalid autoscalers. */
 export class Reviewer {
   readonly #deps: ReviewerDependencies;
   constructor(deps: ReviewerDependencies) {
@@ -44,7 +44,7 @@ export class Reviewer {
       // A pod with the resources that its owner wrote is better than none.
       this.#deps.logger.warn(
         { namespace: request.namespace, pod: request.name, cause: errorMessage(err) },
-        'a pod starts without its recommendation',
+        'admitting pod without its recommendation',
       );
       return { uid, allowed: true };
     }

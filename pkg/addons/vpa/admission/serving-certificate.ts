@@ -3,7 +3,7 @@ import { createCa, createCertificate } from '../../../pki/certificates.ts';
 /** Longer than a process lives: each one makes its own. */
 const lifetimeMs = 10 * 365 * 24 * 3_600_000;
 
-/** Makes a certificate for the Service of the webhook, given as NAME.NAMESPACE, and the authority that proves it. */
+/** Creates a certificate for the webhook's Service, given as NAME.NAMESPACE, and the CA that signs it. */
 export async function webhookCertificate(
   service: string,
   nowMs: number,

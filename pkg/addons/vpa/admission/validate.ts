@@ -5,7 +5,7 @@ import { resourceNames } from '../amounts.ts';
 import { unsupportedIn } from '../policy.ts';
 import { updateModes, type ContainerPolicy, type UpdatePolicy, type VerticalPodAutoscaler } from '../types.ts';
 
-/** Returns what the schema of an autoscaler cannot tell. */
+/** Returns the errors that the autoscaler's schema cannot detect. */
 export function autoscalerErrors(autoscaler: VerticalPodAutoscaler): readonly FieldError[] {
   const { targetRef, updatePolicy, resourcePolicy, recommenders = [] } = autoscaler.spec;
   const unsupported = unsupportedIn(autoscaler);
@@ -20,7 +20,7 @@ export function autoscalerErrors(autoscaler: VerticalPodAutoscaler): readonly Fi
   ];
 }
 
-/** Returns what is accepted and may surprise. */
+/** Returns warnings about settings that are accepted but may surprise. */
 export function autoscalerWarnings({ spec }: VerticalPodAutoscaler): readonly string[] {
   if (spec.updatePolicy?.updateMode !== 'Auto') return [];
   const others = updateModes.filter((mode) => mode !== 'Auto').join(', ');

@@ -44,7 +44,7 @@ afterAll(async () => {
   await running;
 });
 
-test('a review is answered over TLS, anything else is refused with the reason', async () => {
+test('serves reviews over TLS, and rejects other requests with the reason', async () => {
   const review = { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview' };
   const request = { uid: 'r1', resource: { group: '', version: 'v1', resource: 'pods' } };
   expect(await call({ ...review, request })).toEqual({ ...review, response: { uid: 'r1', allowed: true } });

@@ -17,7 +17,7 @@ async function readBody(request: IncomingMessage): Promise<string> {
   return Buffer.concat(pieces).toString('utf8');
 }
 
-/** Answers an AdmissionReview, and 400 to anything else. */
+/** Responds to an AdmissionReview, and with 400 to anything else. */
 async function reply(reviewer: Reviewer, body: string): Promise<AdmissionReview> {
   const { apiVersion, kind, request } = JSON.parse(body) as Partial<AdmissionReview>;
   if (apiVersion !== 'admission.k8s.io/v1' || kind !== 'AdmissionReview' || request?.resource === undefined)
@@ -25,7 +25,7 @@ async function reply(reviewer: Reviewer, body: string): Promise<AdmissionReview>
   return { apiVersion, kind, response: await reviewer.review(request) };
 }
 
-/** Takes the requests of the API server's webhook call; returns false for those of others. */
+/** Handles the API server's webhook calls. Returns false for other requests. */
 export function admissionWebhook(reviewer: Reviewer): (request: IncomingMessage, response: ServerResponse) => boolean {
   return (request, response) => {
     if (request.method !== 'POST') return false;

@@ -25,8 +25,8 @@ interface PodWindow {
 }
 
 /**
- * What the containers of one name use, over all pods of an autoscaler. Processor time counts by its length; memory by
- * its peak in each interval, since a container that once needed it may need it again.
+ * The usage history of the containers with one name, across all pods of an autoscaler. CPU is weighted by duration.
+ * Memory counts by its peak in each interval, since a container may need that much again.
  */
 export class ContainerUsage {
   readonly cpu = new DecayingHistogram(cpuScale);
@@ -70,7 +70,7 @@ export class ContainerUsage {
     this.#addPeak(window, sample.bytes, sample.atMs, rules);
   }
 
-  /** Counts more memory than the container had when it was killed for want of it. */
+  /** Records an OOM kill as a sample above the container's memory at that time. */
   addOutOfMemory(
     pod: { readonly uid: string; readonly startMs: number },
     { atMs, requestedBytes }: { readonly atMs: number; readonly requestedBytes: number },

@@ -39,7 +39,7 @@ describe('a histogram', () => {
     ['an unknown bucket', { bucketWeights: { 5000: 1 }, totalWeight: 1 }, 'bucket 5000 has the weight 1'],
     ['a negative weight', { bucketWeights: { 1: -1 }, totalWeight: 1 }, 'bucket 1 has the weight -1'],
     ['a total that is no number', { totalWeight: 'x' as never }, 'its total weight is x'],
-  ])('refuses a checkpoint with %s, and stays as it was', (_, checkpoint, message) => {
+  ])('rejects a checkpoint with %s, and stays unchanged', (_, checkpoint, message) => {
     const histogram = new DecayingHistogram(cpuScale);
     histogram.add(1, 1, startMs);
     expect(() => histogram.load(checkpoint)).toThrow(message);
@@ -47,12 +47,12 @@ describe('a histogram', () => {
   });
 });
 
-describe('the use of a container', () => {
+describe('container usage', () => {
   const pod = { uid: 'a', startMs };
   const use = (usage: ContainerUsage, atMs: number, bytes: number): void =>
     usage.addSample(pod, { atMs, cores: 0.1, bytes }, rules);
 
-  test('of memory is one peak for each day', () => {
+  test('records one memory peak per day', () => {
     const usage = new ContainerUsage(startMs);
     for (let hour = 0; hour < 24; hour++) use(usage, startMs + hour * hourMs, hour === 5 ? 9e8 : 1e8);
     expect(usage.memory.percentile(0)).toBeGreaterThan(9e8);

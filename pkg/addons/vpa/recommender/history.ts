@@ -22,7 +22,7 @@ export class History {
     this.#deps = deps;
   }
 
-  /** Reads what an earlier process stored. A damaged checkpoint is reported, and its container begins anew. */
+  /** Loads the checkpoints. A corrupt one is reported, and its container's history starts over. */
   static async load(
     { metadata: { name, namespace, uid } }: VerticalPodAutoscaler,
     deps: HistoryDependencies,
@@ -40,7 +40,7 @@ export class History {
       } catch (err) {
         deps.logger.warn(
           { checkpoint: `${namespace}/${metadata.name}`, cause: errorMessage(err) },
-          'a checkpoint cannot be read: the history of its container begins anew',
+          "failed to read checkpoint; resetting the container's history",
         );
       }
     }

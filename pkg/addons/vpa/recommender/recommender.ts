@@ -43,7 +43,7 @@ interface Finding {
   readonly message?: string;
 }
 
-/** Learns what pods use from metrics.k8s.io, and writes into each autoscaler what they should request. */
+/** Collects pod usage from metrics.k8s.io and writes a recommendation to each autoscaler. */
 export class Recommender {
   readonly #deps: RecommenderDependencies;
   readonly #histories = new Map<string, { readonly uid: string; readonly history: History }>();
@@ -91,7 +91,7 @@ export class Recommender {
       const fault = hasCode(err, 'notFound')
         ? 'The API metrics.k8s.io is not served: install metrics-server'
         : errorMessage(err);
-      this.#deps.logger.warn({ namespace, cause: fault }, 'pods were not measured; the next round tries again');
+      this.#deps.logger.warn({ namespace, cause: fault }, 'failed to get pod metrics; retrying in the next round');
       return { pods: new Map(), fault };
     }
   }
@@ -193,7 +193,7 @@ function killedForMemoryMs(status: ContainerStatus | undefined): number | undefi
   return parseTime(ended?.finishedAt);
 }
 
-/** A container that the pods do not have any more has no part in the least of a pod. Without pods, all count. */
+/** A container that the pods no longer have gets no share of the pod minimum. Without pods, all containers count. */
 function recommendationsFor(
   autoscaler: VerticalPodAutoscaler,
   history: History,

@@ -7,7 +7,7 @@ import { workloadOf } from '../owners.ts';
 
 const tolerated = 0.5;
 
-/** The pods of one controller, of which half may be away at a time. */
+/** The pods of one controller, of which half may be unavailable at a time. */
 export class ReplicaGroup {
   readonly #wanted: number;
   #running: number;
@@ -17,7 +17,7 @@ export class ReplicaGroup {
     this.#running = pods.filter(({ status }) => status.phase !== 'Pending').length;
   }
 
-  /** Whether the others suffice without this pod. A pending pod serves nobody, and may always go. */
+  /** Whether enough pods remain without this one. A pending pod serves no traffic and may always be evicted. */
   canSpare({ status }: Pod): boolean {
     if (status.phase === 'Pending') return true;
     const mayBeAway = Math.floor(this.#wanted * tolerated);
@@ -35,7 +35,7 @@ export class ReplicaGroup {
   }
 }
 
-/** Groups pods by their controllers. Pods without one are left out: nobody would replace them. */
+/** Groups pods by controller. Pods without one are omitted, because nothing would replace them. */
 export function groupPods(pods: readonly Pod[]): readonly (readonly Pod[])[] {
   const groups = new Map<string, Pod[]>();
   for (const pod of pods) {

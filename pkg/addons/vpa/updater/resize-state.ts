@@ -5,7 +5,7 @@ import type { Pod } from '../../../generated/types/core-v1.ts';
 const deferredMaxMs = 5 * 60_000;
 const runningMaxMs = 3_600_000;
 
-/** Returns how the last change in place is doing. A failed one is to be made by a new pod. */
+/** Returns the state of the last in-place resize. A failed one must be applied by recreating the pod. */
 export function resizeStateOf(pod: Pod, nowMs: number): 'none' | 'waiting' | 'failed' {
   const [pending, running] = [podCondition(pod, 'PodResizePending'), podCondition(pod, 'PodResizeInProgress')];
   const condition = pending?.status === 'True' ? pending : running;

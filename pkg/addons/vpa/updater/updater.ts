@@ -34,7 +34,7 @@ interface Task {
 const actingModes = new Set(['Auto', 'Recreate', 'InPlaceOrRecreate']);
 const minReplicasDefault = 2;
 
-/** Gives running pods what is recommended: in place where the mode and the node allow it, else by evicting them. */
+/** Applies recommendations to running pods: in place if the mode and the node allow it, otherwise by eviction. */
 export class Updater {
   readonly #deps: UpdaterDependencies;
   constructor(deps: UpdaterDependencies) {
@@ -62,7 +62,7 @@ export class Updater {
       if (!this.#deps.isAdmitting()) {
         this.#deps.logger.warn(
           { autoscaler: keyOf(autoscaler) },
-          'pods are not replaced: the API server does not ask this process about new ones',
+          'not evicting pods: the admission webhook is not registered for this process',
         );
         return;
       }
@@ -106,8 +106,8 @@ export class Updater {
       );
     } catch (err) {
       signal.throwIfAborted();
-      // A disruption budget, mostly: the next round asks again.
-      logger.info({ pod: keyOf(pod), cause: errorMessage(err) }, 'a pod was not evicted');
+      // Usually a PodDisruptionBudget. The next round retries.
+      logger.info({ pod: keyOf(pod), cause: errorMessage(err) }, 'failed to evict pod');
       return false;
     }
     const type = 'Normal';
@@ -124,7 +124,10 @@ export class Updater {
     return true;
   }
 
-  /** The API server refuses what would change the pod's class of service, for instance. Any other failure may pass. */
+  /**
+   * The API server rejects some resizes, such as those that would change the QoS class. Other failures may be
+   * transient.
+   */
   async #resize(
     pod: Pod,
     wanted: readonly ContainerResources[],
@@ -147,7 +150,7 @@ export class Updater {
       const isRefused = hasCode(err, 'invalid') || hasCode(err, 'forbidden');
       this.#deps.logger.info(
         { pod: keyOf(pod), cause: errorMessage(err) },
-        isRefused ? 'a pod cannot be resized in place, and is replaced' : 'a pod was not resized',
+        isRefused ? 'cannot resize pod in place; evicting it' : 'failed to resize pod',
       );
       return isRefused ? 'refused' : 'failed';
     }

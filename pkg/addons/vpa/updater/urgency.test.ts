@@ -74,7 +74,7 @@ describe('a pod', () => {
     expect(urgency(pod, policy)).toEqual(expected);
   });
 
-  test('that lacks something comes first, then the larger change', () => {
+  test('that needs more resources comes first, then the larger change', () => {
     const rows = [
       { scaleUp: false, change: 9 },
       { scaleUp: true, change: 1 },

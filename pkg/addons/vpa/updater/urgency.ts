@@ -16,7 +16,7 @@ const longLivedMs = 12 * 3_600_000;
 const smallChange = 0.1;
 const quickKillMs = 600_000;
 
-/** A container was killed for want of memory soon after it had started. */
+/** Whether a container was OOM-killed soon after it started. */
 function isKilledQuickly({ status }: Pod, autoscaler: VerticalPodAutoscaler): boolean {
   const seconds = autoscaler.spec.updatePolicy?.evictAfterOOMSeconds;
   const withinMs = seconds === undefined ? quickKillMs : seconds * 1000;
@@ -82,7 +82,7 @@ export function urgencyOf(
   return outside || killed || isOverdue ? { scaleUp, change } : undefined;
 }
 
-/** The most urgent first: those that lack something, then those with the largest change. */
+/** Sorts the most urgent first: pods that need more resources, then those with the largest change. */
 export function byUrgency(a: Urgency, b: Urgency): number {
   return Number(b.scaleUp) - Number(a.scaleUp) || b.change - a.change;
 }

@@ -12,7 +12,7 @@ import { ContainerLogs } from './container-logs.ts';
 const directory = mkdtempSync(path.join(tmpdir(), 'container-logs-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-test('a full disk is told once, and tried every ten seconds', async () => {
+test('logs a full disk once, and retries every ten seconds', async () => {
   const logPath = path.join(directory, '0.log');
   // The kernel's own full disk.
   symlinkSync('/dev/full', logPath);

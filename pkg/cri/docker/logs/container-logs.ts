@@ -14,7 +14,7 @@ const retryMs = 250;
 /** After the file could not be written: its disk is full, or broken. */
 const fileRetryMs = 10_000;
 
-/** The log's own file is at fault, not the engine. */
+/** Writing the log file failed, as opposed to reading from the engine. */
 class FileError extends Error {
   override readonly name = 'FileError';
 }
@@ -25,8 +25,8 @@ interface Followed {
 }
 
 /**
- * Writes the logs in CRI's format from those that Docker keeps. After an interruption, of Docker or of this process, each
- * log continues behind its last line: nothing is lost or repeated.
+ * Writes CRI-format logs from Docker's logs. After a restart of Docker or this process, each log resumes after its last
+ * line, so nothing is lost or repeated.
  */
 export class ContainerLogs {
   readonly #docker: Docker;
@@ -50,7 +50,10 @@ export class ContainerLogs {
     const file = new LogFile(logPath);
     const ended = this.#write(row, file)
       .catch((err: unknown) => {
-        this.#logger.warn({ container: row.id, file: logPath, cause: errorMessage(err) }, 'a log is not written');
+        this.#logger.warn(
+          { container: row.id, file: logPath, cause: errorMessage(err) },
+          'failed to write container log',
+        );
       })
       .finally(() => {
         this.#followed.delete(row.id);
@@ -94,11 +97,11 @@ export class ContainerLogs {
       } catch (err) {
         if (isRuntimeError(err, 'notFound')) return;
         if (err instanceof FileError) {
-          // Once: a full disk stays so for a while.
+          // Log once, because a full disk tends to stay full.
           if (!this.#stuck.has(row.id))
             this.#logger.warn(
               { container: row.id, file: row.record.logPath, cause: err.message },
-              'a log cannot be written now',
+              'failed to write container log; retrying',
             );
           this.#stuck.add(row.id);
           await sleep(this.#clock, fileRetryMs, { signal: this.#signal }).catch(() => undefined);

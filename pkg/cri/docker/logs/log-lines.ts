@@ -20,7 +20,7 @@ function toLine(source: string, message: Buffer): LogLine {
   return { time, text: Buffer.concat(whole ? [head, content] : [head, content, Buffer.from('\n')]) };
 }
 
-/** Converts what Docker answers when it is asked for logs with their times. */
+/** Converts the output of Docker's logs endpoint with timestamps. */
 export interface LogLineReader {
   read(chunk: Buffer): readonly LogLine[];
 }

@@ -23,8 +23,8 @@ function rateOf(text: string): number {
 }
 
 /**
- * Returns what the pod's annotations allow it to receive (ingress) and to send (egress), undefined without a limit. Throws
- * NetworkError with upstream's words.
+ * Returns the pod's ingress and egress limits from its annotations, or undefined if it has none. Throws NetworkError
+ * with upstream's message.
  */
 export function podBandwidth(annotations: Readonly<Record<string, string>>): Bandwidth | undefined {
   const ingress = annotations['kubernetes.io/ingress-bandwidth'];

@@ -39,7 +39,7 @@ export function pluginInput(
   };
 }
 
-/** Runs one plugin of the first folder that has it. Rejects with NetworkError, whose message is the plugin's. */
+/** Runs one plugin from the first directory that has it. Rejects with a NetworkError that has the plugin's message. */
 export async function runPlugin(
   directories: readonly string[],
   verb: Verb,
@@ -66,7 +66,7 @@ export async function runPlugin(
   const { msg, details } = response ?? {};
   const text = [msg, details].filter((part) => typeof part === 'string' && part !== '').join('; ');
   throw new NetworkError(
-    `plugin type="${type}" failed (${verb.toLowerCase()}): ${text || errors.trim() || `it ended with code ${code}`}`,
+    `plugin type="${type}" failed (${verb.toLowerCase()}): ${text || errors.trim() || `exit code ${code}`}`,
   );
 }
 
@@ -99,7 +99,7 @@ function execute(
     child.stdin.on('error', () => undefined);
     child.on('error', (cause) => reject(new NetworkError(`cannot run ${command}: ${cause.message}`, { cause })));
     child.on('close', (code, signal) => {
-      if (signal !== null) reject(new NetworkError(`${command} was ended after ${pluginMs / 1000} s`));
+      if (signal !== null) reject(new NetworkError(`${command} timed out after ${pluginMs / 1000} s`));
       else resolve({ code: code ?? 1, output: output(), errors: errors() });
     });
     child.stdin.end(input);

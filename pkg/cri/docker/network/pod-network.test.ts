@@ -41,7 +41,7 @@ test('the networks of running sandboxes are known after a restart; without a cac
 });
 
 test('a cache that cannot be read does not count as empty', async () => {
-  // Nobody can follow it, root neither.
+  // A symlink loop is unreadable even for root.
   symlinkSync('loop', path.join(directory, 'loop'));
   await expect(network(path.join(directory, 'loop')).load()).rejects.toThrow('ELOOP');
 });

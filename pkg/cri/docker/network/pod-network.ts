@@ -27,7 +27,7 @@ interface Cached {
 
 const interfaceName = 'eth0';
 
-/** Resolves with undefined for a file or folder that does not exist, and rejects for one that cannot be read. */
+/** Resolves with undefined if the file or directory does not exist, and rejects if it cannot be read. */
 async function ifThere<T>(reading: Promise<T>): Promise<T | undefined> {
   return reading.catch((err: unknown) => {
     if (isNotFound(err)) return undefined;

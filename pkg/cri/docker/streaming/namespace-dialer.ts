@@ -3,8 +3,8 @@ import type { Socket } from 'node:net';
 import { RuntimeError } from '../runtime-error.ts';
 
 /**
- * Runs in the pod's network namespace. A socket belongs to the namespace in which it was made, wherever it is handed to.
- * Both loopback addresses are tried, because a program can listen on either one.
+ * Runs in the pod's network namespace. A socket stays in the namespace where it was created, even when passed to
+ * another process. Both loopback addresses are tried, because a server can listen on either.
  */
 const command = `
 const { connect } = require('node:net');

@@ -26,7 +26,7 @@ import {
 export const gatewayClassSchema = {
   spec: object(
     {
-      controllerName: withRules(controllerName, ['self == oldSelf', 'controllerName cannot be changed']),
+      controllerName: withRules(controllerName, ['self == oldSelf', 'controllerName is immutable']),
       description: text(64),
       parametersRef: object({ group, kind, name, namespace }, ['group', 'kind', 'name']),
     },
@@ -41,7 +41,7 @@ export const gatewayClassSchema = {
   },
 };
 
-/** An address whose type says IPAddress is one. */
+/** An address of type IPAddress must be a valid IP address. */
 function address(value: Schema, required: readonly string[]): Schema {
   const type = text(253, {
     minLength: 1,
@@ -67,18 +67,18 @@ function address(value: Schema, required: readonly string[]): Schema {
 
 const addresses = withRules(list(address(text(253), []), 16), [
   "self.all(a, a.type in ['IPAddress', 'Hostname'] && has(a.value) ? self.exists_one(b, b.type == a.type && has(b.value) && b.value == a.value) : true)",
-  'each address can be given once',
+  'addresses must be unique',
 ]);
 
-/** Labels or annotations for what is made for the Gateway. */
+/** Labels or annotations for the resources created for the Gateway. */
 function keyed(values: Schema): Schema {
   return withRules(
     { type: 'object', additionalProperties: values, maxProperties: 8 },
     [
       `self.all(key, key.matches(r"""^(${subdomain}/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$"""))`,
-      'keys have the form NAME or DOMAIN/NAME, with a NAME of up to 63 characters',
+      'keys must have the form NAME or DOMAIN/NAME, with a NAME of at most 63 characters',
     ],
-    ["self.all(key, key.split('/')[0].size() < 253)", 'the domain of a key has up to 252 characters'],
+    ["self.all(key, key.split('/')[0].size() < 253)", 'the domain of a key must have at most 252 characters'],
   );
 }
 
@@ -128,7 +128,7 @@ const tls = withRules(
   }),
   [
     "self.mode != 'Terminate' || (has(self.certificateRefs) && self.certificateRefs.size() > 0) || (has(self.options) && self.options.size() > 0)",
-    'mode Terminate needs certificateRefs or options',
+    'mode Terminate requires certificateRefs or options',
   ],
 );
 
@@ -149,15 +149,21 @@ const listener = object(
 
 const listeners = withRules(
   listBy('name', listener, 64, { minItems: 1 }),
-  ["self.all(l, !(l.protocol in ['HTTP', 'TCP', 'UDP']) || !has(l.tls))", 'protocols HTTP, TCP and UDP have no tls'],
+  [
+    "self.all(l, !(l.protocol in ['HTTP', 'TCP', 'UDP']) || !has(l.tls))",
+    'tls must not be set for protocols HTTP, TCP and UDP',
+  ],
   [
     "self.all(l, l.protocol != 'HTTPS' || !has(l.tls) || l.tls.mode == 'Terminate')",
-    'tls of protocol HTTPS has mode Terminate',
+    'tls mode must be Terminate for protocol HTTPS',
   ],
-  ["self.all(l, !(l.protocol in ['TCP', 'UDP']) || !has(l.hostname))", 'protocols TCP and UDP have no hostname'],
+  [
+    "self.all(l, !(l.protocol in ['TCP', 'UDP']) || !has(l.hostname))",
+    'hostname must not be set for protocols TCP and UDP',
+  ],
   [
     "self.all(l, self.exists_one(m, l.port == m.port && l.protocol == m.protocol && (has(l.hostname) ? l.hostname : '') == (has(m.hostname) ? m.hostname : '')))",
-    'listeners differ in port, protocol or hostname',
+    'listeners must differ in port, protocol or hostname',
   ],
 );
 

@@ -40,8 +40,8 @@ const subjectAltName = withRules(
     },
     ['type'],
   ),
-  ["has(self.hostname) == (self.type == 'Hostname')", 'hostname belongs to type Hostname, which needs it'],
-  ["has(self.uri) == (self.type == 'URI')", 'uri belongs to type URI, which needs it'],
+  ["has(self.hostname) == (self.type == 'Hostname')", 'hostname must be set if and only if type is Hostname'],
+  ["has(self.uri) == (self.type == 'URI')", 'uri must be set if and only if type is URI'],
 );
 
 const validation = withRules(
@@ -56,7 +56,7 @@ const validation = withRules(
   ),
   [
     '(has(self.caCertificateRefs) && self.caCertificateRefs.size() > 0) != has(self.wellKnownCACertificates)',
-    'either caCertificateRefs or wellKnownCACertificates is needed',
+    'either caCertificateRefs or wellKnownCACertificates is required',
   ],
 );
 

@@ -37,7 +37,7 @@ const backend = {
 };
 const needsPort = [
   "self.group != '' || self.kind != 'Service' || has(self.port)",
-  'a reference to a Service needs a port',
+  'a reference to a Service requires a port',
 ] as const;
 
 const pathChange = withRules(
@@ -51,11 +51,11 @@ const pathChange = withRules(
   ),
   [
     "has(self.replaceFullPath) == (self.type == 'ReplaceFullPath')",
-    'replaceFullPath belongs to type ReplaceFullPath, which needs it',
+    'replaceFullPath must be set if and only if type is ReplaceFullPath',
   ],
   [
     "has(self.replacePrefixMatch) == (self.type == 'ReplacePrefixMatch')",
-    'replacePrefixMatch belongs to type ReplacePrefixMatch, which needs it',
+    'replacePrefixMatch must be set if and only if type is ReplacePrefixMatch',
   ],
 );
 
@@ -65,13 +65,13 @@ const mirror = withRules(
       backendRef: withRules(object(backend, ['name']), needsPort),
       fraction: withRules(
         object({ denominator: integer(1, undefined, { default: 100 }), numerator: integer(0) }, ['numerator']),
-        ['self.numerator <= self.denominator', 'a fraction is at most 1'],
+        ['self.numerator <= self.denominator', 'a fraction must be at most 1'],
       ),
       percent: integer(0, 100),
     },
     ['backendRef'],
   ),
-  ['!has(self.percent) || !has(self.fraction)', 'percent and fraction exclude each other'],
+  ['!has(self.percent) || !has(self.fraction)', 'percent and fraction are mutually exclusive'],
 );
 
 const httpFilters: Readonly<Record<string, readonly [field: string, schema: Schema]>> = {
@@ -98,17 +98,20 @@ function filters(types: readonly string[], once: readonly string[]): Schema {
     object({ ...Object.fromEntries(rows.map(([, field, schema]) => [field, schema])), type: oneOf(types) }, ['type']),
     ...rows.map(
       ([type, field]) =>
-        [`has(self.${field}) == (self.type == '${type}')`, `${field} belongs to type ${type}, which needs it`] as const,
+        [
+          `has(self.${field}) == (self.type == '${type}')`,
+          `${field} must be set if and only if type is ${type}`,
+        ] as const,
     ),
   );
   return withRules(
     list(filter, 16),
-    ...once.map((type) => [`self.filter(f, f.type == '${type}').size() <= 1`, `${type} can be used once`] as const),
+    ...once.map((type) => [`self.filter(f, f.type == '${type}').size() <= 1`, `${type} must not be repeated`] as const),
     ...(once.includes('URLRewrite')
       ? [
           [
             "!self.exists(f, f.type == 'RequestRedirect') || !self.exists(f, f.type == 'URLRewrite')",
-            'RequestRedirect and URLRewrite exclude each other',
+            'RequestRedirect and URLRewrite are mutually exclusive',
           ] as const,
         ]
       : []),
@@ -136,18 +139,18 @@ const pathMatch = withRules(
     }),
     default: everyPath,
   },
-  [`${isPlainPath} || self.value.startsWith('/')`, 'a path starts with /'],
+  [`${isPlainPath} || self.value.startsWith('/')`, 'a path must start with /'],
   [
     `${isPlainPath} || !['//', '/./', '/../', '%2f', '%2F', '#'].exists(part, self.value.contains(part))`,
-    'a path contains none of //, /./, /../, %2f and #',
+    'a path must not contain //, /./, /../, %2f or #',
   ],
   [
     `${isPlainPath} || !(self.value.endsWith('/.') || self.value.endsWith('/..'))`,
-    'a path ends with neither /. nor /..',
+    'a path must not end with /. or /..',
   ],
   [
     `${isPlainPath} || self.value.matches(r"""^(?:[-A-Za-z0-9/._~!$&'()*+,;=:@]|[%][0-9a-fA-F]{2})+$""")`,
-    'a path contains only characters that a URL allows there',
+    'a path must contain only valid URL path characters',
   ],
 );
 
@@ -161,7 +164,7 @@ const httpMatch = object({
 const duration = { type: 'string', pattern: '^([0-9]{1,5}(h|m|s|ms)){1,4}$' };
 const timeouts = withRules(object({ backendRequest: duration, request: duration }), [
   "!has(self.request) || !has(self.backendRequest) || duration(self.request) == duration('0s') || duration(self.backendRequest) <= duration(self.request)",
-  'backendRequest is at most request',
+  'backendRequest must not exceed request',
 ]);
 
 /** A prefix can be replaced only where the rule has exactly one. */
@@ -186,7 +189,7 @@ const httpRule = withRules(
   }),
   [
     '!has(self.backendRefs) || self.backendRefs.size() == 0 || !has(self.filters) || !self.filters.exists(f, has(f.requestRedirect))',
-    'a rule with RequestRedirect has no backendRefs',
+    'a rule with RequestRedirect must not have backendRefs',
   ],
   [
     `!has(self.filters) || !${replacesPrefix('self.filters')} || (${onePrefix})`,
@@ -207,7 +210,7 @@ function matchesBelowMax(): readonly [string, string] {
     { length: rulesMax },
     (_, at) => `(self.size() > ${at} && has(self[${at}].matches) ? self[${at}].matches.size() : 0)`,
   );
-  return [`${terms.join(' + ')} <= ${matchesMax}`, `all rules together have at most ${matchesMax} matches`];
+  return [`${terms.join(' + ')} <= ${matchesMax}`, `all rules together must have at most ${matchesMax} matches`];
 }
 
 const routeFields = { hostnames: list(hostname, 16), parentRefs };
@@ -231,7 +234,7 @@ const grpcMethod = withRules(
     service: text(1024),
     type: oneOf(['Exact', 'RegularExpression'], { default: 'Exact' }),
   }),
-  ['has(self.service) || has(self.method)', 'a service, a method or both are needed'],
+  ['has(self.service) || has(self.method)', 'a service, a method or both are required'],
   [
     `self.type != 'Exact' || !has(self.service) || self.service.matches(r"""^(?i)\\.?[a-z_][a-z_0-9]*(\\.[a-z_][a-z_0-9]*)*$""")`,
     'service is not the name of a gRPC service',

@@ -12,7 +12,7 @@ const headerToken = "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$";
 export const domainPath = `${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`;
 export const gatewayGroupName = 'gateway.networking.k8s.io';
 
-/** `rules` are checked by the API server: an expression, and what to tell when it is false. */
+/** `rules` are CEL validations: an expression, and the message for when it is false. */
 export function withRules(schema: Schema, ...rules: readonly Rule[]): Schema {
   return { ...schema, 'x-kubernetes-validations': rules.map(([rule, message]) => ({ message, rule })) };
 }
@@ -37,7 +37,7 @@ export function list(items: Schema, maxItems: number, more: Schema = {}): Schema
   return { type: 'array', items, maxItems, 'x-kubernetes-list-type': 'atomic', ...more };
 }
 
-/** A list whose items are told apart by one field. */
+/** A list map keyed by one field. */
 export function listBy(key: string, items: Schema, maxItems: number, more: Schema = {}): Schema {
   return list(items, maxItems, { 'x-kubernetes-list-type': 'map', 'x-kubernetes-list-map-keys': [key], ...more });
 }
@@ -73,7 +73,7 @@ export function conditions(more: Schema = {}): Schema {
   return listBy('type', condition, 8, more);
 }
 
-/** Conditions of an object that no controller has looked at. */
+/** The default conditions of an object that no controller has processed. */
 export function pending(...types: readonly string[]): JsonValue {
   return types.map((type) => ({
     lastTransitionTime: '1970-01-01T00:00:00Z',
