@@ -100,7 +100,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     await rig.until('events', () => rig.events.length === 3);
     expect([...rig.events].sort()).toEqual([
       'ServiceNotFound: Service shop/missing does not exist',
-      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/auth-type is not supported; requests are refused, because it protects them',
+      'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/auth-type is not supported; requests are denied because it controls access',
       'UnsupportedAnnotation: annotation nginx.ingress.kubernetes.io/limit-rps is not supported and has no effect',
     ]);
   });

@@ -231,7 +231,7 @@ describe('the metrics API', () => {
     expect(rig.scraper.health()).toBeUndefined();
     rig.away.add('w1');
     await advanceSeconds(clock, 60);
-    expect(rig.scraper.health()).toBe('no kubelet has answered for three intervals');
+    expect(rig.scraper.health()).toBe('no kubelet has responded for three intervals');
   });
 
   it('omits a node after two failed scrapes, until it responds again', async () => {

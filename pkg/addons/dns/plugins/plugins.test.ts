@@ -175,7 +175,7 @@ describe('forward', () => {
   test('without a resolver, only names of other plugins have answers', async () => {
     const { ask, causes } = rig('forward . /offline', () => Promise.reject(new Error('nobody to ask')));
     expect((await ask()).rcode).toBe('SERVFAIL');
-    expect(causes).toEqual(['this machine has no name servers to forward to']);
+    expect(causes).toEqual(['this host has no name servers to forward to']);
   });
 
   test('tries the next resolver after a failure, and an unhealthy one last until it recovers', async () => {
