@@ -50,7 +50,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const { leaderElection = {} } = config;
   const logger = createLogger('kube-scheduler', options.int('v') >= 4 ? 'debug' : 'info');
   const gates = readFeatureGates(options.map('feature-gates'));
-  for (const warning of gates.warnings) logger.warn({ warning }, 'option without effect');
+  for (const warning of gates.warnings) logger.warn({ warning }, 'ignoring an unsupported option');
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger };
   const kubeconfig = config.kubeconfig ?? options.optional('kubeconfig');
   const connection = kubeconfig === undefined ? inClusterConfig(process.env) : loadKubeconfig(kubeconfig);

@@ -5,13 +5,13 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
-    prose: 'Kubeconfig for the API server; by default the service account of its pod.',
+    prose: "Kubeconfig for the API server. Defaults to the pod's service account.",
   },
   {
     name: 'config',
     type: 'string',
     prose:
-      'KubeSchedulerConfiguration file: profiles, back-off, kubeconfig and leader election. What would have no effect is rejected.',
+      'KubeSchedulerConfiguration file: profiles, back-off, kubeconfig and leader election. Unsupported fields are rejected.',
   },
   { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
   {
@@ -33,13 +33,13 @@ export const optionRows: readonly OptionRow[] = [
     name: 'leader-elect-renew-deadline',
     type: 'duration',
     default: '10s',
-    prose: 'Time after which a leader that cannot renew the Lease gives up.',
+    prose: 'Time after which a leader that cannot renew the Lease steps down.',
   },
   {
     name: 'leader-elect-retry-period',
     type: 'duration',
     default: '2s',
-    prose: 'Time between attempts to take the Lease, or to renew it after one that failed.',
+    prose: 'Interval between attempts to acquire the Lease or to retry a failed renewal.',
   },
   { name: 'leader-elect-resource-name', type: 'string', default: 'kube-scheduler', prose: 'Name of the Lease.' },
   { name: 'leader-elect-resource-namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the Lease.' },
@@ -47,7 +47,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'feature-gates',
     type: 'map',
     prose:
-      'Feature gates of v1.36. DRADeviceTaintRules heeds DeviceTaintRules, if the API server serves them; all others keep their defaults.',
+      'Feature gates of v1.36. DRADeviceTaintRules applies DeviceTaintRules if the API server serves them; all other gates keep their defaults.',
   },
   { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more for debugging.' },
   ...accessRows,

@@ -10,7 +10,7 @@ import { ClientError } from './client-error.ts';
 import { runLeaderElection } from './leader-election.ts';
 import { leases } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
-import { MemoryCluster, type Program } from './testing/idempotence/memory-cluster.ts';
+import { MemoryCluster, type Component } from './testing/idempotence/memory-cluster.ts';
 import { until } from './testing/until.ts';
 
 const clock = new SystemClock();
@@ -183,7 +183,7 @@ test('a leader releases a Lease that a user has just changed, and preserves the 
 test('if a leader is killed at any write, another takes over only after the Lease expires', async () => {
   const leadsFrom: number[] = [];
   const candidate =
-    (identity: string): Program =>
+    (identity: string): Component =>
     (client, given, signal) => {
       const onLeading = async (until: AbortSignal): Promise<void> => {
         leadsFrom.push(given.clock.nowMs());
@@ -195,10 +195,10 @@ test('if a leader is killed at any write, another takes over only after the Leas
   for (let killedAtWrite = 1; killedAtWrite <= 5; killedAtWrite++) {
     const world = new MemoryCluster();
     const faultyRun = new FaultyRun('no files', { killedAtWrite });
-    await faultyRun.live(() => world.run({ ...run, program: candidate('a') }, faultyRun));
+    await faultyRun.live(() => world.run({ ...run, component: candidate('a') }, faultyRun));
     const killedAtMs = world.clock.nowMs();
     leadsFrom.length = 0;
-    await world.run({ ...run, program: candidate('b') }, new FaultyRun('no files'));
+    await world.run({ ...run, component: candidate('b') }, new FaultyRun('no files'));
     const [leadsAtMs = 0] = leadsFrom;
     // The successor measures from when it first sees the Lease.
     expect(leadsAtMs - killedAtMs).toBeGreaterThanOrEqual(byDefault.leaseDurationMs);

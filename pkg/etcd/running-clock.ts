@@ -36,7 +36,7 @@ export class RunningClock implements Clock {
   #beatDueMs = 0;
   /** The process has just resumed and has not polled its sockets yet. */
   #isBehind = false;
-  /** Total time without processor, for metrics. */
+  /** Total time without CPU, for metrics. */
   lostMs = 0;
   /** For periodic work. Its timers fire on a tick, up to one tick late, so that they do not wake an idle process. */
   readonly relaxed: BeatTimers;

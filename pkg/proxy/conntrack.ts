@@ -1,12 +1,12 @@
 import type { ServicePortModel } from './service-model.ts';
 
-/** The first direction's destination and the answering backend of a line that `conntrack -L` prints. */
+/** Matches the original destination and the reply source in a line of `conntrack -L`. */
 const tuple = /\bdst=(\S+) sport=\d+ dport=(\d+).*? src=(\S+) dst=\S+ sport=(\d+)/;
 
 /**
- * Returns arguments of `conntrack` that delete UDP flows through Services to backends that do not answer any more, and
- * those that began when there was no backend: the kernel keeps sending their packets the old way, for ever if the client
- * does not pause. Whoever still answers keeps its flows. `listing` is the output of `conntrack -L -p udp`.
+ * Returns the `conntrack` arguments that delete stale UDP flows: those to backends that no longer serve, and those that
+ * started while the Service had no backend. Otherwise the kernel keeps routing them the old way for as long as the
+ * client sends. `listing` is the output of `conntrack -L -p udp`.
  */
 export function staleFlows(listing: string, ports: readonly ServicePortModel[]): readonly (readonly string[])[] {
   const serving = new Map<string, ReadonlySet<string>>();

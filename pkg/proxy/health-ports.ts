@@ -60,7 +60,7 @@ export class HealthPorts {
       for (const server of servers) server.close();
       this.#logger.warn(
         { service: state.service, port, cause: errorMessage(err) },
-        'cannot open the health port of a Service; load balancers will treat this node as one without backends',
+        'failed to open the health check node port; load balancers will see no backends on this node',
       );
     }
   }

@@ -10,7 +10,7 @@ const leaving: Node = {
   spec: { taints: [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }] },
 };
 
-test('rules that are in order count as just updated', () => {
+test('up-to-date rules are reported as just updated', () => {
   expect(healthReport('healthz', [synced], node, nowMs)).toEqual({
     isHealthy: true,
     body: {

@@ -9,7 +9,7 @@ export interface ProxyHealth {
   readonly isHealthy: boolean;
 }
 
-/** By which the cluster autoscaler marks a node that it is about to remove. */
+/** The taint that the cluster autoscaler puts on a node before removing it. */
 const leavingTaint = 'ToBeDeletedByClusterAutoscaler';
 
 /** Whether load balancers should send new connections to the node. */
@@ -18,7 +18,7 @@ function isEligible(node: Node | undefined): boolean {
   return !(node.spec.taints ?? []).some(({ key }) => key === leavingTaint);
 }
 
-/** What /healthz and /livez answer. The first one is for load balancers, and includes the node's state. */
+/** Builds the response of /healthz and /livez. /healthz is for load balancers and includes the node's state. */
 export function healthReport(
   page: string,
   proxies: readonly ProxyHealth[],
@@ -35,7 +35,7 @@ export function healthReport(
   return {
     isHealthy,
     body: {
-      // Rules that are in order count as just updated.
+      // Up-to-date rules are reported as just updated.
       lastUpdated: isHealthy
         ? time(nowMs)
         : updated.length === 0

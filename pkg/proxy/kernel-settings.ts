@@ -7,7 +7,7 @@ const seconds = (ms: number): string => String(Math.round(ms / 1000));
 
 const liberal = 'net/netfilter/nf_conntrack_tcp_be_liberal';
 
-/** The settings with what an administrator has set in the kernel, which counts like the field of the same name. */
+/** Merges in the sysctls that an administrator has set, which have the same effect as the fields of the same name. */
 export function withKernelsOwn(settings: ProxySettings, root = '/proc/sys'): ProxySettings {
   const { conntrack } = settings;
   if (conntrack.tcpBeLiberal || !isOn(`${root}/${liberal}`)) return settings;
@@ -49,7 +49,7 @@ export function kernelValues(
     // Clients leave a backend of weight 0, or one that is gone, at their next packet.
     ['net/ipv4/vs/expire_nodest_conn', '1', mode === 'ipvs'],
     ['net/ipv4/vs/expire_quiescent_template', '1', mode === 'ipvs'],
-    // kube-ipvs0 has the addresses of load balancers, which another machine may announce.
+    // kube-ipvs0 holds load balancer addresses, which another host may announce.
     ['net/ipv4/conf/all/arp_ignore', '1', mode === 'ipvs' && ipvs.strictArp],
     ['net/ipv4/conf/all/arp_announce', '2', mode === 'ipvs' && ipvs.strictArp],
   ];
@@ -69,7 +69,7 @@ export function applyKernelValues(
     try {
       if (readFileSync(`${root}/${name}`, 'utf8').trim() !== value) writeFileSync(`${root}/${name}`, value);
     } catch (err) {
-      logger.info({ setting: name, value, cause: errorMessage(err) }, 'cannot change a kernel setting');
+      logger.info({ setting: name, value, cause: errorMessage(err) }, 'failed to set a sysctl');
     }
   }
 }

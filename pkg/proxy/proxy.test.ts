@@ -6,7 +6,7 @@ import type { Node } from '../generated/types/core-v1.ts';
 import { NftablesWriter } from './nftables/nftables-writer.ts';
 import { ProxyRig } from './testing/proxy-rig.ts';
 
-// Virtual hours pass in a second, but that takes longer on a busy machine.
+// Simulated hours take about a second, or longer on a busy host.
 const minute = 60;
 const hour = 60 * minute;
 
@@ -39,7 +39,7 @@ test('100 services: all rules once an hour, one service when it changes, all of 
     const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: String(second) }];
     rig.server.change(nodes, 'n', (old) => ({ ...old, status: { conditions } }) as unknown as Node);
   }
-  // One of three tables is looked at every 30 s, all of them the first time.
+  // One of the three tables is checked every 30 s, and all of them the first time.
   expect(rig.kernel.takeCalls()).toEqual({ 'iptables-nft -S': 22 });
   expect([rig.computed, signals.most]).toEqual([100, listeners]);
 
@@ -64,7 +64,7 @@ test('100 services: all rules once an hour, one service when it changes, all of 
   expect(rig.kernel.writes.length).toBe(4);
 });
 
-test('without an IPv6 Service the IPv6 proxy runs one program in ten minutes', async () => {
+test('without an IPv6 Service the IPv6 proxy runs one command in ten minutes', async () => {
   rig.serve(0);
   rig.start('IPv6');
   await advanceSeconds(rig.clock, 10 * minute);
@@ -81,7 +81,7 @@ test('nftables: one transaction, and a check of the table every 30 s', async () 
   expect(rig.kernel.takeCalls()).toMatchObject({ 'nft -f': 1 });
 });
 
-test('minSyncPeriod is the time between writes: a change after a quiet time is written at once', async () => {
+test('minSyncPeriod limits the write rate, but a change after an idle period is written immediately', async () => {
   for (let i = 0; i < 10; i++) rig.serve(i);
   rig.start('IPv4', undefined, { iptables: { minSyncPeriod: '10s' } });
   await advanceSeconds(rig.clock, 20);
@@ -96,7 +96,7 @@ test('minSyncPeriod is the time between writes: a change after a quiet time is w
   expect(rig.kernel.writes).toHaveLength(writes + 2);
 });
 
-test('the time until a change is in the kernel: of new changes alone, and not of what is no time', async () => {
+test('network programming latency covers only new changes with a valid trigger time', async () => {
   const name = 'kubeproxy_network_programming_duration_seconds';
   const seen = async (): Promise<readonly unknown[]> =>
     (

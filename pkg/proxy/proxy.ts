@@ -27,14 +27,14 @@ export interface ProxyDependencies {
   readonly slices: Informer<EndpointSlice>;
   /** Contains this node, possibly others too. */
   readonly nodes: Informer<Node>;
-  /** Returns the current addresses of this machine's interfaces, of both families. */
+  /** Returns the current addresses of the host's interfaces, in both families. */
   readonly nodeAddresses: () => readonly string[];
   readonly rules: RuleWriter;
   /** Runs conntrack. */
   readonly run: CommandRunner;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Absent: pages do not show the steps of this proxy. */
+  /** If absent, the dashboard does not show this proxy's steps. */
   readonly steps?: StepRecorder;
 }
 
@@ -49,17 +49,22 @@ const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
 const programmingTimes = published(
   new Histogram(
     'kubeproxy_network_programming_duration_seconds',
-    'Time from the change of a pod or Service until it is in the kernel.',
+    'Time from a pod or Service change until its rules are in the kernel, in seconds.',
     [],
     [0.25, 0.5, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 20, 25, 30, 35, 40, 45, 50, 55, 60, 120, 180, 240, 300],
   ),
 );
 
 const syncTimes = published(
-  new Histogram('kubeproxy_sync_proxy_rules_duration_seconds', 'Seconds that one synchronisation took.', ['ip_family']),
+  new Histogram('kubeproxy_sync_proxy_rules_duration_seconds', 'Duration of a rule sync, in seconds.', ['ip_family']),
 );
 const ruleCounts = published(
-  new Counter('kubeproxy_sync_proxy_rules_iptables_total', 'Rules by table.', ['table', 'ip_family'], 'gauge'),
+  new Counter(
+    'kubeproxy_sync_proxy_rules_iptables_total',
+    'Number of rules, by table.',
+    ['table', 'ip_family'],
+    'gauge',
+  ),
 );
 
 /** Whether the node's labels, pod ranges or addresses changed. Its other status changes every few seconds. */
@@ -99,14 +104,14 @@ export class Proxy implements Runnable {
   #written: RenderOptions | undefined;
   #rewriteDueMs = 0;
   #checkDueMs = 0;
-  /** Whether an earlier process left rules; undefined until the first round has looked. */
+  /** Whether an earlier process left rules; undefined until the first sync has checked. */
   #leftovers: boolean | undefined;
   #lastSuccessMs: number | undefined;
-  /** When the pods changed that made others write endpoint slices, by Service; for those that are not in the kernel yet. */
+  /** The last-change trigger times of EndpointSlices that are not in the kernel yet, by Service. */
   readonly #triggersMs = new Map<string, readonly number[]>();
-  /** Why the last round failed; undefined: it succeeded, or there was none. */
+  /** The error of the last sync; undefined if it succeeded or none has run. */
   #lastError: string | undefined;
-  /** Revisions of slices that are not in the kernel yet; only while a page follows the cluster. */
+  /** Revisions of EndpointSlices that are not in the kernel yet. Recorded only while the dashboard is tracing. */
   readonly #received: number[] = [];
   constructor(options: ProxyOptions, deps: ProxyDependencies) {
     this.name = `proxy ${options.family}`;
@@ -134,7 +139,7 @@ export class Proxy implements Runnable {
     const { syncPeriodMs, minSyncPeriodMs } = this.#config.settings;
     const queue = new WorkQueue({ name: 'kube-proxy', clock, logger, workers: 1 });
     let startedMs = -Infinity;
-    // The first lists bring thousands of events at once.
+    // The initial lists deliver thousands of events at once.
     let isDue = false;
     const changed = (): void => {
       if (isDue) return;
@@ -172,7 +177,7 @@ export class Proxy implements Runnable {
           const triggersMs = [...this.#triggersMs.values()].flat();
           this.#triggersMs.clear();
           await this.#sync();
-          // The first rules answer for changes of long ago.
+          // The first sync covers old changes, whose latency would be meaningless.
           if (this.#lastSuccessMs !== undefined)
             for (const ms of triggersMs) programmingTimes.observeMs(clock.nowMs() - ms);
           this.#lastError = undefined;
@@ -188,7 +193,7 @@ export class Proxy implements Runnable {
       .finally(() => this.#healthPorts.close());
   }
 
-  /** A deleted slice has no change to measure. Users can write the annotation too, so it may be no time. */
+  /** A deleted slice has no latency to measure. Users can set the annotation too, so it may not be a valid time. */
   #noteTrigger({ kind, object, previous }: InformerEvent<EndpointSlice>, beganMs: number): void {
     const service = serviceKeyOf(object);
     if (kind === 'deleted') {
@@ -253,7 +258,7 @@ export class Proxy implements Runnable {
   }
 
   /**
-   * Most clusters have no IPv6 Service: without one, no program is run for IPv6, except to remove rules of an earlier
+   * Most clusters have no IPv6 Service. In that case no IPv6 command is run, except to remove the rules of an earlier
    * process.
    */
   async #hasLeftovers(): Promise<boolean> {
@@ -267,10 +272,7 @@ export class Proxy implements Runnable {
     if (clock.monotonicMs() < this.#checkDueMs) return false;
     this.#checkDueMs = clock.monotonicMs() + this.#config.settings.syncPeriodMs;
     if (await rules.isIntact()) return false;
-    logger.warn(
-      { family: this.#config.family },
-      'the rules were removed by another program; writing all of them again',
-    );
+    logger.warn({ family: this.#config.family }, 'the rules were flushed externally; rewriting all rules');
     return true;
   }
 
@@ -287,7 +289,7 @@ export class Proxy implements Runnable {
     if (code !== 0 && !stderr.includes('0 flow entries'))
       this.#deps.logger.warn(
         { args, stderr: stderr.trim() },
-        'conntrack failed: some UDP flows may go to old backends',
+        'conntrack failed; some UDP flows may still go to old backends',
       );
     return stdout;
   }

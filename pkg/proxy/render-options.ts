@@ -18,13 +18,13 @@ export interface RenderOptions {
   /** This node's own addresses, in the order of its interfaces. */
   readonly nodeIps: readonly string[];
   /**
-   * The kernel takes packets outside of a connection's window for valid ones, for routes that differ there and back. Those
-   * that it still calls invalid are no reason to drop them.
+   * The kernel treats out-of-window TCP packets as valid, to support asymmetric routes. Packets that are still marked
+   * invalid are not dropped.
    */
   readonly tcpBeLiberal?: boolean;
 }
 
-/** The packet mark with this one of its 32 bits, as the kernel's programs take it. */
+/** Formats the 32-bit packet mark with this bit set, as iptables and nft expect it. */
 export function packetMark(bit: number): string {
   return `0x${(2 ** bit).toString(16)}`;
 }

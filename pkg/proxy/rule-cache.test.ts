@@ -30,7 +30,7 @@ const web = (last: number, backends: number): ServicePortModel => ({
   cluster: Array.from({ length: backends }, (_, i) => ({ ip: `172.16.${last}.${i}`, port: 80, local: false })),
 });
 
-test('rules are remembered for a port and the same options', () => {
+test('caches rules by port and options', () => {
   const port = web(1, 1);
   const cache = new RuleCache<object>();
   const first = cache.under(options)(port, () => ({}));
@@ -42,14 +42,14 @@ test('rules are remembered for a port and the same options', () => {
 test('rules of a port that was replaced do not stay in memory', async () => {
   const cache = new RuleCache<object>();
   const replaced = new WeakRef(cache.under(options)(web(1, 1), () => ({})));
-  // A WeakRef keeps its object until the present task has ended.
+  // A WeakRef keeps its target alive until the current task ends.
   await new Promise(setImmediate);
   collectGarbage();
   expect(replaced.deref()).toBeUndefined();
   expect(cache.under(options)(web(2, 1), () => options)).toBe(options);
 });
 
-test('remembered rules are those that would be written without a memory', () => {
+test('cached rules equal freshly rendered rules', () => {
   const [one, two, three] = [web(1, 2), web(2, 0), web(3, 1)];
   const rules = new RuleCache<readonly ChainPart[]>().under(options);
   const parts = new RuleCache<PortPart>().under(options);

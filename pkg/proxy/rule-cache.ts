@@ -1,12 +1,12 @@
 import type { RenderOptions } from './render-options.ts';
 import type { ServicePortModel } from './service-model.ts';
 
-/** Returns what `make` has returned for this port before, or calls it. */
+/** Returns the cached result of `make` for this port, calling it on a miss. */
 export type Remember<T> = (port: ServicePortModel, make: () => T) => T;
 
 export const rememberNothing = <T>(_: ServicePortModel, make: () => T): T => make();
 
-/** Keeps the rules of each port while the options are the same: most changes concern one of thousands of Services. */
+/** Caches the rules of each port until the options change, because most changes affect one of thousands of Services. */
 export class RuleCache<T extends object> {
   #options = '';
   #rules = new WeakMap<ServicePortModel, T>();

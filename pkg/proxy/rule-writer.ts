@@ -10,15 +10,15 @@ export interface RuleWriter {
    */
   write(ports: readonly ServicePortModel[], options: RenderOptions, rewriteAll: boolean): Promise<boolean>;
   /**
-   * Writes only what these changes need, with the options of the last `write`. Resolves to undefined, with nothing
-   * written, when all rules have to be compared. Absent if that is always so.
+   * Applies these changes incrementally, with the options of the last `write`. Resolves to undefined without writing if
+   * a full comparison is needed. Absent if the writer has no incremental mode.
    */
   change?(changes: PortChanges): Promise<boolean | undefined>;
-  /** How often all rules are rewritten, because other programs may have changed some of them. */
+  /** How often all rules are rewritten, because other software may have modified them. */
   readonly rewritePeriodMs: number;
-  /** Whether the rules were not removed by another program. */
+  /** Whether the rules are still in the kernel. */
   isIntact(): Promise<boolean>;
-  /** Removes backends that were kept for connections which have ended. Called at every sync. */
+  /** Removes drained backends. Called on every sync. */
   dropEnded?(): Promise<void>;
   /** Whether the kernel has rules of an earlier process. */
   hasLeftovers(): Promise<boolean>;

@@ -24,13 +24,15 @@ async function removeLeftovers(writer: RuleWriter): Promise<void> {
 async function checkIpvs({ ipvs }: ProxySettings): Promise<void> {
   const missing = await missingParts(ipvs.scheduler, run);
   if (missing.length > 0)
-    throw new OptionError(`mode: ipvs is not possible here, missing: ${missing.join(', ')}; use iptables or nftables`);
+    throw new OptionError(
+      `mode: ipvs is not supported on this host (missing: ${missing.join(', ')}); use iptables or nftables`,
+    );
   await setConnectionTimeouts(ipvs, run);
 }
 
 const ofNftables = (family: IpFamily): RuleWriter => new NftablesWriter(run, family);
 
-/** Which iptables this machine uses; undefined where there is none and `isOptional`. */
+/** Detects the host's iptables backend. Returns undefined if there is none and `isOptional` is set. */
 async function iptablesBackend(chosen: string, isOptional: boolean): Promise<IptablesBackend | undefined> {
   if (chosen !== 'auto') return chosen as IptablesBackend;
   return Iptables.detect().catch((err: unknown) => {
@@ -43,7 +45,7 @@ async function familiesOf(backend: IptablesBackend): Promise<readonly IpFamily[]
   return (await new Iptables(backend, run, 'IPv6').isUsable()) ? ['IPv4', 'IPv6'] : ['IPv4'];
 }
 
-/** Removes what a proxy of any mode has left in the kernel, upstream's included. */
+/** Removes the rules of all proxy modes, including upstream's. */
 export async function removeAllRules({ ipvs }: ProxySettings, chosen: string): Promise<void> {
   if (await new NftablesWriter(run, 'IPv4').isUsable())
     for (const family of ['IPv4', 'IPv6'] as const) await removeLeftovers(ofNftables(family));
@@ -65,7 +67,7 @@ export async function ruleWriters(settings: ProxySettings, chosen: string): Prom
   const backend = await iptablesBackend(chosen, mode === 'nftables');
   const hasNft = await new NftablesWriter(run, 'IPv4').isUsable();
   if (mode === 'nftables' && !hasNft)
-    throw new OptionError('mode: nftables needs the program nft and a kernel with nf_tables; use iptables');
+    throw new OptionError('mode: nftables requires the nft command and a kernel with nf_tables; use iptables');
   if (mode === 'ipvs') await checkIpvs(settings);
   if (mode !== 'nftables' && hasNft)
     for (const family of ['IPv4', 'IPv6'] as const) await removeLeftovers(ofNftables(family));

@@ -33,7 +33,7 @@ export interface ServicePortModel {
   readonly healthPort: number;
   /** Addresses of ready backends on this node, for the health port. */
   readonly readyHere: readonly string[];
-  /** For UDP: address:port of every backend that answers, whatever the traffic policy. Flows to others are stale. */
+  /** For UDP: address:port of every serving backend, regardless of the traffic policy. Flows to others are stale. */
   readonly serving: readonly string[];
   /** Ready backends, restricted by topology hints; if there are none, terminating ones that still serve. */
   readonly cluster: readonly ServiceBackend[];
@@ -89,7 +89,7 @@ function candidates(
   }
   if (rows.length < 2) return rows;
   rows.sort((a, b) => (a.ip < b.ip ? -1 : a.ip > b.ip ? 1 : a.port - b.port || Number(b.ready) - Number(a.ready)));
-  // An address may be in two slices for a moment: the ready entry is the first.
+  // An address can briefly be in two slices. The ready entry sorts first and wins.
   return rows.filter(({ ip, port }, i) => ip !== rows[i - 1]?.ip || port !== rows[i - 1]?.port);
 }
 

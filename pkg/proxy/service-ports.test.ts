@@ -49,7 +49,7 @@ const short = ({ gone, came }: PortChanges): readonly string[] => [
   ...came.map(({ id, cluster }) => `+ ${id} ${cluster[0]?.ip ?? ''}`.trim()),
 ];
 
-test('only Services that have changed are computed, with all of their ports', () => {
+test('recomputes only changed Services, with all of their ports', () => {
   const cluster = new Cluster();
   for (let n = 1; n <= 100; n++) cluster.set(n, '172.16.0.2');
   expect(cluster.ports.update(view).came).toHaveLength(200);
@@ -66,7 +66,7 @@ test('only Services that have changed are computed, with all of their ports', ()
   );
 });
 
-test('changes are told until they are in the kernel', () => {
+test('reports changes until they are in the kernel', () => {
   const cluster = new Cluster();
   cluster.set(1, '172.16.0.2');
   cluster.ports.update(view);
@@ -81,7 +81,7 @@ test('changes are told until they are in the kernel', () => {
   expect(short(cluster.ports.update(view))).toEqual([]);
 });
 
-test('a node that changes its zone computes all of them', () => {
+test("recomputes all Services when the node's zone changes", () => {
   const cluster = new Cluster();
   for (const n of [1, 2]) cluster.set(n, '172.16.0.2');
   cluster.ports.update(view);
@@ -89,7 +89,7 @@ test('a node that changes its zone computes all of them', () => {
   expect(cluster.ports.update({ ...view, zone: 'b' }).came).toHaveLength(4);
 });
 
-test('Services with a health port are known apart', () => {
+test('tracks Services with a health check node port separately', () => {
   const cluster = new Cluster();
   const local = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 31_000 } as const;
   cluster.set(1, '172.16.0.2');

@@ -3,7 +3,7 @@ import type { Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
 import { servicePorts, type ServicePortModel, type Viewpoint } from './service-model.ts';
 
-/** All ports of the Services that have changed, as they were and as they are. */
+/** The old and new ports of the Services that have changed. */
 export interface PortChanges {
   readonly gone: readonly ServicePortModel[];
   readonly came: readonly ServicePortModel[];
@@ -17,8 +17,8 @@ export function serviceKeyOf({ metadata }: EndpointSlice): string {
 const none: readonly ServicePortModel[] = [];
 
 /**
- * The ports of all Services. Only those of Services that have changed are computed again: a cluster has thousands, and
- * most changes concern one.
+ * The ports of all Services. Only changed Services are recomputed, because a cluster can have thousands and most
+ * changes affect one.
  */
 export class ServicePorts {
   readonly #services: Pick<Informer<Service>, 'get'>;
@@ -26,7 +26,7 @@ export class ServicePorts {
   /** By namespace/name, without Services that have no ports. */
   readonly #ports = new Map<string, readonly ServicePortModel[]>();
   readonly #stale = new Set<string>();
-  /** What the Services that have changed had when `settle` was called last. */
+  /** The ports that the changed Services had at the last `settle`. */
   readonly #before = new Map<string, readonly ServicePortModel[]>();
   /** The Services with a health port. */
   readonly #checked = new Set<string>();
@@ -51,12 +51,12 @@ export class ServicePorts {
     return [...this.#checked].flatMap((service) => this.#ports.get(service) ?? none);
   }
 
-  /** The Service, namespace/name, or one of its slices has changed. */
+  /** Marks a Service (namespace/name) as changed, either itself or one of its slices. */
   touch(service: string): void {
     this.#stale.add(service);
   }
 
-  /** Computes what is out of date, and returns what has changed since `settle`. */
+  /** Recomputes the changed Services and returns all changes since the last `settle`. */
   update(view: Viewpoint): PortChanges {
     if (view.zone !== this.#zone) for (const service of this.#ports.keys()) this.#stale.add(service);
     this.#zone = view.zone;
@@ -68,7 +68,7 @@ export class ServicePorts {
     };
   }
 
-  /** The changes that `update` has returned are in the kernel. */
+  /** Call when the changes that `update` returned are in the kernel. */
   settle(): void {
     this.#before.clear();
   }

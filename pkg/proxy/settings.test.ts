@@ -60,12 +60,12 @@ test('changes only the configured kernel settings', () => {
   ]);
 });
 
-test('a time of 0 leaves the kernel what it has', () => {
+test("a timeout of 0 keeps the kernel's value", () => {
   const { conntrack } = read('conntrack: {tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: "0"}').settings;
   expect([conntrack.tcpEstablishedMs, conntrack.tcpCloseWaitMs]).toEqual([0, 0]);
 });
 
-test('an address without a port has the usual one', () => {
+test('an address without a port gets the default port', () => {
   const at = (healthz: string, metrics: string): readonly string[] => {
     const { settings } = read(`healthzBindAddress: "${healthz}"\nmetricsBindAddress: "${metrics}"`);
     return [settings.healthzBindAddress, settings.metricsBindAddress];
@@ -76,7 +76,7 @@ test('an address without a port has the usual one', () => {
   expect(() => at('here', '')).toThrow('healthzBindAddress: "here" is not an address with a port');
 });
 
-test('invalid packets are kept where connections are tracked liberally, by this setting or by hand', () => {
+test('keeps invalid packets if tcpBeLiberal is set in the configuration or by sysctl', () => {
   const root = mkdtempSync(path.join(tmpdir(), 'sys-'));
   const rules = (text: string): string => {
     const options = renderOptions(withKernelsOwn(read(text).settings, root), undefined, 'IPv4', []);
@@ -106,7 +106,7 @@ describe('on a node', () => {
       'detectLocalMode: InterfaceNamePrefix\ndetectLocal: {interfaceNamePrefix: veth}',
       { kind: 'interface', name: 'veth', isPrefix: true },
     ],
-  ])('pods are told from others by %s', (text, match) => {
+  ])('detects pod traffic by %s', (text, match) => {
     expect(seen(text).podTraffic).toEqual(match);
   });
 

@@ -28,9 +28,9 @@ export interface ProxySettings {
   readonly verbosity: number;
   readonly ipvs: {
     readonly scheduler: string;
-    /** Virtual servers at these addresses belong to other programs. */
+    /** Virtual servers at these addresses are not managed by kube-proxy. */
     readonly excludeCidrs: readonly string[];
-    /** The machine answers ARP only for addresses of the interface that is asked. */
+    /** The host replies to ARP requests only for addresses of the receiving interface. */
     readonly strictArp: boolean;
     readonly tcpMs: number;
     readonly tcpFinMs: number;
@@ -47,10 +47,7 @@ export interface ProxySettings {
   };
 }
 
-/**
- * Unknown fields get a warning and are passed over, as upstream does in this version of the file; a value of the wrong
- * type is refused.
- */
+/** Like upstream, ignores unknown fields with a warning. Rejects values of the wrong type. */
 function check(path: string, value: unknown, type: FieldType, warnings: string[]): void {
   if (value === undefined || value === null || type === 'any') return;
   if (typeof type === 'object') {
@@ -96,12 +93,12 @@ class Fields {
   durationMs(name: string, fallbackMs: number): number {
     return this.givenMs(name, fallbackMs) || fallbackMs;
   }
-  /** Only without a value the default counts: 0 is one, too. */
+  /** The default applies only if the field is absent, because 0 is a valid value. */
   givenMs(name: string, fallbackMs: number): number {
     const text = this.text(name);
     return text === '' ? fallbackMs : parseDurationMs(text);
   }
-  /** An address and a port, which may be missing. */
+  /** Reads an address with an optional port. */
   listener(name: string, fallback: { readonly address: string; readonly port: number }): string {
     const text = this.text(name) || fallback.address;
     const family = ipFamily(text);
@@ -118,7 +115,7 @@ function detectLocal(fields: Fields): DetectLocal {
   const names = { BridgeInterface: 'bridgeInterface', InterfaceNamePrefix: 'interfaceNamePrefix' } as const;
   if (mode !== 'BridgeInterface' && mode !== 'InterfaceNamePrefix')
     throw new OptionError(
-      `detectLocalMode: "${mode}" is none of ClusterCIDR, NodeCIDR, BridgeInterface, InterfaceNamePrefix`,
+      `detectLocalMode: "${mode}" must be one of ClusterCIDR, NodeCIDR, BridgeInterface, InterfaceNamePrefix`,
     );
   const name = fields.group('detectLocal').text(names[mode]);
   if (name === '') throw new OptionError(`detectLocal.${names[mode]}: required with detectLocalMode ${mode}`);
@@ -141,10 +138,10 @@ function checkSettings(settings: ProxySettings): void {
     if (parseCidr(range) === undefined)
       throw new OptionError(`ipvs.excludeCIDRs: "${range}" is not an address range such as 10.244.0.0/16`);
   if (!schedulers.includes(settings.ipvs.scheduler))
-    throw new OptionError(`ipvs.scheduler: "${settings.ipvs.scheduler}" is none of ${schedulers.join(', ')}`);
+    throw new OptionError(`ipvs.scheduler: "${settings.ipvs.scheduler}" must be one of ${schedulers.join(', ')}`);
   if (settings.masqueradeBit < 0 || settings.masqueradeBit > 31)
     throw new OptionError(
-      `${settings.mode === 'nftables' ? 'nftables' : 'iptables'}.masqueradeBit: ${settings.masqueradeBit} is not within 0 and 31`,
+      `${settings.mode === 'nftables' ? 'nftables' : 'iptables'}.masqueradeBit: ${settings.masqueradeBit} must be between 0 and 31`,
     );
 }
 
@@ -170,7 +167,7 @@ export function proxySettings(source: JsonObject): {
   const conntrack = fields.group('conntrack');
   const ipvs = fields.group('ipvs');
   const mode = fields.text('mode');
-  // Each mode has its own group; IPVS takes the marks of packets from that of iptables.
+  // Each mode has its own section. IPVS uses the masquerade settings of the iptables section.
   const isNftables = mode === 'nftables';
   const marks = isNftables ? fields.group('nftables') : iptables;
   const periods = mode === 'ipvs' ? ipvs : marks;
@@ -191,7 +188,7 @@ export function proxySettings(source: JsonObject): {
     nodePortAddresses: isNftables && nodePortAddresses.length === 0 ? ['primary'] : nodePortAddresses,
     masqueradeAll: marks.flag('masqueradeAll', false),
     masqueradeBit: marks.number('masqueradeBit', 14),
-    // IPVS does not serve loopback addresses, upstream's neither.
+    // Like upstream, IPVS does not serve loopback addresses.
     localhostNodePorts: mode !== 'ipvs' && iptables.flag('localhostNodePorts', true),
     syncPeriodMs: periods.durationMs('syncPeriod', 30_000),
     minSyncPeriodMs: periods.durationMs('minSyncPeriod', 50),

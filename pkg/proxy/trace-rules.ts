@@ -2,10 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import type { StepRecorder } from '../base/step.ts';
 import { stepTimeMs } from '../base/step-scope.ts';
 
-/**
- * Notes for a page that follows the cluster that the kernel has new rules, once for each EndpointSlice that changed
- * them.
- */
+/** Records a step for the dashboard for each EndpointSlice whose change reached the kernel. */
 export function traceRules(
   { steps, clock }: { readonly steps?: StepRecorder | undefined; readonly clock: Clock },
   process: string,

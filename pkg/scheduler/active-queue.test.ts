@@ -14,7 +14,7 @@ function entry(key: string, priority: number, addedMs: number): QueuedPod {
   return { key, pod, attempts: 0, addedMs, rejectedBy: [] };
 }
 
-test('entries come by priority, then by age, however they were added, replaced and removed', () => {
+test('pops entries by priority, then by age, after any sequence of adds, replacements and removals', () => {
   const random = new SeededRandom(3);
   const queue = new ActiveQueue();
   const expected = new Map<string, QueuedPod>();

@@ -11,7 +11,7 @@ export interface QueuedPod {
 
 interface Item {
   readonly entry: QueuedPod;
-  /** Tells pods apart that were added in the same millisecond. */
+  /** Orders pods that were added in the same millisecond. */
   readonly order: number;
 }
 
@@ -26,8 +26,8 @@ function isBefore(a: Item, b: Item): boolean {
 }
 
 /**
- * Pods that can be scheduled now: the highest priority first, then the oldest. A binary heap; items that were replaced
- * or removed stay in it until they come to its top, or until they are most of it.
+ * Pods that can be scheduled now: highest priority first, then oldest. A binary heap with lazy deletion: stale items
+ * stay until they reach the top or make up most of the heap.
  */
 export class ActiveQueue {
   readonly #items = new Map<string, Item>();
@@ -42,7 +42,7 @@ export class ActiveQueue {
     return this.#items.get(key)?.entry;
   }
 
-  /** Replaces the entry with the same key; it keeps its turn. */
+  /** Replaces the entry with the same key, keeping its position. */
   set(entry: QueuedPod): void {
     const item = { entry, order: this.#items.get(entry.key)?.order ?? this.#order++ };
     this.#items.set(entry.key, item);

@@ -12,7 +12,7 @@ const others = {
   volumes: volumesOf(),
 };
 
-/** Makes nodes and pods that affect each other in every way that is counted between cycles. */
+/** Generates nodes and pods that exercise everything that the cache tracks between cycles. */
 class Generator {
   readonly random: SeededRandom;
   #pods = 0;
@@ -79,7 +79,7 @@ function decision(cache: ClusterCache, pod: Pod): unknown {
 }
 
 describe('ClusterCache', () => {
-  test.each([1, 2, 3, 4])('after any changes it decides as a new cache with the same content: seed %i', (seed) => {
+  test.each([1, 2, 3, 4])('after any changes, decides like a fresh cache with the same content: seed %i', (seed) => {
     const make = new Generator(seed);
     const cache = new ClusterCache(others);
     const nodes = new Map<string, Node>();
@@ -140,7 +140,7 @@ describe('ClusterCache', () => {
     }
   });
 
-  test('more changes than are remembered between two snapshots are not lost', () => {
+  test('loses no changes when the change log overflows between two snapshots', () => {
     const make = new Generator(5);
     const cache = new ClusterCache(others);
     cache.setNode(make.node('a'));

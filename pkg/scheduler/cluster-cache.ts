@@ -9,10 +9,10 @@ import { PodIndex } from './framework/pod-index.ts';
 import { domainsOf, type Domains } from './framework/topology.ts';
 
 const zoneLabel = 'topology.kubernetes.io/zone';
-/** With more changes than this since the last snapshot, the pods are counted anew. */
+/** With more changes than this since the last snapshot, the pod index is rebuilt. */
 const movesMax = 10_000;
 
-/** A pod that came to a node (1) or left it (-1). */
+/** A pod that was added to a node (1) or removed from it (-1). */
 interface Move {
   readonly pod: Pod;
   readonly nodeName: string;
@@ -37,9 +37,9 @@ export class ClusterCache {
   readonly #stale = new Set<string>();
   #reordered = true;
   readonly #index = new PodIndex();
-  /** Changes that the index does not know yet. */
+  /** Changes that are not applied to the index yet. */
   #moves: Move[] = [];
-  /** Made when a plugin asks for them, until a node changes. */
+  /** Computed on demand and cached until a node changes. */
   readonly #domains = new Map<string, Domains>();
   readonly #imageCounts = new Map<string, number>();
   /** `others` are included unchanged in every snapshot. */

@@ -233,7 +233,7 @@ describe('preemption', () => {
     expect(shown(preempt(half, important))).toBe('0/1 nodes are available: 1 Insufficient cpu.');
   });
 
-  test('the freed room is reserved against less important pods, but not against more important ones', () => {
+  test('freed capacity is reserved against lower-priority pods, but not against higher-priority ones', () => {
     const cache = cacheOf([node('w1')]);
     cache.nominations.set(important, 'w1');
     expect(message(cache, pod('again', { priority: 1 }, { cpu: '2' }))).toBe(
@@ -285,7 +285,7 @@ describe('preemption', () => {
         [low('c'), 'w2'],
       ],
     );
-    // One victim would free enough room, but only one of the three pods may stay with the new one.
+    // One victim would free enough capacity, but only one of the three pods may stay with the new one.
     expect(
       shown(
         preempt(
@@ -324,7 +324,7 @@ test('with many nodes the search ends early, and the next one continues from the
   ).toBe(3);
 });
 
-test('the search goes on until enough nodes fit or all were seen', () => {
+test('the search continues until enough nodes fit or all were checked', () => {
   const many = Array.from({ length: 1000 }, (_, i) =>
     node(`n${i}`, {}, { half: String(i % 2), ...(i > 997 && { rare: 'yes' }) }),
   );

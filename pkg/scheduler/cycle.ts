@@ -11,7 +11,7 @@ export interface Scores {
   readonly points: ReadonlyMap<string, Int16Array>;
 }
 
-/** Why nodes were rejected, by their place, and the scores of the others. */
+/** The rejection reasons by node index, and the scores of the other nodes. */
 export interface Explanation {
   readonly refusals: ReadonlyMap<number, NodeRejection>;
   readonly scores: Scores;
@@ -162,7 +162,7 @@ function search(
 
 /**
  * Returns why the pod does not fit on the node, or undefined if it does. It must fit together with the pods nominated
- * to the node that are at least as important, so that their room stays reserved; and also without them, because they
+ * to the node that are at least as important, so that their capacity stays reserved; and also without them, because they
  * may never arrive and the pod's affinity may depend on them.
  */
 export function nodeRejectionOf(prepared: PreparedPod, node: NodeState): NodeRejection | undefined {
@@ -186,7 +186,10 @@ function filterNode({ pod, snapshot, filters }: PreparedPod, node: NodeState): N
   return undefined;
 }
 
-/** All refusals of the first `nodesMax` nodes, by node and plugin: for people, a cycle needs only the first of each node. */
+/**
+ * Returns all rejections of the first `nodesMax` nodes, by node and plugin, for diagnostics. A cycle needs only the
+ * first one of each node.
+ */
 export function allRejections(
   pod: Pod,
   snapshot: Snapshot,
@@ -280,7 +283,7 @@ export function unschedulableMessage(
   return `0/${nodeCount} nodes are available: ${countedReasons(refusals.values())}.`;
 }
 
-/** Counts the nodes that each reason stands for: "1 node(s) ..., 2 Insufficient cpu". */
+/** Counts the nodes for each reason: "1 node(s) ..., 2 Insufficient cpu". */
 export function countedReasons(refusals: Iterable<Pick<NodeRejection, 'reasons'>>): string {
   const nodes = new Map<Pick<NodeRejection, 'reasons'>, number>();
   for (const rejection of refusals) nodes.set(rejection, (nodes.get(rejection) ?? 0) + 1);

@@ -54,7 +54,7 @@ export class Evictions {
   #failed(victim: Pod, err: unknown): boolean {
     this.seen(victim);
     if (hasCode(err, 'notFound')) return true;
-    this.#deps.logger.warn({ victim: keyOf(victim), cause: errorMessage(err) }, 'cannot evict a preemption victim');
+    this.#deps.logger.warn({ victim: keyOf(victim), cause: errorMessage(err) }, 'failed to evict a preemption victim');
     return false;
   }
 

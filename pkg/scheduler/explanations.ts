@@ -5,13 +5,13 @@ import type { NodeState } from './framework/node-state.ts';
 /** The number of pods whose last cycle is kept; the oldest are removed first. */
 const explanationsMax = 1000;
 
-/** Nodes are numbers, because every pod has hundreds or thousands of them. */
+/** Nodes are stored as indexes, because every pod has hundreds or thousands of them. */
 interface Kept {
   readonly atMs: number;
   readonly message: string;
-  /** The names of all nodes by their place; one list for many pods. */
+  /** The names of all nodes by index. Many pods share one list. */
   readonly names: readonly string[];
-  readonly refused: readonly { readonly refusal: NodeRejection; readonly places: Uint32Array }[];
+  readonly rejected: readonly { readonly rejection: NodeRejection; readonly places: Uint32Array }[];
   readonly scored: Uint32Array;
   readonly points: ReadonlyMap<string, Int16Array>;
 }
@@ -27,26 +27,26 @@ export interface PodExplanation {
 }
 
 interface RejectedNodes {
-  readonly refusal: NodeRejection;
+  readonly rejection: NodeRejection;
   readonly places: number[];
 }
 
-/** Puts nodes with the same refusal together. Most have the very same object, so that few texts are made and compared. */
-function grouped(refusals: ReadonlyMap<number, NodeRejection>): Kept['refused'] {
+/** Groups nodes with the same rejection. Most share the same object, so few strings are built and compared. */
+function grouped(refusals: ReadonlyMap<number, NodeRejection>): Kept['rejected'] {
   const byText = new Map<string, RejectedNodes>();
   const known = new Map<NodeRejection, RejectedNodes>();
-  const groupOf = (refusal: NodeRejection): RejectedNodes => {
-    const text = `${refusal.kind} ${refusal.plugin} ${refusal.reasons.join()}`;
-    const group = byText.get(text) ?? { refusal, places: [] };
+  const groupOf = (rejection: NodeRejection): RejectedNodes => {
+    const text = `${rejection.kind} ${rejection.plugin} ${rejection.reasons.join()}`;
+    const group = byText.get(text) ?? { rejection, places: [] };
     byText.set(text, group);
-    known.set(refusal, group);
+    known.set(rejection, group);
     return group;
   };
-  for (const [place, refusal] of refusals) (known.get(refusal) ?? groupOf(refusal)).places.push(place);
-  return [...byText.values()].map(({ refusal, places }) => ({ refusal, places: Uint32Array.from(places) }));
+  for (const [place, rejection] of refusals) (known.get(rejection) ?? groupOf(rejection)).places.push(place);
+  return [...byText.values()].map(({ rejection, places }) => ({ rejection, places: Uint32Array.from(places) }));
 }
 
-/** Why the last pods were placed where they are, or why they were not. */
+/** Stores the scheduling decisions for recent pods. */
 export class Explanations {
   readonly #kept = new Map<string, Kept>();
   #nodes: readonly NodeState[] = [];
@@ -69,7 +69,7 @@ export class Explanations {
       atMs,
       message,
       names: this.#names,
-      refused: grouped(refusals),
+      rejected: grouped(refusals),
       scored: Uint32Array.from(scores.nodes, ({ place }) => place),
       points: scores.points,
     });
@@ -89,10 +89,10 @@ export class Explanations {
   get(key: string): PodExplanation | undefined {
     const kept = this.#kept.get(key);
     if (kept === undefined) return undefined;
-    const { atMs, message, names, refused, scored, points } = kept;
+    const { atMs, message, names, rejected, scored, points } = kept;
     const nameOf = (place: number): string => names[place] ?? '';
-    const refusals = refused.flatMap(({ refusal, places }) =>
-      Array.from(places, (place) => [nameOf(place), refusal] as const),
+    const refusals = rejected.flatMap(({ rejection, places }) =>
+      Array.from(places, (place) => [nameOf(place), rejection] as const),
     );
     const scores = Array.from(
       scored,

@@ -1,12 +1,12 @@
 import { runServices } from '../base/lifecycle.ts';
 import { keyOf } from '../client/resource.ts';
 import { namespaces, nodes, pods } from '../client/resources.ts';
-import type { Program } from '../client/testing/idempotence/memory-cluster.ts';
+import type { Component } from '../client/testing/idempotence/memory-cluster.ts';
 import { testComponentIdempotence } from '../client/testing/idempotence/component-idempotence.ts';
 import { create, inOrder, mark, type Step } from '../client/testing/idempotence/steps.ts';
 import { buildScheduler } from './scheduler-parts.ts';
 
-const scheduler: Program = (client, deps, signal) => {
+const scheduler: Component = (client, deps, signal) => {
   const parts = buildScheduler(client, 'host', deps);
   return runServices([...parts.informers, parts.scheduler], signal);
 };
@@ -27,7 +27,7 @@ const pod = (name: string, cpu: string, priority = 0, nodeName?: string): Step =
     },
     status: { phase: nodeName === undefined ? 'Pending' : 'Running' },
   });
-/** Kubelets run pods that have a node, and end deleted ones. */
+/** Simulates kubelets, which run bound pods and terminate deleted ones. */
 const kubelets: Step = ({ server }) => {
   for (const { metadata, spec, status } of server.all(pods)) {
     const key = keyOf({ metadata });
@@ -44,7 +44,7 @@ testComponentIdempotence('binding', scheduler, {
     'a third pod comes, and then a node': inOrder(pod('c', '1'), node('two')),
   },
   others: kubelets,
-  anew: [pods],
+  recreated: [pods],
   keeps: { marks: mark(nodes, pods) },
 });
 

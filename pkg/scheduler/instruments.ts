@@ -8,15 +8,15 @@ import {
   type InstrumentRow,
 } from '../base/instruments.ts';
 
-/** What dashboards and alerts ask of a scheduler. */
+/** The scheduler metrics that common dashboards and alerts use. */
 const outcome = ['profile', 'result'];
 export const attempts = published(
-  new Counter('scheduler_schedule_attempts_total', 'Attempts to place a pod, by their result.', outcome),
+  new Counter('scheduler_schedule_attempts_total', 'Number of attempts to schedule pods, by result.', outcome),
 );
 export const attemptTimes = published(
   new Histogram(
     'scheduler_scheduling_attempt_duration_seconds',
-    'Time of an attempt to place a pod, with its binding.',
+    'Duration of a scheduling attempt, including binding, in seconds.',
     outcome,
     exponentialBounds(0.001, 2, 15),
   ),
@@ -24,7 +24,7 @@ export const attemptTimes = published(
 export const decisionTimes = published(
   new Histogram(
     'scheduler_scheduling_algorithm_duration_seconds',
-    'How long it takes to choose a node.',
+    'Duration of the scheduling algorithm, in seconds.',
     [],
     exponentialBounds(0.001, 2, 15),
   ),
@@ -40,18 +40,19 @@ export const waitingTimes = published(
 export const successAttempts = published(
   new Histogram(
     'scheduler_pod_scheduling_attempts',
-    'Attempts that it took to place a pod.',
+    'Number of attempts needed to schedule a pod.',
     [],
     exponentialBounds(1, 2, 5),
   ),
 );
 export const incomingPods = published(
-  new Counter('scheduler_queue_incoming_pods_total', 'Pods that entered a queue, by the event that brought them.', [
-    'queue',
-    'event',
-  ]),
+  new Counter(
+    'scheduler_queue_incoming_pods_total',
+    'Number of pods added to a scheduling queue, by event and queue.',
+    ['queue', 'event'],
+  ),
 );
-/** The steps of a placement in which plugins take part. No plugin has one before a pod is bound (Permit) or after. */
+/** The extension points that are timed. No plugin implements Permit or PostBind. */
 export type ExtensionPoint =
   'PreFilter' | 'Filter' | 'PostFilter' | 'PreScore' | 'Score' | 'Reserve' | 'PreBind' | 'Bind';
 /** `UnschedulableAndUnresolvable`: preemption cannot help either. `Error`: the plugin failed. */
@@ -59,13 +60,13 @@ export type StepStatus = 'Success' | 'Unschedulable' | 'UnschedulableAndUnresolv
 const extensionPoints = published(
   new Histogram(
     'scheduler_framework_extension_point_duration_seconds',
-    'Time in all plugins of a step, in seconds.',
+    'Time spent in all plugins of an extension point, in seconds.',
     ['extension_point', 'status', 'profile'],
     exponentialBounds(0.0001, 2, 12),
   ),
 );
 
-/** Times the steps of one placement, which follow one another. */
+/** Times the consecutive extension points of one scheduling attempt. */
 export class StepTimer {
   readonly #profile: string;
   readonly #clock: Pick<Clock, 'monotonicMs'>;
@@ -81,16 +82,16 @@ export class StepTimer {
     extensionPoints.observeMs(nowMs - this.#sinceMs, [point, status, this.#profile]);
     this.#sinceMs = nowMs;
   };
-  /** What has passed since the last step belongs to none. */
+  /** Excludes the time since the last step from all steps. */
   skip(): void {
     this.#sinceMs = this.#clock.monotonicMs();
   }
 }
 
-/** Pods that wait, by queue; asked when the metrics are read. */
+/** The number of pending pods by queue, collected when the metrics are scraped. */
 class PendingPods implements Instrument {
   readonly name = 'scheduler_pending_pods';
-  readonly help = 'Pods that wait, by queue. Those that are gated have not been tried.';
+  readonly help = 'Number of pending pods, by queue. Gated pods have not been attempted.';
   readonly type = 'gauge';
   sizes: () => Readonly<Record<'active' | 'backoff' | 'unschedulable' | 'gated', number>> = () => ({
     active: 0,
@@ -104,13 +105,8 @@ class PendingPods implements Instrument {
 }
 export const pendingPods = published(new PendingPods());
 export const preemptionAttempts = published(
-  new Counter('scheduler_preemption_attempts_total', 'Searches for pods that could make room.'),
+  new Counter('scheduler_preemption_attempts_total', 'Number of preemption attempts.'),
 );
 export const victims = published(
-  new Histogram(
-    'scheduler_preemption_victims',
-    'Pods that made room for another one, a search.',
-    [],
-    exponentialBounds(1, 2, 7),
-  ),
+  new Histogram('scheduler_preemption_victims', 'Number of victims per preemption.', [], exponentialBounds(1, 2, 7)),
 );

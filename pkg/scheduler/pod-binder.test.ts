@@ -9,7 +9,7 @@ import type { Pod } from '../generated/types/core-v1.ts';
 import { PodBinder } from './pod-binder.ts';
 import type { VolumeBinder } from './volume-binder.ts';
 
-/** A server that answers each binding only when the test lets it. */
+/** A server that responds to each binding only when the test releases it. */
 function make(): { readonly binder: PodBinder; readonly answers: ((err?: Error) => void)[]; readonly told: string[] } {
   const answers: ((err?: Error) => void)[] = [];
   const told: string[] = [];
@@ -40,7 +40,7 @@ function start(binder: PodBinder, name: string, ended: (cause: string | undefine
   );
 }
 
-test('no more than fifty bindings are under way, however slow the server is', async () => {
+test('at most fifty bindings are in flight, however slow the server is', async () => {
   const { binder, answers, told } = make();
   for (let i = 0; i < 49; i++) start(binder, `p${i}`);
   await binder.room();
@@ -58,7 +58,7 @@ test('no more than fifty bindings are under way, however slow the server is', as
   expect(told).toHaveLength(50);
 });
 
-test('a pod that was deleted after the decision is given back at once, without an event', async () => {
+test('a pod that was deleted after the decision is released immediately, without an event', async () => {
   const { binder, answers, told } = make();
   const causes: (string | undefined)[] = [];
   start(binder, 'gone', (cause) => causes.push(cause));

@@ -12,8 +12,8 @@ import { schedulerOf } from './framework/profile.ts';
 import type { VolumeBinder } from './volume-binder.ts';
 
 /**
- * Requests under way at a time. An API server that is slower than the decisions would otherwise get all pods at once, and
- * each of them would have been decided from an older state of the cache.
+ * The maximum number of concurrent requests. Otherwise a slow API server would receive all pods at once, each scheduled
+ * from an outdated cache.
  */
 const requestsMax = 50;
 
@@ -22,12 +22,9 @@ export interface Placement {
   readonly nodeName: string;
   readonly volumes: VolumePlan;
   readonly claims: ClaimPlan;
-  /**
-   * Writes about the pod that are under way. One with the condition that it has no node must not arrive after the
-   * binding.
-   */
+  /** Pending writes for the pod. A PodScheduled=False update must not arrive after the binding. */
   readonly after?: Promise<void> | undefined;
-  /** How long the volumes may take; ten minutes if undefined. */
+  /** The timeout for binding volumes. Defaults to ten minutes. */
   readonly volumesMaxMs?: number | undefined;
 }
 
@@ -38,7 +35,10 @@ export interface PodBinderDependencies extends ClientDependencies {
   readonly events: Pick<PodEvents, 'record'>;
 }
 
-/** Binds pods to their nodes beside the next decisions: first their volumes and devices, because the kubelet expects them. */
+/**
+ * Binds pods concurrently with the next scheduling cycles. Volumes and devices are bound first, because the kubelet
+ * expects them.
+ */
 export class PodBinder {
   readonly #deps: PodBinderDependencies;
   readonly #running = new Set<Promise<void>>();

@@ -16,7 +16,7 @@ function unitOf(resource: string): string {
   return resource.startsWith('attachable-volumes-') ? 'integer' : (units[resource] ?? '');
 }
 
-/** What the pods request and may use at most, as the scheduler counts it. Pods that have ended hold nothing. */
+/** The requests and limits of pods, as the scheduler counts them. Terminated pods are omitted. */
 export function podResourceMetrics(pods: () => readonly Pod[]): readonly Instrument[] {
   const gauge = (name: string, help: string, amounts: (pod: Pod) => ResourceList): Instrument => ({
     name,
@@ -28,8 +28,8 @@ export function podResourceMetrics(pods: () => readonly Pod[]): readonly Instrum
         .flatMap((pod) => rowsOf(pod, amounts(pod))),
   });
   return [
-    gauge('kube_pod_resource_request', 'What a pod requests of each resource.', podRequests),
-    gauge('kube_pod_resource_limit', 'What a pod may use of each resource.', podLimits),
+    gauge('kube_pod_resource_request', 'Resources requested by a pod.', podRequests),
+    gauge('kube_pod_resource_limit', 'Resource limits of a pod.', podLimits),
   ];
 }
 

@@ -39,7 +39,7 @@ test.each([
   expect(await placesOf({ schedulerName: 'default-scheduler', scoringStrategy, plugins })).toEqual([place]);
 });
 
-test('a profile without a filter ignores what it checks; one without preemption pushes nobody out', async () => {
+test('a profile ignores a disabled filter, and evicts no pods if preemption is disabled', async () => {
   const rig = new SchedulerRig({
     profiles: [
       { schedulerName: 'default-scheduler', preempts: false },
@@ -80,7 +80,7 @@ test('affinity that a profile adds holds for all of its pods', async () => {
   rig.pod('any', 0, '1');
   await rig.until('it is placed', () => rig.get('any')?.spec.nodeName === 'fast');
   rig.pod('bound', 0, '1', undefined, { nodeSelector: { 'kubernetes.io/hostname': 'private' } });
-  await rig.until('it is refused', () => rig.count('FailedScheduling bound') > 0);
+  await rig.until('it is rejected', () => rig.count('FailedScheduling bound') > 0);
   await rig.end();
 });
 
@@ -97,7 +97,7 @@ test('a resource that a profile ignores is not checked', async () => {
   rig.pod('checked', 0, '0', undefined, { containers });
   rig.pod('ignored', 0, '0', undefined, { containers, schedulerName: 'ignoring' });
   await rig.until('one is placed', () => rig.get('ignored')?.spec.nodeName === 'plain');
-  await rig.until('one is refused', () => rig.count('FailedScheduling checked') > 0);
+  await rig.until('one is rejected', () => rig.count('FailedScheduling checked') > 0);
   await rig.end();
 });
 
@@ -107,7 +107,7 @@ test('a pod with restart rules for all containers needs a kubelet that has them'
   const rule = { action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [9] } };
   const containers = [{ name: 'main', image: 'app', restartPolicy: 'Never', restartPolicyRules: [rule] }];
   rig.pod('modern', 0, '0', undefined, { containers });
-  await rig.until('it is refused', () => rig.count('FailedScheduling modern') > 0);
+  await rig.until('it is rejected', () => rig.count('FailedScheduling modern') > 0);
   rig.node('new', { cpu: '4', memory: '8Gi', pods: '110' }, {}, ['RestartAllContainersOnContainerExits']);
   await rig.until('it is placed', () => rig.get('modern')?.spec.nodeName === 'new');
   await rig.end();

@@ -24,7 +24,7 @@ function selectorOf({ apiVersion, kind, metadata, spec }: Service): Service {
   return { apiVersion, kind, metadata: identity, spec: selector === undefined ? {} : { selector }, status: {} };
 }
 
-/** `deviceTaintRules`: the API server serves DeviceTaintRules, and they count. */
+/** `deviceTaintRules`: the API server serves DeviceTaintRules and the feature is enabled. */
 export function schedulerInformers(
   client: ApiClient,
   deps: ClientDependencies,
@@ -43,7 +43,7 @@ export function schedulerInformers(
   };
 }
 
-/** A profile as the scheduler's configuration has it: what differs from the default one. */
+/** A configured profile, as differences from the default profile. */
 export type ProfileSettings = Omit<Profile, 'plugins'> & PluginSettings;
 
 export interface BuildOptions extends Pick<SchedulerOptions, 'backoffMs'> {

@@ -3,7 +3,7 @@ import { AbortListenerCounter } from '../client/testing/abort-listener-counter.t
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import { SchedulerRig } from './testing/scheduler-rig.ts';
 
-// Virtual hours pass in a second, but that takes longer on a busy machine.
+// Simulated hours take about a second, or longer on a busy host.
 let signals: AbortListenerCounter;
 let rig: SchedulerRig;
 beforeEach(() => {
@@ -75,7 +75,7 @@ test('ten minutes with two unschedulable pods: two attempts each, despite consta
   expect(rig.transport.takeCalls()).toEqual({ 'create pods/binding': 1, 'create events': 1 });
 });
 
-test('preemption: a victim is evicted once, however long it takes, and its room is reserved for the preemptor', async () => {
+test('preemption: a victim is evicted once, however long it takes, and its capacity is reserved for the preemptor', async () => {
   rig.node('n', { cpu: '1', memory: '1Gi', pods: '10' });
   rig.pod('low', 1, '1', 'n');
   await rig.pass(1);

@@ -52,13 +52,13 @@ export interface SchedulerInformers extends VolumeInformers {
 export interface SchedulerOptions {
   /** Pods with a schedulerName that no profile has are ignored. */
   readonly profiles: readonly Profile[];
-  /** How long a pod waits after its first failure, and at most. */
+  /** The initial and maximum back-off of a pod. */
   readonly backoffMs?: { readonly initial: number; readonly max: number };
 }
 
 export interface SchedulerDependencies extends ClientDependencies {
   readonly client: ApiClient;
-  /** With those that `claims` reads: the first decision waits for all of them. */
+  /** Includes the informers that `claims` reads. Scheduling starts when all have synced. */
   readonly informers: SchedulerInformers;
   /** Its plugin is one of the profile's. */
   readonly claims: Pick<DeviceClaims, 'follow' | 'assume' | 'bind' | 'forget' | 'release'>;
@@ -118,8 +118,7 @@ export class Scheduler implements Runnable {
   }
 
   /**
-   * Notes the last decisions for a page that begins to follow now: all that pods wait for, and why others are where
-   * they are.
+   * Reports recent decisions when the dashboard starts tracing: why pods are pending, and why others got their nodes.
    */
   #reportKept(): void {
     for (const key of this.#explanations.keys()) {
@@ -128,7 +127,7 @@ export class Scheduler implements Runnable {
     }
   }
 
-  /** Keeps why a cycle ended as it did, and reports it while a page follows the cluster. */
+  /** Stores the result of a cycle, and reports it while the dashboard is tracing. */
   #explain(pod: Pod, { explanation }: CycleResult, message: string, snapshot: Snapshot, startMs: number): void {
     const { clock, steps } = this.#deps;
     const key = keyOf(pod);
@@ -165,7 +164,7 @@ export class Scheduler implements Runnable {
         this.#decide(entry, signal);
       } catch (err) {
         this.#deps.logger.error({ pod: entry.key, err }, 'scheduling failed');
-        this.#queue.refused(entry.key, entry.pod, []);
+        this.#queue.reject(entry.key, entry.pod, []);
       }
       // Let informers and bindings run between two cycles.
       await new Promise<void>((resolve) => {
@@ -220,7 +219,7 @@ export class Scheduler implements Runnable {
       this.#removeNomination(pod);
       return;
     }
-    // Nominations of other schedulers reserve room too.
+    // Nominations of other schedulers reserve capacity too.
     if (!this.#cache.isAssumed(keyOf(pod))) this.#cache.nominations.seen(pod, previous);
     const profile = this.#profiles.get(schedulerOf(pod));
     if (profile === undefined || this.#cache.isAssumed(keyOf(pod))) return;
@@ -239,7 +238,7 @@ export class Scheduler implements Runnable {
     else this.#removeNomination(pod);
   }
 
-  /** Removes the pod's nomination; its room is free for others. */
+  /** Removes the pod's nomination, which frees the reserved capacity. */
   #removeNomination(pod: Pod): void {
     if (this.#cache.nominations.remove(pod)) this.#queue.event('pod-deleted');
   }
@@ -312,7 +311,7 @@ export class Scheduler implements Runnable {
     }
   }
 
-  /** Schedules a pod again that could not be bound, unless it is gone or has a node by now. */
+  /** Requeues a pod that could not be bound, unless it is gone or has a node by now. */
   #giveBack(entry: QueuedPod, pod: Pod, cause: string): void {
     this.#deps.logger.warn({ pod: entry.key, cause }, 'binding failed');
     const current = this.#deps.informers.pods.get(entry.key);
@@ -357,7 +356,7 @@ export class Scheduler implements Runnable {
     if (preemption !== undefined && preemption.message !== '')
       message += ` ${released.message}, preemption: ${preemption.message}`;
     this.#explain(pod, result, message, snapshot, startMs);
-    this.#queue.refused(key, pod, rejectedBy(refusals));
+    this.#queue.reject(key, pod, rejectedBy(refusals));
     events.record(pod, { type: 'Warning', reason: 'FailedScheduling', note: message, action: 'Scheduling' });
     const pushedOut = this.#nominate(pod, preemption);
     this.#enqueueWrite(key, () => this.#writeUnschedulable(pod, message, preemption));
@@ -389,7 +388,7 @@ export class Scheduler implements Runnable {
     const done = (this.#writing.get(key) ?? Promise.resolve())
       .then(write)
       .catch((err: unknown) => {
-        this.#deps.logger.debug({ pod: key, cause: errorMessage(err) }, 'cannot update an unschedulable pod');
+        this.#deps.logger.debug({ pod: key, cause: errorMessage(err) }, 'failed to update an unschedulable pod');
       })
       .finally(() => {
         if (this.#writing.get(key) === done) this.#writing.delete(key);
@@ -455,7 +454,7 @@ function counts(before: Pod, after: Pod): boolean {
   if (
     before.metadata.deletionTimestamp !== after.metadata.deletionTimestamp ||
     !sameJson(before.metadata.labels, after.metadata.labels) ||
-    // A resize frees room when the kubelet has carried it out.
+    // A resize frees capacity once the kubelet has applied it.
     !sameJson(podAmounts(before).requested, podAmounts(after).requested)
   )
     return true;

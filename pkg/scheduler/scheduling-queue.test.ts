@@ -39,7 +39,7 @@ describe('SchedulingQueue', () => {
     const { clock, queue, signal } = make();
     queue.add('a', pod('a'));
     await queue.pop(signal);
-    queue.refused('a', pod('a'), ['NodeName']);
+    queue.reject('a', pod('a'), ['NodeName']);
     queue.event('pod-deleted');
     expect(queue.sizes).toEqual({ active: 0, backoff: 0, unschedulable: 1 });
     queue.event('node-added');
@@ -50,7 +50,7 @@ describe('SchedulingQueue', () => {
     expect(queue.sizes.active).toBe(1);
   });
 
-  test('the delay of a refused pod ends early when no other pod waits', async () => {
+  test('the back-off of an unschedulable pod ends early when no other pod waits', async () => {
     const { clock, queue, signal } = make();
     for (const key of ['old', 'urgent', 'broken']) {
       queue.add(key, pod(key, key === 'urgent' ? 10 : 0));
@@ -58,7 +58,7 @@ describe('SchedulingQueue', () => {
     }
     for (let i = 0; i < 3; i++) {
       const key = (await queue.pop(signal))?.key ?? '';
-      queue.refused(key, pod(key, key === 'urgent' ? 10 : 0), key === 'broken' ? [] : ['NodeName']);
+      queue.reject(key, pod(key, key === 'urgent' ? 10 : 0), key === 'broken' ? [] : ['NodeName']);
     }
     const waiting = queue.pop(signal);
     queue.event('node-added');
@@ -72,11 +72,11 @@ describe('SchedulingQueue', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test('a pod for which no room could be made waits for its whole back-off', async () => {
+  test('a pod whose preemption failed waits for its whole back-off', async () => {
     const { clock, queue, signal } = make();
     queue.add('a', pod('a'));
     await queue.pop(signal);
-    queue.refused('a', pod('a'), ['NodeName']);
+    queue.reject('a', pod('a'), ['NodeName']);
     let popped = false;
     const next = queue.pop(signal).then(() => {
       popped = true;
@@ -107,7 +107,7 @@ describe('SchedulingQueue', () => {
     queue.add('a', pod('a'));
     await queue.pop(signal);
     queue.event('node-added');
-    queue.refused('a', pod('a'), ['NodeName']);
+    queue.reject('a', pod('a'), ['NodeName']);
     expect(queue.sizes.unschedulable).toBe(0);
   });
 
@@ -116,7 +116,7 @@ describe('SchedulingQueue', () => {
     queue.add('a', pod('a'));
     for (const seconds of [1, 2, 4, 8, 10, 10]) {
       await queue.pop(signal);
-      queue.refused('a', pod('a'), []);
+      queue.reject('a', pod('a'), []);
       clock.advance(seconds * 1000 - 1);
       expect(queue.sizes.active).toBe(0);
       clock.advance(1);
@@ -130,7 +130,7 @@ describe('SchedulingQueue', () => {
     queue.add('a', pod('a'));
     await queue.pop(stop.signal);
     queue.remove('a');
-    queue.refused('a', pod('a'), []);
+    queue.reject('a', pod('a'), []);
     clock.advance(60_000);
     expect(queue.sizes).toEqual({ active: 0, backoff: 0, unschedulable: 0 });
     const waiting = queue.pop(stop.signal);

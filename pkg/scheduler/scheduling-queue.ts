@@ -14,7 +14,7 @@ export interface QueueOptions {
   readonly worthRetry: (event: ClusterEvent, rejectedBy: readonly string[]) => boolean;
 }
 
-/** Why a pod enters a queue, in upstream's words. Some of its events are one event here. */
+/** Upstream's names of the events that requeue a pod. Some of its events are combined here. */
 const eventNames: Readonly<Record<ClusterEvent, string>> = {
   'node-added': 'NodeAdd',
   'node-updated': 'NodeUpdate',
@@ -34,15 +34,15 @@ interface Unschedulable {
 }
 
 /**
- * Pods that wait for a node, in three parts: `active` (highest priority first, then oldest), `backoff` (failed
- * recently, waits for a doubling delay), `unschedulable` (waits for an event that the plugins which rejected it
- * subscribe to).
+ * Pending pods in three queues: `active` (highest priority first, then oldest), `backoff` (failed recently, waits for a
+ * doubling delay) and `unschedulable` (waits for an event that the plugins which rejected it subscribe to).
  *
- *   add -> active -pop-> in flight -refused-> unschedulable -event-> backoff -time-> active
- * An event that comes while a pod is in flight is remembered, so a refusal that was decided before it does not lose it.
+ *   add -> active -pop-> in flight -reject-> unschedulable -event-> backoff -time-> active
  *
- * The delay keeps pods that are refused again and again from holding up others. So it is cut short when no other pod
- * waits, unless the last attempt ended with an error.
+ * An event that arrives while a pod is in flight is remembered, so it is not lost if the pod is then rejected.
+ *
+ * The back-off keeps repeatedly rejected pods from delaying others. It is therefore skipped when no other pod waits,
+ * unless the last attempt ended with an error.
  */
 export class SchedulingQueue {
   readonly #options: QueueOptions;
@@ -100,11 +100,11 @@ export class SchedulingQueue {
       if (this.#options.worthRetry(event, entry.rejectedBy)) this.#release(key, eventNames[event]);
   }
 
-  /** Returns the next pod, or undefined if the signal aborts first. The pod is in flight until `refused` or `done`. */
+  /** Returns the next pod, or undefined if the signal aborts first. The pod is in flight until `reject` or `done`. */
   async pop(signal: AbortSignal): Promise<QueuedPod | undefined> {
     while (!signal.aborted) {
       this.#releaseOld();
-      const first = this.#active.take() ?? this.#takeRefused();
+      const first = this.#active.take() ?? this.#takeRejected();
       if (first !== undefined) {
         this.#inFlight.set(first.key, { entry: first, events: [] });
         return first;
@@ -133,7 +133,7 @@ export class SchedulingQueue {
   }
 
   /** Call when no node fits, or with an empty `rejectedBy` after an error: the pod is tried again later. */
-  refused(key: string, pod: Pod, rejectedBy: readonly string[]): void {
+  reject(key: string, pod: Pod, rejectedBy: readonly string[]): void {
     const flight = this.#inFlight.get(key);
     if (flight === undefined) return;
     this.#inFlight.delete(key);
@@ -152,7 +152,7 @@ export class SchedulingQueue {
     this.#release(entry.key, failure);
   }
 
-  /** Call when making room for an unschedulable pod has failed: it is tried again after its back-off, without an event. */
+  /** Call when preemption for an unschedulable pod has failed: it is retried after its back-off, without an event. */
   retry(key: string): void {
     const held = this.#unschedulable.get(key);
     if (held === undefined) return;
@@ -188,7 +188,7 @@ export class SchedulingQueue {
     this.#wake?.();
   }
 
-  #takeRefused(): QueuedPod | undefined {
+  #takeRejected(): QueuedPod | undefined {
     const next = this.#rejected.take();
     if (next === undefined) return undefined;
     incomingPods.add(['active', 'PopFromBackoffQ']);

@@ -7,7 +7,7 @@ import { allRejections } from './cycle.ts';
 import type { PodExplanation } from './explanations.ts';
 import type { Snapshot, WeightedPlugin } from './framework/framework.ts';
 
-/** Nodes in a verdict: a reader compares a few, and a step must stay small. */
+/** The maximum number of nodes in a reported step, which must stay small. */
 const nodesMax = 200;
 
 const stepOf = (key: string): Pick<Step, 'process' | 'source' | 'name' | 'object'> => ({
@@ -20,7 +20,7 @@ const stepOf = (key: string): Pick<Step, 'process' | 'source' | 'name' | 'object
 const few = <T>(entries: Readonly<Record<string, T>>): Readonly<Record<string, T>> =>
   Object.fromEntries(Object.entries(entries).slice(0, nodesMax));
 
-/** What the scheduler keeps of a cycle: the first refusal of each node. */
+/** Builds a step from a stored cycle, which has only the first rejection of each node. */
 export function keptStep(key: string, { atMs, message, refusals, scores }: PodExplanation): Step {
   const first = Object.entries(refusals).map(([node, { plugin, reasons }]) => [node, { [plugin]: reasons }] as const);
   return {
@@ -39,7 +39,7 @@ interface Decision {
   readonly explanation: PodExplanation;
 }
 
-/** Notes one cycle with all refusals of each node. A cycle itself stops at the first, so this asks the filters again. */
+/** Records one cycle with all rejections of each node. A cycle stops at the first, so this runs the filters again. */
 export function traceDecision(notes: StepRecorder, clock: Clock, decision: Decision): void {
   const { pod, snapshot, plugins, tookMs, explanation } = decision;
   const { message, scores } = explanation;

@@ -74,7 +74,7 @@ export class TrimmedObjects {
     });
   };
 
-  /** What the containers hold while a resize is under way. */
+  /** The resources allocated to the containers during a resize. */
   #resources(statuses: readonly ContainerStatus[] | undefined): readonly ContainerStatus[] | undefined {
     if (statuses?.some(({ resources }) => resources !== undefined) !== true) return undefined;
     return this.#shared(

@@ -86,7 +86,7 @@ test('binding fails if the provisioner gives up or the volume was taken by anoth
     };
     binder.assume(plan);
     const binding = binder.bind(pod, plan, signal);
-    const rejected = expect(binding).rejects.toThrow('the provisioner could not make a volume for this node');
+    const rejected = expect(binding).rejects.toThrow('the provisioner failed to create a volume for this node');
     while (server.get(persistentVolumeClaims, 'x/c')?.metadata.annotations === undefined)
       await new Promise((resolve) => {
         setTimeout(resolve, 5);
@@ -115,7 +115,7 @@ const passed = (ms: number): Promise<void> =>
     setTimeout(resolve, ms);
   });
 
-test('somebody else changes the claim and the volume meanwhile: both are written again', async () => {
+test('retries both writes after concurrent changes to the claim and the volume', async () => {
   await withBinder(async (rig) => {
     const { server, binder, informers } = rig;
     const [claim, volume] = [claimIn(rig), informers.volumes.get('v') as PersistentVolume];
@@ -140,7 +140,7 @@ test('somebody else changes the claim and the volume meanwhile: both are written
   });
 });
 
-test('another scheduler selects a node for the claim meanwhile: its choice stays', async () => {
+test('keeps the node that another scheduler selected for the claim concurrently', async () => {
   await withBinder(async (rig) => {
     const selecting = (claim: PersistentVolumeClaim, node: string) => ({
       ...claim,
@@ -173,7 +173,7 @@ test.each([
   });
 });
 
-test('a pod does not go to a node that its new volume does not reach', async () => {
+test('a pod is not bound to a node that cannot access its new volume', async () => {
   await withBinder(async (rig) => {
     const { server, binder } = rig;
     const selected = { ...claimIn(rig).metadata, annotations: { [selectedNodeAnnotation]: 'w1' } };

@@ -142,8 +142,8 @@ export class VolumeBinder implements VolumeView {
   }
 
   /**
-   * Returns the objects as the server has them then. One that somebody has changed since it was planned is planned
-   * `again`, if that is still possible.
+   * Returns the written objects. One that has changed since it was planned is replanned with `again`, if that is still
+   * possible.
    */
   async #write<T extends ApiObject>(
     resource: Resource<T>,
@@ -187,7 +187,7 @@ export class VolumeBinder implements VolumeView {
         return;
       }
       if (plan.claims.some((claim) => this.#isGivenUp(claim, plan.nodeName)))
-        throw new VolumesNotBound('the provisioner could not make a volume for this node');
+        throw new VolumesNotBound('the provisioner failed to create a volume for this node');
       const lost = plan.volumes.find((volume) => this.#isLost(volume));
       if (lost !== undefined) throw new VolumesNotBound(`ClaimRef got reset for pv "${keyOf(lost)}"`);
       if (clock.monotonicMs() > endMs)
@@ -202,7 +202,7 @@ export class VolumeBinder implements VolumeView {
     return volumeName === '' || this.#informers.volumes.get(volumeName) !== undefined;
   }
 
-  /** A provisioner may make the volume elsewhere, where the data is that the claim starts with. */
+  /** A provisioner may create the volume elsewhere, close to the claim's data source. */
   #checkPlaces(claims: readonly (PersistentVolumeClaim | undefined)[], plan: VolumePlan): void {
     for (const claim of claims) {
       const volume = this.#informers.volumes.get(claim?.spec.volumeName ?? '');

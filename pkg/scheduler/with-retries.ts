@@ -5,8 +5,8 @@ const attemptsMax = 5;
 const pauseMs = 100;
 
 /**
- * Sends a request again, a few times, when it failed for a reason that may pass: a server that restarts, or that has too
- * much to do. Rejects with the last failure.
+ * Retries a request a few times after transient errors, such as a restarting or overloaded server. Rejects with the
+ * last error.
  */
 export async function withRetries<T>(
   clock: Clock,

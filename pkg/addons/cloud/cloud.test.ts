@@ -47,7 +47,7 @@ describe('the pool', () => {
   });
   test('rejects an invalid range', () => {
     for (const text of ['192.168.1.9-192.168.1.1', '192.168.1', '192.168.1.1-fd00::1', '10.0.0.0/8-10.0.0.1'])
-      expect(() => parsePool(text)).toThrow(`the pool has "${text}"`);
+      expect(() => parsePool(text)).toThrow(`invalid pool entry "${text}"`);
   });
 });
 
@@ -214,7 +214,7 @@ test('a Service gets a finalizer and a status, and no annotation that its manife
   await done;
 });
 
-test('a restart keeps the addresses: nothing is released before the pool has been read', async () => {
+test('a restart keeps the addresses: nothing is released before invalid pool entry been read', async () => {
   const { clock, server, transport, context } = rig();
   const metadata = { name: poolName, namespace: 'kube-system' };
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses: '10.0.0.200' } });

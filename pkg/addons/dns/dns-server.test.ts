@@ -288,7 +288,7 @@ describe('a server on real sockets', () => {
     });
     await expect(
       systemExchange(clock)({ address: '127.0.0.1', port }, response, 'udp', { timeoutMs: 300, signal: never }),
-    ).rejects.toThrow('no answer');
+    ).rejects.toThrow('no response');
   });
 
   test('reloads a changed Corefile, and keeps the previous one when the new one is invalid', async () => {

@@ -7,7 +7,7 @@ import type { CommandRunner } from '../../iptables/iptables.ts';
 import { burstBytes, BurstLimiter } from './burst-limiter.ts';
 import { parseResult, type Attachments, type PodAttachment } from './policy/cni-results.ts';
 
-/** What CNI's library keeps for a pod whose traffic is limited in the given directions. */
+/** The libcni cache entry of a pod whose traffic is limited in the given directions. */
 function result(name: string, bandwidth: object): PodAttachment {
   const cached = {
     cniArgs: [['K8S_POD_NAME', name]],

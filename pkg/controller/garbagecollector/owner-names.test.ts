@@ -1,13 +1,13 @@
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
-import { MemoryCluster, type Program } from '../../client/testing/idempotence/memory-cluster.ts';
+import { MemoryCluster, type Component } from '../../client/testing/idempotence/memory-cluster.ts';
 import { create, remove, serveOnly, type Step } from '../../client/testing/idempotence/steps.ts';
 import { managerOf } from '../testing/idempotence/controller-trial.ts';
 import { usualOptions } from '../testing/idempotence/options.ts';
 
-const collector: Program = managerOf(['garbage-collector-controller'], usualOptions());
+const collector: Component = managerOf(['garbage-collector-controller'], usualOptions());
 const run = (cluster: MemoryCluster, seconds: number): Promise<void> =>
-  cluster.run({ program: collector, seconds, others: () => undefined }, new FaultyRun('no files'));
+  cluster.run({ component: collector, seconds, others: () => undefined }, new FaultyRun('no files'));
 const left = ({ server }: MemoryCluster): readonly string[] =>
   server.all(secrets).map(({ metadata: { namespace = '', name = '' } }) => `${namespace}/${name}`);
 

@@ -259,7 +259,7 @@ class JobController implements Runnable {
   }
 }
 
-/** What the plan does to the pods. A Job that ends deletes them as part of that. */
+/** The plan's action on the pods. A Job that ends deletes them as part of that. */
 function actionOf({ status, remove, end, create }: JobPlan): JobSyncAction {
   if (status.conditions?.some(({ type }) => type === 'FailureTarget' || type === 'SuccessCriteriaMet') === true)
     return 'reconciling';

@@ -84,7 +84,7 @@ export class CidrPool {
     for (const index of blocks) this.#holders.set(index, new Set([...(this.#holders.get(index) ?? []), holder]));
   }
 
-  /** What lies outside the range is ignored. */
+  /** Addresses outside the range are ignored. */
   #blocks(cidr: CidrBlock): readonly number[] {
     if (cidr.bits !== this.range.bits) return [];
     const size = 1n << BigInt(this.range.bits - this.#mask);

@@ -89,7 +89,7 @@ export function newMemberContent(
   };
 }
 
-/** What the driver has reported about one snapshot when it took the group. */
+/** The driver's report about one snapshot of a group. */
 export function memberContentStatus(
   { status }: VolumeGroupSnapshotContent,
   { snapshotHandle = '', creationTime, restoreSize, readyToUse = false }: SnapshotInfo,

@@ -120,7 +120,7 @@ test.each([
   [{ accessModes: ['ReadWriteMany'] }, {}, 'access mode ReadWriteMany is not supported'],
   [{ volumeMode: 'Block' }, {}, 'volumeMode Block is not supported'],
   [{}, { parameters: { path: '/x' } }, 'unknown parameter "path"'],
-  [{}, { volumeBindingMode: 'Immediate' }, 'needs volumeBindingMode: WaitForFirstConsumer'],
+  [{}, { volumeBindingMode: 'Immediate' }, 'requires volumeBindingMode: WaitForFirstConsumer'],
 ])('a claim with %j of a class with %j reports the error', async (spec, storageClass, message) => {
   await withRig(controllers, async (rig) => {
     seed(rig, spec, storageClass);

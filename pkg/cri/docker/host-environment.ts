@@ -11,7 +11,7 @@ export interface HostEnvironment {
   readonly unknownCapabilities: Set<string>;
   /** Scores below this one need CAP_SYS_RESOURCE. */
   readonly oomScoreMin: number;
-  /** The machine's memory. */
+  /** The host's memory. */
   readonly memoryBytes: number;
   readonly readProfile: (file: string) => string;
   /** Paths of all device files, for privileged containers. */

@@ -3,7 +3,7 @@ import type { Inflights } from './inflights.ts';
 export const neverLeased = Number.MIN_SAFE_INTEGER;
 
 /**
- * What the leader knows about the log of one member.
+ * The leader's view of one member's log.
  *
  *   probe      one append at a time, until it is known where its log matches
  *   replicate  stream appends optimistically, as far as the window allows

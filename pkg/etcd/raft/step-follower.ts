@@ -71,7 +71,7 @@ function handleSnapshot(core: RaftCore, message: Message): void {
   if (mark === undefined) return;
   const conf = new Configuration(mark.conf);
   // A snapshot without this member was taken before it joined or after it left. Restoring it would leave this member
-  // outside the cluster for ever.
+  // outside the cluster forever.
   if (mark.index > core.log.committed && conf.has(core.id)) {
     if (core.log.matches(mark.index, mark.term)) {
       // The log already contains this entry, so it is committed and nothing has to be restored.

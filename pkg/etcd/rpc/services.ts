@@ -17,7 +17,7 @@ type Streaming = (member: RpcMember, count: RpcCount, method: Method) => CallHan
 /** By service, then by method. */
 export type StreamingMethods = Readonly<Record<string, Readonly<Record<string, Streaming>>>>;
 
-/** What a client port serves. */
+/** The services of a client port. */
 export interface ClientMethods {
   readonly unary: UnaryMethods;
   readonly streaming: StreamingMethods;

@@ -12,7 +12,7 @@ describe('the log writer', () => {
   let isAlone: boolean;
   /** How long the disk takes when the thread writes. */
   let threadMs: number;
-  /** How long the threads wait for a processor. */
+  /** How long the threads wait for a CPU. */
   let wakeMs: number;
   let byThread: jest.SpyInstance;
   beforeEach(() => {

@@ -79,7 +79,7 @@ export class NodeAgent implements Runnable {
   get networkProblem(): string | undefined {
     return networkProblem(this.#runtimeStatus.conditions);
   }
-  /** What the runtime reports about its handlers; empty if it reports nothing. */
+  /** The runtime's handlers; empty if it reports nothing. */
   get handlers(): readonly RuntimeHandler[] {
     return this.#runtimeStatus.handlers;
   }

@@ -15,7 +15,7 @@ export interface UserNamespacesDeps {
   readonly podsMax: number;
   /** The ID range for pods, if the administrator has configured one. */
   readonly ids: () => Promise<IdRange | undefined>;
-  /** What the runtime reports about its handlers; older runtimes report nothing. */
+  /** The runtime's handlers; older runtimes report nothing. */
   readonly handlers: () => readonly RuntimeHandler[];
 }
 

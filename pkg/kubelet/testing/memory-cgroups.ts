@@ -20,7 +20,7 @@ export class MemoryCgroups implements Cgroups {
   readonly version = 2;
   readonly #limits = new Map<string, ReadableLimits>();
   writes = 0;
-  /** What cgroups have used, by name. */
+  /** Usage by cgroup name. */
   readonly used = new Map<string, CgroupUsage>();
 
   exists(name: string): boolean {

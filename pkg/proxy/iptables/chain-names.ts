@@ -25,7 +25,7 @@ export interface ServiceChains {
   readonly local: string;
   /** For traffic from outside the cluster. */
   readonly external: string;
-  /** Has the source ranges of a load balancer. */
+  /** Enforces the source ranges of a load balancer. */
   readonly firewall: string;
 }
 

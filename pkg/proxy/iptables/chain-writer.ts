@@ -28,15 +28,15 @@ const jumpRule = ({ to, comment, match = [] }: ChainJump): readonly string[] => 
 
 export interface ChainLayout {
   readonly jumps: readonly ChainJump[];
-  /** Other jumps of upstream's to these chains, which cannot be removed before them. */
+  /** Upstream's additional jumps to these chains. They must be removed before the chains. */
   readonly upstreamJumps: readonly ChainJump[];
   /** A chain of the filter table that only this mode has, here and upstream. */
   readonly marker: string;
-  /** Chains that are reached from other chains only; those of single Services need not be named. */
+  /** Chains that are only reached from other chains, excluding per-Service chains. */
   readonly inner: readonly string[];
 }
 
-/** Writes one mode's chains to the tables nat and filter, which are shared with other programs. */
+/** Writes one mode's chains to the nat and filter tables, which are shared with other software. */
 export class ChainWriter {
   readonly #iptables: Iptables;
   readonly #layout: ChainLayout;
@@ -61,7 +61,7 @@ export class ChainWriter {
     return text !== undefined;
   }
 
-  /** The jumps come with the rules: a second transaction would read and write all of them once more. */
+  /** Jumps are written in the same transaction, because a second one would read and write all rules again. */
   async #extras(): Promise<Readonly<Record<IptablesTable, Extras>>> {
     const jumps = this.#layout.jumps.map((jump) => ({ table: jump.table, from: jump.from, rule: jumpRule(jump) }));
     const { nat, missing } = await this.#iptables.survey(jumps);
@@ -84,8 +84,8 @@ export class ChainWriter {
   }
 
   /**
-   * Whether every chain still has as many rules as were written, and every jump is there. It reads all rules: for a mode
-   * that has few.
+   * Whether all jumps exist and every chain has as many rules as were written. Reads all rules, so use it only in modes
+   * with few rules.
    */
   async isComplete(): Promise<boolean> {
     for (const table of ['nat', 'filter'] as const) {

@@ -1,7 +1,7 @@
 /** The tables of chains with rules. */
 export type RuleTable = 'nat' | 'filter';
 
-/** The rules of each chain as lines for iptables-restore, each with its end. */
+/** The rules of each chain as newline-terminated lines for iptables-restore. */
 export type Chains = ReadonlyMap<string, string>;
 
 export interface RuleSet {
@@ -18,7 +18,7 @@ export interface ChainPart {
   readonly ruleCount: number;
 }
 
-/** The rules of some chains while they are being made, without "-A CHAIN". */
+/** Collects the rules of several chains, without "-A CHAIN". */
 export class RuleLists {
   readonly #tables = { nat: new Map<string, string[]>(), filter: new Map<string, string[]>() };
 
@@ -34,7 +34,7 @@ export class RuleLists {
     return this.#tables[table].has(name);
   }
 
-  /** `join` makes one text of the lines of a chain: none of the many pieces that they are made of stays in memory. */
+  /** `join` flattens the lines of a chain into one string, so that their many fragments can be garbage collected. */
   get parts(): readonly ChainPart[] {
     const parts: ChainPart[] = [];
     for (const table of ['nat', 'filter'] as const)
@@ -46,7 +46,7 @@ export class RuleLists {
   }
 }
 
-/** Puts parts together: several of them may be for one chain. */
+/** Merges rule lists. Several lists can contribute to the same chain. */
 export class RuleSetBuilder implements RuleSet {
   readonly nat = new Map<string, string>();
   readonly filter = new Map<string, string>();

@@ -4,21 +4,21 @@ import type { Chains, RuleSet } from './chains.ts';
 
 export const nothingApplied: RuleSet = { nat: new Map(), filter: new Map(), ruleCounts: { nat: 0, filter: 0 } };
 
-/** What a transaction does to a table beside changing its rules. */
+/** Changes to a table in addition to its rules. */
 export interface Extras {
   /** Unknown chains found in the kernel. */
   readonly leftovers?: readonly string[];
   /** Chains that must exist, without rules. */
   readonly empty?: readonly string[];
-  /** Lines that put rules into chains of others. */
+  /** Lines that insert rules into chains that we do not own. */
   readonly insertions?: readonly string[];
 }
 
 /**
  * Adds the input for `iptables-restore --noflush` that changes `applied` to `wanted`, or nothing if they are equal.
- * Declaring a chain empties it, so only changed chains are included, the last in the alphabet first: both programs keep
- * a sorted list of chains and look for the place of each from its beginning. With 5,000 Services iptables-nft-restore
- * takes 4 s in place of 16 s, iptables-legacy-restore a quarter less.
+ * Declaring a chain flushes it, so only changed chains are included. They are written in reverse alphabetical order,
+ * because both backends insert each chain into a sorted list with a linear search. With 5,000 Services this reduces
+ * iptables-nft-restore from 16 s to 4 s, and iptables-legacy-restore by a quarter.
  */
 function addTable(
   text: string[],

@@ -235,7 +235,7 @@ describe('delta', () => {
     expect(ruleDelta(after, after)).toBeUndefined();
   });
 
-  test('begins with the last chain in the alphabet, which iptables-nft-restore takes in a quarter of the time', () => {
+  test('writes chains in reverse alphabetical order, which is four times faster with iptables-nft-restore', () => {
     const text = ruleDelta(nothingApplied, before) ?? '';
     const nat = text.slice(0, text.indexOf('COMMIT'));
     const declared = [...nat.matchAll(/^:(\S+)/gm)].map((match) => match[1]);
@@ -306,11 +306,11 @@ describe('conntrack', () => {
       deleted('172.16.1.2'),
       deleted('10.96.0.7'),
     ]);
-    // There is nobody else who could answer.
+    // No other backend can serve the flow.
     expect(staleFlows(listing, udp([]))).toEqual([]);
   });
 
-  test('a flow stays with a backend that terminates and still answers, and no longer', () => {
+  test('keeps a flow to a terminating backend only while it is serving', () => {
     const ending = (serving: boolean): Endpoint => ({
       ...endpoint('172.16.1.2', 'w1'),
       conditions: { ready: false, serving, terminating: true },
@@ -331,7 +331,7 @@ test('chain names have a length that iptables accepts, and are recognised', () =
   expect(isServiceChain('KUBE-SERVICES')).toBe(false);
 });
 
-test('the highest bit of a mark is no negative number', () => {
+test('a mark with the highest bit set is not negative', () => {
   expect(masqueradeChains({ ...options, masqueradeBit: 31 })['KUBE-MARK-MASQ']).toEqual([
     '-j MARK --or-mark 0x80000000',
   ]);

@@ -20,7 +20,7 @@ const port = (backends: number): ServicePortModel => ({
   cluster: Array.from({ length: backends }, (_, n) => ({ ip: `172.16.${n >> 8}.${n & 255}`, port: 80, local: false })),
 });
 
-test('all rules and the jumps to them are one transaction; only those of few backends have comments', async () => {
+test('writes all rules and jumps in one transaction, with comments only if there are few backends', async () => {
   const inputs: string[] = [];
   const run: CommandRunner = (command, _, input) => {
     if (command.endsWith('-restore')) inputs.push(input);

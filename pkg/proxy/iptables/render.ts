@@ -6,7 +6,7 @@ import { packetMark, type PodTraffic, type RenderOptions } from '../render-optio
 import type { ServiceBackend, ServicePortModel } from '../service-model.ts';
 
 /**
- * With more backends than this, the rules of single ones have no comments: each takes 288 bytes, and iptables-legacy
+ * Above this number of backends, per-backend rules have no comments. Each comment takes 288 bytes, and iptables-legacy
  * reads and writes the whole table for every change. Upstream has the same limit.
  */
 export const mostCommented = 1000;
@@ -66,7 +66,7 @@ export function masqueradeChains({ masqueradeBit }: RenderOptions): Readonly<Rec
   };
 }
 
-/** Accepts traffic of Services where the machine forwards nothing by default. */
+/** Accepts Service traffic on hosts whose default forwarding policy is DROP. */
 export function forwardRules({ masqueradeBit }: RenderOptions): readonly string[] {
   const bit = packetMark(masqueradeBit);
   return [
@@ -97,7 +97,7 @@ function renderPort(port: ServicePortModel, options: IptablesOptions): readonly 
   const chains = serviceChains(port.id, port.protocol);
   const external = port.nodePort !== 0 || port.externalIps.length > 0 || port.loadBalancerIps.length > 0;
   const internal = port.internalLocal ? port.local : port.cluster;
-  // Pods and the node itself can use all backends at external addresses, whatever externalTrafficPolicy says.
+  // Pods and the node itself can use all backends at external addresses, regardless of externalTrafficPolicy.
   if (port.cluster.length > 0 && (!port.internalLocal || external))
     renderBackends(out, chains.all, port, port.cluster, options);
   if (port.local.length > 0 && (port.internalLocal || (external && port.externalLocal)))
@@ -140,7 +140,7 @@ interface ExternalAddress {
   readonly natChain: 'KUBE-SERVICES' | 'KUBE-NODEPORTS';
   /** The target chain if the Service has backends. */
   readonly target: string;
-  readonly refusalMatch: string;
+  readonly rejectMatch: string;
 }
 
 /**
@@ -158,7 +158,7 @@ function renderExternal(out: RuleLists, port: ServicePortModel, chains: ServiceC
     if (!usable)
       out
         .chain('filter', 'KUBE-EXTERNAL-SERVICES')
-        .push(`${rejection} ${address.refusalMatch} -j ${reachable ? 'DROP' : 'REJECT'}`);
+        .push(`${rejection} ${address.rejectMatch} -j ${reachable ? 'DROP' : 'REJECT'}`);
   }
 }
 
@@ -192,7 +192,7 @@ function externalAddresses(
   const ext = chains.external;
   const at = (ip: string, name: string, target: string): ExternalAddress => {
     const match = to(ip, port, port.port);
-    return { name: `${port.id} ${name}`, match, natChain: 'KUBE-SERVICES', target, refusalMatch: match };
+    return { name: `${port.id} ${name}`, match, natChain: 'KUBE-SERVICES', target, rejectMatch: match };
   };
   const protocol = port.protocol.toLowerCase();
   const nodePort = `-m ${protocol} -p ${protocol} --dport ${port.nodePort}`;
@@ -211,7 +211,7 @@ function externalAddresses(
             match: nodePort,
             natChain: 'KUBE-NODEPORTS' as const,
             target: ext,
-            refusalMatch: `-m addrtype --dst-type LOCAL ${nodePort}`,
+            rejectMatch: `-m addrtype --dst-type LOCAL ${nodePort}`,
           },
         ]),
   ];

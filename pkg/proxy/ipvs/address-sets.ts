@@ -5,12 +5,12 @@ const types = {
   /** Addresses that belong to Services alone. */
   'IPVS-IPS': 'hash:ip',
   'CLUSTER-IP': 'hash:ip,port',
-  /** Node ports, external IPs and load balancers; of Services with externalTrafficPolicy Local in the second set. */
+  /** Node ports, external IPs and load balancers. The second set is for Services with externalTrafficPolicy Local. */
   'EXTERNAL-IP': 'hash:ip,port',
   'EXTERNAL-IP-LOCAL': 'hash:ip,port',
-  /** Those of the second set whose Service has backends on other nodes only. */
+  /** The entries of the second set whose Service has no backends on this node. */
   'EXTERNAL-IP-ELSEWHERE': 'hash:ip,port',
-  /** Load balancers that accept the sources in the next set only. */
+  /** Load balancers that accept only the sources in the next set. */
   'LOAD-BALANCER-FW': 'hash:ip,port',
   'LOAD-BALANCER-SOURCE-CIDR': 'hash:ip,port,net',
   /** Backends on this node that may reach themselves through a Service. */
@@ -21,7 +21,7 @@ export type AddressSet = keyof typeof types;
 /** Every set with its elements. */
 export type AddressSets = ReadonlyMap<AddressSet, ReadonlySet<string>>;
 
-/** Upstream's names, so that each can remove the other's sets. The kernel takes 31 characters. */
+/** Uses upstream's names, so that either proxy can remove the other's sets. The kernel allows 31 characters. */
 export const setName = (set: string, family: IpFamily): string =>
   `KUBE-${family === 'IPv6' ? '6-' : ''}${set}`.slice(0, 31);
 
@@ -30,12 +30,12 @@ const upstreamOnly = [
   ...['TCP', 'UDP', 'SCTP-HASH'].flatMap((kind) => [`NODE-PORT-${kind}`, `NODE-PORT-LOCAL-${kind}`]),
 ];
 
-/** The names of all sets that a proxy in this mode makes, upstream's included. */
+/** The names of all sets that a proxy in this mode creates, including upstream's. */
 export function setNames(family: IpFamily): ReadonlySet<string> {
   return new Set([...Object.keys(types), ...upstreamOnly].map((set) => setName(set, family)));
 }
 
-/** By number: their names need /etc/protocols. */
+/** Protocols are given by number, because resolving names requires /etc/protocols. */
 const protocolNumbers = { TCP: 6, UDP: 17, SCTP: 132 } as const;
 
 export function addressSets(addresses: readonly ServiceAddress[]): AddressSets {
@@ -54,7 +54,7 @@ export function addressSets(addresses: readonly ServiceAddress[]): AddressSets {
     add(service.externalLocal ? 'EXTERNAL-IP-LOCAL' : 'EXTERNAL-IP', element);
     if (service.externalLocal && service.local.length === 0 && service.cluster.length > 0)
       add('EXTERNAL-IP-ELSEWHERE', element);
-    // A range of all addresses is no restriction, and a set cannot hold one.
+    // A /0 range restricts nothing, and an ipset cannot hold one.
     if (kind !== 'balancer' || service.sourceRanges.length === 0) continue;
     if (service.sourceRanges.some((range) => range.endsWith('/0'))) continue;
     add('LOAD-BALANCER-FW', element);
@@ -65,8 +65,8 @@ export function addressSets(addresses: readonly ServiceAddress[]): AddressSets {
 }
 
 /**
- * Returns the input for `ipset restore -exist` that changes `applied` to `wanted`, '' if they are equal. If `applied` is
- * undefined, every set is filled under another name and then takes the place of the present one.
+ * Returns the input for `ipset restore -exist` that changes `applied` to `wanted`, or '' if they are equal. If
+ * `applied` is undefined, every set is built under a temporary name and swapped in.
  */
 export function setChanges(applied: AddressSets | undefined, wanted: AddressSets, family: IpFamily): string {
   const lines: string[] = [];

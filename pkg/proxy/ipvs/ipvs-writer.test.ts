@@ -26,7 +26,7 @@ beforeEach(() => {
   writer = new IpvsWriter({ scheduler: 'rr', excludeCidrs: ['10.1.0.0/16'] }, iptables, kernel.run, 'IPv4');
 });
 
-test('a Service is served before its address is taken, and after it is given up', async () => {
+test('creates the virtual server before binding its address, and unbinds the address first on removal', async () => {
   kernel.servers.set('10.1.0.1:25', new Map());
   kernel.servers.set('10.96.0.99:80', new Map());
   expect(await writer.write([port(1, 2)], options, true)).toBe(true);
@@ -48,7 +48,7 @@ test('a Service is served before its address is taken, and after it is given up'
   expect([...kernel.servers.keys()]).toEqual(['10.1.0.1:25', '10.96.0.3:80']);
 });
 
-test('a backend stays without new connections until its last one has ended', async () => {
+test('drains a removed backend until its last connection has ended', async () => {
   await writer.write([port(1, 2, 3)], options, true);
   const backend = kernel.servers.get('10.96.0.1:80')!.get('172.16.0.3:8080')!;
   backend.connections = 1;
@@ -62,10 +62,10 @@ test('a backend stays without new connections until its last one has ended', asy
   expect(kernel.take()).toEqual(['-d -t 10.96.0.1:80 -r 172.16.0.3:8080']);
 });
 
-test('what is refused is told, and what others removed is noticed', async () => {
-  kernel.refusal = 'Memory allocation problem\n';
+test('reports rejected changes and detects external removals', async () => {
+  kernel.rejection = 'Memory allocation problem\n';
   await expect(writer.write([port(1, 2)], options, true)).rejects.toThrow('Memory allocation problem');
-  kernel.refusal = '';
+  kernel.rejection = '';
   await writer.write([port(1, 2)], options, true);
   expect(await writer.isIntact()).toBe(true);
   kernel.servers.get('10.96.0.1:80')?.clear();
@@ -80,7 +80,7 @@ test.each<readonly [string, () => unknown]>([
   ['a jump', () => kernel.tables.remove('nat', 'PREROUTING')],
   ['an element of a set', () => kernel.sets.get('KUBE-CLUSTER-IP')?.clear()],
   ['a set', () => kernel.sets.delete('KUBE-IPVS-IPS')],
-])('notices that another program removed %s, and writes it again', async (_, removeOne) => {
+])('restores %s after an external removal', async (_, removeOne) => {
   await writer.write([port(1, 2)], options, true);
   const whole = kernel.tables.text();
   expect(await writer.isIntact()).toBe(true);

@@ -15,7 +15,7 @@ import {
   type VirtualServers,
 } from './virtual-servers.ts';
 
-/** Has the addresses of all Services, so that the kernel takes packets to them for its own. It stays down. */
+/** The dummy interface that holds all Service addresses, so that the kernel treats them as local. It stays down. */
 export const ipvsDevice = 'kube-ipvs0';
 
 export class IpvsError extends Error {
@@ -26,11 +26,11 @@ export class IpvsError extends Error {
 export interface IpvsOptions {
   /** rr, wrr, lc, ... */
   readonly scheduler: string;
-  /** Virtual servers at these addresses belong to other programs. */
+  /** Virtual servers at these addresses are not managed by kube-proxy. */
   readonly excludeCidrs: readonly string[];
 }
 
-/** Runs a program that must succeed and print nothing: `ipvsadm -R` goes on after a rejected line. */
+/** Runs a command that must succeed and print nothing, because `ipvsadm -R` continues after a rejected line. */
 async function apply(run: CommandRunner, command: string, args: readonly string[], input: string): Promise<void> {
   if (input === '') return;
   const { code, stderr } = await run(command, args, input);
@@ -49,7 +49,7 @@ export class IpvsWriter implements RuleWriter {
   readonly #excluded: readonly Cidr[];
   readonly #chains: ChainWriter;
   #servers: VirtualServers = new Map();
-  /** What the kernel's sets have; undefined: not known, so that all are written. */
+  /** The contents of the kernel's ipsets. If undefined, all sets are rewritten. */
   #sets: AddressSets | undefined;
   #hasEnded = false;
   constructor(options: IpvsOptions, iptables: Iptables, run: CommandRunner, family: IpFamily) {
@@ -64,7 +64,7 @@ export class IpvsWriter implements RuleWriter {
     return this.#chains.ruleCounts;
   }
 
-  /** A new address is served before the kernel takes it for its own, and is given up before it is no longer served. */
+  /** An address is bound only after its virtual server exists, and unbound before the virtual server is removed. */
   async write(ports: readonly ServicePortModel[], options: RenderOptions, rewriteAll: boolean): Promise<boolean> {
     const addresses = serviceAddresses(ports, options);
     const sets = addressSets(addresses);
@@ -127,7 +127,7 @@ export class IpvsWriter implements RuleWriter {
     return [...(this.#sets ?? [])].every(([set, elements]) => counts.get(setName(set, this.#family)) === elements.size);
   }
 
-  /** Looks at everything that it writes, which does not grow with the Services or is read in one go. */
+  /** Checks all state, which is cheap: it either has a fixed size or is read with one command. */
   async isIntact(): Promise<boolean> {
     if (!(await this.#chains.isIntact()) || !(await this.#chains.isComplete())) return false;
     if (!(await this.#hasWholeSets())) return false;
@@ -148,7 +148,7 @@ export class IpvsWriter implements RuleWriter {
     await this.#chains.remove();
     this.#servers = new Map();
     await this.#writeServers();
-    // The other family's addresses go with it, which its writer removes at the same time.
+    // This also removes the addresses of the other family, whose writer is cleaning up at the same time.
     await this.#run('ip', ['link', 'delete', ipvsDevice], '');
     const ours = setNames(this.#family);
     const { stdout } = await this.#run('ipset', ['list', '-n'], '');

@@ -73,7 +73,7 @@ TCP  [fd00::1]:80 rr
   -> [fd00::2]:8080               Masq    1      0          0
 `;
 
-test('every address of a Service is a virtual server, those of node ports without loopback', () => {
+test('creates a virtual server for every Service address, except node ports on loopback', () => {
   const port = { nodePort: 30_080, externalIps: ['198.51.100.7'], affinitySeconds: 60 };
   expect(changes(new Map(), serversOf(port)).filter((line) => line.startsWith('-A'))).toEqual([
     '-A -t 10.96.0.7:80 -s rr -p 60',
@@ -115,7 +115,7 @@ test('only differences are written; a backend with TCP connections gets weight 0
   expect([...parseServers(listing, 'IPv6').keys()]).toEqual(['-t [fd00::1]:80']);
 });
 
-test('what the kernel lacks is named', async () => {
+test('reports missing kernel modules', async () => {
   const rejected = ['ipvsadm -Ln', 'ipvsadm -A', 'ip link'];
   const missing = await missingParts(
     'wrr',
@@ -125,10 +125,10 @@ test('what the kernel lacks is named', async () => {
         : Promise.resolve({ code: rejected.includes(`${command} ${args[0]}`) ? 1 : 0, stdout: '', stderr: '' }),
     () => undefined,
   );
-  expect(missing).toEqual(['ip_vs', 'ip_vs_wrr', 'dummy', 'the program ipset']);
+  expect(missing).toEqual(['ip_vs', 'ip_vs_wrr', 'dummy', 'the ipset command']);
 });
 
-// Sets and rules belong to a network namespace, so that this machine's stay as they are. Needs root and the kernel's ip_set.
+// Runs in a new network namespace, so that the host's sets and rules are unaffected. Requires root and ip_set.
 const inNamespace = (script: string): { readonly status: number | null; readonly output: string } => {
   const { status, stdout, stderr } = spawnSync('unshare', ['-n', 'bash', '-ec', script], { encoding: 'utf8' });
   return { status, output: `${stdout}${stderr}` };
@@ -143,7 +143,7 @@ const usable =
     ...web,
     ...(six && { clusterIp: 'fd01::7', cluster: [{ ip: 'fd00::2', port: 80, local: true }], local: [] }),
     loadBalancerIps: [six ? '2001:db8::1' : '198.51.100.1'],
-    // One range in two spellings is one element.
+    // Two spellings of the same range produce one element.
     sourceRanges: six ? ['2001:db8:1::/48', '2001:db8:1::5/48'] : ['192.0.2.0/24', '192.0.2.9/24'],
     externalLocal: true,
   };

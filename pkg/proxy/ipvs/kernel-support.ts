@@ -3,7 +3,7 @@ import type { CommandRunner } from '../../iptables/iptables.ts';
 import type { ProxySettings } from '../settings.ts';
 
 interface Trial {
-  /** What is missing if the first command fails. */
+  /** The feature to report as missing if the first command fails. */
   readonly part: string;
   readonly program: string;
   readonly args: readonly string[];
@@ -36,8 +36,7 @@ const trials = (scheduler: string): readonly Trial[] => [
 ];
 
 /**
- * Uses each part of the kernel once, which loads its module, and returns the names of modules that are missing. Programs
- * that are not installed are returned as "the program NAME".
+ * Probes each required kernel feature, which loads its module, and returns the names of missing modules and commands.
  */
 export async function missingParts(
   scheduler: string,
@@ -46,10 +45,10 @@ export async function missingParts(
 ): Promise<readonly string[]> {
   const missing: string[] = [];
   for (const { part, program, args, undo } of trials(scheduler)) {
-    // Remains of a process that was killed here would look like a failure.
+    // Leftovers of a process that was killed during the probe would look like a failure.
     if (undo !== undefined) await run(program, undo, '').catch(() => undefined);
     const result = await run(program, args, '').catch(() => undefined);
-    if (result === undefined) missing.push(`the program ${program}`);
+    if (result === undefined) missing.push(`the ${program} command`);
     else if (result.code !== 0) missing.push(part);
     else if (undo !== undefined) await run(program, undo, '');
   }

@@ -32,9 +32,9 @@ export const layout: ChainLayout = {
 };
 
 /**
- * Returns the rules, which are the same for any number of Services; the sets have their addresses. A packet to a
- * Service passes nat PREROUTING (marked for masquerading), filter INPUT (refused or not), IPVS (gets its backend) and
- * nat POSTROUTING (masqueraded).
+ * Renders the rules, which do not depend on the number of Services because addresses are in ipsets. A packet to a
+ * Service passes nat PREROUTING (marked for masquerading), filter INPUT (accepted or rejected), IPVS (load balanced)
+ * and nat POSTROUTING (masqueraded).
  */
 export function renderIpvsRules(options: RenderOptions, family: IpFamily): RuleSet {
   const to = (set: AddressSet, directions = 'dst,dst', not = ''): string =>

@@ -2,14 +2,14 @@ import { canonicalIp, cidrContains, parseCidr } from '../../api/addresses.ts';
 import type { RenderOptions } from '../render-options.ts';
 import type { Protocol, ServiceBackend, ServicePortModel } from '../service-model.ts';
 
-/** An address and port where a Service answers on this node. */
+/** An address and port at which this node serves a Service. */
 export interface ServiceAddress {
   readonly ip: string;
-  /** Whether the machine has the address for itself, with ports of its own programs. */
+  /** Whether this is one of the host's own addresses, on which local processes can listen too. */
   readonly isOwn: boolean;
   readonly port: number;
   readonly protocol: Protocol;
-  /** node: an address of the machine itself, for a node port. */
+  /** `node`: one of the host's addresses, for a node port. */
   readonly kind: 'cluster' | 'external' | 'balancer' | 'node';
   readonly service: ServicePortModel;
   readonly backends: readonly ServiceBackend[];
@@ -25,8 +25,8 @@ function nodePortAddresses({ nodePortIps, nodeIps }: RenderOptions, taken: Reado
 }
 
 /**
- * Returns every address of every Service. IPVS knows one list of backends for an address: with externalTrafficPolicy
- * Local pods and this node, too, get only local backends at external addresses, if there are any.
+ * Returns every address of every Service. IPVS has one backend list per address, so with externalTrafficPolicy Local,
+ * pods and the node also reach only local backends at external addresses, if there are any.
  */
 export function serviceAddresses(
   ports: readonly ServicePortModel[],
@@ -43,7 +43,7 @@ export function serviceAddresses(
     const ip = canonicalIp(address) ?? address;
     const key = `${service.protocol} ${ip} ${port}`;
     const isOwn = kind !== 'cluster' && options.nodeIps.includes(ip);
-    // An external address may be named by several Services; the first one has it.
+    // If several Services specify the same external address, the first one wins.
     if (!rows.has(key)) rows.set(key, { kind, isOwn, ip, port, protocol: service.protocol, service, backends });
   };
   for (const row of ports) add('cluster', row.clusterIp, row.port, row, row.internalLocal ? row.local : row.cluster);

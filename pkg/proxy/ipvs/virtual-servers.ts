@@ -1,7 +1,7 @@
 import { cidrContains, ipFamily, type Cidr, type IpFamily } from '../../api/addresses.ts';
 import type { ServiceAddress } from './service-addresses.ts';
 
-/** A backend as the kernel has it. Weight 0: no new connections. */
+/** An IPVS real server. With weight 0 it gets no new connections. */
 export interface RealServer {
   readonly weight: number;
   /** Connections that still use it, including those that have just ended. */
@@ -62,7 +62,7 @@ export function parseServers(listing: string, family: IpFamily): VirtualServers 
         servers.set(key, { scheduler, affinitySeconds: Number(seconds), backends });
       continue;
     }
-    // A server for packets with a firewall mark, which is another program's.
+    // Skip firewall-mark servers, which kube-proxy never creates.
     if (!line.startsWith(' ')) backends = undefined;
     const [, backend, weight, active, inactive] = /^ +-> (\S+) +Masq +(\d+) +(\d+) +(\d+)/.exec(line) ?? [];
     if (backend !== undefined)
@@ -102,7 +102,7 @@ export function serverChanges(
   return lines;
 }
 
-/** Whether a backend waits for the end of its connections. */
+/** Whether any backend is draining. */
 export function hasEndedBackends(present: VirtualServers, wanted: VirtualServers): boolean {
   return [...present].some(([key, { backends }]) =>
     [...backends.keys()].some((backend) => wanted.get(key)?.backends.has(backend) === false),

@@ -12,7 +12,7 @@ const options: RenderOptions = {
   nodeIps: ['192.168.1.101'],
 };
 
-/** A writer whose scripts are kept in place of being run. */
+/** A writer that records its scripts instead of running them. */
 function recording(): { readonly writer: NftablesWriter; readonly scripts: string[] } {
   const scripts: string[] = [];
   const run = (
@@ -26,7 +26,7 @@ function recording(): { readonly writer: NftablesWriter; readonly scripts: strin
   return { writer: new NftablesWriter(run, 'IPv4'), scripts };
 }
 
-/** Runs the scripts in a network namespace of their own, and returns what the kernel has then, in one order. */
+/** Runs the scripts in a new network namespace and returns the resulting ruleset, sorted. */
 function kernelAfter(scripts: readonly string[]): readonly string[] {
   const steps = scripts.map((script) => `nft -f - <<'END' || exit 1\n${script}END`);
   const shell = [...steps, 'nft -s list table ip kube-proxy'].join('\n');
@@ -47,7 +47,7 @@ function kernelAfter(scripts: readonly string[]): readonly string[] {
 
 type State = ReadonlyMap<number, readonly ServicePortModel[]>;
 
-/** Changes of one Service at a time, which has one or two ports or goes. Some have the same external address. */
+/** A sequence of single-Service changes: each has one or two ports or is deleted. Some share an external address. */
 const changesOfOne = fc.array(
   fc.record({
     n: fc.integer({ min: 1, max: 3 }),
@@ -106,7 +106,7 @@ const usable = spawnSync('unshare', ['-n', 'nft', 'add', 'table', 'ip', 'kube-pr
   120_000,
 );
 
-test('a change of one Service names nothing of the others', async () => {
+test('a change to one Service does not touch the rules of others', async () => {
   const { writer, scripts } = recording();
   const port = (n: number, backend: string): ServicePortModel => ({
     ...{ id: `a/s${n}`, service: `a/s${n}`, protocol: 'TCP', clusterIp: `10.96.0.${n}`, port: 80 },

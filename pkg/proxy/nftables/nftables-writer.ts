@@ -22,7 +22,7 @@ function rulesIn({ chains }: NftTable): number {
  * session affinity.
  */
 export class NftablesWriter implements RuleWriter {
-  /** Never: other programs do not change rules in our table. */
+  /** Never, because other software does not modify our table. */
   readonly rewritePeriodMs = Infinity;
   readonly #run: CommandRunner;
   readonly #family: IpFamily;
@@ -42,7 +42,7 @@ export class NftablesWriter implements RuleWriter {
     this.#table = `${this.#kind} ${tableName}`;
   }
 
-  /** Whether the nft program exists and the kernel supports nftables. */
+  /** Whether nft is installed and the kernel supports nftables. */
   async isUsable(): Promise<boolean> {
     return (await this.#run('nft', ['list', 'tables'], '').catch(() => ({ code: 1 }))).code === 0;
   }

@@ -92,8 +92,7 @@ test('a change writes only the differences', () => {
   expect(tableChanges('ip kube-proxy', rendered({}), rendered({}))).toBe('');
 });
 
-// Runs in its own network namespace, so that the rules do not affect this machine. Needs root and the kernel's
-// nf_tables.
+// Runs in a new network namespace, so that the rules do not affect the host. Requires root and nf_tables.
 const nft = (script: string): { readonly status: number | null; readonly stderr: string } => {
   const { status, stderr } = spawnSync('unshare', ['-n', 'nft', '-f', '-'], { input: script });
   return { status, stderr: String(stderr) };

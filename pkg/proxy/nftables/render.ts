@@ -17,7 +17,7 @@ const before = { nat: -100, filter: -110, filterAfterNat: -90 } as const;
 const newOnes = 'ct state new';
 const toPort = 'meta l4proto . th dport';
 
-/** What the ports of all Services share. */
+/** The context that all Service ports share. */
 function addCollections(out: ServiceTable): void {
   const port = 'inet_proto . inet_service';
   out.collection('set', clusterIpSet, `type ${out.addressType} ;`);
@@ -88,8 +88,8 @@ function source(ip: 'ip' | 'ip6', traffic: PodTraffic, negated = false): string 
 }
 
 /**
- * The kernel looks through the whole transaction for each map without a name, and `nft` reads all of them before each
- * change. With many Services that is most of the time, so only those with more chains than this have a map.
+ * The kernel scans the whole transaction for each anonymous map, and `nft` reads all such maps before each change. With
+ * many Services this dominates the sync time, so a map is used only above this number of chains.
  */
 const mostRules = 8;
 
@@ -254,7 +254,7 @@ export function renderTable(
   return withPorts(out, ports, options, remember);
 }
 
-/** Renders the part of the table that belongs to these ports, in collections that have nothing else. */
+/** Renders only the part of the table that belongs to these ports. */
 export function renderPorts(
   ports: readonly ServicePortModel[],
   options: RenderOptions,

@@ -1,16 +1,16 @@
 import type { IpFamily } from '../../api/addresses.ts';
 import type { Hook, NftChain, NftCollection, NftTable } from '../../iptables/nft-table.ts';
 
-/** What one Service port adds to the table. */
+/** The part of the table that belongs to one Service port. */
 export interface PortPart {
   readonly chains: ReadonlyMap<string, NftChain>;
-  /** The sets of clients with affinity, which packets fill. */
+  /** The session affinity sets, which the kernel fills from packets. */
   readonly collections: ReadonlyMap<string, NftCollection>;
   /** For the maps and sets of all ports. */
   readonly elements: readonly (readonly [collection: string, key: string, verdict: string])[];
 }
 
-/** The set with the addresses of Services: the ports of one Service have the same. */
+/** The set of cluster IPs. All ports of a Service share one element. */
 export const clusterIpSet = 'cluster-ips';
 
 type Chain = NftChain & { readonly rules: string[] };
@@ -23,7 +23,7 @@ export class ServiceTable implements NftTable, PortPart {
   readonly family: IpFamily;
   readonly ip: 'ip' | 'ip6';
   readonly addressType: 'ipv4_addr' | 'ipv6_addr';
-  /** Two Services have the same address and port. What one of them leaves, the other may need. */
+  /** Whether two Services share an address and port, so that removing one can affect the other. */
   #hasRivals = false;
   constructor(family: IpFamily) {
     this.family = family;
@@ -42,7 +42,7 @@ export class ServiceTable implements NftTable, PortPart {
   element(name: string, key: string, verdict = ''): void {
     this.elements.push([name, key, verdict]);
   }
-  /** Chains and sets of ports have names of their own. */
+  /** Per-port chains and sets have unique names. */
   add({ chains, collections, elements }: PortPart): void {
     for (const [name, chain] of chains) this.chains.set(name, chain as Chain);
     for (const [name, { kind, type }] of collections) this.collections.set(name, { kind, type, elements: undefined });
@@ -53,7 +53,7 @@ export class ServiceTable implements NftTable, PortPart {
     }
   }
 
-  /** Whether `gone`, whole Services of this table, can give way to `came` without a look at the others. */
+  /** Whether the Services in `gone` can be replaced by those in `came` without examining other Services. */
   canExchange(gone: ServiceTable, came: ServiceTable): boolean {
     if (this.#hasRivals || came.#hasRivals) return false;
     return [...came.collections].every(([name, { elements }]) => {

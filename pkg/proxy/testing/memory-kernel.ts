@@ -2,20 +2,20 @@ import { MemoryTables } from '../../iptables/testing/memory-tables.ts';
 import type { CommandRunner } from '../../iptables/iptables.ts';
 import { ipvsDevice } from '../ipvs/ipvs-writer.ts';
 
-/** What proxies write to: rules of iptables and nftables, virtual servers, sets, and the addresses of kube-ipvs0. */
+/** A simulated kernel: iptables and nftables rules, virtual servers, ipsets, and the addresses of kube-ipvs0. */
 export class MemoryKernel {
   /** From a virtual server to its backends' weight and connections. */
   readonly servers = new Map<string, Map<string, { weight: string; connections: number }>>();
-  /** The backend of a virtual server for packets with a firewall mark, which is always a user's. */
+  /** The backend of a firewall-mark virtual server, which always belongs to the user. */
   marked = '';
   addresses: Set<string> | undefined;
   readonly tables = new MemoryTables();
   readonly sets = new Map<string, Set<string>>();
-  /** The commands that filled each table of nftables since it was made. */
+  /** The commands applied to each nftables table since it was created. */
   readonly nft = new Map<string, readonly string[]>();
-  /** The input of the programs, in order. */
+  /** The stdin of each command, in order. */
   told: string[] = [];
-  refusal = '';
+  rejection = '';
   readonly run: CommandRunner = (command, args, input) => {
     const ofTables = this.tables.run(command, args, input);
     if (ofTables !== undefined) return Promise.resolve(ofTables);
@@ -23,7 +23,7 @@ export class MemoryKernel {
     const lines = input.split('\n').filter((line) => line !== '');
     if (command === 'ipvsadm' && args[0] === '-Ln') stdout = this.#listing();
     if (command === 'ipvsadm' && args[0] === '-R') {
-      stderr = this.refusal;
+      stderr = this.rejection;
       for (const line of stderr === '' ? lines : []) stderr += this.#changeServers(line);
     }
     if (command === 'nft' && args[0] === '-f') for (const line of lines) this.#changeNft(line);
@@ -65,7 +65,7 @@ export class MemoryKernel {
     if (this.marked !== '') rows.push(`FWM  7 rr\n  -> ${this.marked}   Masq    1      0          0`);
     return `${rows.join('\n')}\n`;
   }
-  /** Returns the program's output. */
+  /** Returns the output of the command. */
   #changeServers(line: string): string {
     const [verb, , key = '', , backend = '', , , weight = ''] = line.split(' ');
     const isKnown = this.servers.get(key)?.has(backend) === true;

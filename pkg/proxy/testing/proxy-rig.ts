@@ -60,7 +60,7 @@ export class ProxyRig {
   readonly #stop = new AbortController();
   #running: Promise<void> = Promise.resolve();
   #proxy: Proxy | undefined;
-  /** How many times the proxy computed the ports of a Service, for which it looks up its slices. */
+  /** How many times the proxy computed the ports of a Service, counted by its slice lookups. */
   computed = 0;
 
   start(

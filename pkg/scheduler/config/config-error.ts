@@ -1,13 +1,13 @@
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/options.ts';
 
-/** An error about a field of the file of --config, named by its path: profiles[0].schedulerName. */
+/** Returns an error for a field of the --config file, identified by its path, such as profiles[0].schedulerName. */
 export function configError(path: string, why: string): OptionError {
   return new OptionError(`--config: ${path}: ${why}`);
 }
 
 export function unsupported(path: string, given: JsonValue | undefined): OptionError {
-  return configError(path, `${JSON.stringify(given)} is not supported; leave the field out`);
+  return configError(path, `${JSON.stringify(given)} is not supported; omit the field`);
 }
 
 export function percentage(value: JsonValue | undefined): number | undefined {
@@ -20,7 +20,7 @@ export function percentage(value: JsonValue | undefined): number | undefined {
   return value;
 }
 
-/** Refuses the fields of a part of the file that are not known there. */
+/** Rejects unknown fields in a section of the file. */
 export function rejectOthers(others: JsonObject, path: string): void {
   for (const [key, given] of Object.entries(others)) throw unsupported(`${path}.${key}`, given);
 }

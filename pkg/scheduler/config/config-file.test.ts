@@ -18,7 +18,7 @@ test('the percentage of a profile takes precedence over the general one', () => 
   expect(percentages({ percentageOfNodesToScore: 30, profiles })).toEqual([70, 30]);
 });
 
-test('the second scheduler of the documentation', () => {
+test('the second scheduler from the Kubernetes documentation', () => {
   expect(
     schedulerConfig(config({ profiles: [{ schedulerName: 'my-scheduler' }], leaderElection: { leaderElect: false } })),
   ).toEqual({
@@ -59,7 +59,7 @@ test('plugins and their arguments', () => {
   ]);
 });
 
-test('a file with all defaults, as upstream writes them out, changes nothing but says them', () => {
+test("a file that spells out upstream's defaults yields the defaults", () => {
   const { profiles } = schedulerConfig(
     config({
       clientConnection: {
@@ -124,7 +124,7 @@ test('a file with all defaults, as upstream writes them out, changes nothing but
 const off = (point: string, name: string): JsonObject => profile({ plugins: { [point]: { disabled: [{ name }] } } });
 
 test.each<[string, JsonObject, string]>([
-  ['another kind', config({ kind: 'Other' }), 'must hold a KubeSchedulerConfiguration'],
+  ['another kind', config({ kind: 'Other' }), 'must contain a KubeSchedulerConfiguration'],
   ['a percentage beyond 100', config({ percentageOfNodesToScore: 101 }), 'not in valid range [0-100]'],
   [
     'a name twice',
@@ -144,7 +144,11 @@ test.each<[string, JsonObject, string]>([
   ],
   ['no binding of volumes', off('multiPoint', '*'), 'VolumeBinding cannot be turned off'],
   ['half a plugin', off('preFilter', 'NodeResourcesFit'), 'NodeResourcesFit needs preFilter for filter'],
-  ['another order of the queue', off('queueSort', 'PrioritySort'), 'plugins.queueSort: plugins can be chosen for'],
+  [
+    'another order of the queue',
+    off('queueSort', 'PrioritySort'),
+    'plugins.queueSort: plugins can be configured only for',
+  ],
   [
     'arguments of a plugin that has none',
     profile({ pluginConfig: [{ name: 'ImageLocality' }] }),
@@ -194,6 +198,6 @@ test.each<[string, JsonObject, string]>([
     }),
     'must be sorted in increasing order',
   ],
-])('%s is refused', (_, value, message) => {
+])('rejects %s', (_, value, message) => {
   expect(() => schedulerConfig(value)).toThrow(message);
 });

@@ -7,7 +7,7 @@ import type { BuildOptions } from '../scheduler-parts.ts';
 import { configError, percentage, unsupported } from './config-error.ts';
 import { readProfiles } from './profile-config.ts';
 
-/** What a KubeSchedulerConfiguration sets; the rest are flags. */
+/** The settings of a KubeSchedulerConfiguration. All others are flags. */
 export interface SchedulerConfig extends Pick<BuildOptions, 'backoffMs' | 'profiles'> {
   readonly kubeconfig?: string;
   readonly leaderElection?: LeaderElectionConfig;
@@ -23,7 +23,7 @@ export interface LeaderElectionConfig {
 }
 
 const apiVersion = 'kubescheduler.config.k8s.io/v1';
-/** Fields that may be given only with their default, which upstream's scheduler writes out. */
+/** Fields that are accepted only with their default value, which upstream's scheduler writes out. */
 const fixed: Readonly<Record<string, JsonValue>> = {
   apiVersion,
   kind: 'KubeSchedulerConfiguration',
@@ -37,20 +37,20 @@ const fixed: Readonly<Record<string, JsonValue>> = {
   'clientConnection.burst': 100,
 };
 
-/** Reads the file of --config. Throws OptionError for anything that would have no effect. */
+/** Reads the --config file. Throws OptionError for unsupported settings. */
 export function readSchedulerConfig(file: string): SchedulerConfig {
   let value: unknown;
   try {
     value = readYaml(readFileSync(file));
   } catch (cause) {
-    throw new OptionError(`--config: cannot read ${file}: ${errorMessage(cause)}`, { cause });
+    throw new OptionError(`--config: failed to read ${file}: ${errorMessage(cause)}`, { cause });
   }
   return schedulerConfig(value as JsonValue);
 }
 
 export function schedulerConfig(value: JsonValue): SchedulerConfig {
   if (!isJsonObject(value) || value['apiVersion'] !== apiVersion || value['kind'] !== fixed['kind'])
-    throw new OptionError(`--config: the file must hold a KubeSchedulerConfiguration of ${apiVersion}`);
+    throw new OptionError(`--config: the file must contain a KubeSchedulerConfiguration of ${apiVersion}`);
   const { profiles, ...others } = value;
   const fields = new Map(leaves(others, ''));
   const take = (name: string): JsonValue | undefined => {

@@ -37,7 +37,7 @@ const readers: Readonly<Record<string, (args: JsonObject, path: string) => Argum
     rejectOthers(others, path);
     const devicesMaxMs = duration(bindingTimeout, `${path}.bindingTimeout`);
     if (devicesMaxMs < 1000) throw configError(`${path}.bindingTimeout`, 'Invalid value: must be at least 1 second');
-    // The search for devices ends after a number of steps, whatever their time.
+    // The device search is limited by a number of steps, not by time.
     if (duration(filterTimeout, `${path}.filterTimeout`) !== 10_000)
       throw unsupported(`${path}.filterTimeout`, filterTimeout);
     return { devicesMaxMs };
@@ -90,7 +90,7 @@ function constraintOf(
 ): DefaultConstraint {
   rejectOthers(others, path);
   if (typeof maxSkew !== 'number' || maxSkew < 1 || typeof topologyKey !== 'string')
-    throw configError(path, 'a constraint has a topologyKey and a maxSkew greater than zero');
+    throw configError(path, 'a constraint must have a topologyKey and a maxSkew greater than zero');
   if (whenUnsatisfiable !== 'DoNotSchedule' && whenUnsatisfiable !== 'ScheduleAnyway')
     throw unsupported(`${path}.whenUnsatisfiable`, whenUnsatisfiable);
   return { maxSkew, topologyKey, whenUnsatisfiable };

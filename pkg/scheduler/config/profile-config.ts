@@ -7,13 +7,13 @@ import { configError, percentage, unsupported } from './config-error.ts';
 import { pluginArguments } from './plugin-arguments.ts';
 
 const preemption = 'DefaultPreemption';
-/** They bind what the claims of pods ask for: the scheduler counts on them. */
+/** These plugins bind the claims of pods and cannot be disabled. */
 const binding = ['VolumeBinding', 'DynamicResources'];
-/** The order of the queue and the binding itself are no plugins here, and always there. */
+/** Queue sorting and binding are built in rather than plugins, and are always enabled. */
 const always = ['PrioritySort', 'DefaultBinder'];
 const names = new Set([...defaultPlugins.map(({ plugin }) => plugin.name), ...binding, ...always, preemption]);
 
-/** Reads the profiles of a KubeSchedulerConfiguration; without any there is the default one. */
+/** Reads the profiles of a KubeSchedulerConfiguration. Returns the default profile if there are none. */
 export function readProfiles(value: JsonValue | undefined, general: number | undefined): readonly ProfileSettings[] {
   const rows = jsonObjects(value);
   if (rows.length === 0)
@@ -51,7 +51,7 @@ function readPlugins(value: JsonValue | undefined, path: string): Pick<ProfileSe
     if (point !== 'multiPoint' && !extensionPoints.includes(point as 'filter') && enabled.length + disabled.length > 0)
       throw configError(
         `${path}.${point}`,
-        `plugins can be chosen for ${['multiPoint', ...extensionPoints, 'postFilter'].join(', ')} only`,
+        `plugins can be configured only for ${['multiPoint', ...extensionPoints, 'postFilter'].join(', ')}`,
       );
   const plugins: PluginChanges = rest;
   rejectIncomplete(plugins, path);
@@ -62,7 +62,7 @@ function readSet(value: JsonValue | undefined, path: string): PluginSet {
   const rows = (field: string): readonly { readonly name: string; readonly weight?: number }[] =>
     jsonObjects(isJsonObject(value) ? value[field] : undefined).map(({ name, weight, ...others }, i) => {
       if (typeof name !== 'string' || Object.keys(others).length > 0)
-        throw configError(`${path}.${field}[${i}]`, 'a plugin has a name and a weight');
+        throw configError(`${path}.${field}[${i}]`, 'a plugin can have only a name and a weight');
       return { name, ...(typeof weight === 'number' ? { weight } : {}) };
     });
   const enabled = rows('enabled');
@@ -72,11 +72,11 @@ function readSet(value: JsonValue | undefined, path: string): PluginSet {
   return { enabled, disabled: rows('disabled') };
 }
 
-/** Refuses what would leave a plugin with half of what it needs. */
+/** Rejects profiles that enable an extension point of a plugin without the one that it depends on. */
 function rejectIncomplete(changes: PluginChanges, path: string): void {
   for (const name of binding)
     if (!isOn(changes, 'filter', name) || !isOn(changes, 'preFilter', name))
-      throw configError(path, `${name} cannot be turned off: nothing else binds the claims of pods`);
+      throw configError(path, `${name} cannot be disabled: no other plugin binds the claims of pods`);
   for (const { plugin } of defaultPlugins)
     for (const [before, point] of [
       ['preFilter', 'filter'],
@@ -84,5 +84,5 @@ function rejectIncomplete(changes: PluginChanges, path: string): void {
     ] as const)
       if (plugin[before] !== undefined && plugin[point] !== undefined)
         if (!isOn(changes, before, plugin.name) && isOn(changes, point, plugin.name))
-          throw configError(path, `${plugin.name} needs ${before} for ${point}: turn that off too`);
+          throw configError(path, `${plugin.name} needs ${before} for ${point}: disable that too`);
 }

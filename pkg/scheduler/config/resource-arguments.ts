@@ -20,7 +20,7 @@ export function fitArguments(args: JsonObject, path: string): PluginSettings {
     ...(names.size + groups.size === 0
       ? {}
       : {
-          // Only extended resources can be left to someone else.
+          // Only extended resources can be ignored.
           isIgnored: (name) => isExtendedResource(name) && (names.has(name) || groups.has(name.split('/')[0] ?? '')),
         }),
   };
@@ -51,7 +51,7 @@ function strategyOf(
   if (known === undefined) throw unsupported(`${path}.type`, type);
   const rows = jsonObjects(resources).map(({ name, weight = 1 }, i) => {
     if (typeof name !== 'string' || typeof weight !== 'number' || weight < 1 || weight > 100)
-      throw configError(`${path}.resources[${i}]`, 'a resource has a name and a weight from 1 to 100');
+      throw configError(`${path}.resources[${i}]`, 'a resource must have a name and a weight from 1 to 100');
     return { name, weight };
   });
   const ratio = isJsonObject(requestedToCapacityRatio) ? requestedToCapacityRatio : {};
@@ -71,7 +71,7 @@ function shapeOf(value: JsonValue | undefined, path: string): ScoringStrategy['s
   if (points.length === 0) throw configError(path, 'Required value: at least one point must be specified');
   for (const [i, { utilization, score }] of points.entries()) {
     if (!(utilization >= 0 && utilization <= 100 && score >= 0 && score <= 10))
-      throw configError(`${path}[${i}]`, 'utilization is from 0 to 100 and score from 0 to 10');
+      throw configError(`${path}[${i}]`, 'utilization must be from 0 to 100 and score from 0 to 10');
     if (i > 0 && utilization <= (points[i - 1]?.utilization ?? 0))
       throw configError(`${path}[${i}].utilization`, 'utilization values must be sorted in increasing order');
   }

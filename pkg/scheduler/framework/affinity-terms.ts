@@ -55,7 +55,7 @@ function parsedTerm(term: PodAffinityTerm, pod: Pod, weight: number): Term {
 }
 
 const none: AffinityTerms = { required: [], requiredApart: [], preferred: [] };
-/** What a term was parsed from, besides the affinity itself. */
+/** The inputs of a parsed term, other than the affinity itself. */
 interface Parsed {
   readonly namespace: string | undefined;
   readonly labels: Pod['metadata']['labels'];

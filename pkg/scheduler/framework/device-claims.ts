@@ -10,29 +10,29 @@ export interface OwnClaim {
   readonly mappings: ExtendedRequests['mappings'];
 }
 
-/** What is to be done about the claims of one pod before it is bound. */
+/** The claim updates to make for one pod before it is bound. */
 export interface ClaimPlan {
   /** The claims as they are to be written. */
   readonly writes: readonly ResourceClaim[];
   /** The keys of the claims with devices that their drivers must prepare. */
   readonly awaited: readonly string[];
-  /** One of the writes that is a new claim, for the pod's extended resources. */
+  /** The write that creates a claim for the pod's extended resources, if any. */
   readonly made?: OwnClaim;
 }
 
 export const noClaims: ClaimPlan = { writes: [], awaited: [] };
 
-/** Gives pods the devices of their ResourceClaims. What it decides counts at once, for the next pod. */
+/** Allocates devices for the ResourceClaims of pods. Allocations are assumed immediately, so the next pod sees them. */
 export interface DeviceClaims {
-  /** Keeps pods from nodes without their devices. */
+  /** Filters out nodes that lack the pod's devices. */
   readonly plugin: Plugin;
   /** Calls `changed` whenever a change may help a pod that waits for devices. */
   follow(changed: (event: ClusterEvent) => void): void;
-  /** Decides the claims of a pod that goes to this node. */
+  /** Assumes the allocations of a pod's claims on this node. */
   assume(pod: Pod, node: NodeState | undefined): ClaimPlan;
   /** Writes the plan and waits until the devices are ready. Rejects if that fails; nothing is then reserved for the pod. */
   bind(pod: Pod, nodeName: string, plan: ClaimPlan, signal: AbortSignal): Promise<void>;
-  /** Call when the pod could not be bound: what was not written of its plan counts no longer. */
+  /** Call when the pod could not be bound. Drops the assumed allocations that were not written. */
   forget(plan: ClaimPlan): void;
   /** Returns what to do for a pod that fits nowhere. `message` is part of the FailedScheduling message. */
   release(

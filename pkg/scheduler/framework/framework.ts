@@ -20,7 +20,7 @@ export type Verdict =
       readonly kind: 'unschedulable' | 'unresolvable';
       readonly plugin: string;
       readonly reasons: readonly string[];
-      /** The pod itself is at fault: it is not placed on other nodes either. */
+      /** The problem is in the pod itself, so it applies to all nodes. */
       readonly isForAll?: true;
     };
 
@@ -41,9 +41,9 @@ export interface VolumeView {
   readonly csiDriver: (name: string) => CSIDriver | undefined;
   /** The storage drivers of a node, with their limits. */
   readonly csiNode: (name: string) => CSINode | undefined;
-  /** What drivers were asked to attach to a node, also if no pod uses it any more. */
+  /** The VolumeAttachments of a node, including those that no pod uses any more. */
   readonly attachments: (nodeName: string) => readonly VolumeAttachment[];
-  /** What storage drivers can still provide, by class and part of the cluster. */
+  /** The CSIStorageCapacity objects: available capacity by class and topology. */
   readonly capacities: () => readonly CSIStorageCapacity[];
 }
 
@@ -65,12 +65,12 @@ export interface Snapshot {
   };
   /** Labels of a namespace, for affinity terms with a namespaceSelector. */
   readonly namespaceLabels: (namespace: string) => Readonly<Record<string, string>>;
-  /** What the Services of a namespace select; those without a selector are not among them. */
+  /** The selectors of a namespace's Services. Services without a selector are omitted. */
   readonly serviceSelectors: (namespace: string) => readonly Readonly<Record<string, string>>[];
   readonly volumes: VolumeView;
   /** The domains of a node label. */
   readonly topology: Topology;
-  /** Placed pods by what affinity and spreading ask about. */
+  /** Scheduled pods, indexed for affinity and topology spread. */
   readonly pods: Pick<PodIndex, 'matching' | 'repelling' | 'scoring'>;
   readonly countWithImage: (image: string) => number;
 }

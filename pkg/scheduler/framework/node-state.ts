@@ -9,7 +9,7 @@ export type Amounts = Readonly<Record<string, number>>;
 
 const alwaysCounted: readonly string[] = ['cpu', 'memory', 'ephemeral-storage'];
 
-/** Reports whether a resource, such as devices and huge pages, counts in scores only for pods that ask for it. */
+/** Reports whether a resource, such as a device or huge pages, is scored only for pods that request it. */
 export function countsIfRequested(resource: string): boolean {
   return !alwaysCounted.includes(resource);
 }
@@ -85,7 +85,10 @@ export function podAmounts(pod: Pod): PodAmounts {
   return amounts;
 }
 
-/** Returns what to assume; undefined if no container needs it. The request of a whole pod stands for its containers. */
+/**
+ * Returns the default requests to assume, or undefined if no container needs them. Pod-level requests override those of
+ * containers.
+ */
 function assumedFor(spec: PodSpec, requests: ResourceList): ResourceList | undefined {
   const { cpu, memory } = assumedRequests;
   if (hasPodLevelResources(spec, ['requests']))
@@ -100,7 +103,7 @@ function assumedFor(spec: PodSpec, requests: ResourceList): ResourceList | undef
     : assumedRequests;
 }
 
-/** Returns what a pod adds to a node in the score of NodeResourcesFit. Upstream leaves out what it requests as a whole. */
+/** Returns what a pod adds to a node in the score of NodeResourcesFit. Like upstream, ignores pod-level requests. */
 export function addedAmounts(pod: Pod): Amounts {
   if (pod.spec.resources !== undefined)
     return amountsOf(podRequests(pod, { excludePodLevel: true, assumed: assumedRequests }));

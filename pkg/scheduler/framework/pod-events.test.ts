@@ -30,7 +30,7 @@ test('repeated events become a series; a new version of the pod gets its own eve
       spec: {},
       status: {},
     }) as unknown as Pod;
-  const refuse = (version: string): void => {
+  const reject = (version: string): void => {
     recorder.record(pod(version), {
       type: 'Warning',
       reason: 'FailedScheduling',
@@ -38,10 +38,10 @@ test('repeated events become a series; a new version of the pod gets its own eve
       note: 'no nodes available to schedule pods',
     });
   };
-  refuse('1');
-  refuse('2');
-  refuse('2');
-  refuse('2');
+  reject('1');
+  reject('2');
+  reject('2');
+  reject('2');
   await recorder.flush();
   const all = server.all(events);
   expect(all.map(({ series }) => series?.count)).toEqual([undefined, 2]);

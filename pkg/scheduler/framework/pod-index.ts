@@ -4,7 +4,7 @@ import { affinityTerms, type Term } from './affinity-terms.ts';
 /** How many pods there are on a node, by the node's place in the snapshot. Nodes without such pods are absent. */
 export type PodsByPlace = ReadonlyMap<number, number>;
 
-/** Selects pods by what does not change while they are on a node, or by what the cache reports as a change. */
+/** Selects pods by properties that are immutable while they are on a node, or whose changes the cache reports. */
 export interface PodSelection {
   /** Equal for selections of the same pods. */
   readonly key: string;
@@ -14,12 +14,12 @@ export interface PodSelection {
 /** Placed pods that have the same term in their own affinity. */
 export interface TermOwners {
   readonly term: Term;
-  /** The weight of a preferred term in a score; a profile gives required ones theirs. */
+  /** The weight of a preferred term in a score. The profile sets the weight of required terms. */
   readonly weight: number | 'required';
   readonly pods: PodsByPlace;
 }
 
-/** Selections whose pods are counted all the time; the least recently used are forgotten first. */
+/** The maximum number of selections whose counts are maintained. The least recently used are evicted first. */
 const selectionsMax = 1000;
 
 interface Counted extends PodSelection {
@@ -31,8 +31,8 @@ interface Owners extends TermOwners {
 }
 
 /**
- * Counts placed pods by what other pods' affinity and spreading ask about. A count is made once over all pods and then
- * changes with each pod that comes or goes, so that a scheduling cycle does not look at every pod.
+ * Counts scheduled pods for the selectors of affinity and topology spread. A count is computed once over all pods and
+ * then updated incrementally, so that a scheduling cycle does not visit every pod.
  *
  *   web-1 and web-2 on node 0, web-3 on node 4     matching(app=web) -> {0: 2, 4: 1}
  *   web-2 is deleted: change(web-2, 0, -1)         matching(app=web) -> {0: 1, 4: 1}
@@ -43,7 +43,7 @@ export class PodIndex {
   readonly #scoring = new Map<string, Owners>();
   #nodes: readonly { readonly pods: readonly Pod[] }[] = [];
 
-  /** Counts anew, because nodes have other places. The array must stay the current one until the next reset. */
+  /** Recounts after node indexes have changed. The array must stay current until the next reset. */
   reset(nodes: readonly { readonly pods: readonly Pod[] }[]): void {
     this.#nodes = nodes;
     this.#selections.clear();
@@ -57,7 +57,7 @@ export class PodIndex {
     this.#selections.clear();
   }
 
-  /** `by` is 1 for a pod that came to the node and -1 for one that left it. */
+  /** `by` is 1 for a pod that was added to the node and -1 for one that was removed. */
   change(pod: Pod, place: number, by: 1 | -1): void {
     for (const { matches, pods } of this.#selections.values()) if (matches(pod)) add(pods, place, by);
     this.#changeOwners(pod, place, by);

@@ -1,7 +1,7 @@
 import type { NodeState } from './node-state.ts';
 import type { PodsByPlace } from './pod-index.ts';
 
-/** The parts that one label divides the nodes into. Nodes with the same value are one domain. */
+/** The topology domains of one label. Nodes with the same value form one domain. */
 export interface Domains {
   /** The number of the domain of each node, by the node's place in the snapshot; -1 for a node without the label. */
   readonly ofPlace: Int32Array;
@@ -139,7 +139,7 @@ export class TopologyCounts {
     return this.#byKey.size === 0;
   }
 
-  /** Whether all sums are zero; only for amounts that never sum up to less. */
+  /** Whether all sums are zero. Valid only if sums cannot be negative. */
   get isEmpty(): boolean {
     return this.#total === 0;
   }

@@ -4,14 +4,14 @@ import { balancedAllocation } from './balanced-allocation.ts';
 
 type Amounts = Readonly<Record<string, string>>;
 
-/** The score of a node of which these shares are in use, for a pod that asks for this much of ten of each. */
+/** The score of a node with this utilization, for a pod with these requests. The node has ten of each resource. */
 function score(resources: readonly string[], used: Readonly<Record<string, number>>, requests: Amounts): unknown {
   const plugin = balancedAllocation(resources);
   const pod = {
     metadata: { name: 'p' },
     spec: { containers: [{ name: 'c', resources: { requests } }] },
   } as unknown as Pod;
-  // Processor time is counted in thousandths.
+  // CPU is counted in millicores.
   const unit = (name: string): number => (name === 'cpu' ? 1000 : 1);
   const amounts = (of: (name: string) => number): Readonly<Record<string, number>> =>
     Object.fromEntries(Object.keys(used).map((name) => [name, of(name) * unit(name)]));
@@ -32,7 +32,7 @@ test.each([
   expect(score(['cpu', 'memory'], used, requests as unknown as Amounts)).toBe(expected);
 });
 
-test('an extended resource counts for pods that ask for it', () => {
+test('an extended resource counts only for pods that request it', () => {
   const resources = ['cpu', 'memory', 'example.com/widget'];
   const used = { cpu: 5, memory: 5, 'example.com/widget': 0 };
   expect(score(resources, used, { cpu: '1', memory: '1' })).toBe(75);

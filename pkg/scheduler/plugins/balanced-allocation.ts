@@ -7,8 +7,8 @@ interface State {
 }
 
 /**
- * Prefers nodes that the pod leaves better balanced: the less the used shares of these resources differ from each other,
- * the better. A pod that changes nothing about that gives 75 everywhere.
+ * Prefers nodes whose resource utilization is more balanced with the pod on them. A pod that does not change the
+ * balance scores 75.
  */
 export function balancedAllocation(resources: readonly string[]): Plugin {
   return {
@@ -27,7 +27,7 @@ export function balancedAllocation(resources: readonly string[]): Plugin {
   };
 }
 
-/** 100 if all shares are equal, less by their standard deviation. `placed`: with the pod on the node. */
+/** Returns 100 if all utilizations are equal, reduced by their standard deviation. `placed` includes the pod. */
 function balance(resources: readonly string[], node: NodeState, added: Amounts, placed: boolean): number {
   let [count, sum, squares, first, last] = [0, 0, 0, 0, 0];
   for (const name of resources) {
@@ -41,7 +41,7 @@ function balance(resources: readonly string[], node: NodeState, added: Amounts, 
   }
   if (count < 2) return 100;
   const mean = sum / count;
-  // Of two shares the deviation is half their difference, without a root that rounds.
+  // For two values the deviation is half their difference, which avoids the rounding of a square root.
   const deviation = count === 2 ? Math.abs(first - last) / 2 : Math.sqrt(Math.max(0, squares / count - mean * mean));
   return Math.trunc(100 * (1 - deviation));
 }

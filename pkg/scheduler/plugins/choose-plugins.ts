@@ -1,9 +1,9 @@
 import type { Plugin, WeightedPlugin } from '../framework/framework.ts';
 
-/** The extension points that plugins can be turned off and on at. */
+/** The extension points at which plugins can be enabled and disabled. */
 export const extensionPoints = ['preEnqueue', 'preFilter', 'filter', 'preScore', 'score'] as const;
 type Point = (typeof extensionPoints)[number];
-/** `postFilter` has preemption alone, which is no plugin here. */
+/** `postFilter` controls only preemption, which is built in rather than a plugin. */
 type Choice = Point | 'postFilter';
 
 export interface PluginSet {
@@ -12,21 +12,21 @@ export interface PluginSet {
   readonly disabled: readonly { readonly name: string }[];
 }
 
-/** What a profile of a KubeSchedulerConfiguration says about plugins: at all extension points, and at single ones. */
+/** The plugin settings of a KubeSchedulerConfiguration profile: multiPoint and individual extension points. */
 export type PluginChanges = Readonly<Partial<Record<'multiPoint' | Choice, PluginSet>>>;
 
-/** Whether the set turns the plugin on or off; undefined if it does not name it. */
+/** Whether the set enables or disables the plugin; undefined if it does not mention it. */
 function verdict(set: PluginSet | undefined, plugin: string): boolean | undefined {
   if (set?.enabled.some(({ name }) => name === plugin) === true) return true;
   return set?.disabled.some(({ name }) => name === plugin || name === '*') === true ? false : undefined;
 }
 
-/** Whether a plugin runs at an extension point. The settings of that point go before those of all. */
+/** Whether a plugin runs at an extension point. The point's own settings override multiPoint. */
 export function isOn(changes: PluginChanges, point: Choice, plugin: string): boolean {
   return verdict(changes[point], plugin) ?? verdict(changes.multiPoint, plugin) ?? true;
 }
 
-/** Returns the plugins of a profile, each with the extension points that are left of it. */
+/** Returns the plugins of a profile, each with its enabled extension points. */
 export function choosePlugins(all: readonly WeightedPlugin[], changes: PluginChanges): readonly WeightedPlugin[] {
   return all.flatMap(({ plugin, weight }) => {
     const own = extensionPoints.filter((point) => plugin[point] !== undefined);

@@ -2,7 +2,7 @@ import { fits, type Plugin } from '../framework/framework.ts';
 import { addedAmounts, podAmounts, type Amounts, type NodeState } from '../framework/node-state.ts';
 
 interface Wanted {
-  /** Resources that the pod asks for, with upstream's reason for a node that has too little of them. */
+  /** The resources that the pod requests, each with upstream's reason for a node that has too little. */
   readonly rows: readonly Row[];
   /** The last verdict: most nodes of a full cluster get the same one. */
   last: Refused | undefined;

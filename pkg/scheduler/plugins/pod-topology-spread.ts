@@ -84,7 +84,9 @@ function sharedLabels({ metadata }: Pod, snapshot: Snapshot): Readonly<Record<st
   return Object.assign({}, ...selectors) as Readonly<Record<string, string>>;
 }
 
-/** What all defaults have in common. Undefined: the pod belongs to no workload and no Service. */
+/**
+ * Returns the selector that all default constraints share, or undefined if the pod belongs to no workload or Service.
+ */
 function workloadOf(pod: Pod, snapshot: Snapshot): Omit<Constraint, 'topologyKey' | 'maxSkew'> | undefined {
   const matchLabels = sharedLabels(pod, snapshot);
   if (Object.keys(matchLabels).length === 0) return undefined;
@@ -186,10 +188,10 @@ const withoutLabel = rejectNode(
 );
 const tooMany = rejectNode('unschedulable', name, "node(s) didn't match pod topology spread constraints");
 
-/** The points of a node that lacks a label of the pod's constraints: the last choice. */
+/** The score of a node that lacks a topology label of the pod's constraints. It ranks last. */
 const withoutDomain = -1;
 
-/** topologySpreadConstraints: hard ones filter, soft ones score. `listed` takes the place of the system's own defaults. */
+/** topologySpreadConstraints: hard ones filter, soft ones score. `listed` replaces the system defaults. */
 export const podTopologySpreadWith = (listed?: readonly DefaultConstraint[]): Plugin => {
   const defaults = listed === undefined ? systemDefaults : listedDefaults(listed);
   const wanted: Defaults = (pod, hard, snapshot) =>

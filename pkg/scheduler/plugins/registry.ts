@@ -46,7 +46,7 @@ export function withDevicePlugin(plugins: readonly WeightedPlugin[], devices: Pl
   return plugins.toSpliced(place, 0, { plugin: devices, weight: 0 });
 }
 
-/** What a profile changes of the default one. */
+/** How a profile differs from the default profile. */
 export interface PluginSettings {
   readonly plugins?: PluginChanges;
   /** Of NodeResourcesFit. */
@@ -57,7 +57,7 @@ export interface PluginSettings {
   readonly isClaimable?: (resource: string) => boolean;
   /** Of NodeResourcesBalancedAllocation. */
   readonly balancedResources?: readonly string[];
-  /** Of PodTopologySpread, in place of the system's. */
+  /** The default constraints of PodTopologySpread, which replace the system defaults. */
   readonly defaultConstraints?: readonly DefaultConstraint[];
   /** Of InterPodAffinity. */
   readonly affinityScoring?: AffinityScoring;

@@ -12,7 +12,7 @@ export interface ScoringStrategy {
 const scoreMax = 100;
 const shapeScoreMax = 10;
 
-/** The use of a resource with the pod and the whole of it; undefined if the resource does not count. */
+/** Returns the usage of a resource including the pod, and its allocatable amount; undefined if it is not scored. */
 function useOf(
   name: string,
   { scored, requested, allocatable }: NodeState,

@@ -24,7 +24,7 @@ function pod(name: string, labels: Readonly<Record<string, string>>, spec: Parti
   };
 }
 
-/** What the Services select. */
+/** The selectors of the Services. */
 let selectors: readonly Readonly<Record<string, string>>[] = [];
 afterEach(() => {
   selectors = [];
@@ -134,7 +134,7 @@ describe('topology spread', () => {
     expect(place(placed, pod('4', { app: 'web' }, spread('ScheduleAnyway')), [bare])).not.toBe('c1');
   });
 
-  test('pods of a Service go to different hosts by default, whoever made them', () => {
+  test('pods of a Service are spread over hosts by default, regardless of their owner', () => {
     const member = (index: number): Pod => {
       const one = pod(`db-${index}`, { app: 'db', instance: String(index) });
       const owner = { apiVersion: 'db.example/v1', kind: 'Cluster', name: 'db', uid: 'u', controller: true };
@@ -163,7 +163,7 @@ describe('topology spread', () => {
       place(
         [
           ...others.map((each, index) => [each, ['a1', 'b1'][index] as string] as const),
-          // Else the other nodes would be preferred for their free room.
+          // Otherwise the other nodes would be preferred for their free capacity.
           [pod('big', {}), 'a2'],
           [pod('big-2', {}), 'a2'],
         ],

@@ -169,7 +169,7 @@ test('ReadWriteOncePod claims', () => {
   );
 });
 
-test('who uses a ReadWriteOncePod claim is counted once, and again without the pods that would go', () => {
+test('counts the users of a ReadWriteOncePod claim, and discounts preemption victims', () => {
   const volumes = volumesOf({ claims: [boundTo('c', 'v', { accessModes: ['ReadWriteOncePod'] })] });
   const cache = new ClusterCache({ namespaceLabels: () => ({}), serviceSelectors: () => [], volumes });
   for (const node of nodes) cache.setNode(node);

@@ -36,7 +36,7 @@ export interface VolumePlan {
   readonly volumes: readonly PersistentVolume[];
   readonly claims: readonly PersistentVolumeClaim[];
   readonly nodeName: string;
-  /** Whether that node can use the volume that a claim was given in the end. */
+  /** Whether the node can access the volume that a claim was finally bound to. */
   readonly reaches: (volume: PersistentVolume) => boolean;
 }
 
@@ -89,7 +89,7 @@ function reaches(volume: PersistentVolume, node: NodeState): boolean {
 
 const sizeOf = ({ spec }: PersistentVolumeClaim): string => String(spec.resources?.requests?.['storage'] ?? '0');
 
-/** Returns why no volume can be made for the claim on this node, or undefined. */
+/** Returns why no volume can be provisioned for the claim on this node, or undefined. */
 function rejection(claim: PersistentVolumeClaim, node: NodeState, view: VolumeView): string | undefined {
   const storageClass = view.storageClass(classOf(claim));
   if (storageClass === undefined || storageClass.provisioner === noProvisioner) return nothingToBind;

@@ -83,7 +83,7 @@ const reportsCapacity = [
   { metadata: { name: 'd' }, spec: { storageCapacity: true } },
 ] as unknown as readonly CSIDriver[];
 
-test('a node takes as many volumes of a driver as the driver says; pods can share one', () => {
+test("enforces the driver's volume limit per node, counting a shared volume once", () => {
   const there = {
     claims: [claim('a', 'va'), claim('b', 'vb'), claim('c')],
     volumes: [volume('va'), volume('vb')],
@@ -97,7 +97,7 @@ test('a node takes as many volumes of a driver as the driver says; pods can shar
     );
 });
 
-test('a volume counts until it is detached, also if its last pod is gone', () => {
+test('a volume counts until it is detached, even after its last pod is gone', () => {
   const there = {
     claims: [claim('a', 'va'), claim('b', 'vb')],
     volumes: [volume('va'), volume('vb')],
@@ -110,7 +110,7 @@ test('a volume counts until it is detached, also if its last pod is gone', () =>
   expect(place(user('p', 'a'), there)).toBe('w1');
 });
 
-test('a volume is made where its driver has the space', () => {
+test('a volume is provisioned where its driver has capacity', () => {
   const there = { claims: [claim('a', '', '5Gi')], capacities: [capacity('a', '1Gi'), capacity('b', '9Gi')] };
   expect(place(user('p', 'a'), { ...there, drivers: reportsCapacity })).toBe('w2');
   expect(place(user('p', 'a'), { ...there, drivers: reportsCapacity, capacities: [capacity('a', '1Gi')] })).toBe(
@@ -118,7 +118,7 @@ test('a volume is made where its driver has the space', () => {
   );
 });
 
-test('a volume with the label of a zone is used there', () => {
+test('a volume with a zone label is used only in that zone', () => {
   const there = (where: string): Parameters<typeof volumesOf>[0] => ({
     claims: [claim('a', 'va')],
     volumes: [volume('va', { [zone]: where })],

@@ -2,7 +2,7 @@ import { claimNames, classOf } from '../../api/volumes.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { fits, type Plugin, type VolumeView } from '../framework/framework.ts';
 
-/** Returns the pod's volumes of storage drivers: the driver by the volume, which several pods may share. */
+/** Returns the driver of each of the pod's CSI volumes. Several pods can share a volume. */
 function driverVolumes(pod: Pod, view: VolumeView): ReadonlyMap<string, string> {
   const { namespace = '' } = pod.metadata;
   const found = new Map<string, string>();
@@ -18,7 +18,10 @@ function driverVolumes(pod: Pod, view: VolumeView): ReadonlyMap<string, string> 
   return found;
 }
 
-/** Returns what is attached to a node, in the same form. A volume stays so for a while after its last pod. */
+/**
+ * Returns the volumes attached to a node, in the same form. A volume stays attached for a while after its last pod is
+ * gone.
+ */
 function attachedVolumes(nodeName: string, view: VolumeView): ReadonlyMap<string, string> {
   return new Map(
     view.attachments(nodeName).flatMap(({ spec: { attacher, source } }) => {

@@ -42,7 +42,7 @@ export const model = (name: string): Partial<ExactDeviceRequest> => ({
   selectors: [{ cel: { expression: `device.attributes["${driver}"].model == "${name}"` } }],
 });
 
-/** What tests about devices do and look at. */
+/** Actions and assertions for device tests. */
 export interface DeviceSteps {
   /** Offers devices of a node in a pool with the node's name. */
   readonly slice: (node: string, devices: readonly Device[], pool?: Partial<ResourceSlice['spec']['pool']>) => void;
@@ -55,7 +55,7 @@ export interface DeviceSteps {
   readonly free: (claim: string) => void;
   readonly isPlaced: (pod: string) => boolean;
   readonly message: (pod: string) => string;
-  readonly refused: (pod: string, text: string) => Promise<void>;
+  readonly rejected: (pod: string, text: string) => Promise<void>;
 }
 
 export function deviceSteps(rig: () => SchedulerRig): DeviceSteps {
@@ -95,6 +95,6 @@ export function deviceSteps(rig: () => SchedulerRig): DeviceSteps {
     },
     isPlaced: (name) => (rig().get(name)?.spec.nodeName ?? '') !== '',
     message,
-    refused: (name, text) => rig().until(`${name}: ${text}`, () => message(name).includes(text)),
+    rejected: (name, text) => rig().until(`${name}: ${text}`, () => message(name).includes(text)),
   };
 }

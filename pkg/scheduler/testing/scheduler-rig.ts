@@ -26,7 +26,7 @@ export class SchedulerRig {
   /** The recorded events in order, as "Reason pod". */
   readonly recordedEvents: string[] = [];
   readonly #running: Promise<void>;
-  /** `deviceTaintRules`: they are served, and count. */
+  /** `deviceTaintRules`: DeviceTaintRules are served and enabled. */
   constructor({ deviceTaintRules = false, profiles }: Pick<BuildOptions, 'deviceTaintRules' | 'profiles'> = {}) {
     const rules = kinds.filter(({ kind, version }) => kind === 'DeviceTaintRule' && version === 'v1beta2');
     this.server = new FakeApiServer(this.#deps, deviceTaintRules ? rules : []);

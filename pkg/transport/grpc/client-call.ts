@@ -3,19 +3,19 @@ import type { HeaderField } from '../http2/header-decoder.ts';
 import { frameMessage, MessageReader } from './message-reader.ts';
 
 /**
- * How a call ended. `status` comes from the server, `lost` from the connection; `sent: false`: the server has
- * certainly not seen the call.
+ * How a call ended. `status` comes from the server, `lost` from the connection. With `sent: false`, the server has
+ * definitely not seen the call.
  */
 export type CallOutcome =
   | { readonly kind: 'message'; readonly message: Buffer }
   | { readonly kind: 'status'; readonly code: number; readonly details: string }
   | { readonly kind: 'lost'; readonly reason: string; readonly sent: boolean };
 
-/** What a caller gets of its call. */
+/** The callbacks of a call. */
 export interface ClientCallListener {
-  /** Called once, in a later turn. A stream that ended well has the status 0. */
+  /** Called once, asynchronously. A stream that ended normally has status 0. */
   readonly done: (outcome: CallOutcome) => void;
-  /** Makes it a call with any number of responses: each is given here as it comes. */
+  /** Makes the call server-streaming. Called for each response. */
   readonly message?: (message: Buffer) => void;
 }
 
@@ -42,7 +42,7 @@ export class ClientCall extends ClientStream {
       else if (name === 'grpc-message') this.#details = unescaped(value);
       else if (name === ':status' && value !== '200') {
         this.#code = unavailable;
-        this.#details = `the server answered with HTTP status ${value}`;
+        this.#details = `the server responded with HTTP status ${value}`;
       }
     }
   }

@@ -6,7 +6,7 @@ import { framed, TestServer } from './test-server.ts';
 
 type Answer = (stream: ServerHttp2Stream, body: Buffer) => void;
 
-/** Node's HTTP/2 server, as an implementation that is not ours. */
+/** Node's HTTP/2 server, as an independent implementation. */
 class NodeServer {
   readonly server: Http2Server;
   readonly sessions: ServerHttp2Session[] = [];
@@ -103,7 +103,7 @@ test('more calls than the server allows at once wait for each other', async () =
   await withServer(
     slow,
     async (connection) => {
-      // The first answer comes after the server's settings.
+      // The first response arrives after the server's settings.
       await request(connection, 'first');
       const responses = await Promise.all(Array.from({ length: 40 }, (_, i) => request(connection, String(i))));
       expect(responses.map((response) => response.kind === 'message' && response.message.toString())).toEqual(
@@ -130,7 +130,7 @@ test('a status other than 0 keeps its code and text; an incomplete response is a
   );
 });
 
-test('a server that leaves answers what it has taken; what it has refused was not sent', async () => {
+test('after GOAWAY, accepted calls complete and the others are reported as not sent', async () => {
   const taken: (() => void)[] = [];
   await withServer(
     (stream, body) => taken.push(() => echo(stream, body)),
@@ -161,7 +161,7 @@ test('a broken connection ends its calls, and the caller learns that the server 
   );
 });
 
-test('a cancelled call is reset, and the connection serves on', async () => {
+test('a cancelled call is reset, and the connection stays usable', async () => {
   const closed: number[] = [];
   await withServer(
     (stream, body) => {
@@ -179,7 +179,7 @@ test('a cancelled call is reset, and the connection serves on', async () => {
   );
 });
 
-test('a server that violates the protocol loses the connection, not the process', async () => {
+test('a protocol violation by the server closes the connection without crashing the process', async () => {
   const server = new TestServer();
   await server.start({ '/x.Y/Z': (call) => ({ message: (bytes) => call.write(bytes), end: () => call.finish() }) });
   const socket = server.socket();
@@ -189,7 +189,7 @@ test('a server that violates the protocol loses the connection, not the process'
     onEnd: (reason) => ended.push(reason),
   });
   expect(await request(connection, 'ours')).toMatchObject({ kind: 'message' });
-  // A push promise, which the settings refuse.
+  // A PUSH_PROMISE, which our settings forbid.
   socket.emit('data', Buffer.from([0, 0, 4, 5, 4, 0, 0, 0, 1, 0, 0, 0, 2]));
   expect(ended[0]).toMatch(/violates HTTP\/2/);
   // Truncated control frames are violations too.

@@ -122,7 +122,7 @@ it('names an unknown service, method or encoding', async () => {
   expect(status).toBe(415);
 });
 
-it('refuses messages that are too long or compressed, and keeps the connection', async () => {
+it('rejects oversized or compressed messages, and keeps the connection', async () => {
   await server.stop();
   server = new TestServer({ messageBytesMax: 1000 });
   await server.start({ '/x.Y/Z': echo });
@@ -165,7 +165,7 @@ it('applies back-pressure while messages are not processed', async () => {
   expect(taken).toBe(100);
 });
 
-it('finishes present calls after GOAWAY, and accepts no new ones', async () => {
+it('finishes open calls after GOAWAY, and accepts no new ones', async () => {
   let started: (call: ServerCall) => void = () => undefined;
   const underWay = new Promise<ServerCall>((resolve) => {
     started = resolve;
@@ -202,7 +202,7 @@ it('closes the calls of a client that disconnects', async () => {
   await closed;
 });
 
-it('lets go of a handler that waits for a message to be sent when the client cancels', async () => {
+it('releases a handler that is blocked on a send when the client cancels', async () => {
   let resolved: () => void = () => undefined;
   const sent = new Promise<void>((resolve) => {
     resolved = resolve;
@@ -214,7 +214,7 @@ it('lets go of a handler that waits for a message to be sent when the client can
       },
     }),
   });
-  // The client accepts nothing of the answer.
+  // The client reads none of the response.
   const stream = server.client({ initialWindowSize: 0 }).request({
     ':method': 'POST',
     ':path': '/x.Y/Z',

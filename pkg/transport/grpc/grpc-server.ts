@@ -93,5 +93,5 @@ export class GrpcServer {
   }
 }
 
-/** For a call that is answered without reading its messages. */
+/** The listener of a call that is completed without reading its messages. */
 const ignoreRequest = { data: () => undefined, end: () => undefined, closed: () => undefined };

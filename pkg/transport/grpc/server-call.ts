@@ -3,7 +3,7 @@ import type { ServerStream } from '../http2/server-stream.ts';
 import { frameMessage, frameMessages, messageHeader, MessageReader, type WritableMessage } from './message-reader.ts';
 import { responseHeaderBlock, statusBlock } from './status-block.ts';
 
-/** Status codes that this room sends itself. */
+/** The status codes that this package sends itself. */
 const statuses = { ok: 0, resourceExhausted: 8, internal: 13 } as const;
 
 /** Messages up to this length are copied behind their prefix into one buffer. */

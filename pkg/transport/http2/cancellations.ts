@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
 
 /**
- * The work of a cancelled request does not stop with the reset. Within this time a client may cancel `perStream` times as
- * many requests as it may have open, as with Go's server; further ones are refused.
+ * The work of a cancelled request does not stop with the reset. Within this window a client may cancel `perStream`
+ * times its limit of concurrent streams, as with Go's server. Further requests are rejected.
  */
 const cancelledMs = 1000;
 const perStream = 4;

@@ -8,14 +8,14 @@ import { HeaderDecoder, headerBytesMaxDefault } from './header-decoder.ts';
 import { tableSizeZero } from './header-encoder.ts';
 import { settingsOf } from './settings.ts';
 
-/** What the server may send before we have read it, on one stream and on all together. */
+/** The receive window, of each stream and of the connection. */
 const receiveWindowBytes = 4 * 1024 * 1024;
 const lastStreamMax = 2 ** 31 - 1;
 /** RFC 9113, section 6.5.2, recommends that servers allow no fewer. */
 const streamsBeforeSettings = 100;
 
 export interface ClientConnectionOptions {
-  /** The connection takes no more requests. Called once; those under way may still be answered. */
+  /** Called once, when the connection accepts no more requests. Those in flight may still complete. */
   readonly onEnd: (reason: string) => void;
 }
 
@@ -156,7 +156,7 @@ export class ClientConnection {
     call.sendWindow = this.#streamWindow;
     this.#sendHeaders(id, call);
     this.#sendBody(id, call);
-    if (this.#nextStream > lastStreamMax) this.#leave('the connection has used all its stream numbers');
+    if (this.#nextStream > lastStreamMax) this.#leave('the connection has run out of stream IDs');
   }
   #sendHeaders(id: number, { headers, unsent }: ClientStream): void {
     const block = this.#tableUpdateDue ? Buffer.concat([tableSizeZero, headers]) : headers;
@@ -265,7 +265,7 @@ export class ClientConnection {
     if (block.endStream) this.#end(block.stream, call);
   }
   #end(id: number, call: ClientStream): void {
-    // The server has answered without reading the whole request.
+    // The server has responded without reading the whole request.
     if (call.unsent.length > 0) {
       this.#writer.number(frameTypes.resetStream, id, errorCodes.cancel);
       this.#flushLater();

@@ -6,7 +6,7 @@ export abstract class ClientStream {
   id = 0;
   /** As HPACK. */
   readonly headers: Buffer;
-  /** What is left of the body. */
+  /** The unsent part of the body. */
   unsent: Buffer;
   /** Bytes that the server still accepts on this stream. */
   sendWindow = 0;
@@ -17,7 +17,10 @@ export abstract class ClientStream {
     this.unsent = body;
   }
 
-  /** The reader is behind: the server is to wait. Call `acknowledge` of the connection when it has caught up. */
+  /**
+   * Whether the reader is behind, so that the server must wait. Call the connection's `acknowledge` when it has caught
+   * up.
+   */
   get isFull(): boolean {
     return false;
   }

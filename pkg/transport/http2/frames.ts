@@ -21,7 +21,7 @@ export const settingIds = {
   maxHeaderListSize: 6,
 } as const;
 export const frameHeaderBytes = 9;
-/** What a client sends before its first frame: RFC 9113, section 3.4. */
+/** The client connection preface: RFC 9113, section 3.4. */
 export const clientPreface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
 /** Values that hold until a SETTINGS frame changes them. */
 export const defaults = { windowBytes: 65_535, frameBytesMax: 16_384, headerTableBytes: 4096 } as const;

@@ -50,7 +50,7 @@ export function requestBlock(method: string, path: string, { scheme, authority }
 export function responseBlock(status: number, headers: Headers): Buffer {
   return block(named(statusName, String(status)), headers);
 }
-/** What follows the body. */
+/** Encodes the trailers. */
 export function trailerBlock(headers: Headers): Buffer {
   return block('', headers);
 }

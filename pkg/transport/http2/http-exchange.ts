@@ -3,7 +3,7 @@ import { Http2Request } from './http-request.ts';
 import { Http2Response } from './http-response.ts';
 import type { ServerStream } from './server-stream.ts';
 
-/** Returns a new stream of `socket` as handlers of Node's HTTP/1.1 server know a request and its response. */
+/** Adapts a new stream to the request and response objects that handlers of Node's HTTP/1.1 server expect. */
 export function exchangeOn(
   stream: ServerStream,
   socket: Http2Request['socket'],
@@ -18,7 +18,7 @@ export function exchangeOn(
       response.closed();
     },
   });
-  // The client waits for an interim answer before it sends the body.
+  // The client waits for 100 Continue before it sends the body.
   if (request.headers.expect?.toLowerCase() === '100-continue') stream.respond(responseBlock(100, {}));
   return { request, response };
 }

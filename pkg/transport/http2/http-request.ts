@@ -44,8 +44,8 @@ export class Http2Request extends Readable {
     else this.push(bytes);
   }
   /**
-   * RFC 9113, section 8.1.1: the body has another length than announced. The reader sees a connection that was lost, and
-   * not a part for the whole.
+   * RFC 9113, section 8.1.1: the body length differs from content-length. The reader sees a lost connection, so it
+   * cannot mistake a partial body for a complete one.
    */
   #reject(): void {
     this.#stream.reset('protocolError');

@@ -59,7 +59,7 @@ function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
   });
 }
 
-test('a request and its response have what Node gives its handlers', async () => {
+test("requests and responses have the properties of Node's own", async () => {
   const handler: Handler = (request, response) => {
     const { method, url, headers, rawHeaders } = request;
     response.statusCode = 201;

@@ -7,8 +7,8 @@ import type { ServerStream } from './server-stream.ts';
 const queuedBytesMax = 16 * 1024;
 
 /**
- * The response to one request, with the members that users of Node's ServerResponse need. It is not a stream: one of
- * those would send the end of a short response after its body, and not with it.
+ * The response to one request, with the members that users of Node's ServerResponse need. It is not a Writable, which
+ * would send the end of a short response in a separate frame after its body.
  */
 export class Http2Response extends EventEmitter {
   statusCode = 200;
@@ -55,7 +55,7 @@ export class Http2Response extends EventEmitter {
     this.writableEnded = true;
     this.#stream.end();
   }
-  /** Cuts the response short, so that the client does not take it for complete. */
+  /** Resets the stream, so that the client does not treat the response as complete. */
   destroy(): void {
     this.#stream.reset('internalError');
   }

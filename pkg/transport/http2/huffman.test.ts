@@ -16,7 +16,7 @@ test.each(Object.entries(examples))('RFC 7541, appendix C: %s', (text, code) => 
   expect(decodeHuffman(Buffer.from(code, 'hex'))).toBe(text);
 });
 
-test('malformed codes are refused', () => {
+test('rejects malformed codes', () => {
   const padding = ['00', 'ff', 'ffffffff', 'f1e3c2e5f23a6ba0ab90f400'];
   expect(padding.map((code) => decodeHuffman(Buffer.from(code, 'hex')))).toEqual(Array(padding.length).fill(undefined));
 });

@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 
-/** How often a connection is looked at while it waits for its client. */
+/** How often a connection is checked while it waits for its client. */
 const checkIntervalMs = 10_000;
 
 /** How long a connection waits for its client, and for what. */
@@ -10,13 +10,13 @@ const limitsMs = {
   greeting: 10_000,
   /** The rest of a header block. */
   headers: 30_000,
-  /** What the socket still holds when everything was written. */
+  /** Flushing the socket after everything was written. */
   rest: 60_000,
   /** The client's end of the connection after that. */
   close: 10_000,
 };
 
-/** What a connection waits for. `sign` is another one whenever the client has done something about it. */
+/** What a connection is waiting for. `sign` changes whenever the client makes progress. */
 export interface Waiting {
   readonly kind: keyof typeof limitsMs | 'request';
   readonly sign: unknown;
@@ -24,20 +24,20 @@ export interface Waiting {
 
 export interface IdleTimeoutOptions {
   readonly clock: Clock;
-  /** How long a connection may be without requests; undefined for ever. */
+  /** The idle timeout; undefined for none. */
   readonly idleMs: number | undefined;
   /** Returns what the connection waits for; undefined when that has no limit. */
   readonly waiting: () => Waiting | undefined;
-  /** Gives up answers that the client does not take. Returns whether others still wait. */
+  /** Drops responses that the client does not read. Returns whether others are still pending. */
   readonly dropStalled: (nowMs: number) => boolean;
   readonly giveUp: (kind: Waiting['kind']) => void;
 }
 
-/** Ends the waiting of one connection for its client. Has a timer only while the connection waits. */
+/** Enforces the timeouts of one connection. Runs a timer only while the connection waits for its client. */
 export class IdleTimeouts {
   readonly #options: IdleTimeoutOptions;
   #timer: Timer | undefined;
-  /** What the client was waited for at the last look, and since when; undefined when nothing was awaited. */
+  /** The wait at the last check and when it started; undefined if there was none. */
   #seen: (Waiting & { readonly sinceMs: number }) | undefined;
   #stopped = false;
   constructor(options: IdleTimeoutOptions) {

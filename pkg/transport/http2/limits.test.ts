@@ -6,14 +6,14 @@ import { ServerConnection, type Http2Options } from './server-connection.ts';
 import type { ServerStream } from './server-stream.ts';
 import { ResponseBufferLimit } from './response-buffer-limit.ts';
 
-/** A server's connection with a client that does what a test says, under a clock that the test moves. */
+/** A server connection with a scripted client and a manual clock. */
 class Rig {
   readonly clock = new VirtualClock();
   readonly streams: ServerStream[] = [];
   readonly cancelled: number[] = [];
   /** Types of the frames that the server has sent. */
   sent: number[] = [];
-  /** Set to what continues the socket while the client does not read. */
+  /** The callback that resumes the socket, set while the client does not read. */
   taken: (() => void) | undefined;
   reads = true;
   readonly socket = new Duplex({
@@ -63,15 +63,15 @@ class Rig {
   grant(id: number, bytes: number): void {
     this.say((out) => out.number(frameTypes.windowUpdate, id, bytes));
   }
-  /** Lets the client wait; it goes on reading what the server sends. */
+  /** Advances time while the client keeps reading. */
   async wait(seconds: number): Promise<void> {
     await this.clock.advanceAsync(seconds * 1000);
   }
 }
 const response = Buffer.alloc(100_000);
 
-describe('silent clients', () => {
-  test('one that never sends its preface is disconnected', async () => {
+describe('idle clients', () => {
+  test('disconnects a client that never sends its preface', async () => {
     const rig = new Rig();
     await rig.wait(9);
     expect(rig.socket.destroyed).toBe(false);
@@ -79,7 +79,7 @@ describe('silent clients', () => {
     expect(rig.socket.destroyed).toBe(true);
   });
 
-  test('one without requests is told to leave after 90 seconds, and disconnected if it stays', async () => {
+  test('sends GOAWAY to a client without requests after 90 seconds, and disconnects it if it stays', async () => {
     const rig = new Rig();
     rig.greet();
     rig.ask(1).end();
@@ -91,7 +91,7 @@ describe('silent clients', () => {
     expect(rig.socket.destroyed).toBe(true);
   });
 
-  test('one that watches stays, however little there is to tell', async () => {
+  test('keeps a client with an idle watch', async () => {
     const rig = new Rig();
     rig.greet();
     rig.ask(1).write(Buffer.from('event'));
@@ -99,7 +99,7 @@ describe('silent clients', () => {
     expect([rig.socket.destroyed, rig.cancelled, rig.clock.pendingTimers]).toEqual([false, [], 0]);
   });
 
-  test('one that stops in the middle of its headers is disconnected, although it watches', async () => {
+  test('disconnects a client that stalls in a header block, even with an open watch', async () => {
     const rig = new Rig();
     rig.greet();
     rig.ask(1).write(Buffer.from('event'));
@@ -109,8 +109,8 @@ describe('silent clients', () => {
   });
 });
 
-describe('answers that wait for their client', () => {
-  test('one that is not taken is dropped after a minute; a watch on its connection lives on', async () => {
+describe('unread responses', () => {
+  test('drops an unread response after a minute, and keeps a watch on the same connection', async () => {
     const rig = new Rig();
     rig.greet(0);
     const watch = rig.ask(1);
@@ -126,7 +126,7 @@ describe('answers that wait for their client', () => {
     expect(rig.sent.slice(-3)).toEqual([frameTypes.goAway, frameTypes.resetStream, frameTypes.data]);
   });
 
-  test('one that is taken slowly is not dropped', async () => {
+  test('keeps a response that is read slowly', async () => {
     const rig = new Rig();
     rig.greet(0);
     const stream = rig.ask(1);
@@ -141,7 +141,7 @@ describe('answers that wait for their client', () => {
     expect([rig.cancelled, rig.sent.includes(frameTypes.resetStream)]).toEqual([[1], false]);
   });
 
-  test('a client that does not read its socket is disconnected, and had no more than 128 KiB of it', async () => {
+  test('disconnects a client that does not read its socket, and buffers at most 128 KiB there', async () => {
     const rig = new Rig();
     rig.greet(2 ** 30);
     rig.grant(0, 2 ** 30);
@@ -158,7 +158,7 @@ describe('answers that wait for their client', () => {
     expect(rig.socket.destroyed).toBe(true);
   });
 
-  test('a client that asks without end for what has no body, and does not read, is disconnected', async () => {
+  test('disconnects a client that keeps requesting empty responses without reading', async () => {
     const rig = new Rig({ streamsMax: 10 });
     rig.greet();
     await rig.wait(0);
@@ -174,7 +174,7 @@ describe('answers that wait for their client', () => {
     expect(rig.socket.writableEnded).toBe(true);
   });
 
-  test('beyond the limit of the server, the client that has taken nothing for the longest time goes first', async () => {
+  test("above the server's limit, drops the longest-stalled client first", async () => {
     const untaken = new ResponseBufferLimit(250_000);
     const [stalled, reading, late] = [new Rig({ untaken }), new Rig({ untaken }), new Rig({ untaken })];
     for (const rig of [reading, stalled, late]) {

@@ -1,4 +1,4 @@
-/** How many are kept: more than one connection has under way. */
+/** The capacity, which exceeds the number of concurrent streams on one connection. */
 const keptMax = 1000;
 
 /** Remembers the numbers that were added last. */

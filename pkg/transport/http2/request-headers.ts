@@ -12,7 +12,7 @@ const connectionHeaders: ReadonlySet<string> = new Set([
 
 /** A token (RFC 9110, section 5.6.2) in lower case. */
 const goodName = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
-/** Passed on over HTTP/1.1, such a value would be another header, or another request. */
+/** When proxied over HTTP/1.1, such a value would inject a header or a request. */
 const lineBreak = /[\0\r\n]/;
 const space = 0x20;
 const tab = 0x09;

@@ -1,21 +1,21 @@
-/** Default limit for one server: far above what clients that read leave behind, and far below a server's memory. */
+/** The default limit for one server: far above what healthy clients need, and far below a server's memory. */
 const bytesMaxDefault = 256 * 1024 * 1024;
 
-/** A connection with answers that its client has not taken yet. */
+/** A connection with buffered responses that its client has not read yet. */
 export interface Holder {
   /** Bytes that wait now. */
   readonly queuedBytes: number;
-  /** Ends the connection and gives up, before it returns, what waits. */
+  /** Closes the connection and synchronously discards its buffered data. */
   drop(): void;
 }
 
 /**
- * Counts the bytes of answers that wait for the clients of one server. Beyond the limit, the connections whose clients
- * have taken nothing for the longest time are dropped: a client that reads is never among them while one stalls.
+ * Limits the response bytes buffered for all clients of one server. Above the limit, the longest-stalled connections
+ * are dropped, so a client that reads is never dropped while another one stalls.
  */
 export class ResponseBufferLimit {
   readonly #bytesMax: number;
-  /** With the bytes that were counted; the one that has taken something last is last. */
+  /** The buffered bytes of each connection, ordered from least to most recently read. */
   readonly #holders = new Map<Holder, number>();
   #bytes = 0;
   constructor(bytesMax = bytesMaxDefault) {
@@ -26,13 +26,13 @@ export class ResponseBufferLimit {
     return this.#bytes;
   }
   /**
-   * Counts what waits for the client of `holder`. `taking`: it has taken something since the last call. May drop
-   * any holder, this one too.
+   * Updates the buffered bytes of `holder`. `taking`: its client has read something since the last call. Can drop any
+   * holder, including this one.
    */
   count(holder: Holder, taking: boolean): void {
     this.#recount(holder, taking);
     if (this.#bytes <= this.#bytesMax) return;
-    // Some may have taken, or cancelled, what was counted.
+    // Some clients may have read or cancelled responses since they were counted.
     for (const each of [...this.#holders.keys()]) this.#recount(each, false);
     for (const each of this.#holders.keys()) {
       if (this.#bytes <= this.#bytesMax) return;

@@ -40,7 +40,9 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** Sends the frames and returns the error code of the GOAWAY, or undefined when the connection still answers a ping. */
+/**
+ * Sends the frames and returns the error code of the GOAWAY, or undefined if the connection still acknowledges a ping.
+ */
 async function rejectionOf(...frames: readonly Buffer[]): Promise<number | undefined> {
   const socket = server.socket();
   socket.write(
@@ -308,7 +310,7 @@ it.each([
   ['cancels them', frame(types.resetStream, 0, 0, Buffer.from([0, 0, 0, 8]))],
   ['grants them more than a window', frame(types.windowUpdate, 0, 0, Buffer.from([0x7f, 255, 255, 255]))],
   ['continues them with headers that are no trailers', frame(types.headers, 4, 0, request)],
-])('refuses requests beyond four times the limit within a second when the client %s', async (_, ending) => {
+])('rejects requests beyond four times the limit within a second when the client %s', async (_, ending) => {
   const other = new TestServer({ streamsMax: 10 });
   let started = 0;
   await other.start({
@@ -331,7 +333,7 @@ it.each([
   expect(started).toBe(40);
 });
 
-it('6.8: closes the connection of a client that sent GOAWAY once its calls are answered', async () => {
+it('6.8: closes the connection of a client that sent GOAWAY once its calls have completed', async () => {
   const socket = server.socket();
   socket.write(
     Buffer.concat([
@@ -347,7 +349,7 @@ it('6.8: closes the connection of a client that sent GOAWAY once its calls are a
   expect(Buffer.concat(received).includes(framed('last'))).toBe(true);
 });
 
-it('refuses a frame that is too long before it has arrived', async () => {
+it('rejects an oversized frame before it has fully arrived', async () => {
   expect(await rejectionOf(Buffer.from([0x00, 0x40, 0x01, 0, 0, 0, 0, 0, 1]))).toBe(codes.frameSize);
 });
 

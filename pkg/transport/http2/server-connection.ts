@@ -24,13 +24,13 @@ const receiveWindowBytes = 1024 * 1024;
 const controlRepliesMax = 1000;
 
 /**
- * What the socket is given ahead of the client. The rest waits in the streams, where it can be counted and dropped. A
- * client that takes less than this in `stalledMs` is taken for one that does not read.
+ * The most that is buffered in the socket. The rest stays in the streams, where it can be counted and dropped. A client
+ * that reads less than this in `stalledMs` is considered stalled.
  */
 const socketBytesMax = 128 * 1024;
-/** What waits for one client is counted for the server beyond this: a list is always a little ahead of its reader. */
+/** Only bytes above this count toward the server's limit, because a list is always slightly ahead of its reader. */
 const uncountedBytesMax = 64 * 1024;
-/** How long an answer that is complete waits for a client that takes nothing of it. */
+/** How long a complete response is kept for a client that reads none of it. */
 const stalledMs = 60_000;
 
 /** How long a client has to read the GOAWAY before the socket is destroyed. */
@@ -43,11 +43,11 @@ export interface Http2Options {
   readonly keepAlive: KeepAlive | undefined;
   /** A connection without requests for this time is closed. Default: never. */
   readonly idleMs?: number | undefined;
-  /** The answers that wait for the clients of the same server. Default: those of this connection alone. */
+  /** The buffer limit shared by all connections of the server. Default: a limit for this connection alone. */
   readonly untaken?: ResponseBufferLimit | undefined;
   /** Limit for the headers of one request. Default: 64 KiB. */
   readonly headerBytesMax?: number | undefined;
-  /** What a client may send on one stream before it is read. Default: 64 KiB. */
+  /** The receive window of one stream. Default: 64 KiB. */
   readonly bodyWindowBytes?: number | undefined;
   /** Called for each new request. Must call `stream.listen`. */
   readonly open: (stream: ServerStream) => void;
@@ -65,7 +65,7 @@ export class ServerConnection implements StreamOwner, Holder {
   readonly #bodyWindowBytes: number;
   readonly #headers: HeaderDecoder;
   readonly #streams = new TransientMap<number, ServerStream>();
-  /** Streams that ended before the client had: what it had sent by then is ignored. */
+  /** Streams that were closed before the client ended them. Frames that were already in flight are ignored. */
   readonly #cutShort = new RecentNumbers();
   #awake = new Set<ServerStream>();
   #flushing = false;
@@ -88,7 +88,7 @@ export class ServerConnection implements StreamOwner, Holder {
   #clientLeaving = false;
   readonly #cancelled: Cancellations;
   streamWindow: number = defaults.windowBytes;
-  /** The client has changed the windows of all streams: they are visited once for everything that came together. */
+  /** The client has changed the initial window size. Streams are visited once for each batch of frames. */
   #windowsMoved = false;
   sendWindow: number = defaults.windowBytes;
   frameBytesMax: number = defaults.frameBytesMax;
@@ -100,10 +100,10 @@ export class ServerConnection implements StreamOwner, Holder {
   readonly #pings: KeepAlivePings | undefined;
   readonly #idleTimeouts: IdleTimeouts;
   readonly #untaken: ResponseBufferLimit;
-  /** What waits in the streams for the client, and how much of it is counted for the server. */
+  /** The bytes buffered in the streams, and how many of them count toward the server's limit. */
   queuedBytes = 0;
   #countedBytes = 0;
-  /** What the socket can be given now. */
+  /** The bytes that the socket accepts now. */
   socketRoom: number = socketBytesMax;
 
   constructor(socket: Duplex, options: Http2Options) {
@@ -154,8 +154,8 @@ export class ServerConnection implements StreamOwner, Holder {
   }
 
   /**
-   * Sends GOAWAY: the client opens no more streams here. The present ones go on, and the connection closes with the
-   * last.
+   * Sends GOAWAY, so that the client opens no more streams. Open streams continue, and the connection closes with the
+   * last one.
    */
   leave(): void {
     if (this.#leaving || this.#closed) return;
@@ -178,7 +178,7 @@ export class ServerConnection implements StreamOwner, Holder {
     this.#flushLater();
   }
   forget(stream: ServerStream): void {
-    // The work for a stream that the client made us reset goes on, as after a reset of its own.
+    // Count a reset that the client provoked like its own cancellation, because the handler keeps working.
     if (this.#streams.delete(stream.id) && stream.hasFailed) this.#cancelled.add();
     if (!stream.remoteEnded) this.#cutShort.add(stream.id);
     if (this.#clientLeaving) this.#flushLater();
@@ -292,7 +292,7 @@ export class ServerConnection implements StreamOwner, Holder {
       throw new Http2Error('protocolError', 'a header block must be continued first');
     if (!this.#settingsReceived && type !== frameTypes.settings)
       throw new Http2Error('protocolError', 'the first frame must be SETTINGS');
-    // The frequent ones that are certainly right need no look at the rules.
+    // Skip validation for frequent frames that are known to be valid.
     const right = type === frameTypes.headers ? id !== 0 : type === frameTypes.windowUpdate && payload.length === 4;
     if (!right) assertFrame(type, id, payload);
     switch (type) {
@@ -390,7 +390,7 @@ export class ServerConnection implements StreamOwner, Holder {
     }
     const { streamsMax } = this.#options;
     if (this.socketRoom <= 0 && this.#awake.size > this.#streams.size + controlRepliesMax)
-      throw new Http2Error('enhanceYourCalm', 'too many answers wait for their client');
+      throw new Http2Error('enhanceYourCalm', 'too many unread responses');
     if (this.#leaving || this.#streams.size >= streamsMax || this.#cancelled.areTooMany) {
       stream.reset('refusedStream');
       return;
@@ -404,7 +404,7 @@ export class ServerConnection implements StreamOwner, Holder {
     const stream = this.#streams.get(id);
     if (stream === undefined) {
       if (this.#cutShort.has(id)) return;
-      throw new Http2Error('protocolError', `stream ${id} has closed, or its number was passed over`);
+      throw new Http2Error('protocolError', `stream ${id} is closed, or its ID was skipped`);
     }
     if (stream.remoteEnded) stream.reset('streamClosed');
     else if (!endStream || !areTrailers(fields)) stream.reset('protocolError');
@@ -481,7 +481,7 @@ export class ServerConnection implements StreamOwner, Holder {
   #dropStalled(nowMs: number): boolean {
     const stalled = this.#streams.values().filter((stream) => stream.stalledMs(nowMs) >= stalledMs);
     for (const stream of stalled) stream.reset('cancel');
-    // The other streams go on, and the connection ends with the last of them.
+    // The other streams continue, and the connection closes with the last one.
     if (stalled.length > 0) this.leave();
     return this.queuedBytes > 0;
   }

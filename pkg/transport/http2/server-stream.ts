@@ -20,7 +20,10 @@ export interface StreamOwner {
   readonly frameBytesMax: number;
   /** Bytes of all bodies that are written and not sent. */
   queuedBytes: number;
-  /** What the socket can be given now; the rest waits, with the stream awake, until it has drained. */
+  /**
+   * The bytes that the socket accepts now. The rest stays queued, and the stream stays scheduled, until the socket
+   * drains.
+   */
   socketRoom: number;
   /** Writes a header block, preceded by a size update of the dynamic table when one is due. */
   writeHeaders(out: FrameWriter, flag: number, stream: number, block: Buffer): void;
@@ -42,7 +45,7 @@ export class ServerStream {
   readonly headers: readonly HeaderField[];
   readonly #owner: StreamOwner;
   #listener: StreamListener | undefined;
-  /** What WINDOW_UPDATE frames have added to the owner's `streamWindow`, without what was sent. */
+  /** The credit from WINDOW_UPDATE frames minus the bytes sent, relative to the owner's `streamWindow`. */
   #granted = 0;
   /** Bytes that the client may still send. */
   #receiveWindow: number;
@@ -62,7 +65,7 @@ export class ServerStream {
   #resetCode: number | undefined;
   #written = 0;
   readonly #due: Due[] = [];
-  /** How much of an ended answer was sent at the last look, and when it last grew. */
+  /** How much of a complete response was sent at the last check, and when that last increased. */
   #seen: { readonly sentBytes: number; readonly atMs: number } | undefined;
   constructor(id: number, headers: readonly HeaderField[], owner: StreamOwner, receiveWindow: number) {
     this.id = id;
@@ -78,7 +81,7 @@ export class ServerStream {
     return this.#remoteEnded;
   }
 
-  /** Whether the stream was reset for what the client did, or did not do. */
+  /** Whether the stream was reset because of the client's behavior. */
   get hasFailed(): boolean {
     return this.#resetCode !== undefined && this.#resetCode !== errorCodes.internalError;
   }
@@ -148,7 +151,7 @@ export class ServerStream {
     if (this.#sendWindow > windowBytesMax) this.reset('flowControlError');
     else this.windowMoved();
   }
-  /** The client may have made room on this stream or on all together. */
+  /** Call when the send window of this stream or of the connection may have grown. */
   windowMoved(): void {
     if (this.#sendWindow > windowBytesMax) throw new Http2Error('flowControlError', 'a window is too large');
     if (this.#bytes > 0) this.#owner.wake(this);
@@ -161,10 +164,10 @@ export class ServerStream {
     this.#bytes = 0;
     this.#owner.forget(this);
     this.#listener?.closed();
-    // A handler that waits for its data to be sent must not wait for ever.
+    // A handler that waits for its data to be sent must not wait forever.
     for (const { sent } of this.#due.splice(0)) sent();
   }
-  /** Returns for how long the client has taken nothing of an answer that is complete; 0 at the first call. */
+  /** Returns how long the client has read nothing of a complete response; 0 on the first call. */
   stalledMs(nowMs: number): number {
     const sentBytes = this.#written - this.#bytes;
     if (!this.#ending || this.#bytes === 0 || this.#seen?.sentBytes !== sentBytes)
@@ -195,7 +198,7 @@ export class ServerStream {
     if (!this.#ending || this.#bytes > 0) return;
     if (this.#trailers !== undefined) this.#owner.writeHeaders(out, flags.endStream, this.id, this.#trailers);
     else if (!ended) out.header(frameTypes.data, flags.endStream, this.id, 0);
-    // RFC 9113, section 8.1: asks the client to stop sending a body that nobody reads.
+    // RFC 9113, section 8.1: tells the client to stop sending a body that will not be read.
     if (!this.#remoteEnded) out.number(frameTypes.resetStream, this.id, errorCodes.noError);
     this.close();
   }

@@ -51,7 +51,7 @@ it.each([
   ['frames of 16383 bytes', [0, 5, 0, 0, 0x3f, 0xff]],
   ['a window of 4294967295 bytes', [0, 4, 255, 255, 255, 255]],
   ['SETTINGS is truncated', [0, 5, 0]],
-])('a client leaves a server that announces %s', (reason, payload) => {
+])('a client disconnects from a server that announces %s', (reason, payload) => {
   const socket = new Duplex({ read: () => undefined, write: (_chunk, _encoding, done) => done() });
   const ends: string[] = [];
   new ClientConnection(socket, { onEnd: (why) => ends.push(why) });

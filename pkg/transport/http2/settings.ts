@@ -5,12 +5,12 @@ const entryBytes = 6;
 /** Limit of the entries of one SETTINGS frame, as that of Go's server. There are fewer than ten kinds. */
 const entriesMax = 100;
 
-/** What a client has set with one SETTINGS frame, by the setting's number. Each one occurs once. */
+/** The values of one SETTINGS frame from a client, by setting ID. Each ID occurs once. */
 export type ClientSettings = ReadonlyMap<number, number>;
 
 /**
- * Reads and checks the payload of a client's SETTINGS frame. RFC 9113 would allow repeated entries; Go's server refuses
- * them, so no client sends any.
+ * Reads and validates the payload of a client's SETTINGS frame. RFC 9113 allows repeated entries, but Go's server
+ * rejects them, so no client sends any.
  */
 export function readSettings(payload: Buffer): ClientSettings {
   if (payload.length / entryBytes > entriesMax)

@@ -41,7 +41,7 @@ export function acceptSpdyCommand(
     });
     void server.closed.then(() => {
       timer.cancel();
-      reject(new Error('the client left before its streams were open'));
+      reject(new Error('the client disconnected before its streams were open'));
     });
   });
 }

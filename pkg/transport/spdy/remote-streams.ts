@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 
-/** What the client of a command wants to be connected with. */
+/** The streams that the client of a command requests. */
 export interface Streams {
   readonly stdin: boolean;
   readonly stdout: boolean;
@@ -8,7 +8,7 @@ export interface Streams {
   readonly tty: boolean;
 }
 
-/** The streams that a client has opened for one command. Absent ones were not asked for. */
+/** The streams that a client has opened for one command. Absent ones were not requested. */
 export interface RemoteStreams {
   readonly stdin?: Duplex;
   readonly stdout?: Duplex;
@@ -23,7 +23,7 @@ export interface RemoteStreams {
   close(): void;
 }
 
-/** What a client is told at the end. */
+/** The final status for the client. */
 export function statusText(exitCode: number | undefined): string {
   if ((exitCode ?? 0) === 0) return JSON.stringify({ metadata: {}, status: 'Success' });
   return JSON.stringify({
@@ -39,7 +39,7 @@ export function failureText(message: string): string {
   return JSON.stringify({ metadata: {}, status: 'Failure', message, reason: 'InternalError', code: 500 });
 }
 
-/** Tells the client the result, and closes the connection once everything is sent. */
+/** Sends the result to the client, and closes the connection once everything is flushed. */
 export async function finish(streams: RemoteStreams, status: string): Promise<void> {
   const ended = [streams.stdout, streams.stderr].map((stream) => end(stream));
   await Promise.race([Promise.all([...ended, end(streams.error, status)]), streams.closed]);

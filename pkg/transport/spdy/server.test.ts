@@ -67,7 +67,7 @@ test('a stream that ends while its reader is slow does not stop the others', asy
   const second = new Promise<void>((resolve) => {
     notify = resolve;
   });
-  // Nobody reads the first stream.
+  // The first stream is never read.
   const { client, server, close } = await pair((stream) => {
     if (opened.push(stream) === 2) notify();
   });

@@ -34,7 +34,7 @@ export class SpdyServer {
   readonly #headers = new HeaderBlockReader();
   readonly #replies = new HeaderBlockWriter();
   readonly #streams = new Map<number, Incoming>();
-  /** Frames are taken in their order, although header blocks are decompressed in another thread. */
+  /** Frames are processed in order, although header blocks are decompressed on another thread. */
   #work: Promise<void> = Promise.resolve();
 
   constructor(socket: Duplex, head: Buffer, onStream: (stream: Duplex, headers: ReadonlyMap<string, string>) => void) {
@@ -108,7 +108,7 @@ export class SpdyServer {
   #end(incoming: Incoming): void {
     if (!incoming.ended) incoming.stream.push(null);
     incoming.ended = true;
-    // Its reader will ask for no more, and nothing more can come for it: it must not stop the other streams.
+    // Its reader will not read again and no more data can arrive, so it must not block the other streams.
     this.#socket.resume();
   }
 

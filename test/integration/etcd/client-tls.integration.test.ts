@@ -12,7 +12,7 @@ import { TestServer } from './test-servers.ts';
 const present = spawnSync('openssl', ['version']).status === 0;
 if (!present) process.stderr.write('openssl is not installed: the tests of TLS for clients are skipped\n');
 
-/** A certificate authority with a revocation list. */
+/** A CA with a revocation list. */
 class Authority {
   readonly directory = mkdtempSync(path.join(tmpdir(), 'etcd-tls-'));
   constructor() {

@@ -20,7 +20,7 @@ export interface PermissionStep {
   readonly request: object;
   /** As in the source of 3.6.14. */
   readonly expected: Outcomes;
-  /** What 3.4.23 does, from before the advisories of 2026; 'absent' for an RPC that it does not have. */
+  /** The behavior of 3.4.23, from before the advisories of 2026; 'absent' for an RPC that it does not have. */
   readonly in34?: Outcomes | 'absent';
 }
 

@@ -31,7 +31,7 @@ export function poolHas(pool: readonly PoolRange[], address: string): boolean {
 export interface AddressClaim {
   /** Families that the Service has, in its order. */
   readonly families: readonly IpFamily[];
-  /** What it has now. */
+  /** Its current addresses. */
   readonly current: readonly string[];
   /** `spec.loadBalancerIP` */
   readonly asked: string | undefined;

@@ -1,7 +1,7 @@
 /** The candidate nodes for one address. */
 export interface AddressNeed {
   readonly address: string;
-  /** The machine that answers now. */
+  /** The node that currently announces the addresses. */
   readonly current: string | undefined;
   /** Nodes that can serve the address's Service, in any order. */
   readonly usable: readonly string[];

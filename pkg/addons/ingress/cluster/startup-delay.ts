@@ -19,7 +19,7 @@ export async function waitForClusterStartup(
   const namespace = await client.get(namespaces, { name: 'kube-system' }, { signal }).catch(() => undefined);
   const createdMs = parseTime(namespace?.metadata.creationTimestamp);
   if (createdMs === undefined) return;
-  // Somebody's clock may be wrong.
+  // Allow for clock skew.
   const deadlineMs = clock.monotonicMs() + Math.min(startMs, createdMs + startMs - clock.nowMs());
   const isAsked = async (): Promise<boolean> =>
     (await client.list(ingresses, { limit: 1 }).catch(() => undefined))?.items.length === 1;

@@ -108,7 +108,7 @@ function distinctPaths(routes: readonly Route[]): readonly Match[] {
   return [...new Map(routes.map(({ match }) => [keyOf(match), match])).values()];
 }
 
-/** What may be chosen, up to the first route that always matches. */
+/** The candidate routes, up to the first one that always matches. */
 function choicesOf(routes: readonly Route[], withPath: boolean): readonly Choice[] {
   const last = withPath ? -1 : routes.findIndex(({ match }) => isUnconditional(match));
   return routes.slice(0, last === -1 ? undefined : last + 1).map(({ match, targets }) => {

@@ -1,7 +1,7 @@
 import { FaultyRun, type FaultPlan } from '../../../base/testing/faulty-run.ts';
 import type { KindRow } from '../../../generated/schema-types.ts';
 import type { Resource } from '../../resource.ts';
-import { MemoryCluster, type Program, type Run } from './memory-cluster.ts';
+import { MemoryCluster, type Component, type Run } from './memory-cluster.ts';
 import type { PlainState } from './plain-state.ts';
 import type { Traffic } from './component-transport.ts';
 import { recreate, type Step } from './steps.ts';
@@ -16,7 +16,7 @@ export interface Trial {
    * Resources that a user deletes and recreates under the same names, before the component has seen its own writes for
    * the old objects.
    */
-  readonly anew?: readonly Resource[];
+  readonly recreated?: readonly Resource[];
   /** User changes that the component must preserve. */
   readonly keeps?: Readonly<Record<string, Step>>;
   /** What kubelets, drivers and other actors do once the component is idle. */
@@ -38,11 +38,11 @@ const failedReadsMax = 25;
  * write fails, and when its cache is stale. No object may be created or deleted more often than necessary, and user
  * changes must be preserved.
  */
-export function testComponentIdempotence(name: string, program: Program, trial: Trial): void {
-  const { start, then = {}, keeps = {}, anew = [], others = () => undefined, seconds = 30, customKinds } = trial;
+export function testComponentIdempotence(name: string, component: Component, trial: Trial): void {
+  const { start, then = {}, keeps = {}, recreated = [], others = () => undefined, seconds = 30, customKinds } = trial;
   const run = async (cluster: MemoryCluster, limits?: FaultPlan, more?: Partial<Run>): Promise<FaultyRun> => {
     const faultyRun = new FaultyRun('no files', limits);
-    await faultyRun.live(() => cluster.run({ program, seconds, others, ...more }, faultyRun));
+    await faultyRun.live(() => cluster.run({ component, seconds, others, ...more }, faultyRun));
     return faultyRun;
   };
   const started = async (): Promise<MemoryCluster> => {
@@ -126,7 +126,7 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
     });
   });
 
-  if (anew.length > 0)
+  if (recreated.length > 0)
     test.each(['it is watched', 'it is relisted'])(
       `${name}: treats a recreated object as new, when %s`,
       async (how) => {
@@ -137,7 +137,7 @@ export function testComponentIdempotence(name: string, program: Program, trial: 
           const release = cluster.holdWatches(plural);
           cluster.clock.after(1000, () => {
             if (how === 'it is relisted') cluster.server.cutWatches();
-            recreate(...anew)(cluster);
+            recreate(...recreated)(cluster);
             if (how === 'it is relisted') cluster.server.expireHistory();
           });
           cluster.clock.after(2000, release);

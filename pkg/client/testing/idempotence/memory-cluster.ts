@@ -16,10 +16,10 @@ const startMs = Date.parse('2030-01-09T12:00:00Z');
 const answersMax = 100;
 
 /** A component that talks only to the API server, such as a controller manager. Resolves when the signal aborts. */
-export type Program = (client: ApiClient, deps: ClientDependencies, signal: AbortSignal) => Promise<void>;
+export type Component = (client: ApiClient, deps: ClientDependencies, signal: AbortSignal) => Promise<void>;
 
 export interface Run {
-  readonly program: Program;
+  readonly component: Component;
   readonly seconds: number;
   /** What kubelets, drivers and other actors do whenever the component is idle. */
   readonly others: (cluster: MemoryCluster) => void;
@@ -59,7 +59,7 @@ export class MemoryCluster {
     return ended;
   }
 
-  async #run({ program, seconds, others, failedWrite }: Run, faultyRun: FaultyRun): Promise<void> {
+  async #run({ component, seconds, others, failedWrite }: Run, faultyRun: FaultyRun): Promise<void> {
     const clock = new FaultyClock(this.clock);
     const deps = { clock, random: this.#random, logger: silentLogger };
     const transport = new ComponentTransport(new MemoryTransport(this.server), faultyRun, {
@@ -69,7 +69,7 @@ export class MemoryCluster {
     });
     const client = new ApiClient({ server: 'http://memory' }, transport, { token: () => undefined }, deps);
     const stop = new AbortController();
-    const running = program(client, deps, stop.signal);
+    const running = component(client, deps, stop.signal);
     running.catch(() => undefined);
     const settle = async (): Promise<void> => {
       for (let responses = 0; responses < answersMax; responses++) {

@@ -1,4 +1,4 @@
-import type { Program } from '../../../client/testing/idempotence/memory-cluster.ts';
+import type { Component } from '../../../client/testing/idempotence/memory-cluster.ts';
 import type { Trial } from '../../../client/testing/idempotence/component-idempotence.ts';
 import { runControllers } from '../../controller-manager.ts';
 import { controllers, type ControllerOptions } from '../../registry.ts';
@@ -10,7 +10,7 @@ export interface ControllerTrial extends Trial {
 }
 
 /** Returns a controller manager with these controllers. */
-export function managerOf(names: readonly string[], options: Promise<ControllerOptions>): Program {
+export function managerOf(names: readonly string[], options: Promise<ControllerOptions>): Component {
   const selected = controllers.filter(({ name }) => names.includes(name));
   return async (client, deps, signal) =>
     runControllers({ client, clientOf: () => client, selected, options: await options }, deps, signal);

@@ -25,14 +25,14 @@ export const networkTrials: Readonly<Record<string, ControllerTrial>> = {
       ),
     },
     others: inOrder(runPods, collectGarbage),
-    anew: [services],
+    recreated: [services],
     keeps: { marks: mark(pods) },
   },
   'endpointslice-controller': {
     start: withPods,
     then: { 'a pod is added': create(pods, 'web-2', webPod), 'the last pod is deleted': remove(pods, 'web-1') },
     others: inOrder(runPods, collectGarbage),
-    anew: [services],
+    recreated: [services],
     keeps: { marks: mark(pods) },
   },
   'endpointslice-mirroring-controller': {
@@ -44,13 +44,13 @@ export const networkTrials: Readonly<Record<string, ControllerTrial>> = {
       }),
     },
     others: collectGarbage,
-    anew: [endpoints],
+    recreated: [endpoints],
     keeps: { marks: mark(services) },
   },
   'node-ipam-controller': {
     start: inOrder(create(nodes, 'node-1'), create(nodes, 'node-2')),
     then: { 'a node is added': create(nodes, 'node-3') },
-    anew: [nodes],
+    recreated: [nodes],
     keeps: { marks: mark(nodes) },
   },
   'service-cidr-controller': {

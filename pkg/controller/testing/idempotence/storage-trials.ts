@@ -245,7 +245,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
     }),
     then: { 'the claim is deleted': remove(persistentVolumeClaims, 'user-scratch') },
     others: collectGarbage,
-    anew: [pods],
+    recreated: [pods],
     keeps: { marks: mark(pods, persistentVolumeClaims) },
   },
   'persistentvolumeclaim-protection-controller': {
@@ -285,7 +285,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
     ),
     then: { 'the pod ends': change(pods, 'user', { status: { phase: 'Succeeded' } }) },
     others: collectGarbage,
-    anew: [pods],
+    recreated: [pods],
     keeps: { marks: mark(resourceClaims, resourceClaimTemplates, pods) },
   },
 };

@@ -113,7 +113,7 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
       'a pod fails': endOnePod,
     },
     others,
-    anew: [replicaSets],
+    recreated: [replicaSets],
     keeps: { marks: mark(replicaSets, pods) },
   },
   'replicationcontroller-controller': {
@@ -122,7 +122,7 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
     }),
     then: { 'is scaled down': change(replicationControllers, 'web', { spec: { replicas: 1 } }) },
     others,
-    anew: [replicationControllers],
+    recreated: [replicationControllers],
     keeps: { marks: mark(replicationControllers, pods) },
   },
   'daemonset-controller': {
@@ -133,7 +133,7 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
       'a pod fails': endOnePod,
     },
     others,
-    anew: [daemonSets],
+    recreated: [daemonSets],
     keeps: { marks: mark(daemonSets, controllerRevisions, pods, nodes) },
   },
   'statefulset-controller': {
@@ -144,14 +144,14 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
       'a pod fails': endOnePod,
     },
     others,
-    anew: [statefulSets],
+    recreated: [statefulSets],
     keeps: { marks: mark(statefulSets, controllerRevisions, pods, persistentVolumeClaims) },
   },
   'job-controller': {
     start: create(jobs, 'web', job),
     then: { 'its pods succeed': changeAll(pods, succeeded), 'is deleted': remove(jobs, 'web') },
     others,
-    anew: [jobs],
+    recreated: [jobs],
     keeps: { marks: mark(jobs, pods) },
   },
   'cronjob-controller': {

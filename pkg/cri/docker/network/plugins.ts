@@ -21,7 +21,7 @@ export interface Attachment {
 const pluginMs = 60_000;
 const outputBytesMax = 1024 * 1024;
 
-/** What a plugin reads on its standard input. */
+/** The stdin of a plugin. */
 export function pluginInput(
   network: NetworkConfig,
   plugin: PluginConfig,

@@ -51,8 +51,8 @@ export class NamespaceDialer {
       for (const { reject } of this.#waiting.values()) reject(new RuntimeError('failed', text));
       this.#waiting.clear();
     };
-    this.#child.on('error', (err) => fail(`cannot enter the pod's network: ${err.message}`));
-    this.#child.on('exit', () => fail(`cannot enter the pod's network: ${errors.trim()}`));
+    this.#child.on('error', (err) => fail(`failed to enter the pod's network namespace: ${err.message}`));
+    this.#child.on('exit', () => fail(`failed to enter the pod's network namespace: ${errors.trim()}`));
   }
 
   connect(port: number): Promise<Socket> {

@@ -38,7 +38,7 @@ const dialer = {
   },
 };
 
-test('both streams of a connection close after it', async () => {
+test('closes both streams when the connection ends', async () => {
   const server = createServer({ allowHalfOpen: true }, (socket) => socket.pipe(socket)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const [data, error] = [streamOf('hello'), streamOf('')];
@@ -49,14 +49,14 @@ test('both streams of a connection close after it', async () => {
   server.close();
 });
 
-test('both streams close when nobody listens, and one says why', async () => {
+test('closes both streams and reports an error when the port is closed', async () => {
   const [data, error] = [streamOf('hello'), streamOf('')];
   await forward(dialer, await freePort(), data.stream, error.stream);
   await Promise.all([data.closed, error.closed]);
   expect(error.received()).toMatch(/^error forwarding port \d+ to pod: .*connection refused$/);
 });
 
-test('a WebSocket forwards several ports: each stream begins with its port, and one tells what failed', async () => {
+test('a WebSocket forwards several ports: each stream starts with its port, and errors use their own stream', async () => {
   const server = createServer((socket) => socket.once('data', (chunk) => socket.end(`got ${chunk.toString()}`)));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.address() as { readonly port: number };

@@ -12,8 +12,8 @@ interface Pair {
 }
 
 /**
- * Forwards connections to one pod. The client opens two streams for each, with the same request id: one for the bytes, one
- * for an error text.
+ * Forwards connections to one pod. For each connection the client opens a data stream and an error stream with the same
+ * request ID.
  */
 export async function forwardPorts(socket: Duplex, head: Buffer, namespace: string): Promise<void> {
   const dialer = new NamespaceDialer(namespace);
@@ -59,13 +59,13 @@ export async function forward(
   }
 }
 
-/** The words of other runtimes, which kubectl passes on. */
+/** Uses the error text of other runtimes, which kubectl prints. */
 function reasonOf(err: unknown, port: number): string {
   const message = errorMessage(err);
   return message.includes('ECONNREFUSED') ? `dial tcp4 127.0.0.1:${port}: connect: connection refused` : message;
 }
 
-/** Ends `to` after `from` has ended. A broken connection ends both, which is no error of the forwarding. */
+/** Ends `to` after `from` has ended. A broken connection ends both and is not reported as an error. */
 function copy(from: Duplex, to: Duplex): Promise<void> {
   return new Promise((resolve) => {
     pipeline(from, to, () => resolve());

@@ -4,7 +4,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import { failureText, finish, type RemoteStreams, statusText } from '../../../transport/spdy/remote-streams.ts';
 import { framesOf, type Session } from '../commands.ts';
 
-/** Connects a client with a process until the process has ended or the client has left. */
+/** Connects a client to a process until the process exits or the client disconnects. */
 export async function runSession(session: Session, streams: RemoteStreams, tty: boolean): Promise<void> {
   const { socket } = session;
   socket.on('error', () => undefined);

@@ -18,13 +18,13 @@ import { runSession } from './run-session.ts';
 import { acceptWebSocketCommand, webSocketProtocols } from './web-socket-command.ts';
 import { forwardWebSocketPorts, webSocketPortProtocols } from './web-socket-ports.ts';
 
-/** What a URL that was handed out is for. */
+/** The request that a streaming URL stands for. */
 export type Ticket =
   | { readonly kind: 'command'; readonly streams: Streams; readonly begin: () => Promise<Session> }
   | {
       readonly kind: 'ports';
       readonly namespace: () => Promise<string>;
-      /** Those that a WebSocket forwards; SPDY names one with each stream. */
+      /** The ports of a WebSocket request. SPDY specifies a port with each stream instead. */
       readonly ports: readonly number[];
     };
 
@@ -33,7 +33,7 @@ const ticketsMax = 1000;
 /** Versions 1 to 3 lack exit codes or sizes; every client since 2016 offers version 4. */
 const spdyCommandProtocol = 'v4.channel.k8s.io';
 
-/** Serves the connections of exec, attach and port-forward. The kubelet passes its client's request on to the URL, which works once. */
+/** Serves exec, attach and port-forward connections. The kubelet proxies its client's request to a single-use URL. */
 export class StreamingServer implements Runnable {
   readonly name = 'streaming server';
   readonly #address: string;
@@ -49,7 +49,7 @@ export class StreamingServer implements Runnable {
     this.#logger = deps.logger;
   }
 
-  /** Returns a URL that works once, within a minute. */
+  /** Returns a single-use URL that expires after one minute. */
   url(ticket: Ticket): string {
     if (this.#base === undefined) throw new RuntimeError('unavailable', 'the streaming server is not listening yet');
     if (this.#tickets.size >= ticketsMax)
@@ -99,12 +99,12 @@ export class StreamingServer implements Runnable {
     timer?.cancel();
     this.#tickets.delete(token);
     if (ticket === undefined) {
-      refuse(socket, '404 Not Found', 'the address has been used, or is older than a minute');
+      refuse(socket, '404 Not Found', 'the streaming URL was already used or has expired');
       return;
     }
     if (ticket.kind === 'ports') {
       const namespace = await ticket.namespace();
-      if (namespace === '') refuse(socket, '500 Internal Server Error', 'the pod does not run');
+      if (namespace === '') refuse(socket, '500 Internal Server Error', 'the pod is not running');
       else if (isWebSocket(request)) {
         const protocol = chooseProtocol(request, socket, webSocketPortProtocols);
         if (protocol === undefined) return;
@@ -135,7 +135,7 @@ export class StreamingServer implements Runnable {
   }
 }
 
-/** Returns the first of the protocols that the client offers. Refuses a client that knows none of them. */
+/** Returns the first protocol that the client offers. Rejects the request if it offers none of them. */
 function chooseProtocol(request: IncomingMessage, socket: Duplex, protocols: readonly string[]): string | undefined {
   const offered = offeredProtocols(request);
   const chosen = protocols.find((name) => offered.includes(name));
@@ -148,7 +148,7 @@ function chooseProtocol(request: IncomingMessage, socket: Duplex, protocols: rea
   return undefined;
 }
 
-/** Answers the upgrade, or refuses a client that does not know the protocol. */
+/** Completes the upgrade, or rejects a client that does not support the protocol. */
 function acceptSpdy(request: IncomingMessage, socket: Duplex, protocol: string): boolean {
   const offered = String(request.headers['x-stream-protocol-version'] ?? '')
     .split(',')

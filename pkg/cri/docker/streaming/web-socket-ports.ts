@@ -3,7 +3,7 @@ import type { WebSocket } from 'ws';
 import type { NamespaceDialer } from './namespace-dialer.ts';
 import { forward } from './port-forward.ts';
 
-/** What clients offer that open one WebSocket for all ports, as those for Python and JavaScript do. */
+/** The protocols of clients that open one WebSocket for all ports, such as the Python and JavaScript clients. */
 export const webSocketPortProtocols: readonly string[] = ['v4.channel.k8s.io'];
 
 /**
@@ -40,7 +40,7 @@ export async function forwardWebSocketPorts(
   client.close(1000);
 }
 
-/** No message tells that one direction has ended, so both end together. */
+/** The protocol has no half-close, so both directions end together. */
 function stream(client: WebSocket, number: number): Duplex {
   return new Duplex({
     read: () => client.resume(),

@@ -114,7 +114,7 @@ test.each<readonly [string, Parameters<typeof given>, string]>([
   expect(given(...requested)).toBe(expected);
 });
 
-test('the configuration of a class is there once for all requests of that class', () => {
+test("a class's configuration appears once for all requests of that class", () => {
   const claim = claimOf({}, { deviceClassName: 'd' }, {});
   const alternatives = alternativesOf(claim, deviceClass);
   if (alternatives instanceof Unschedulable) throw new Error(alternatives.reason);

@@ -14,7 +14,7 @@ import type { CandidateDevice, NodeDevices } from './pools.ts';
 import type { TakenDevices } from './usage.ts';
 import { matches, tolerates, type Alternative } from './device-requests.ts';
 
-/** Steps of one search. Constraints over many equal devices could need any number. */
+/** The step limit of one search. Constraints over many identical devices could otherwise take unbounded time. */
 const stepsMax = 100_000;
 /** The API's limit of devices in one claim. */
 const resultsMax = 32;
@@ -33,7 +33,7 @@ const isShared = ({ device }: CandidateDevice): boolean => device.allowMultipleA
 
 export type Allocations =
   | { readonly kind: 'found'; readonly byClaim: ReadonlyMap<ResourceClaim, AllocationResult> }
-  /** `isForAll`: it is the claim's fault, on whatever node. */
+  /** `isForAll`: the claim itself is at fault, so it fails on every node. */
   | { readonly kind: 'none'; readonly reason: string; readonly isForAll?: true };
 
 /**
@@ -92,7 +92,7 @@ class Search {
   }
 
   get reason(): string {
-    if (this.#steps > stepsMax) return 'cannot allocate all claims (the search for devices was given up)';
+    if (this.#steps > stepsMax) return 'cannot allocate all claims (the device search reached its limit)';
     return 'cannot allocate all claims';
   }
 
@@ -102,7 +102,7 @@ class Search {
     return alternatives.some((alternative) => {
       const found = this.#devices(alternative);
       if (alternative.count !== undefined) return this.#choose(alternative, found, 0, alternative.count, index);
-      // All devices: also those that would have to come from a pool that is being written.
+      // In allocationMode All, an incomplete pool may hold further matching devices.
       if (found.length === 0 || this.#node.unusable.length > 0) return false;
       return this.#choose(alternative, found, 0, found.length, index);
     });
@@ -116,14 +116,14 @@ class Search {
       const amounts = consumption(candidate.device.capacity, alternative.details.capacity?.requests);
       return amounts === undefined ? [] : [{ candidate, amounts }];
     });
-    // All devices: without those that are shared and full.
+    // In allocationMode All, shared devices that are full are skipped.
     const options =
       alternative.count === undefined ? found.filter((option) => this.#hasCapacity(alternative, option)) : found;
     this.#matching.set(alternative, options);
     return options;
   }
 
-  /** Chooses `count` devices from number `from` on, then goes on with the next request. Undoes what does not lead on. */
+  /** Chooses `count` devices starting at index `from`, then continues with the next request. Backtracks on failure. */
   #choose(alternative: Alternative, found: readonly Option[], from: number, count: number, index: number): boolean {
     if (count === 0) return this.#request(index + 1);
     for (let i = from; i <= found.length - count; i++) {
@@ -218,7 +218,7 @@ function resultOf(claim: ResourceClaim, picks: readonly Pick[], shareId: () => s
       picks.some(({ alternative }) => alternative.name === name && alternative.deviceClass.metadata.name === className),
     );
   const config: DeviceAllocationConfiguration[] = [
-    // Once for all requests of a class: the API server takes only so many.
+    // Once for all requests of a class, because the API server limits the number of entries.
     ...[...classes].flatMap(([className, { spec }]) =>
       (spec.config ?? []).map((each) => ({ ...each, source: 'FromClass' as const, requests: requestsOf(className) })),
     ),
@@ -253,7 +253,7 @@ function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => stri
   };
 }
 
-/** Returns where all devices can be used together; undefined: on every node. */
+/** Returns the node selector for using all devices together, or undefined if every node can. */
 function selectorOf(paths: readonly CandidateDevice['place'][]): NodeSelector | undefined {
   const name = paths.find((place) => typeof place === 'string');
   if (name !== undefined)

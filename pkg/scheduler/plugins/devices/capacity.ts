@@ -54,7 +54,7 @@ function roundedUp(
   return validRange.max !== undefined && amount.nano > parseQuantity(validRange.max).nano ? undefined : amount;
 }
 
-/** Whether a device has enough left for these amounts beside what is taken of it already. */
+/** Whether a device has enough remaining capacity for these amounts. */
 export function hasRoom({ capacity = {} }: Device, amounts: Capacities, taken: Iterable<Capacities>): boolean {
   const others = [...taken];
   return [...amounts].every(([name, { nano }]) => {

@@ -35,7 +35,7 @@ export interface DeviceInformers {
   readonly resourceClaims: Informer<ResourceClaim>;
   readonly resourceSlices: Informer<ResourceSlice>;
   readonly deviceClasses: Informer<DeviceClass>;
-  /** Absent when DeviceTaintRules do not count. */
+  /** Absent if DeviceTaintRules are disabled. */
   readonly deviceTaintRules?: Informer<DeviceTaintRule>;
 }
 
@@ -53,7 +53,7 @@ const lookMs = 100;
 const baseNameMax = 58;
 const devicesMaxMs = 600_000;
 
-/** A claim whose decided state counts although the informer does not have it yet. */
+/** A claim whose planned state is assumed until the informer has it. */
 interface Assumed {
   readonly claim: ResourceClaim;
   /** The resourceVersion of the written claim; undefined while it is being written. */
@@ -113,7 +113,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   readonly preparation: DeviceView['preparation'] = (claim, pod) =>
     preparationOf(claim, this.#deps.clock.nowMs(), this.#deps.devicesMaxMs?.(pod) ?? devicesMaxMs);
 
-  /** New claims that the informer does not have yet. Those that it should have by now were deleted. */
+  /** Returns new claims that the informer does not have yet. Those that it should have seen by now were deleted. */
   #unseen(): readonly ResourceClaim[] {
     const { resourceClaims } = this.#informers;
     const seenUntil = BigInt(resourceClaims.resourceVersion || 0);
@@ -149,7 +149,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
     });
   }
 
-  /** Decides the claims of a pod that goes to this node. */
+  /** Assumes the allocations of a pod's claims on this node. */
   assume(pod: Pod, node: NodeState | undefined): ClaimPlan {
     const claims = usesDevices(pod, this) ? podClaimsOf(pod, this) : undefined;
     if (claims === undefined || claims instanceof Unschedulable || node === undefined) return noClaims;
@@ -176,7 +176,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
     return { writes, awaited: [...new Set(awaited)], ...(made === undefined ? {} : { made }) };
   }
 
-  /** A name like the API server's, chosen here: the claim counts before it is written. */
+  /** Generates the name locally, like the API server would, because the claim is assumed before it is written. */
   #named(claim: ResourceClaim, { metadata }: Pod): ResourceClaim {
     const base = `${metadata.name ?? ''}-extended-resources-`.slice(0, baseNameMax);
     return { ...claim, metadata: { ...claim.metadata, name: `${base}${randomName(this.#deps.random, 5)}` } };
@@ -204,7 +204,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
     }
   }
 
-  /** Lets a claim count as it was written until the informer has it. */
+  /** Assumes the written claim until the informer has it. */
   #written(claim: ResourceClaim): void {
     const seen = this.#informers.resourceClaims.get(keyOf(claim));
     if (seen !== undefined && versionOf(seen) >= versionOf(claim)) this.#assumed.delete(keyOf(claim));
@@ -234,20 +234,20 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
       try {
         this.#written(await this.#writer.unreserve(pod, claim, signal));
       } catch (err) {
-        this.#deps.logger.warn({ claim: key, cause: errorMessage(err) }, 'cannot end the reservation of a claim');
+        this.#deps.logger.warn({ claim: key, cause: errorMessage(err) }, 'failed to unreserve a claim');
       }
     }
   }
 
-  /** What remains is found, and removed, when the pod is scheduled again. */
+  /** A leftover claim is found and removed when the pod is scheduled again. */
   async #remove(claim: ResourceClaim): Promise<void> {
     await this.#writer.remove(claim).catch((err: unknown) => {
-      this.#deps.logger.warn({ claim: keyOf(claim), cause: errorMessage(err) }, 'cannot delete a claim');
+      this.#deps.logger.warn({ claim: keyOf(claim), cause: errorMessage(err) }, 'failed to delete a claim');
     });
     this.#assumed.delete(keyOf(claim));
   }
 
-  /** Call when the pod could not be bound: what was not written of its plan counts no longer. */
+  /** Call when the pod could not be bound. Drops the assumed allocations that were not written. */
   forget({ writes }: ClaimPlan): void {
     for (const planned of writes)
       if (this.#assumed.get(keyOf(planned))?.claim === planned) this.#assumed.delete(keyOf(planned));

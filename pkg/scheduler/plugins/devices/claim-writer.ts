@@ -17,7 +17,7 @@ const devicesOf = ({ status }: ResourceClaim): string =>
     .map(({ driver, pool, device, shareID = '' }) => `${driver}/${pool}/${device} ${shareID}`)
     .join();
 
-/** Writes what the scheduler decides about claims. */
+/** Writes the scheduler's decisions to ResourceClaims. */
 export class ClaimWriter {
   readonly #client: ApiClient;
   readonly #clock: Clock;
@@ -26,13 +26,13 @@ export class ClaimWriter {
     this.#clock = clock;
   }
 
-  /** Creates a claim that was decided with its name. Returns it with its allocation, which is not written yet. */
+  /** Creates a planned claim under its chosen name. Returns it with its allocation, which is not written yet. */
   async make({ status, ...planned }: ResourceClaim, signal: AbortSignal): Promise<ResourceClaim> {
     const { metadata } = await this.#client.create(resourceClaims, planned, { signal });
     return { ...planned, metadata, status };
   }
 
-  /** Says in the pod's status which container has which devices of its own claim. */
+  /** Records in the pod's status which container uses which devices of its extended resource claim. */
   async tell(pod: Pod, { claim, mappings }: OwnClaim, signal: AbortSignal): Promise<void> {
     const { namespace, name = '', uid } = pod.metadata;
     const made = { resourceClaimName: claim.metadata.name, requestMappings: mappings };
@@ -106,7 +106,7 @@ export class ClaimWriter {
     );
   }
 
-  /** Frees the devices of a claim, which can then be allocated anew. */
+  /** Frees the devices of a claim, so that it can be allocated again. */
   async deallocate(claim: ResourceClaim): Promise<void> {
     const { allocation: _, reservedFor: __, devices: ___, ...status } = claim.status;
     await this.#client.update(resourceClaims, { ...claim, status }, { subresource: 'status' });

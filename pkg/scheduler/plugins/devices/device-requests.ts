@@ -62,7 +62,7 @@ function formsOf({
   return (firstAvailable ?? []).map((each) => [`${name}/${each.name}`, each]);
 }
 
-/** Whether the device is what the request asks for. Throws CelError if a selector fails. */
+/** Whether the device matches the request. Throws CelError if a selector fails. */
 export function matches({ claim, details, deviceClass }: Alternative, { device, driver }: CandidateDevice): boolean {
   const selects = (owner: string, selectors: typeof details.selectors): boolean => {
     try {
@@ -78,7 +78,7 @@ export function matches({ claim, details, deviceClass }: Alternative, { device, 
   );
 }
 
-/** Whether the request takes the device in spite of its taints. One for all devices fails if it does not. */
+/** Whether the request tolerates the device's taints. A request for all devices fails if it does not. */
 export function tolerates({ details }: Alternative, { device }: CandidateDevice): boolean {
   return (
     findUntoleratedTaint(

@@ -7,7 +7,7 @@ const rig = new SchedulerRig({ deviceTaintRules: true });
 beforeAll(() => seedNodes(rig));
 afterAll(async () => rig.end());
 
-const { slice, claim, user, allocated, isPlaced, refused } = deviceSteps(() => rig);
+const { slice, claim, user, allocated, isPlaced, rejected } = deviceSteps(() => rig);
 
 test('a device with the taint of a rule goes only to claims that tolerate it', async () => {
   slice('n1', [gpu('a', 'x')]);
@@ -20,7 +20,7 @@ test('a device with the taint of a rule goes only to claims that tolerate it', a
   await rig.pass(1);
   claim('c', one());
   user('p', ['c']);
-  await refused('p', 'cannot allocate all claims');
+  await rejected('p', 'cannot allocate all claims');
   claim('d', one({ tolerations: [{ key: 'repair', operator: 'Exists' }] }));
   user('q', ['d']);
   await rig.until('the pod that tolerates it is placed', () => isPlaced('q'));

@@ -19,7 +19,7 @@ beforeEach(() => {
 });
 afterEach(async () => rig.end());
 
-const { slice, claim, user, allocated, free, isPlaced, message, refused } = deviceSteps(() => rig);
+const { slice, claim, user, allocated, free, isPlaced, message, rejected } = deviceSteps(() => rig);
 
 test('a claim is allocated, written and reserved before its pod is bound', async () => {
   slice('n1', [gpu('a', 'small')]);
@@ -70,7 +70,7 @@ test('a pod whose volume could not be bound at first gets its device with the ne
   expect(allocated('c')).toEqual(['r=n1/a']);
 });
 
-test('a request that cannot be met is seen before all choices for the others are tried', async () => {
+test('detects an unsatisfiable request before trying all choices for the others', async () => {
   slice(
     'n1',
     Array.from({ length: 24 }, (_, index) => gpu(`g${index}`, 'small')),
@@ -82,7 +82,7 @@ test('a request that cannot be met is seen before all choices for the others are
     ],
   });
   user('p', ['c']);
-  await refused('p', 'cannot allocate all claims');
+  await rejected('p', 'cannot allocate all claims');
   expect(message('p')).not.toContain('given up');
 });
 
@@ -94,7 +94,7 @@ test('no device is allocated twice; a pod waits until one is free', async () => 
   }
   await rig.until('one is placed', () => isPlaced('first') || isPlaced('second'));
   const [winner, other] = isPlaced('first') ? ['first', 'second'] : ['second', 'first'];
-  await refused(other, 'cannot allocate all claims');
+  await rejected(other, 'cannot allocate all claims');
   free(winner);
   await rig.until('the other is placed', () => isPlaced(other));
 });
@@ -108,7 +108,7 @@ test('pods can share a claim, on the node of its devices', async () => {
   expect(rig.server.get(resourceClaims, 'x/c')?.status.reservedFor).toHaveLength(2);
 });
 
-test('the first alternative that is available is chosen, and all devices if so asked', async () => {
+test('chooses the first available alternative, and all devices in allocationMode All', async () => {
   slice('n1', [gpu('a', 'small'), gpu('b', 'small')]);
   claim('c', {
     requests: [
@@ -159,8 +159,8 @@ test('only the latest complete generation of a pool counts; taints need a tolera
   claim('d', one({ tolerations: [{ key: 'broken', operator: 'Exists' }] }));
   user('p', ['c']);
   user('q', ['d']);
-  await refused('p', 'cannot allocate all claims');
-  await refused('q', 'cannot allocate all claims');
+  await rejected('p', 'cannot allocate all claims');
+  await rejected('q', 'cannot allocate all claims');
   rig.server.change(resourceSlices, 'n1-2', (found) => ({
     ...found,
     spec: { ...found.spec, pool: { ...found.spec.pool, resourceSliceCount: 1 } },
@@ -170,7 +170,7 @@ test('only the latest complete generation of a pool counts; taints need a tolera
   expect(isPlaced('p')).toBe(false);
 });
 
-test('parts of one device are given as long as what they share suffices', async () => {
+test('allocates partitions of a device while their shared counters suffice', async () => {
   const uses = (memory: string): Partial<Device> => ({
     consumesCounters: [{ counterSet: 'card', counters: { memory: { value: memory } } }],
   });
@@ -196,7 +196,7 @@ test('parts of one device are given as long as what they share suffices', async 
   await rig.until('a half is given', () => isPlaced('p'));
   claim('all', one(model('all')));
   user('q', ['all']);
-  await refused('q', 'cannot allocate all claims');
+  await rejected('q', 'cannot allocate all claims');
   claim('second', one());
   user('r', ['second']);
   await rig.until('the other half is given', () => isPlaced('r'));
@@ -211,7 +211,7 @@ test('parts of one device are given as long as what they share suffices', async 
   });
   claim('mixed', both('part', 'all'));
   user('s', ['mixed']);
-  await refused('s', 'cannot allocate all claims');
+  await rejected('s', 'cannot allocate all claims');
   claim('halves', both('part', 'part'));
   user('t', ['halves']);
   await rig.until('both halves are given', () => isPlaced('t'));
@@ -223,20 +223,20 @@ test('a selector that fails for a device of one node keeps the pod from the othe
   await rig.pass(1);
   claim('c', one(model('small')));
   user('p', ['c']);
-  await refused('p', 'claim x/c: selector #0: CEL runtime error: no such key: model');
+  await rejected('p', 'claim x/c: selector #0: CEL runtime error: no such key: model');
 });
 
-test('what is missing is named', async () => {
+test('reports missing claims and classes', async () => {
   user('p', ['absent']);
-  await refused('p', 'resourceclaim "absent" not found');
+  await rejected('p', 'resourceclaim "absent" not found');
   claim('absent', one({ deviceClassName: 'nothing' }));
-  await refused('p', 'request r: device class nothing does not exist');
+  await rejected('p', 'request r: device class nothing does not exist');
 });
 
 test('a pod waits for the claim of its template', async () => {
   slice('n1', [gpu('a', 'x')]);
   rig.pod('p', 0, '1', undefined, { resourceClaims: [{ name: 'mine', resourceClaimTemplateName: 't' }] });
-  await refused('p', 'waiting for the resourceclaim of "mine" to be created');
+  await rejected('p', 'waiting for the resourceclaim of "mine" to be created');
   claim('p-mine', one());
   const pod = rig.get('p');
   rig.server.change(resourceClaims, 'x/p-mine', (made) => ({

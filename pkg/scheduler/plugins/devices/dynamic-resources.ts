@@ -54,7 +54,7 @@ export function claimableResources(pod: Pod, { classOf }: Pick<DeviceView, 'clas
   return names;
 }
 
-/** Returns the claim for what the node does not have itself, from a device plugin. */
+/** Returns a claim for the extended resources that no device plugin provides on the node. */
 export function ownClaimOn({ allocatable }: NodeState, { pod, classNames }: PodClaims): OwnClaim | undefined {
   const missing = [...classNames].filter(([resource]) => (allocatable[resource] ?? 0) === 0);
   if (missing.length === 0) return undefined;

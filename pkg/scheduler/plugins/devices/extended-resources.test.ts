@@ -5,7 +5,7 @@ import { SchedulerRig } from '../../testing/scheduler-rig.ts';
 
 const resource = 'example.com/gpu';
 let rig: SchedulerRig;
-const { slice, isPlaced, refused } = deviceSteps(() => rig);
+const { slice, isPlaced, rejected } = deviceSteps(() => rig);
 const claims = (): readonly ResourceClaim[] => rig.server.all(resourceClaims);
 const map = (): void => {
   rig.server.change(deviceClasses, 'gpu', (found) => ({
@@ -24,10 +24,10 @@ beforeEach(() => {
 });
 afterEach(async () => rig.end());
 
-test('a pod that asks for an amount of devices gets a claim for them, and its status says which', async () => {
+test('a pod that requests an extended resource gets a claim, which is recorded in its status', async () => {
   slice('n1', [gpu('a', 'x'), gpu('b', 'x')]);
   user('p', 2);
-  await refused('p', `Insufficient ${resource}`);
+  await rejected('p', `Insufficient ${resource}`);
   map();
   await rig.until('it is placed', () => isPlaced('p'));
   const [claim] = claims();
@@ -44,13 +44,13 @@ test('a pod that asks for an amount of devices gets a claim for them, and its st
   });
 });
 
-test('no device is given twice, and a node with a device plugin needs no claim', async () => {
+test('no device is allocated twice, and a node with a device plugin needs no claim', async () => {
   map();
   slice('n1', [gpu('a', 'x')]);
   for (const name of ['p', 'q']) user(name);
   await rig.until('one is placed', () => isPlaced('p') || isPlaced('q'));
   const other = isPlaced('p') ? 'q' : 'p';
-  await refused(other, 'cannot allocate all claims');
+  await rejected(other, 'cannot allocate all claims');
   expect(claims()).toHaveLength(1);
   rig.node('n3', { cpu: '4', pods: '110', [resource]: '1' });
   await rig.until('the other is placed', () => isPlaced(other));
@@ -70,7 +70,7 @@ test('a claim whose pod could not be bound is deleted', async () => {
 test('a claim that an earlier scheduler left does not keep the device', async () => {
   map();
   user('p');
-  await refused('p', 'cannot allocate all claims');
+  await rejected('p', 'cannot allocate all claims');
   const uid = rig.get('p')?.metadata.uid ?? '';
   rig.server.seed(resourceClaims, {
     apiVersion: 'resource.k8s.io/v1',

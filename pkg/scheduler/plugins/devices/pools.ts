@@ -15,7 +15,7 @@ export interface CandidateDevice {
   readonly id: string;
   /** Where it can be used: the name of its only node, a selector, or undefined for all nodes. */
   readonly place: string | NodeSelector | undefined;
-  /** What it shares with other devices of its pool. */
+  /** The counters that it shares with other devices of its pool. */
   readonly counters: SharedCounters;
 }
 
@@ -35,7 +35,7 @@ export interface Pools {
 
 export interface NodeDevices {
   readonly candidates: readonly CandidateDevice[];
-  /** Pools whose driver has not written all slices yet, or contradicts itself in them. Their devices are not used. */
+  /** Pools that are incomplete or inconsistent. Their devices are not used. */
   readonly unusable: readonly string[];
 }
 

@@ -83,7 +83,7 @@ test('a pod gets another device when the first one cannot be prepared', async ()
   expect(rig.server.get(resourceClaims, 'x/c')?.status.devices).toBeUndefined();
 });
 
-test('pods that share a claim get another device when the driver does not answer in time', async () => {
+test('pods that share a claim get another device when the driver does not respond in time', async () => {
   slice('n1', [attached('a')]);
   claim('c', one());
   for (const name of ['p', 'q']) user(name, ['c']);

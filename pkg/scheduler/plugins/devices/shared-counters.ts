@@ -5,7 +5,7 @@ import type { Counter, Device, ResourceSlice } from '../../../generated/types/re
 type Amounts = ReadonlyMap<string, bigint>;
 
 /**
- * What devices of one pool share. A driver offers one piece of hardware as several devices, whole and in parts of
+ * The counters that devices of one pool share. A driver offers one piece of hardware as several devices, whole and in parts of
  * different sizes, and each of them uses up a part of the same counters:
  *
  *   gpu-0: memory 40Gi        offered as   whole  uses gpu-0 memory 40Gi
@@ -14,7 +14,7 @@ type Amounts = ReadonlyMap<string, bigint>;
  */
 export class SharedCounters {
   readonly #total: Amounts;
-  /** What the devices use, by name. */
+  /** Counter consumption by device name. */
   readonly #uses = new Map<string, Amounts>();
   /** Whether each set is there once, and has all counters that devices use. */
   readonly isValid: boolean;

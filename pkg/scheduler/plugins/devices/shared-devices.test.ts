@@ -10,7 +10,7 @@ beforeEach(() => {
 });
 afterEach(async () => rig.end());
 
-const { slice, claim, user, results, allocated, free, isPlaced, refused } = deviceSteps(() => rig);
+const { slice, claim, user, results, allocated, free, isPlaced, rejected } = deviceSteps(() => rig);
 const shared = (name: string, memory: string, more: Partial<Device> = {}): Device =>
   gpu(name, 'x', {
     allowMultipleAllocations: true,
@@ -29,7 +29,7 @@ test('claims share a device until its capacity is used up', async () => {
   ]);
   claim('large', memory('7Gi'));
   user('q', ['large']);
-  await refused('q', 'cannot allocate all claims');
+  await rejected('q', 'cannot allocate all claims');
   claim('small', memory('3Gi'));
   user('r', ['small']);
   await rig.until('the small one has its share, too', () => isPlaced('r'));
@@ -58,7 +58,7 @@ test('requests of one claim can share a device, unless a constraint wants differ
   expect(allocated('apart')).toEqual(['r=n1/a', 's=n1/b']);
 });
 
-test('a request for all devices leaves out those that are full', async () => {
+test('a request for all devices skips those that are full', async () => {
   slice('n1', [shared('a', '4Gi'), shared('b', '8Gi')]);
   claim('first', memory('4Gi'));
   user('p', ['first']);
@@ -69,7 +69,7 @@ test('a request for all devices leaves out those that are full', async () => {
   expect([allocated('first'), allocated('all')]).toEqual([['r=n1/a'], ['r=n1/b']]);
 });
 
-test('a device that is not shared goes to one claim, whatever it asks for', async () => {
+test('an unshared device is allocated to one claim, regardless of the requested capacity', async () => {
   slice('n1', [gpu('a', 'x', { capacity: { memory: { value: '10Gi' } } })]);
   claim('first', memory('1Gi'));
   user('p', ['first']);
@@ -77,5 +77,5 @@ test('a device that is not shared goes to one claim, whatever it asks for', asyn
   expect(results('first')).toEqual([{ request: 'r', driver, pool: 'n1', device: 'a' }]);
   claim('second', memory('1Gi'));
   user('q', ['second']);
-  await refused('q', 'cannot allocate all claims');
+  await rejected('q', 'cannot allocate all claims');
 });

@@ -3,11 +3,11 @@ import type { ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import type { Capacities } from './capacity.ts';
 import { deviceId } from '../../../api/devices/device-taints.ts';
 
-/** What claims have of the devices. */
+/** The devices and capacity that are allocated to claims. */
 export interface TakenDevices {
   /** Ids of the devices that belong to one claim. */
   readonly whole: ReadonlySet<string>;
-  /** What is taken of each shared device, by its id. */
+  /** The consumed capacity of each shared device, by its ID. */
   readonly shares: ReadonlyMap<string, Capacities>;
 }
 
