@@ -1,4 +1,5 @@
-// Bundles all commands into dist/coxswain.cjs, and each one into dist/coxswain/NAME.cjs. Called by deploy/build/build.mjs.
+// Bundles all commands into dist/coxswain.cjs, and each one into dist/coxswain/NAME.cjs. Called by
+// deploy/build/build.mjs.
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

@@ -2,9 +2,9 @@
 # Usage: haproxy.sh DIR [CONTROLLER...]
 #
 # The entry point of the ingress image. Runs the command CONTROLLER, and HAProxy once the controller has written
-# DIR/current/haproxy.cfg. DIR/master.sock accepts "reload". Each is restarted on its own when it exits, so the pod stays
-# ready. On SIGTERM, HAProxy serves for another DRAIN_SECONDS while the pod's endpoint is removed, and then finishes its
-# open requests.
+# DIR/current/haproxy.cfg. DIR/master.sock accepts "reload". Each is restarted on its own when it exits, so the pod
+# stays ready. On SIGTERM, HAProxy serves for another DRAIN_SECONDS while the pod's endpoint is removed, and then
+# finishes its open requests.
 #
 # This is shell because it must outlive the controller, which is the Node.js process.
 dir=$1 proxy=; shift

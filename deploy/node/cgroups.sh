@@ -88,7 +88,8 @@ join_cgroup() {
   for directory in $(hierarchies); do echo $BASHPID > "$directory/$1/cgroup.procs"; done
 }
 
-# link_cgroups ROOT [TARGET NAME]...: creates the links to v1 controllers that are mounted together, such as cpu,cpuacct.
+# link_cgroups ROOT [TARGET NAME]...: creates the links to v1 controllers that are mounted together, such as
+# cpu,cpuacct.
 link_cgroups() {
   local root=$1
   shift

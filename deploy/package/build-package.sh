@@ -46,7 +46,7 @@ notices=${bundle%/*}/THIRD-PARTY-NOTICES.txt
 [ ! -e "$notices" ] || install -m 644 "$notices" "$root/usr/share/doc/coxswain/"
 
 # Node.js comes from the control plane image. A build that links to a distribution's libraries would run only there.
-tar -xOf "$cache/coxswain-base.tar.gz" ./usr/local/bin/node >"$lib/node"; chmod 755 "$lib/node"
+tar -xOf "$cache/coxswain-base.tar.gz" usr/local/bin/node >"$lib/node"; chmod 755 "$lib/node"
 foreign=$(ldd "$lib/node" | awk '{print $1}' |
   grep -vE '^(linux-vdso|/lib.*/ld-linux|ld-linux|lib(c|m|dl|rt|pthread|gcc_s|stdc\+\+|atomic)\.so)' || true)
 [ -z "$foreign" ] || fail "this Node.js needs ${foreign//$'\n'/, }, which other hosts may lack" \

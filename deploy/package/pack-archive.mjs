@@ -1,5 +1,6 @@
 // pack-archive.mjs DIRECTORY   Writes the npm archive of a built checkout, and prints its path.
-// The bundles contain every runtime dependency, so the archive's manifest lists none, and installing it downloads nothing.
+// The bundles contain every runtime dependency, so the archive's manifest lists none, and installing it downloads
+// nothing.
 import { execSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -2,8 +2,8 @@ require 'etc'
 require 'ipaddr'
 require 'socket'
 
-# Before any VM is created, reports the problems that would make "vagrant up" fail halfway or leave VMs that cannot reach
-# each other.
+# Before any VM is created, reports the problems that would make "vagrant up" fail halfway or leave VMs that cannot
+# reach each other.
 module HostCheck
   # Properties of the host. One that cannot be determined is nil, and is not checked.
   Facts = Struct.new(:system, :arm, :virtualbox, :vbox_ranges, :kvm, :cpu_virtualization, :free_mb, :networks,

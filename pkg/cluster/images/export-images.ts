@@ -17,7 +17,7 @@ function wasBuilt(image: LayoutImage): boolean {
 }
 
 /** Returns the images whose full names end with one of `names`, such as busybox:latest. No names select all images. */
-export function selectImages(layout: string, names: readonly string[]): readonly LayoutImage[] {
+function selectImages(layout: string, names: readonly string[]): readonly LayoutImage[] {
   const images = layoutImages(layout);
   const matches = (image: LayoutImage, name: string): boolean => `/${imageName(image)}`.endsWith(`/${name}`);
   const missing = names.filter((name) => !images.some((image) => matches(image, name)));

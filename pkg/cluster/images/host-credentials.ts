@@ -66,12 +66,12 @@ function storedLogin(entry: JsonObject): RegistryLogin | undefined {
   return username === '' ? undefined : { username, password };
 }
 
-function askHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
+function queryHelper(name: string, server: string, user: HostUser): Promise<RegistryLogin | undefined> {
   return new Promise((resolve) => {
     const options = { ...user.ids, env: user.env, timeout: helperMsMax, killSignal: 'SIGKILL' as const };
     const child = execFile(`docker-credential-${name}`, ['get'], options, (err, stdout) => {
-      const answer = err === null ? parseObject(stdout) : {};
-      const [username, password] = [textOf(answer, 'Username'), textOf(answer, 'Secret')];
+      const result = err === null ? parseObject(stdout) : {};
+      const [username, password] = [textOf(result, 'Username'), textOf(result, 'Secret')];
       if (password === '') resolve(undefined);
       else resolve(username === '<token>' ? storedLogin({ identitytoken: password }) : { username, password });
     });
@@ -89,7 +89,7 @@ async function loginIn(
   const [authKey, helperKey] = [keyIn(auths, registry), keyIn(helpers, registry)];
   const helper = helperKey === undefined ? config['credsStore'] : helpers[helperKey];
   const server = authKey ?? (registry === 'docker.io' ? hubServer : registry);
-  const stored = typeof helper === 'string' && helper !== '' ? await askHelper(helper, server, user) : undefined;
+  const stored = typeof helper === 'string' && helper !== '' ? await queryHelper(helper, server, user) : undefined;
   return stored ?? (authKey === undefined || onlyHelpers ? undefined : storedLogin(tableOf(auths, authKey)));
 }
 

@@ -143,8 +143,9 @@ async function loadStaged(options: LoadOptions, work: string): Promise<readonly 
 }
 
 /**
- * Puts images on nodes under their full names. An image from an OCI layout or from Docker 25 and later keeps its digest,
- * and every image keeps its ID. Throws ClusterError when a source is invalid or a node did not receive an image.
+ * Puts images on nodes under their full names. An image from an OCI layout or from Docker 25 and later keeps its
+ * digest, and every image keeps its ID. Throws ClusterError when a source is invalid or a node did not receive an
+ * image.
  */
 export async function loadImages(options: LoadOptions): Promise<readonly LoadedImage[]> {
   const layout = 'layout' in options.delivery ? options.delivery.layout : undefined;

@@ -67,12 +67,12 @@ export class LocalRegistry implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     await rm(this.#uploadsDirectory, { recursive: true, force: true });
     for (const directory of [this.#uploadsDirectory, this.#images.blobs]) await mkdir(directory, { recursive: true });
-    const listener = registryListener((request, response) => this.#answer(request, response));
+    const listener = registryListener((request, response) => this.#handle(request, response));
     // A large layer takes longer than the default allows for a request.
     await serveUntil(createServer({ requestTimeout: 0 }, listener), this.#place, signal);
   }
 
-  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, searchParams: query } = new URL(request.url ?? '/', 'http://registry');
     const { host = '', origin } = request.headers;
     // A web page must not push images: it sends an Origin, or a Host of its own after rebinding its DNS name. A name

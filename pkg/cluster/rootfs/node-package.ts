@@ -18,7 +18,7 @@ export interface NodePackage {
   readonly rootfs: string;
 }
 
-export const nodePackageName = `coxswain-node-linux-${process.arch}`;
+const nodePackageName = `coxswain-node-linux-${process.arch}`;
 
 /** Where npm puts a package that is installed with this one, globally or in a project. */
 function findInstalledPackage(deployDirectory: string): string | undefined {

@@ -11,7 +11,8 @@ useCluster('shared');
 const program = path.join(repository, '.cache/clients/helm');
 
 /**
- * helm 4 with the chart that `helm create` generates, and running pods, which `test/integration/clients` cannot test without nodes.
+ * helm 4 with the chart that `helm create` generates, and running pods, which `test/integration/clients` cannot test
+ * without nodes.
  */
 (existsSync(program) ? describe : describe.skip)('helm, with running pods', () => {
   let directory = '';

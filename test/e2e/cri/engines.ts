@@ -11,7 +11,7 @@ const layout = path.join(repository, '.coxswain/cache/layout');
 const images = ['busybox:1.35', 'busybox:latest', 'pause:3.10.1', 'nginx:1.22.1'];
 
 /** A process that a test may kill and restart. Its output is in WORK/NAME.log. */
-export class Daemon {
+class Daemon {
   readonly #name: string;
   readonly #command: readonly string[];
   #child: ChildProcess | undefined;

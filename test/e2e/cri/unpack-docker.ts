@@ -1,4 +1,5 @@
-// unpack-docker.ts CACHE   Unpacks the Docker Engine that nodes run into CACHE/node-docker, and links it in CACHE/../bin.
+// unpack-docker.ts CACHE   Unpacks the Docker Engine that nodes run into CACHE/node-docker, and links it in
+// CACHE/../bin.
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { DockerEngine } from '../../../pkg/cluster/drivers/namespaces/docker-engine.ts';

@@ -9,9 +9,9 @@ import { ClusterError } from '../../cluster-error.ts';
 import { followEngine, type EngineProgress } from './engine-progress.ts';
 
 /** An official image for amd64 and arm64. Nodes run its Node.js. */
-export const baseImage = 'node:24-trixie-slim';
+const baseImage = 'node:24-trixie-slim';
 /** The image that `builder.dockerfile` builds. */
-export const builderImage = 'coxswain/node-builder:1.36.0';
+const builderImage = 'coxswain/node-builder:1.36.0';
 const home = '/opt/coxswain';
 const cache = '/var/lib/coxswain/cache';
 
@@ -58,12 +58,12 @@ export async function buildInContainer(
 async function pullBase(docker: BuildEngine, progress: (detail: string) => void): Promise<void> {
   if (await exists(docker.getImage(baseImage).inspect())) return;
   progress(`pulling ${baseImage}`);
-  const say = ({ id, progressDetail: { current, total } = {} }: EngineProgress): void => {
+  const report = ({ id, progressDetail: { current, total } = {} }: EngineProgress): void => {
     if (current !== undefined && total !== undefined && total > 0)
       progress(`pulling ${baseImage}: layer ${id ?? ''} ${Math.round((100 * current) / total)} %`);
   };
   try {
-    await followEngine(docker, await docker.pull(baseImage), say);
+    await followEngine(docker, await docker.pull(baseImage), report);
   } catch (cause) {
     throw new ClusterError(
       'missing-program',
@@ -85,11 +85,11 @@ async function buildBuilderImage(
     if (stream !== undefined) output.push(stream);
   };
   try {
-    const answer = await docker.buildImage(
+    const response = await docker.buildImage(
       { context, src: ['node/docker/builder.dockerfile'] },
       { t: builderImage, dockerfile: 'node/docker/builder.dockerfile', buildargs: proxies() },
     );
-    await followEngine(docker, answer, collect);
+    await followEngine(docker, response, collect);
   } catch (cause) {
     const last = output.join('').trim().split('\n').slice(-6).join('\n');
     throw new ClusterError(
@@ -205,9 +205,9 @@ export async function removeBuilds(
 }
 
 /** Returns false if the engine responds with 404. */
-async function exists(answer: Promise<unknown>): Promise<boolean> {
+async function exists(response: Promise<unknown>): Promise<boolean> {
   try {
-    await answer;
+    await response;
     return true;
   } catch (err) {
     if ((err as { readonly statusCode?: number }).statusCode === 404) return false;

@@ -79,8 +79,8 @@ function defaultSockets(env: Environment, home: string, platform: NodeJS.Platfor
 }
 
 /**
- * Returns the addresses to try, in order. As for the docker command, DOCKER_HOST wins over DOCKER_CONTEXT, which wins over
- * the current context. Without any of them, Podman's CONTAINER_HOST or the default sockets of both engines apply.
+ * Returns the addresses to try, in order. As for the docker command, DOCKER_HOST wins over DOCKER_CONTEXT, which wins
+ * over the current context. Without any of them, Podman's CONTAINER_HOST or the default sockets of both engines apply.
  */
 export function engineAddresses(env: Environment, platform = process.platform): readonly EngineAddress[] {
   if (env['DOCKER_HOST']) return [{ url: env['DOCKER_HOST'], origin: 'DOCKER_HOST', options: {} }];

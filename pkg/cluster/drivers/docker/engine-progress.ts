@@ -14,15 +14,15 @@ export interface EngineProgress {
 /** Resolves when the engine's operation ends, and rejects with the error that the engine reports. */
 export function followEngine(
   { modem }: Pick<Docker, 'modem'>,
-  answer: NodeJS.ReadableStream,
+  response: NodeJS.ReadableStream,
   onRow: (row: EngineProgress) => void = () => undefined,
 ): Promise<void> {
   return new Promise((resolve, reject) => {
     const ended = (err: Error | null, rows: readonly EngineProgress[] | null): void => {
-      const fault = err?.message ?? rows?.find(({ error }) => error !== undefined)?.error;
-      if (fault === undefined) resolve();
-      else reject(new Error(fault));
+      const failure = err?.message ?? rows?.find(({ error }) => error !== undefined)?.error;
+      if (failure === undefined) resolve();
+      else reject(new Error(failure));
     };
-    modem.followProgress(answer, ended, onRow);
+    modem.followProgress(response, ended, onRow);
   });
 }

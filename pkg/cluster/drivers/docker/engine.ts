@@ -62,7 +62,9 @@ export interface ConnectedEngine {
 /** Docker Desktop wakes its virtual machine for a request, which takes several seconds. */
 const pingMs = 20_000;
 
-/** Connects to the engine that the docker command would use, or else to Podman. Throws ClusterError if none responds. */
+/**
+ * Connects to the engine that the docker command would use, or else to Podman. Throws ClusterError if none responds.
+ */
 export async function connectEngine(env: Environment = process.env): Promise<ConnectedEngine> {
   // Loaded on demand: the other drivers start faster without it.
   const { default: Engine } = await import('dockerode');
@@ -92,7 +94,9 @@ export function hasStatus(err: unknown, ...codes: readonly number[]): boolean {
   return codes.includes((err as { readonly statusCode?: number }).statusCode ?? 0);
 }
 
-/** The Docker API reports these conflicts only in the text of its errors, so they are recognized here and nowhere else. */
+/**
+ * The Docker API reports these conflicts only in the text of its errors, so they are recognized here and nowhere else.
+ */
 const conflictPatterns = {
   port: /address already in use|port is already allocated|ports are not available/i,
   subnet: /overlaps|already used/,

@@ -61,8 +61,8 @@ class MultiplexedStream extends Duplex {
 }
 
 /**
- * Carries many streams over one link, each with its own flow control, half-close and reset. Only one side opens streams.
- * Node's HTTP/2 would do the same, but it stalls on a link that is not a socket.
+ * Carries many streams over one link, each with its own flow control, half-close and reset. Only one side opens
+ * streams. Node's HTTP/2 would do the same, but it stalls on a link that is not a socket.
  */
 export class Multiplexer {
   /** Resolves when the link has ended. All streams have then been destroyed. */

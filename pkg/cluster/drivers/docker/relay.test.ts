@@ -28,7 +28,7 @@ afterEach(() => {
 });
 
 async function listening(server: Server): Promise<number> {
-  opened.push(server);
+  opened.push(server.on('connection', (socket) => opened.push({ close: () => socket.destroy() })));
   await once(server.listen(0, host), 'listening');
   return portOf(server);
 }

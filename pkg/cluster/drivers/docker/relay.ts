@@ -51,7 +51,7 @@ export function serveRelay(link: Duplex): Promise<void> {
     if (protocol === 'udp') {
       const flow = new Flow(
         () => targets,
-        (answer) => sendDatagram(stream, answer),
+        (reply) => sendDatagram(stream, reply),
       );
       onDatagram(stream, (data) => flow.send(data));
       stream.on('close', () => flow.close());
@@ -83,7 +83,7 @@ export class RelayClient {
 
   pass(server: Server | DatagramSocket, targets: () => readonly Target[]): void {
     if (server instanceof DatagramSocket) {
-      forwardDatagrams(server, targets, (answer) => this.#flow(targets, answer));
+      forwardDatagrams(server, targets, (reply) => this.#flow(targets, reply));
       return;
     }
     Object.assign(server, { allowHalfOpen: true }).on('connection', (client) => {
@@ -95,7 +95,7 @@ export class RelayClient {
     });
   }
 
-  #flow(targets: () => readonly Target[], answer: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {
+  #flow(targets: () => readonly Target[], reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> {
     let opened: Promise<Duplex | undefined> | undefined;
     const open = async (): Promise<Duplex | undefined> => {
       const stream = await this.#open('udp', targets()).catch(() => undefined);
@@ -103,7 +103,7 @@ export class RelayClient {
       else
         onDatagram(
           stream.on('close', () => (opened = undefined)),
-          answer,
+          reply,
         );
       return stream;
     };

@@ -8,17 +8,17 @@ const flowsMax = 1_000;
 
 /** The datagrams of one client, and the replies to them. */
 export class Flow {
-  readonly #ask: () => readonly Target[];
-  readonly #answer: (data: Buffer) => void;
+  readonly #getTargets: () => readonly Target[];
+  readonly #reply: (data: Buffer) => void;
   /** The targets that have not refused the flow yet. */
   #targets: readonly Target[] = [];
   #socket: Socket | undefined;
   #isConnected = false;
   /** Resent to the next target if the current one refuses it. */
   #last: Buffer | undefined;
-  constructor(ask: () => readonly Target[], answer: (data: Buffer) => void) {
-    this.#ask = ask;
-    this.#answer = answer;
+  constructor(getTargets: () => readonly Target[], reply: (data: Buffer) => void) {
+    this.#getTargets = getTargets;
+    this.#reply = reply;
   }
 
   #open(): void {
@@ -27,7 +27,7 @@ export class Flow {
     if (target === undefined) return;
     const socket = createSocket(target.host.includes(':') ? 'udp6' : 'udp4');
     this.#socket = socket;
-    socket.on('message', this.#answer);
+    socket.on('message', this.#reply);
     // The node is off, its port is closed, or there is no route.
     socket.on('error', () => {
       if (this.#socket !== socket) return;
@@ -53,7 +53,7 @@ export class Flow {
     this.#last = data;
     if (this.#isConnected) this.#socket?.send(data);
     else if (this.#socket === undefined) {
-      this.#targets = this.#ask();
+      this.#targets = this.#getTargets();
       this.#open();
     }
   }
@@ -72,7 +72,7 @@ export class Flow {
 export function forwardDatagrams(
   front: Socket,
   targets: () => readonly Target[],
-  newFlow = (answer: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> => new Flow(targets, answer),
+  newFlow = (reply: (data: Buffer) => void): Pick<Flow, 'send' | 'close'> => new Flow(targets, reply),
 ): void {
   const flows = new Map<string, { readonly flow: ReturnType<typeof newFlow>; readonly timer: NodeJS.Timeout }>();
   const end = (key: string): void => {
@@ -86,7 +86,7 @@ export function forwardDatagrams(
     let row = flows.get(key);
     if (row === undefined) {
       if (flows.size >= flowsMax) end(flows.keys().next().value ?? '');
-      const flow = newFlow((answer) => front.send(answer, port, address));
+      const flow = newFlow((reply) => front.send(reply, port, address));
       row = { flow, timer: setTimeout(() => end(key), idleMs) };
       flows.set(key, row);
     }

@@ -7,11 +7,11 @@ import { connect } from 'node:net';
 export function isListening(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, '127.0.0.1');
-    const tell = (answer: boolean): void => {
+    const finish = (result: boolean): void => {
       socket.destroy();
-      resolve(answer);
+      resolve(result);
     };
-    socket.once('connect', () => tell(true));
-    socket.once('error', (err: NodeJS.ErrnoException) => tell(err.code !== 'ECONNREFUSED'));
+    socket.once('connect', () => finish(true));
+    socket.once('error', (err: NodeJS.ErrnoException) => finish(err.code !== 'ECONNREFUSED'));
   });
 }

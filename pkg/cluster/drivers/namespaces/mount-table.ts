@@ -23,7 +23,7 @@ export interface SharedPath {
 }
 
 /** The node's root directory until it calls pivot_root. */
-export const newRoot = '/run/disk';
+const newRoot = '/run/disk';
 // The node's directory and the root filesystem are mounted here first, because a path in an overlay's options cannot
 // contain a comma or a colon.
 const diskMount = '/run/own';

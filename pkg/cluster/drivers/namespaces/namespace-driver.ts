@@ -49,14 +49,16 @@ export interface NamespaceDriverOptions {
   readonly uplink?: boolean;
   /** Flags for `coxswain single-node`. If set, a new cluster runs one process per node and does not use kubeadm. */
   readonly quick?: readonly string[] | undefined;
-  /** Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults. */
+  /**
+   * Applied when the cluster boots. Without them, an existing cluster keeps its own and a new one gets the defaults.
+   */
   readonly settings?: ClusterSettings | undefined;
 }
 
 /**
  * In the sandbox's directory: the flags that a cluster of release 1.36.0 was created with. Newer clusters have none.
  */
-export const creationFlagsFile = 'begun.json';
+const creationFlagsFile = 'begun.json';
 
 /** Commands that users and tutorials expect on a node. */
 const systemTools = ['systemctl', 'service', 'journalctl', 'poweroff', 'halt', 'shutdown', 'sudo'];

@@ -79,7 +79,7 @@ export class NodeImages {
   }
 
   /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */
-  async answer(
+  async handle(
     request: IncomingMessage,
     response: ServerResponse,
     elsewhere?: (wanted: ContentRequest) => Promise<boolean>,
@@ -115,7 +115,7 @@ export class LayoutRegistry implements Runnable {
   }
 
   run(signal: AbortSignal): Promise<void> {
-    const server = createServer(registryListener((request, response) => this.#images.answer(request, response)));
+    const server = createServer(registryListener((request, response) => this.#images.handle(request, response)));
     return serveUntil(server, this.#place, signal);
   }
 }

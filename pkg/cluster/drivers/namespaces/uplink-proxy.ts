@@ -59,7 +59,7 @@ export class UplinkProxy {
    * loopback interface.
    */
   async forward(request: IncomingMessage, response: ServerResponse, target: URL, isTrusted?: true): Promise<void> {
-    let answer: IncomingMessage;
+    let upstreamResponse: IncomingMessage;
     try {
       const { socket: plain, via } = await this.#dial(target, isTrusted);
       const signal = AbortSignal.timeout(dialMsMax);
@@ -69,16 +69,20 @@ export class UplinkProxy {
       const passed = Object.entries(request.headers).filter(([name]) => passedHeaders.test(name));
       const headers = { ...Object.fromEntries(passed), host: target.host, ...(via && proxyLogin(via)) };
       const path = via === undefined ? target.pathname + target.search : target.href;
-      answer = await new Promise((resolve, reject) => {
+      upstreamResponse = await new Promise((resolve, reject) => {
         const options = { createConnection: () => socket, method: request.method, path, headers };
         request.pipe(httpRequest(options, resolve).on('error', reject));
       });
     } catch (err) {
       throw failure(target.host, err);
     }
-    const headers = Object.entries(answer.headersDistinct).filter(([name]) => !connectionHeaders.test(name));
-    response.writeHead(answer.statusCode ?? 502, statusText(answer.statusMessage ?? ''), Object.fromEntries(headers));
-    await pipeline(answer, response);
+    const headers = Object.entries(upstreamResponse.headersDistinct).filter(([name]) => !connectionHeaders.test(name));
+    response.writeHead(
+      upstreamResponse.statusCode ?? 502,
+      statusText(upstreamResponse.statusMessage ?? ''),
+      Object.fromEntries(headers),
+    );
+    await pipeline(upstreamResponse, response);
   }
 }
 

@@ -61,10 +61,10 @@ class UplinkRoutes {
     else client.end('HTTP/1.1 407 Proxy Authentication Required\r\ncontent-length: 0\r\n\r\n');
   }
 
-  async answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+  async handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { url = '/', headers } = request;
     if (url.startsWith('/v2/'))
-      return this.#images.answer(request, response, (wanted) => this.#elsewhere(request, response, wanted));
+      return this.#images.handle(request, response, (wanted) => this.#elsewhere(request, response, wanted));
     if (url.startsWith('http://') && this.#mayUseProxy(request))
       return this.#proxy.forward(request, response, new URL(url));
     if (headers[keyHeader] !== this.#options.config.key)
@@ -136,7 +136,7 @@ export class Uplink implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const { socket, config, env } = this.#options;
     const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
-    const server = createServer(registryListener((request, response) => routes.answer(request, response)));
+    const server = createServer(registryListener((request, response) => routes.handle(request, response)));
     server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) =>
       routes.connect(request, client, head),
     );

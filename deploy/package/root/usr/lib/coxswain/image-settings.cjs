@@ -1,4 +1,5 @@
-// image-settings.cjs BUILT-IN FILE   Adds the image IDs of BUILT-IN to the kubelet's FILE, and sets "offline" from COXSWAIN_OFFLINE.
+// image-settings.cjs BUILT-IN FILE   Adds the image IDs of BUILT-IN to the kubelet's FILE, and sets "offline" from
+// COXSWAIN_OFFLINE.
 const { existsSync, readFileSync, renameSync, writeFileSync } = require('node:fs');
 
 const [source, file] = process.argv.slice(2);
