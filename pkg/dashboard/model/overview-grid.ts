@@ -25,6 +25,9 @@ export interface Column {
   readonly isPool: boolean;
 }
 
+/** The only column on a phone, which has no space for nodes. */
+export const allPods: Column = { key: 'all pods', title: '', nodes: [], isPool: false };
+
 export interface Row {
   readonly workload: Workload;
   readonly problem: Problem | undefined;

@@ -110,7 +110,7 @@ test('shows the present first, then loads the history behind it', async () => {
     ['ADDED', pod('brief', 45)],
     ['DELETED', pod('brief', 46)],
   ];
-  await run(10);
+  await run(50);
   expect(cluster.connection).toMatchObject({ isReady: true, hasHistory: false, revision: 50 });
   expect(podsNow()).toEqual(['web@40']);
   server.push('ADDED', pod('new', 51));

@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { Icon } from './icon.tsx';
 import { labels, viewLabels } from './labels.ts';
 import { NamespaceSelect } from './namespace-select.tsx';
@@ -72,7 +72,12 @@ function Settings({ store }: { readonly store: Store }) {
 }
 
 export function Header({ store }: { readonly store: Store }) {
-  const { lesson, terminal } = store.state;
+  const { lesson, terminal, view: current } = store.state;
+  // On a narrow screen, the tabs scroll sideways.
+  useEffect(() => {
+    const tab = document.querySelector<HTMLElement>('#top nav [aria-current]');
+    tab?.parentElement?.scrollTo({ left: tab.offsetLeft - 100 });
+  }, [current]);
   const Tools = store.source.tools;
   const search = store.t({ en: 'Search', ko: '검색' });
   return (

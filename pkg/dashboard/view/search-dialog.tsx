@@ -92,7 +92,8 @@ export function SearchDialog({ store }: { readonly store: Store }) {
   const found = [...candidates(store, all, listed)].filter(({ text, hint, labels }) =>
     matches(`${text} ${hint}`, labels),
   );
-  const shown = found.slice(0, resultsMax);
+  const isPrefix = ({ text }: Result): number => Number(text.toLowerCase().startsWith(query.trim().toLowerCase()));
+  const shown = found.sort((a, b) => isPrefix(b) - isPrefix(a)).slice(0, resultsMax);
   const close = (): void => store.update({ searching: false });
   const open = (result: Result | undefined): void => {
     // Closing the dialog element returns the focus to where it was.

@@ -165,9 +165,12 @@ test('the drawer of a Deployment has its summary, YAML, events and diffs', async
   await drawerText(page, 'ScalingReplicaSet');
   await openTab(page, 'History');
   const update = page.locator('.revisions li', { hasText: 'updated web: image nginx:1.28' });
-  await update.locator('summary', { hasText: 'kubernetes-admin' }).click();
+  await update.locator('summary', { hasText: 'kubernetes-admin' }).waitFor();
   expect(await update.locator('.removed', { hasText: 'image' }).textContent()).toContain('nginx:1.27');
   expect(await update.locator('.added', { hasText: 'image' }).textContent()).toContain('nginx:1.28');
+  await page.getByLabel('Include status updates').check();
+  await page.locator('.revisions summary', { hasText: 'Deployment controller updated the status' }).last().click();
+  await page.locator('.revisions li', { hasText: 'updated the status' }).last().locator('.added').first().waitFor();
   await page.keyboard.press('Escape');
   await page.waitForFunction("document.activeElement.textContent === 'web'");
 });

@@ -7,35 +7,45 @@ import { nextFrame, openBrowser, viewButtons } from './browser.ts';
 import { serveDashboard } from './serve.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
-/** The pictures of README.md, in a folder that no package has. Run with `make page-shots`. */
-const folder = path.join(__dirname, 'shots');
+/** Writes the screenshots of the README and the manual. Run it with `make screenshots`. */
+const directory = path.join(__dirname, 'shots');
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
-/** What somebody types, with the time to see what comes of it. */
+/** The kubectl commands that set up the cluster. A pause after each spreads them over the timeline. */
 const commands = [
   'create deployment web --image=nginx:1.27 --replicas=2',
   'expose deployment web --port=80',
   'scale deployment web --replicas=5',
   'create deployment api --image=nginx:1.27 --replicas=2',
+  'create deployment cache --image=redis:7 --replicas=3',
+  'create cronjob backup --image=busybox --schedule=@daily',
   'set image deployment/web nginx=nginx:1.28',
   'set image deployment/api nginx=nginx:1.3O',
   `apply -f ${path.join(__dirname, 'problems/no-room.yaml')}`,
 ];
 
-const pictures: Readonly<Record<string, (page: Page) => Promise<void>>> = {
-  stage: async (page) => {
+const screenshots: Readonly<Record<string, (page: Page) => Promise<void>>> = {
+  workloads: async (page) => {
     await viewButtons(page).first().click();
   },
-  why: async (page) => {
+  drawer: async (page) => {
+    await viewButtons(page).nth(1).click();
+    await page.locator('.kinds').getByText('Deployment').click();
+    await page.locator('.objects').getByText('web', { exact: true }).click();
+    await page.locator('.tabs').getByText('History').click();
+    await page.locator('.yaml-diff').waitFor();
+  },
+  problems: async (page) => {
+    await page.keyboard.press('Escape');
     await viewButtons(page).nth(2).click();
-    await page.locator('.why nav button', { hasText: 'report' }).click();
+    await page.locator('.problems nav button', { hasText: 'report' }).click();
   },
   past: async (page) => {
     await viewButtons(page).first().click();
-    // Into the middle of the rollout: pods of both versions.
-    const versions = page.locator('.stage .row').nth(1).locator('.cell .pod.ready');
-    for (let step = 0; step < 400 && new Set(await versions.allTextContents()).size < 2; step++) {
+    // Step back into the rollout, until pods of both revisions are ready.
+    const revisions = page.locator('.overview .row').nth(1).locator('.pod.ready');
+    for (let step = 0; step < 400 && new Set(await revisions.allTextContents()).size < 2; step++) {
       await page.keyboard.press('ArrowLeft');
       await nextFrame(page);
     }
@@ -49,16 +59,19 @@ async function main(): Promise<void> {
     await pause(3000);
   }
   const served = await serveDashboard(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
-  const page = await browser.newPage({ viewport: { width: 1280, height: 760 }, locale: 'en' });
+  const page = await browser.newPage({ viewport: { width: 1360, height: 720 }, locale: 'en' });
   await page.goto(served.address);
-  await pause(3000);
-  mkdirSync(folder, { recursive: true });
-  for (const [name, show] of Object.entries(pictures)) {
+  await page.locator('.problem-link').first().waitFor();
+  await page.getByText('Loading history').waitFor({ state: 'detached' });
+  await page.getByRole('button', { name: 'Show changes by author' }).click();
+  await page.locator('.ribbon button').first().waitFor();
+  mkdirSync(directory, { recursive: true });
+  for (const [name, show] of Object.entries(screenshots)) {
     await show(page);
     await page.mouse.move(0, 0);
     await page.evaluate('document.activeElement.blur()');
     await nextFrame(page);
-    await page.screenshot({ path: path.join(folder, `${name}.png`) });
+    await page.screenshot({ path: path.join(directory, `${name}.png`) });
   }
   await browser.close();
   await served.stop();

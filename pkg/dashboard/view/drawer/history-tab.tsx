@@ -1,6 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import type { Change } from '../../../recording/history/change.ts';
-import { describeChange } from '../../model/describe.ts';
+import { describeChange, isRoutine } from '../../model/describe.ts';
 import { objectDiff } from '../../model/object-yaml.ts';
 import { formatTime } from '../format-time.ts';
 import { labels } from '../labels.ts';
@@ -31,13 +31,13 @@ function Diff({ store, change: { before, after } }: { readonly store: Store; rea
 function Revision({
   store,
   change,
-  isNewest,
+  startsOpen,
 }: {
   readonly store: Store;
   readonly change: Change;
-  readonly isNewest: boolean;
+  readonly startsOpen: boolean;
 }) {
-  const [isOpen, setOpen] = useState(isNewest);
+  const [isOpen, setOpen] = useState(startsOpen);
   return (
     <li>
       <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
@@ -66,21 +66,34 @@ export function HistoryTab({
   readonly state: ObjectState;
 }) {
   const [limit, setLimit] = useState(pageSize);
+  const notable = changes.filter((change) => !isRoutine(change));
+  const showRoutine = store.state.showRoutine || notable.length === 0;
+  const shown = showRoutine ? changes : notable;
   const unavailable = {
     en: 'Earlier changes are not available. API servers keep old revisions for only a few minutes.',
     ko: '이전 변경은 볼 수 없습니다. API 서버는 지난 리비전을 몇 분 동안만 보관합니다.',
   };
   return (
     <>
+      {notable.length > 0 && notable.length < changes.length && (
+        <label class="check">
+          <input
+            type="checkbox"
+            checked={showRoutine}
+            onChange={({ currentTarget }) => store.update({ showRoutine: currentTarget.checked })}
+          />
+          {store.t({ en: 'Include status updates', ko: '상태 갱신 포함' })} ({changes.length - notable.length})
+        </label>
+      )}
       <ol class="revisions">
-        {changes
+        {shown
           .slice(-limit)
           .reverse()
           .map((change, index) => (
-            <Revision key={change.revision} store={store} change={change} isNewest={index === 0} />
+            <Revision key={change.revision} store={store} change={change} startsOpen={index === 0} />
           ))}
       </ol>
-      {changes.length > limit && (
+      {shown.length > limit && (
         <button class="plain" onClick={() => setLimit(limit + pageSize)}>
           {store.t({ en: 'Show older revisions', ko: '이전 리비전 보기' })}
         </button>

@@ -1,5 +1,5 @@
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
-import { unscheduled, type Column } from '../../model/overview-grid.ts';
+import { allPods, unscheduled, type Column } from '../../model/overview-grid.ts';
 import { ObjectLink } from '../object-link.tsx';
 import type { Store } from '../store.ts';
 
@@ -17,14 +17,14 @@ function noteOf(column: Column, hasRequests: boolean): Text {
   if (nodes[0]?.object.spec?.unschedulable === true) return untranslated('SchedulingDisabled');
   if (!hasRequests) return untranslated('');
   const share = `${round(sumOf(column, 'requestedCpu'))}/${round(sumOf(column, 'allocatableCpu'))}`;
-  return { en: `${share} CPU requested`, ko: `CPU 요청 ${share}` };
+  return { en: `CPU req. ${share}`, ko: `CPU 요청 ${share}` };
 }
 
 /** The heading of a node, a pool of nodes, or the unscheduled pods. */
 export function ColumnHead({ store, column }: { readonly store: Store; readonly column: Column }) {
   const { key, title, nodes, isPool } = column;
-  if (key === unscheduled) {
-    const text = store.t({ en: 'Unscheduled', ko: '스케줄 전' });
+  if (key === unscheduled || key === allPods.key) {
+    const text = store.t(key === unscheduled ? { en: 'Unscheduled', ko: '스케줄 전' } : { en: 'Pods', ko: '파드' });
     return (
       <div class="node" role="columnheader">
         <b title={text}>{text}</b>

@@ -1,5 +1,5 @@
 import { useMemo, useRef } from 'preact/hooks';
-import { overviewColumns, overviewRows, type Column, type Row } from '../../model/overview-grid.ts';
+import { allPods, overviewColumns, overviewRows, type Column, type Row } from '../../model/overview-grid.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
 import { FilterInput } from '../filter-input.tsx';
 import { labels, viewLabels } from '../labels.ts';
@@ -22,6 +22,8 @@ const legend = [
 /** The width of a pod tile with its gap, and the padding of a cell, as in overview.css. */
 const [tilePixels, cellPadding] = [23, 10];
 
+const phoneWidth = 500;
+
 interface Layout {
   /** Narrow rows have two lines. */
   readonly isNarrow: boolean;
@@ -32,8 +34,10 @@ interface Layout {
 
 function layoutOf(width: number, columns: number): Layout {
   const isNarrow = width < 900;
-  const headMin = isNarrow ? Math.max(170, width * 0.42) : Math.max(540, width * (columns > 5 ? 0.5 : 0.6));
-  const cellWidth = Math.floor(Math.max(width < 500 ? 46 : 62, Math.min(220, (width - headMin) / columns)));
+  const headMin = isNarrow
+    ? width * (width < phoneWidth ? 0.72 : 0.45)
+    : Math.max(540, width * (columns > 5 ? 0.5 : 0.6));
+  const cellWidth = Math.floor(Math.max(62, Math.min(220, (width - headMin) / columns)));
   const headWidth = Math.floor(Math.max(headMin, width - cellWidth * columns));
   return { isNarrow, headWidth, cellWidth, rowHeight: isNarrow ? 46 : 34 };
 }
@@ -48,7 +52,8 @@ interface RowProps {
 }
 
 function WorkloadRow({ store, row, index, columns, tilesMax, highlights }: RowProps) {
-  const podsOf = ({ nodes }: Column): Workload['pods'] => {
+  const podsOf = ({ key, nodes }: Column): Workload['pods'] => {
+    if (key === allPods.key) return row.workload.pods;
     const names = new Set(nodes.length === 0 ? [''] : nodes.map(({ name }) => name));
     return row.workload.pods.filter(({ nodeName }) => names.has(nodeName));
   };
@@ -126,7 +131,11 @@ export function OverviewView({ store }: { readonly store: Store }) {
   const viewport = useViewport(scroller);
   const { model, workloads, problems, time } = store.snapshot();
   const { filter, problemsOnly, expanded, language, object } = store.state;
-  const columns = useMemo(() => overviewColumns({ nodes: model.nodes, workloads }, expanded), [workloads, expanded]);
+  const nodeColumns = useMemo(
+    () => overviewColumns({ nodes: model.nodes, workloads }, expanded),
+    [workloads, expanded],
+  );
+  const columns = viewport.width < phoneWidth ? [allPods] : nodeColumns;
   const rows = useMemo(
     () => overviewRows(workloads, problems, { filter, problemsOnly }),
     [workloads, problems, filter, problemsOnly],

@@ -44,7 +44,7 @@ export function Table({ store, label, table, showNamespace }: TableProps) {
     const step = Math.ceil(table.rows.length / sampleSize);
     const sample = table.rows.filter((_, index) => index % step === 0).map(textsOf);
     const widths = names.map((name, index) =>
-      Math.max(name.length + 2, ...sample.map((row) => row[index]?.length ?? 0)),
+      Math.max(name.length + 3, ...sample.map((row) => row[index]?.length ?? 0)),
     );
     return widths.map((width) => `minmax(${Math.min(56, width) * 7.6 + 26}px, ${Math.min(56, width)}fr)`).join(' ');
   }, [table, showNamespace]);

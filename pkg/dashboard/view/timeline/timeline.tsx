@@ -197,7 +197,7 @@ export function Timeline({ store }: { readonly store: Store }) {
   const [from, to] = shownRange(store);
   const lost = store.source.connection().lostSince !== undefined;
   const props = { store, from, to };
-  const [isExpanded, setExpanded] = useState(innerHeight >= 860 && innerWidth > 760);
+  const [isExpanded = innerHeight >= 860 && innerWidth > 760, setExpanded] = useState<boolean | undefined>(undefined);
   const toggle = store.t({ en: 'Show changes by author', ko: '작성자별 변경 보기' });
   return (
     <section
