@@ -41,9 +41,9 @@ function described(change: Change): Description {
   if (before !== undefined) return before;
   const { resource } = partsOf(change.id);
   const description = describers[resource]?.(change) ?? describeGeneric(change);
-  const answer = routineResources.test(resource) ? routine(description) : description;
-  known.set(change, answer);
-  return answer;
+  const result = routineResources.test(resource) ? routine(description) : description;
+  known.set(change, result);
+  return result;
 }
 
 /** Describes a change as a sentence whose subject, the author, is left out: "scheduled `web-…7cw` on `worker-2`". */

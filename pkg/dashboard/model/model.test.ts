@@ -64,5 +64,5 @@ test("terminated pods do not count toward a node's requests", () => {
     ['nodes//n', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n' } }],
     ...pods,
   ]);
-  expect(modelOf(cluster).nodes.map(({ requestedCpu: asked }) => asked)).toEqual([1]);
+  expect(modelOf(cluster).nodes.map(({ requestedCpu: requested }) => requested)).toEqual([1]);
 });

@@ -22,9 +22,9 @@ export interface Span {
 
 /** Matches the steps of one component. */
 const isOf =
-  (program: string) =>
+  (component: string) =>
   ({ process: name }: Step): boolean =>
-    name.startsWith(program);
+    name.startsWith(component);
 const isServer = isOf('kube-apiserver');
 const isStore = isOf('etcd');
 const isRules = isOf('kube-proxy');
@@ -42,10 +42,10 @@ const storeStage = 'etcd';
 function ownSteps({ change, cause: cause }: TraceWrite, all: Steps): readonly Step[] {
   const wrote = all.ofRevision(change.revision).filter((step) => !isServer(step) && !isStore(step) && !isRules(step));
   if (wrote.length > 0 || cause === undefined || !change.id.startsWith('pods/')) return wrote;
-  const program = change.author.role === 'scheduler' ? 'kube-scheduler' : `kubelet ${change.author.name}`;
+  const component = change.author.role === 'scheduler' ? 'kube-scheduler' : `kubelet ${change.author.name}`;
   const about = all.all.filter(
     (step) =>
-      isOf(program)(step) && step.object === change.id && step.at + step.tookMs > cause.at && step.at <= change.at,
+      isOf(component)(step) && step.object === change.id && step.at + step.tookMs > cause.at && step.at <= change.at,
   );
   return about.slice(-1);
 }

@@ -13,16 +13,16 @@ const recorded = JSON.parse(readFileSync(path.join(import.meta.dirname, 'testdat
   readonly news: readonly TraceEvent[];
 };
 
-interface Heard {
+interface Loaded {
   readonly history: History;
   readonly steps: Steps;
 }
 
-function hear({ isTold }: { readonly isTold: boolean }): Heard {
+function load({ hasSteps }: { readonly hasSteps: boolean }): Loaded {
   const history = new History();
   const steps = new Steps();
   for (const change of recorded.changes) history.add(change);
-  if (isTold)
+  if (hasSteps)
     for (const one of recorded.news) {
       if ('write' in one) history.addWriter(one.write);
       else steps.add(one.step);
@@ -35,7 +35,7 @@ const legsOf = ({ writes }: Trace): readonly string[] =>
     ({ change }) => `${change.author.name || change.author.role} ${change.verb} ${change.id.split('/')[0] ?? ''}`,
   );
 
-const changeAt = ({ history }: Heard, revision: number) => {
+const changeAt = ({ history }: Loaded, revision: number) => {
   const change = history.changes.find((one) => one.revision === revision);
   if (change === undefined) throw new Error(`no change ${revision}`);
   return change;
@@ -49,63 +49,66 @@ const made = [
   'EndpointSlice controller update endpointslices.discovery.k8s.io',
 ];
 
-describe.each([{ isTold: true }, { isTold: false }])('a recorded cluster, with steps: $isTold', ({ isTold }) => {
-  const heard = hear({ isTold });
-  const journeyOf = (revision: number, pod?: string): Trace =>
-    traceChange(heard.history.changes, changeAt(heard, revision), heard.steps, pod);
+describe.each([{ hasSteps: true }, { hasSteps: false }])(
+  'a recorded cluster, with steps: $hasSteps',
+  ({ hasSteps }) => {
+    const loaded = load({ hasSteps });
+    const journeyOf = (revision: number, pod?: string): Trace =>
+      traceChange(loaded.history.changes, changeAt(loaded, revision), loaded.steps, pod);
 
-  test('traces a scale-up to a pod that receives traffic', () => {
-    const { pods, pod, writes } = journeyOf(247);
-    expect(
-      legsOf({ pods, writes })
-        .slice(1)
-        .map((write) => write.replace(/node-\d/, 'node-3')),
-    ).toEqual(made);
-    expect(pods).toHaveLength(2);
-    expect(pod).toBe(pods[0]);
-    expect(journeyOf(247, pods[1]).pod).toBe(pods[1]);
-  });
+    test('traces a scale-up to a pod that receives traffic', () => {
+      const { pods, pod, writes } = journeyOf(247);
+      expect(
+        legsOf({ pods, writes })
+          .slice(1)
+          .map((write) => write.replace(/node-\d/, 'node-3')),
+      ).toEqual(made);
+      expect(pods).toHaveLength(2);
+      expect(pod).toBe(pods[0]);
+      expect(journeyOf(247, pods[1]).pod).toBe(pods[1]);
+    });
 
-  test('every write follows its cause', () => {
-    const { writes } = journeyOf(274);
-    expect(
-      writes.slice(1).every(({ change, cause: cause }) => cause !== undefined && cause.revision < change.revision),
-    ).toBe(true);
-  });
+    test('every write follows its cause', () => {
+      const { writes } = journeyOf(274);
+      expect(
+        writes.slice(1).every(({ change, cause: cause }) => cause !== undefined && cause.revision < change.revision),
+      ).toBe(true);
+    });
 
-  test('traces a Service to its EndpointSlice', () => {
-    expect(legsOf(journeyOf(243)).slice(1)).toEqual([
-      'EndpointSlice controller create endpointslices.discovery.k8s.io',
-    ]);
-  });
+    test('traces a Service to its EndpointSlice', () => {
+      expect(legsOf(journeyOf(243)).slice(1)).toEqual([
+        'EndpointSlice controller create endpointslices.discovery.k8s.io',
+      ]);
+    });
 
-  test('traces a deletion to the removal of a pod', () => {
-    const { writes } = journeyOf(361);
-    expect(writes.map(({ change }) => change.id.split('/')[0])).toEqual([
-      'deployments.apps',
-      'replicasets.apps',
-      'pods',
-      'endpointslices.discovery.k8s.io',
-      'pods',
-    ]);
-    expect(writes.at(-1)?.change.verb).toBe('delete');
-  });
-});
+    test('traces a deletion to the removal of a pod', () => {
+      const { writes } = journeyOf(361);
+      expect(writes.map(({ change }) => change.id.split('/')[0])).toEqual([
+        'deployments.apps',
+        'replicasets.apps',
+        'pods',
+        'endpointslices.discovery.k8s.io',
+        'pods',
+      ]);
+      expect(writes.at(-1)?.change.verb).toBe('delete');
+    });
+  },
+);
 
 test('user changes are trace roots, including deletions whose writer the server reports', () => {
-  const { history } = hear({ isTold: true });
+  const { history } = load({ hasSteps: true });
   expect(traceRoots(history.changes).map(({ revision, author }) => `${revision} ${author.name}`)).toEqual(
     [224, 243, 247, 274, 361].map((revision) => `${revision} kubernetes-admin`),
   );
 });
 
 test('a span has a duration only if its component reports one', () => {
-  const told = hear({ isTold: true });
-  const spans = (heard: Heard, isExact = () => true) =>
-    spansOf(traceChange(heard.history.changes, changeAt(heard, 247), heard.steps), heard.steps, isExact).map(
+  const withSteps = load({ hasSteps: true });
+  const spans = (loaded: Loaded, isExact = () => true) =>
+    spansOf(traceChange(loaded.history.changes, changeAt(loaded, 247), loaded.steps), loaded.steps, isExact).map(
       ({ kind, isMeasured, ms }) => `${kind} ${isMeasured ? 'measured' : ms === undefined ? 'unknown' : 'between'}`,
     );
-  expect(spans(told).slice(0, 6)).toEqual([
+  expect(spans(withSteps).slice(0, 6)).toEqual([
     'actor unknown',
     'server measured',
     'store measured',
@@ -113,17 +116,17 @@ test('a span has a duration only if its component reports one', () => {
     'server measured',
     'store measured',
   ]);
-  expect(new Set(spans(hear({ isTold: false })))).toEqual(
+  expect(new Set(spans(load({ hasSteps: false })))).toEqual(
     new Set(['actor unknown', 'server unknown', 'store unknown', 'actor between']),
   );
-  expect(new Set(spans(hear({ isTold: false }), () => false))).toEqual(
+  expect(new Set(spans(load({ hasSteps: false }), () => false))).toEqual(
     new Set(['actor unknown', 'server unknown', 'store unknown']),
   );
 });
 
 test('changed fields have readable paths, and Secret data is hidden', () => {
-  const heard = hear({ isTold: true });
-  const { before, after } = changeAt(heard, 274);
+  const loaded = load({ hasSteps: true });
+  const { before, after } = changeAt(loaded, 274);
   expect(changedFields(before, after).filter(({ path }) => path.startsWith('spec'))).toEqual([
     { path: 'spec.template.spec.containers[nginx].image', before: 'nginx:1.27', after: 'nginx:1.28' },
   ]);

@@ -6,16 +6,16 @@ import { TestServer } from '../../apiserver/testdata/api-server.ts';
 import { StaticFiles } from './static-files.ts';
 
 const server = new TestServer();
-let folder = '';
+let directory = '';
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'dashboard-mount-'));
-  const bundle = path.join(folder, 'page.json');
+  directory = mkdtempSync(path.join(tmpdir(), 'dashboard-mount-'));
+  const bundle = path.join(directory, 'page.json');
   writeFileSync(bundle, JSON.stringify({ 'index.html': gzipSync('<!doctype html>').toString('base64') }));
   await server.start({ publicHandler: new StaticFiles(bundle) });
 });
 afterAll(async () => {
   await server.end();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 });
 
 const anonymous = { admin: false };
@@ -28,10 +28,10 @@ test('the API server serves the dashboard without authentication, and nothing el
   });
   expect(await server.ask('HEAD', '/dashboard/', anonymous)).toMatchObject({ status: 200, text: '' });
   expect((await server.ask('GET', '/glass/page.json', anonymous)).status).toBe(404);
-  for (const asked of ['/api/v1/pods', '/glassy', '/'])
-    expect([asked, (await server.ask('GET', asked, anonymous)).status]).toEqual([asked, 403]);
-  for (const asked of ['/glass/../api/v1/pods', '/glass%2f../api/v1/pods'])
-    expect((await server.ask('GET', asked, anonymous)).text).not.toContain('PodList');
+  for (const url of ['/api/v1/pods', '/glassy', '/'])
+    expect([url, (await server.ask('GET', url, anonymous)).status]).toEqual([url, 403]);
+  for (const url of ['/glass/../api/v1/pods', '/glass%2f../api/v1/pods'])
+    expect((await server.ask('GET', url, anonymous)).text).not.toContain('PodList');
 });
 
 test('write methods are rejected', async () => {

@@ -42,12 +42,12 @@ test('keeps the selected cluster and reloads only its credentials', async () => 
   writeKubeconfig('dev', { dev, prod }, { token: 'first' });
   const cluster = new KubeconfigBackend(file, undefined, new SystemClock());
   const dashboard = await serve((request, response) => cluster.handle(request, response));
-  const ask = async () => (await fetch(dashboard)).text();
-  expect(await ask()).toBe('dev Bearer first');
+  const get = async () => (await fetch(dashboard)).text();
+  expect(await get()).toBe('dev Bearer first');
   writeKubeconfig('prod', { dev, prod }, { token: 'second' });
-  expect(await ask()).toBe('dev Bearer second');
+  expect(await get()).toBe('dev Bearer second');
   writeKubeconfig('dev', { dev: prod }, { token: 'for-prod' });
-  expect(await ask()).toBe('dev Bearer second');
+  expect(await get()).toBe('dev Bearer second');
 });
 
 test('a missing token file is reported when the cluster is opened', () => {

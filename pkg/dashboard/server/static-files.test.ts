@@ -4,55 +4,55 @@ import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { findDashboardBundle, StaticFiles, type StaticResponse } from './static-files.ts';
 
-let folder = '';
+let directory = '';
 beforeAll(() => {
-  folder = mkdtempSync(path.join(tmpdir(), 'page-files-'));
+  directory = mkdtempSync(path.join(tmpdir(), 'page-files-'));
   const zip = (text: string): string => gzipSync(text).toString('base64');
   const files = { 'index.html': zip('<p>'), 'page.js': zip('run()'), 'why-ABCD1234.js': zip('more()') };
-  writeFileSync(path.join(folder, 'page.json'), JSON.stringify(files));
+  writeFileSync(path.join(directory, 'page.json'), JSON.stringify(files));
 });
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(() => rmSync(directory, { recursive: true }));
 
-async function ask(asked: string, headers = {}, method = 'GET'): Promise<StaticResponse | undefined> {
-  return new StaticFiles(findDashboardBundle(folder) ?? '').serve({ method, path: asked, headers });
+async function get(url: string, headers = {}, method = 'GET'): Promise<StaticResponse | undefined> {
+  return new StaticFiles(findDashboardBundle(directory) ?? '').serve({ method, path: url, headers });
 }
 
 test('serves index.html at the mount path, compressed if the client accepts gzip', async () => {
-  const answer = await ask('/glass/', { 'accept-encoding': 'br, gzip' });
-  expect(answer?.headers).toMatchObject({ 'content-type': 'text/html; charset=utf-8', 'content-encoding': 'gzip' });
-  expect(gunzipSync(answer?.body ?? '').toString()).toBe('<p>');
-  for (const refused of ['', 'br', 'gzip;q=0']) {
-    const plain = await ask('/glass/', { 'accept-encoding': refused });
+  const response = await get('/glass/', { 'accept-encoding': 'br, gzip' });
+  expect(response?.headers).toMatchObject({ 'content-type': 'text/html; charset=utf-8', 'content-encoding': 'gzip' });
+  expect(gunzipSync(response?.body ?? '').toString()).toBe('<p>');
+  for (const encoding of ['', 'br', 'gzip;q=0']) {
+    const plain = await get('/glass/', { 'accept-encoding': encoding });
     expect(plain?.headers['content-encoding']).toBeUndefined();
     expect(plain?.body.toString()).toBe('<p>');
   }
 });
 
 test('revalidates files with fixed names and caches files with hashed names', async () => {
-  const first = await ask('/glass/page.js');
+  const first = await get('/glass/page.js');
   expect(first?.headers['cache-control']).toBe('no-cache');
-  const again = await ask('/glass/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
+  const again = await get('/glass/page.js', { 'if-none-match': `"other", W/${first?.headers['etag'] ?? ''}` });
   expect([again?.status, again?.body.length]).toEqual([304, 0]);
-  expect((await ask('/glass/page.js', { 'if-none-match': '"other"' }))?.status).toBe(200);
-  expect((await ask('/glass/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
+  expect((await get('/glass/page.js', { 'if-none-match': '"other"' }))?.status).toBe(200);
+  expect((await get('/glass/why-ABCD1234.js'))?.headers['cache-control']).toContain('immutable');
 });
 
 test('serves only its own files, and only for reading', async () => {
   const statuses = async (...paths: readonly string[]): Promise<readonly unknown[]> =>
-    Promise.all(paths.map(async (each) => (await ask(each))?.status));
+    Promise.all(paths.map(async (each) => (await get(each))?.status));
   expect(await statuses('/glass/page.json', '/glass/../page.json', '/glass/constructor', '/glass//')).toEqual([
     404, 404, 404, 404,
   ]);
   expect(await statuses('/', '/api', '/glassy', '/version')).toEqual(Array.from({ length: 4 }, () => undefined));
-  expect((await ask('/dashboard'))?.headers['location']).toBe('/dashboard/');
+  expect((await get('/dashboard'))?.headers['location']).toBe('/dashboard/');
   expect(await statuses('/dashboard/', '/dashboard/page.js', '/dashboards')).toEqual([200, 200, undefined]);
-  expect((await ask('/glass'))?.headers['location']).toBe('/glass/');
-  expect((await ask('/glass/', {}, 'POST'))?.status).toBe(405);
+  expect((await get('/glass'))?.headers['location']).toBe('/glass/');
+  expect((await get('/glass/', {}, 'POST'))?.status).toBe(405);
 });
 
 test('the content security policy forbids other origins, framing and HTML injection', async () => {
-  for (const asked of ['/glass/', '/glass/none', '/glass']) {
-    const headers = (await ask(asked))?.headers;
+  for (const url of ['/glass/', '/glass/none', '/glass']) {
+    const headers = (await get(url))?.headers;
     expect(headers?.['x-content-type-options']).toBe('nosniff');
     const policy = headers?.['content-security-policy'] ?? '';
     for (const rule of ["default-src 'none'", "frame-ancestors 'none'", 'require-trusted-types-for'])

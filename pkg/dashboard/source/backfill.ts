@@ -22,7 +22,7 @@ export interface Backfill {
   readonly isCompacted: boolean;
 }
 
-/** Returns the changes that lead from one listing to a later one, or undefined if the watch does not deliver them all. */
+/** Returns the changes that lead from one listing to a later one, or undefined if some are missing. */
 async function replay(
   transport: BrowserTransport,
   from: Listing,

@@ -38,7 +38,7 @@ export function pathOf(
   return collectionPath(resource, namespace) + (text === '' ? '' : `?${text}`);
 }
 
-/** Lists a collection, at the latest revision by default. Rejects with ClientError for statuses other than 403 and 404. */
+/** Lists a collection, at the latest revision by default. Rejects with ClientError, except for 403 and 404. */
 export async function listCollection(
   transport: Transport,
   collection: Collection,

@@ -26,22 +26,22 @@ test.each([
   [502, 'unreachable'],
 ])('reports status %i as %j', async (status, expected) => {
   const stop = new AbortController();
-  const heard: unknown[] = [];
-  const hear = (answer: unknown): void => {
-    heard.push(answer);
+  const received: unknown[] = [];
+  const onResult = (result: unknown): void => {
+    received.push(result);
     stop.abort();
   };
-  await pollEtcdStatus(server(status), hear, stop.signal);
-  expect(heard).toEqual([expected]);
+  await pollEtcdStatus(server(status), onResult, stop.signal);
+  expect(received).toEqual([expected]);
 });
 
 test('retries when etcd is briefly unreachable', async () => {
   const stop = new AbortController();
-  const heard: unknown[] = [];
-  const hear = (answer: unknown): void => {
-    heard.push(typeof answer);
-    if (heard.length === 2) stop.abort();
+  const received: unknown[] = [];
+  const onResult = (result: unknown): void => {
+    received.push(typeof result);
+    if (received.length === 2) stop.abort();
   };
-  await pollEtcdStatus(server(503, 200), hear, stop.signal);
-  expect(heard).toEqual(['string', 'object']);
+  await pollEtcdStatus(server(503, 200), onResult, stop.signal);
+  expect(received).toEqual(['string', 'object']);
 });

@@ -7,7 +7,7 @@ const periodMs = 500;
 /** The retry interval while the API server or etcd is unreachable. */
 const lostMs = 1000;
 /** The retry interval after a rejection, in case the permission is granted later. */
-const refusedMs = 10_000;
+const rejectedMs = 10_000;
 
 /** The reason why there is no status. `unsupported` means that the API server has no /debug/raft endpoint. */
 export type EtcdFeedError = 'forbidden' | 'unsupported' | 'unreachable';
@@ -35,7 +35,7 @@ export async function pollEtcdStatus(
     const problem = problemOf(response?.status);
     if (problem !== undefined) onResult(problem);
     else if (response !== undefined) onResult(response.body);
-    const pauseMs = problem === undefined ? periodMs : problem === 'unreachable' ? lostMs : refusedMs;
+    const pauseMs = problem === undefined ? periodMs : problem === 'unreachable' ? lostMs : rejectedMs;
     // The callback may have aborted the signal.
     if (stopped(signal)) return;
     await new Promise<void>((resolve) => {

@@ -5,7 +5,7 @@ import type { Objects } from '../../recording/history/cluster-state.ts';
 import type { ObjectTable } from '../model/object-table.ts';
 import { recordedKinds } from './recorded-kinds.ts';
 
-/** Builds the table that the API server would return for objects of a watched resource. Cells are computed on demand. */
+/** Builds the table that the API server would return for a watched resource. Cells are computed on demand. */
 export function historyTable(resource: string, objects: Objects): ObjectTable {
   const { columns = defaultColumns, row = defaultRow } =
     recordedKinds.find((kind) => resourceName(kind.row) === resource)?.behavior ?? {};
@@ -14,7 +14,7 @@ export function historyTable(resource: string, objects: Objects): ObjectTable {
     rows: Array.from(objects, ([id, object]) => ({
       id,
       metadata: object.metadata,
-      cells: (nowMs: number) => row(object as object as JsonObject, nowMs).cells,
+      cells: (nowMs: number) => row({ ...object } as JsonObject, nowMs).cells,
     })),
   };
 }

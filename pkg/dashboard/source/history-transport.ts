@@ -129,14 +129,14 @@ export class HistoryTransport implements Transport {
         ...behavior.selectableFields?.(object),
       });
     return [...this.#current.of(resourceName(row))]
-      .filter(([, object]) => matches(object, object as unknown as JsonObject))
+      .filter(([, object]) => matches(object, { ...object } as JsonObject))
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, object]) => object);
   }
 
   #table({ behavior }: RecordedKind, objects: readonly ApiObject[], whole: boolean): object {
     const { columns = defaultColumns, row = defaultRow, compareRows } = behavior;
-    const all = objects as unknown as readonly JsonObject[];
+    const all = objects.map((object) => ({ ...object }) as JsonObject);
     const rows = (compareRows === undefined ? all : [...all].sort(compareRows)).map((object) => ({
       ...row(object, this.#nowMs),
       object: whole

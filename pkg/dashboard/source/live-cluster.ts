@@ -163,7 +163,7 @@ export class LiveCluster {
     }
   }
 
-  /** Catches up by listing. The changes since `since` are then known, but their times and intermediate states are not. */
+  /** Catches up by listing. The times and intermediate states of the changes after `since` are lost. */
   async #relist(collection: Collection, since: number, signal: AbortSignal): Promise<number | undefined> {
     const listing = await listCollection(this.#transport, collection, signal);
     const name = resourceName(collection.resource);

@@ -75,7 +75,7 @@ describe('LogReader', () => {
 
   test("reads a previous log once and reports the server's error message", async () => {
     server.logs.set('a/app previous', { lines: [line(1, 'panic')] });
-    server.logs.set('b/app', { lines: [], refusal: 'pods "b" is forbidden' });
+    server.logs.set('b/app', { lines: [], rejection: 'pods "b" is forbidden' });
     const buffer = reader.open(workload);
     const logs = [wanted('a', { previous: true, live: false }), wanted('b')];
     reader.follow(workload, logs);

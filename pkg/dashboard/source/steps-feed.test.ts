@@ -8,7 +8,7 @@ const writeOf = (revision: number): TraceEvent => ({
 
 /** Simulates two API servers that each report writes in their own order. Every connection breaks after its messages. */
 class ServerThatHangsUp implements BrowserTransport {
-  readonly asked: string[] = [];
+  readonly requests: string[] = [];
   readonly #messages: TraceEvent[][];
   constructor(...messages: TraceEvent[][]) {
     this.#messages = messages;
@@ -20,7 +20,7 @@ class ServerThatHangsUp implements BrowserTransport {
     return Promise.resolve({ status: 200, header: () => undefined, headers: () => [], body: body() });
   }
   openSocket(path: string): BrowserSocket {
-    this.asked.push(path);
+    this.requests.push(path);
     const socket: BrowserSocket = {
       binaryType: 'blob',
       onopen: null,
@@ -28,7 +28,7 @@ class ServerThatHangsUp implements BrowserTransport {
       onclose: null,
       close: () => socket.onclose?.(undefined as never),
     };
-    const lines = (this.#messages.shift() ?? []).map((news) => JSON.stringify(news)).join('\n');
+    const lines = (this.#messages.shift() ?? []).map((events) => JSON.stringify(events)).join('\n');
     queueMicrotask(() => {
       socket.onmessage?.({ data: lines } as MessageEvent);
       socket.close();
@@ -44,15 +44,15 @@ test('delivers a write that was in flight when the connection broke, and no dupl
   jest.useFakeTimers();
   const stop = new AbortController();
   const server = new ServerThatHangsUp([5001, 5003].map(writeOf), [5001, 5002, 5003, 5004].map(writeOf));
-  const heard: number[] = [];
+  const received: number[] = [];
   void watchSteps(
     server,
-    (news) => heard.push(...news.flatMap((one) => ('write' in one ? one.write.revision : []))),
+    (events) => received.push(...events.flatMap((one) => ('write' in one ? one.write.revision : []))),
     stop.signal,
   );
   for (let second = 0; second < 6; second++) await jest.advanceTimersByTimeAsync(1000);
   stop.abort();
   jest.useRealTimers();
-  expect(heard).toEqual([5001, 5003, 5002, 5004]);
-  expect(server.asked).toEqual(['/debug/steps?watch=1&since=0', '/debug/steps?watch=1&since=4003']);
+  expect(received).toEqual([5001, 5003, 5002, 5004]);
+  expect(server.requests).toEqual(['/debug/steps?watch=1&since=0', '/debug/steps?watch=1&since=4003']);
 });

@@ -37,14 +37,14 @@ export async function watchSteps(
 ): Promise<void> {
   let last = 0;
   /** The revisions already delivered, to drop duplicates after a reconnect. */
-  const heard = new Set<number>();
+  const delivered = new Set<number>();
   /** The end time of each component's last step, to drop duplicates after a reconnect. */
   const ends = new Map<string, number>();
   const isNew = (one: TraceEvent): boolean => {
     if ('write' in one) {
       const { revision } = one.write;
-      if (heard.has(revision)) return false;
-      heard.add(revision);
+      if (delivered.has(revision)) return false;
+      delivered.add(revision);
       last = Math.max(last, revision);
       return true;
     }
@@ -57,7 +57,7 @@ export async function watchSteps(
     const supported = await isSupported(transport, signal).catch(() => undefined);
     if (supported === false || signal.aborted) return;
     const since = Math.max(0, last - overlapRevisions);
-    for (const revision of heard) if (revision <= since) heard.delete(revision);
+    for (const revision of delivered) if (revision <= since) delivered.delete(revision);
     if (supported === true)
       await new Promise<void>((resolve) => {
         const socket = transport.openSocket(`${path}?watch=1&since=${since}`, 'watch.k8s.io');

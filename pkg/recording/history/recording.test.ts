@@ -12,7 +12,7 @@ function pod(name: string, revision: number, more: object = {}): ApiObject {
   return { apiVersion: 'v1', kind: 'Pod', metadata, ...more };
 }
 
-function played(): { readonly history: History; readonly steps: Steps } {
+function sampleHistory(): { readonly history: History; readonly steps: Steps } {
   const [history, steps] = [new History(), new Steps()];
   history.addInitial([
     ['pods/default/a', pod('a', 1)],
@@ -30,7 +30,7 @@ function played(): { readonly history: History; readonly steps: Steps } {
 }
 
 test('a recording round-trips the history', () => {
-  const { history, steps } = played();
+  const { history, steps } = sampleHistory();
   const [again, stepsAgain] = [new History(), new Steps()];
   expect(readRecording(recordingText(history, steps, title), again, stepsAgain)).toEqual(title);
   expect(again.changes).toEqual(history.changes.slice(0, 3));
@@ -44,14 +44,14 @@ test('a recording round-trips the history', () => {
 });
 
 test('Secrets are never recorded', () => {
-  const { history, steps } = played();
+  const { history, steps } = sampleHistory();
   expect(recordingText(history, steps, title)).not.toMatch(/secrets|password|aHVudGVyMg|bmV3/);
 });
 
 test('rejects foreign, corrupt and newer files with a reason', () => {
   const read = (text: string) => () => readRecording(text, new History(), new Steps());
   for (const text of ['', 'PNG', '{}', 'null', '[]']) expect(read(text)).toThrow('not a cluster recording');
-  const { history, steps } = played();
+  const { history, steps } = sampleHistory();
   const text = recordingText(history, steps, title);
   expect(read(text.replace('"version":1', '"version":2'))).toThrow('upgrade Coxswain to open it');
   expect(read(text.replace(/"changes":.*"steps"/, '"changes":[[5,1,"pods//x",{"a":{"b":[1]}}]],"steps"'))).toThrow(

@@ -126,8 +126,8 @@ async function compareSteps(pages: readonly Measured[]): Promise<void> {
 }
 
 async function cursor(browser: Browser): Promise<void> {
-  const folder = mkdtempSync(path.join(tmpdir(), 'page-bench-'));
-  const file = path.join(folder, 'busy.json.gz');
+  const directory = mkdtempSync(path.join(tmpdir(), 'page-bench-'));
+  const file = path.join(directory, 'busy.json.gz');
   const history = busyHistory();
   const savedAt = (history.changes.at(-1)?.at ?? 0) + 1000;
   const packed = await compressRecording(recordingText(history, new Steps(), { title: 'busy', savedAt }));
@@ -136,8 +136,8 @@ async function cursor(browser: Browser): Promise<void> {
   const pages: Measured[] = [];
   const served: Served[] = [];
   for (const { name, dist } of builds) {
-    const subject = new RecordingBackend(file);
-    const one = await serveDashboard(subject, subject.path, dist);
+    const backend = new RecordingBackend(file);
+    const one = await serveDashboard(backend, backend.path, dist);
     served.push(one);
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
     await page.goto(one.address);
@@ -146,7 +146,7 @@ async function cursor(browser: Browser): Promise<void> {
   }
   await compareSteps(pages);
   for (const one of served) await one.stop();
-  rmSync(folder, { recursive: true });
+  rmSync(directory, { recursive: true });
 }
 
 async function main(): Promise<void> {

@@ -29,8 +29,8 @@ export async function startBrokenCluster(): Promise<BrokenCluster> {
   const client = connectClient(config, deps);
   // The dashboard recognizes kubelets by this user agent.
   const kubeletClient = connectClient({ ...config, userAgent: 'kubelet' }, deps);
-  const folder = mkdtempSync(path.join(tmpdir(), 'troubled-'));
-  const kubeconfig = path.join(folder, 'kubeconfig');
+  const directory = mkdtempSync(path.join(tmpdir(), 'broken-cluster-'));
+  const kubeconfig = path.join(directory, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });
   const stop = new AbortController();
   const kubelets = new FakeKubelets(kubeletClient, deps).run(stop.signal);
@@ -44,7 +44,7 @@ export async function startBrokenCluster(): Promise<BrokenCluster> {
       kubeletClient.close();
       client.close();
       await plane.stop();
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     },
   };
 }

@@ -6,8 +6,9 @@ const names = ['chromium-headless-shell', 'chromium', 'google-chrome'];
 
 function findChromium(): string {
   const given = process.env['CHROMIUM'];
-  const folders = (process.env['PATH'] ?? '').split(path.delimiter);
-  const found = given ?? names.flatMap((name) => folders.map((folder) => path.join(folder, name))).find(existsSync);
+  const directories = (process.env['PATH'] ?? '').split(path.delimiter);
+  const found =
+    given ?? names.flatMap((name) => directories.map((directory) => path.join(directory, name))).find(existsSync);
   if (found === undefined) throw new Error('Chromium not found: run "make deps", or set CHROMIUM to its path');
   return found;
 }

@@ -12,7 +12,7 @@ let cluster: Server;
 
 beforeAll(async () => {
   home = mkdtempSync(path.join(tmpdir(), 'page-command-'));
-  cluster = createServer((_request, answer) => answer.end('{"kind":"PodList"}'));
+  cluster = createServer((_request, response) => response.end('{"kind":"PodList"}'));
   await once(cluster.listen(0, '127.0.0.1'), 'listening');
   const server = `http://127.0.0.1:${(cluster.address() as AddressInfo).port}`;
   const kubeconfig = {
@@ -57,17 +57,17 @@ async function withAddress(command: string, use: (address: URL) => Promise<void>
 
 const tokenOf = ({ hash }: URL): string => new URLSearchParams(hash.slice(1)).get('token') ?? '';
 
-async function ask(address: URL, asked: string): Promise<string> {
-  const answer = await fetch(new URL(asked, address), { headers: { authorization: `Bearer ${tokenOf(address)}` } });
-  return `${answer.status} ${await answer.text()}`;
+async function get(address: URL, url: string): Promise<string> {
+  const response = await fetch(new URL(url, address), { headers: { authorization: `Bearer ${tokenOf(address)}` } });
+  return `${response.status} ${await response.text()}`;
 }
 
 const [ofCluster = '', ofRecording = ''] = blockOf('docs/dashboard.md', 'make dashboard').trim().split('\n');
 
 test('serves the dashboard for a kubeconfig', async () => {
   await withAddress(ofCluster, async (address) => {
-    expect(await ask(address, '/glass/')).toMatch(/^200 <!doctype html>/);
-    expect(await ask(address, '/api/v1/pods')).toBe('200 {"kind":"PodList"}');
+    expect(await get(address, '/dashboard/')).toMatch(/^200 <!doctype html>/);
+    expect(await get(address, '/api/v1/pods')).toBe('200 {"kind":"PodList"}');
     expect((await fetch(new URL('/api/v1/pods', address))).status).toBe(401);
   });
 });
@@ -75,8 +75,8 @@ test('serves the dashboard for a kubeconfig', async () => {
 test('serves the dashboard for a recording', async () => {
   await withAddress(ofRecording.replace('recordings', home), async (address) => {
     const recording = new URLSearchParams(address.hash.slice(1)).get('recording') ?? '';
-    expect(await ask(address, recording)).toContain('200 {\n  "name": "coxswain"');
-    expect(await ask(address, '/api/v1/pods')).toContain('404 this server only serves a recording');
+    expect(await get(address, recording)).toContain('200 {\n  "name": "coxswain"');
+    expect(await get(address, '/api/v1/pods')).toContain('404 this server only serves a recording');
     expect((await fetch(new URL(recording, address))).status).toBe(401);
   });
 });

@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { SystemClock } from '../../../pkg/base/clock.ts';
 import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
+import { startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
 import { browserErrorsOf, nextFrame, openBrowser } from './browser.ts';
 import { FakeServer } from './fake-server.ts';
@@ -14,6 +15,8 @@ let cluster: BrokenCluster;
 let browser: Browser;
 /** The servers and pages of the current test. */
 let opened: { readonly served: Served; readonly page: Page; readonly errors: readonly string[] }[] = [];
+
+const stopAfterTest: (() => Promise<void>)[] = [];
 
 const kubectl = (command: string): Promise<string> => cluster.kubectl(...command.split(' '));
 
@@ -77,6 +80,7 @@ afterEach(async () => {
     await page.close();
     await served.stop();
   }
+  for (const stop of stopAfterTest.splice(0)) await stop();
   expect(all.flatMap(({ errors }) => errors)).toEqual([]);
 });
 afterAll(async () => {
@@ -194,6 +198,22 @@ test('the drawer of a pod names its status, links to its owner, and types comman
   expect(await page.getByRole('button', { name: 'Shell' }).getAttribute('title')).toMatch(
     /^kubectl exec -it pods\/pay-\S+ -n shop -c nginx -- sh$/,
   );
+});
+
+test('the drawer of a pod shows only its own log', async () => {
+  const controlPlane = await startControlPlane({ nodes: 1, containers: 'simulated' });
+  stopAfterTest.push(() => controlPlane.stop());
+  const file = `${cluster.kubeconfig}.simulated`;
+  writeFileSync(file, controlPlane.kubeconfig);
+  const create = 'create deployment echo --image=busybox --replicas=2 -- sh -c'.split(' ');
+  await cluster.kubectl('--kubeconfig', file, ...create, 'echo "hello from $HOSTNAME"; sleep 3600');
+  const page = await open('', backendOf(file));
+  await page.locator('.row', { hasText: '2/2' }).locator('.pod').first().click();
+  await openTab(page, 'Logs');
+  await drawerText(page, `hello from ${await page.locator('.drawer h2').textContent()}`);
+  expect(await page.locator('.log-lines li').count()).toBe(1);
+  await link(page, 'echo').click();
+  await page.locator('.log-lines li').nth(1).waitFor();
 });
 
 test('a custom resource has a live table with its columns, and a history', async () => {

@@ -13,7 +13,7 @@ import { largeCluster } from './large-cluster.ts';
 import { recordedHistory } from './recorded-history.ts';
 import { serveDashboard, type Served } from './serve.ts';
 
-let folder = '';
+let directory = '';
 let file = '';
 let browser: Browser;
 let context: BrowserContext;
@@ -22,14 +22,14 @@ let page: Page;
 let browserErrors: readonly string[];
 
 beforeAll(async () => {
-  folder = mkdtempSync(path.join(tmpdir(), 'page-recording-'));
-  file = path.join(folder, 'shop.json.gz');
+  directory = mkdtempSync(path.join(tmpdir(), 'page-recording-'));
+  file = path.join(directory, 'shop.json.gz');
   const history = recordedHistory();
   const savedAt = (history.changes.at(-1)?.at ?? 0) + 1000;
   const text = recordingText(history, new Steps(), { title: 'what happened to the shop', savedAt });
   writeFileSync(file, await compressRecording(text));
-  const subject = new RecordingBackend(file);
-  [served, browser] = await Promise.all([serveDashboard(subject, subject.path), openBrowser()]);
+  const backend = new RecordingBackend(file);
+  [served, browser] = await Promise.all([serveDashboard(backend, backend.path), openBrowser()]);
   context = await browser.newContext({ locale: 'en', viewport: { width: 1440, height: 900 }, acceptDownloads: true });
   page = await context.newPage();
   browserErrors = browserErrorsOf(page);
@@ -39,7 +39,7 @@ beforeAll(async () => {
 afterAll(async () => {
   await browser?.close();
   await served?.stop();
-  rmSync(folder, { recursive: true, force: true });
+  rmSync(directory, { recursive: true, force: true });
 });
 afterAll(() => expect(browserErrors).toEqual([]));
 
@@ -123,7 +123,7 @@ describe('recordings', () => {
       page.waitForEvent('download'),
       page.getByRole('button', { name: 'Save a recording' }).click(),
     ]);
-    const saved = path.join(folder, 'saved.json.gz');
+    const saved = path.join(directory, 'saved.json.gz');
     await download.saveAs(saved);
     // The views are preloaded in the background.
     await page.waitForLoadState('networkidle');
@@ -139,7 +139,7 @@ describe('recordings', () => {
   test('the views of an empty cluster say that it is empty', async () => {
     const empty = new History();
     empty.addInitial(largeCluster().filter(([id]) => id === 'nodes//node-1'));
-    const nothing = path.join(folder, 'nothing.json.gz');
+    const nothing = path.join(directory, 'nothing.json.gz');
     writeFileSync(nothing, await compressRecording(recordingText(empty, new Steps(), { title: '', savedAt: 1000 })));
     await page.locator('input[type=file]').setInputFiles(nothing);
     await page.getByText('Recording: node-1').waitFor();

@@ -12,7 +12,7 @@ export interface ServedLog {
   /** If set, connections close after the last line. */
   ended?: boolean;
   /** An error message to respond with instead of the log. */
-  refusal?: string;
+  rejection?: string;
 }
 
 /** A fake API server on loopback that serves `pods/NAME/log` over HTTP and WebSocket. */
@@ -20,7 +20,7 @@ export class LogServer {
   /** Keyed by `POD/CONTAINER`, with the suffix ` previous` for the previous run. */
   readonly logs = new Map<string, ServedLog>();
   readonly requests: string[] = [];
-  readonly #server = createServer((request, response) => this.#answer(request, response));
+  readonly #server = createServer((request, response) => this.#respond(request, response));
   readonly #sockets = new Set<Duplex>();
 
   async listen(): Promise<void> {
@@ -38,15 +38,15 @@ export class LogServer {
     const base = `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
     return {
       send: async ({ path, headers, signal }: TransportRequest): Promise<TransportResponse> => {
-        const answer = await fetch(base + path, { headers, signal });
-        const text = await answer.text();
+        const fetched = await fetch(base + path, { headers, signal });
+        const text = await fetched.text();
         const body = (async function* () {
           yield await Promise.resolve(text);
         })();
         return {
-          status: answer.status,
-          header: (name) => answer.headers.get(name) ?? undefined,
-          headers: (name) => [answer.headers.get(name) ?? []].flat(),
+          status: fetched.status,
+          header: (name) => fetched.headers.get(name) ?? undefined,
+          headers: (name) => [fetched.headers.get(name) ?? []].flat(),
           body,
         };
       },
@@ -66,16 +66,16 @@ export class LogServer {
     return { log: this.logs.get(key), query };
   }
 
-  #answer(request: IncomingMessage, response: ServerResponse): void {
+  #respond(request: IncomingMessage, response: ServerResponse): void {
     const { log } = this.#find(request);
-    if (log !== undefined && log.refusal === undefined) return void response.end(log.lines.join('\n'));
+    if (log !== undefined && log.rejection === undefined) return void response.end(log.lines.join('\n'));
     response.writeHead(log === undefined ? 404 : 403, { 'content-type': 'application/json' });
-    response.end(JSON.stringify({ kind: 'Status', message: log?.refusal ?? 'not found' }));
+    response.end(JSON.stringify({ kind: 'Status', message: log?.rejection ?? 'not found' }));
   }
 
   async #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const { log, query } = this.#find(request);
-    if (log === undefined || log.refusal !== undefined) {
+    if (log === undefined || log.rejection !== undefined) {
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 0\r\nconnection: close\r\n\r\n');
       return;
     }

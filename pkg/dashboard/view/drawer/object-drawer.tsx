@@ -26,7 +26,7 @@ const tabs = [
 
 type TabName = (typeof tabs)[number][0];
 
-/** Returns an object's pods as a workload: a pod itself, a ReplicaSet's own pods, or those of a top-level controller. */
+/** Returns an object's pods as a workload: a pod itself, or the pods that a controller owns. */
 function workloadOf(workloads: readonly Workload[], id: ObjectId, object: ApiObject | undefined): Workload | undefined {
   for (const workload of workloads) {
     if (workload.id === id) return workload;

@@ -160,8 +160,15 @@ export function TraceDiagram({ store, spans, index, go, toScale }: SpansProps & 
         {placed.map((one, i) => {
           const hasLabel =
             placed.findLast(({ y }) => y === one.y) === one && !['server', 'store'].includes(one.span.kind);
-          const seen = { hasLabel, edge: width - right, isLater: isLater(one) };
-          const props = { store, position: one, number: i + 1, isSelected: i === index, ...seen, select: () => go(i) };
+          const display = { hasLabel, edge: width - right, isLater: isLater(one) };
+          const props = {
+            store,
+            position: one,
+            number: i + 1,
+            isSelected: i === index,
+            ...display,
+            select: () => go(i),
+          };
           return <SpanMarker key={i} {...props} />;
         })}
       </svg>
