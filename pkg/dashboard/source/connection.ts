@@ -1,7 +1,8 @@
 /** The state of the connection to a cluster. */
 export interface Connection {
-  /** True once every list has returned. Until then the history is empty, which is not the cluster's state. */
+  /** True once all lists except that of events have returned. Until then, the history is empty. */
   readonly isReady: boolean;
+  readonly hasEvents: boolean;
   /** True once the changes from before the first list have been loaded, or have turned out to be unavailable. */
   readonly hasHistory: boolean;
   /** The resourceVersion of the first lists. */
@@ -22,6 +23,7 @@ export interface Connection {
 
 export const connecting: Connection = {
   isReady: false,
+  hasEvents: false,
   hasHistory: false,
   revision: 0,
   forbidden: new Set(),

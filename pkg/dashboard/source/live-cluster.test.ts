@@ -136,6 +136,12 @@ test('publishes nothing until every list has returned', async () => {
   expect([cluster.connection.isReady, podsNow()]).toEqual([false, []]);
 });
 
+test('does not wait for the list of events', async () => {
+  server.statusOf = ({ pathname }) => (pathname.endsWith('/events') ? never : 200);
+  await run(3000);
+  expect(cluster.connection).toMatchObject({ isReady: true, hasEvents: false, hasHistory: false });
+});
+
 test('discards a history that does not lead to the present', async () => {
   server.initial = [pod('web', 1)];
   server.current = [pod('web', 40)];

@@ -66,24 +66,49 @@ export class LiveCluster {
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener('abort', () => this.#watches.abort(), { once: true });
     const collections = this.#options.collections ?? watchedResources.map((resource) => ({ resource }));
-    const results = await this.#listAll(collections, signal);
+    // Events can outnumber all other objects, and the first view does not need them.
+    const isEvents = ({ resource }: Collection): boolean => resource.plural === 'events' && collections.length > 1;
+    const others = collections.filter((collection) => !isEvents(collection));
+    const first = this.#publish(others, await this.#listAll(others, signal), signal, { isReady: true });
+    const loadRest = async (): Promise<void> => {
+      // Let the browser paint the current state first.
+      await sleep(100);
+      const { namespace = '' } = this.connection;
+      const events = collections.filter(isEvents).map((collection) => ({ ...collection, namespace }));
+      const second = this.#publish(events, await this.#listAll(events, signal), signal, { hasEvents: true });
+      await Promise.all([
+        ...second.map((listing) => this.#watch(listing, signal)),
+        this.#loadHistory([...first, ...second], signal),
+      ]);
+    };
+    await Promise.all([
+      this.#probeWhileIdle(signal),
+      ...first.map((listing) => this.#watch(listing, signal)),
+      loadRest(),
+    ]);
+  }
+
+  /**
+   * Adds lists to the history all at once, so that pods never appear without their owners or the other way around.
+   * Returns the lists that can be watched.
+   */
+  #publish(
+    collections: readonly Collection[],
+    results: readonly ListResult[],
+    signal: AbortSignal,
+    progress: Partial<Connection>,
+  ): readonly Listing[] {
     signal.throwIfAborted();
     const listings = results.filter((result) => typeof result === 'object');
-    // Publish all lists at once, so that pods never appear without their owners or the other way around.
     this.#history.addInitial(listings.flatMap(({ objects }) => objects));
     const forbidden = collections.filter((_, index) => results[index] === 'forbidden');
     this.#update({
-      isReady: true,
-      revision: Math.max(0, ...listings.map(({ revision }) => revision)),
-      forbidden: new Set(forbidden.map(({ resource }) => resourceName(resource))),
+      ...progress,
+      revision: Math.max(this.connection.revision, ...listings.map(({ revision }) => revision)),
+      forbidden: new Set([...this.connection.forbidden, ...forbidden.map(({ resource }) => resourceName(resource))]),
     });
     // Some aggregated APIs, such as metrics, have no resourceVersion and cannot be watched.
-    const watchable = listings.filter(({ revision }) => revision > 0);
-    await Promise.all([
-      this.#probeWhileIdle(signal),
-      this.#loadHistory(watchable, signal),
-      ...watchable.map((listing) => this.#watch(listing, signal)),
-    ]);
+    return listings.filter(({ revision }) => revision > 0);
   }
 
   async #listAll(collections: readonly Collection[], signal: AbortSignal): Promise<readonly ListResult[]> {
@@ -103,8 +128,6 @@ export class LiveCluster {
   }
 
   async #loadHistory(listings: readonly Listing[], signal: AbortSignal): Promise<void> {
-    // Let the browser paint the current state first.
-    await sleep(100);
     const past = await backfill(this.#transport, listings, signal).catch(() => undefined);
     if (signal.aborted) return;
     if (past !== undefined) this.#history.prepend(past.initial, past.changes);

@@ -1,7 +1,7 @@
 import type { FunctionComponent } from 'preact';
 import { Header } from './header.tsx';
 import { lazyView } from './lazy-view.tsx';
-import { ForbiddenNotice, Loading } from './notices.tsx';
+import { CompactedNotice, ForbiddenNotice, Loading } from './notices.tsx';
 import { OverviewView } from './overview/overview-view.tsx';
 import { SearchDialog } from './search-dialog.tsx';
 import { Sidebar, sidebarOf } from './sidebar/sidebar.tsx';
@@ -42,6 +42,7 @@ export function App({ store }: { readonly store: Store }) {
       <Header store={store} />
       <main id="view" tabIndex={-1}>
         {view !== 'etcd' && view !== 'resources' && <ForbiddenNotice store={store} />}
+        <CompactedNotice store={store} />
         <View store={store} />
       </main>
       <Terminal store={store} />

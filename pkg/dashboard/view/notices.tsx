@@ -34,6 +34,20 @@ export function forbiddenText(resources: readonly string[], namespace: string | 
 export const missingResources = (store: Store): readonly string[] =>
   [...store.source.connection().forbidden].filter((name) => name !== 'nodes');
 
+/** Warns that the cursor is before the oldest known revision, for example after following an old link. */
+export function CompactedNotice({ store }: { readonly store: Store }) {
+  const { isNow, isLoading, count } = store.snapshot();
+  if (isNow || isLoading || count > 0 || !store.source.connection().isCompacted) return null;
+  return (
+    <p class="notice" role="status">
+      {store.t({
+        en: 'The history does not reach back to this time. This is the oldest known state.',
+        ko: '이 시점의 이력은 없습니다. 알려진 가장 오래된 상태를 표시합니다.',
+      })}
+    </p>
+  );
+}
+
 export function ForbiddenNotice({ store }: { readonly store: Store }) {
   const missing = missingResources(store);
   if (missing.length === 0) return null;

@@ -63,7 +63,7 @@ export interface Snapshot {
   readonly isNow: boolean;
   /** True while the state at the cursor is not known yet. The other fields must then not be shown. */
   readonly isLoading: boolean;
-  /** False until the problem rules have loaded. Until then, an empty `problems` does not mean that there are none. */
+  /** False until the events and the problem rules have loaded. Until then, `problems` may be incomplete. */
   readonly isDiagnosed: boolean;
   /** The number of changes up to the cursor. */
   readonly count: number;
@@ -83,6 +83,8 @@ export interface Source {
   readonly recording?: RecordingTitle;
   /** Extra controls for the header. */
   readonly tools?: FunctionComponent<{ readonly store: Store }>;
+  /** Shown instead of the table while the cluster has no workloads. */
+  readonly welcome?: FunctionComponent<{ readonly store: Store }>;
   readonly identity?: () => Identity | undefined;
   /** Loads another namespace, for a user who cannot list across namespaces. */
   readonly switchNamespace?: (namespace: string) => void;
@@ -195,7 +197,7 @@ export class Store {
 
   snapshot(): Snapshot {
     const { changes, version } = this.history;
-    const { isReady, hasHistory, revision: listed } = this.source.connection();
+    const { isReady, hasEvents, hasHistory, revision: listed } = this.source.connection();
     const isNow = this.state.time === undefined;
     const time = this.state.time ?? this.source.now();
     const count = isNow ? changes.length : this.history.countAt(time);
@@ -212,7 +214,17 @@ export class Store {
     const isLoading = !isReady || (!isNow && !hasHistory);
     // Before the first change, the state is that of the revision before it.
     const revision = changes[count - 1]?.revision ?? (changes[0] === undefined ? listed : changes[0].revision - 1);
-    return { time, isNow, isLoading, isDiagnosed: this.#hasProblemRules, count, revision, model, workloads, problems };
+    return {
+      time,
+      isNow,
+      isLoading,
+      isDiagnosed: this.#hasProblemRules && hasEvents,
+      count,
+      revision,
+      model,
+      workloads,
+      problems,
+    };
   }
 
   /** Moves the cursor to just after a change. */

@@ -4,6 +4,7 @@ import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
 import { lastSeen } from '../../../diagnosis/model/events-about.ts';
 import { objectsOf } from '../../../diagnosis/model/model.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';
+import { labels } from '../labels.ts';
 import { forbiddenText } from '../notices.tsx';
 import { richText } from '../rich-text.tsx';
 import type { Store } from '../store.ts';
@@ -21,7 +22,8 @@ interface EventsTabProps {
 export function EventsTab({ store, id, kind, workload }: EventsTabProps) {
   const { model, time } = store.snapshot();
   const { namespace, name } = partsOf(id);
-  const { forbidden, namespace: loaded } = store.source.connection();
+  const { forbidden, hasEvents, namespace: loaded } = store.source.connection();
+  if (!hasEvents) return <p class="note">{store.t(labels.loading)}</p>;
   // The events of cluster-scoped objects are stored in the default namespace.
   const eventNamespace = namespace || 'default';
   if (forbidden.has('events') || (loaded ?? eventNamespace) !== eventNamespace)

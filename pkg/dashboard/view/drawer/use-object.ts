@@ -72,7 +72,7 @@ export function useObject(store: Store, id: ObjectId, resources: Resources): Obj
   const absent = (absence: Text): ObjectState => ({ object: undefined, absence, changes, hasHistory });
   if (!isInHistory && resource === undefined && !resources.isLoading)
     return absent({ en: `The resource \`${name}\` is not available.`, ko: `\`${name}\` 리소스를 사용할 수 없습니다.` });
-  if (connection?.isReady !== true || (!isNow && !hasHistory))
+  if (connection?.isReady !== true || (name === 'events' && !connection.hasEvents) || (!isNow && !hasHistory))
     return absent(connection?.error === undefined ? labels.loading : untranslated(connection.error));
   if (connection.forbidden.has(name)) return absent(forbiddenText([name], namespace));
   const last = changes.at(-1);

@@ -108,6 +108,8 @@ function Empty({ store }: { readonly store: Store }) {
   // The notice above the view explains why nothing is listed.
   if (missingResources(store).includes('pods')) return null;
   const { scope } = store;
+  const Welcome = store.source.welcome;
+  if (Welcome !== undefined && scope === '' && isNow) return <Welcome store={store} />;
   const command = `kubectl create deployment web --image=nginx${/^[a-z0-9-]+$/.test(scope) ? ` -n ${scope}` : ''}`;
   const title =
     scope === ''

@@ -26,7 +26,7 @@ async function openBytes(store: Store, bytes: Uint8Array<ArrayBuffer>): Promise<
   const [history, steps] = [new History(), new Steps()];
   const { savedAt, title } = readRecording(await decompressRecording(bytes), history, steps);
   const recording = { savedAt, title: title || nodesText(history) };
-  const connection = { ...connecting, isReady: true, hasHistory: true };
+  const connection = { ...connecting, isReady: true, hasEvents: true, hasHistory: true };
   store.open({ recording, connection: () => connection, now: () => savedAt }, history, steps);
 }
 

@@ -33,6 +33,7 @@ function useTable(store: Store, resource: Resource): ObjectTable | Text {
   const namespace = store.scope;
   const request = transport && ((signal: AbortSignal) => readTable(transport, { resource, namespace }, signal));
   const { value, error } = useRequest(`${name}/${namespace}`, hasHistory || !isNow ? undefined : request, refreshMs);
+  if (name === 'events' && !connection().hasEvents) return labels.loading;
   if (fromHistory !== undefined) return fromHistory;
   if (!isNow)
     return {
