@@ -129,7 +129,7 @@ describe('with a Docker Engine', () => {
     const commands = blockOf('docs/images.md', 'coxswain load app:1')
       .replace('my-app', project)
       .replace('coxswain load', 'node dist/coxswain.cjs load --state-dir=.coxswain');
-    await run(`${docker}eval "export $(test/support/docker/engine.sh start ${folder}/engine)"
+    await run(`${docker}export "$(test/support/docker/engine.sh start ${folder}/engine)"
 trap 'test/support/docker/engine.sh stop ${folder}/engine' EXIT
 ${commands}`);
     await readyPods('run=app', 1);

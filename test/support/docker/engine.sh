@@ -10,7 +10,7 @@ usage() { sed -n '2,5s/^# //p' "$0" >&2; exit 2; }
 verb=$1 work=$(readlink -m "$2"); shift 2
 fail() { printf 'engine: %s\n' "$1" >&2; exit 1; }
 sandbox() { (cd "$repository" && node --import tsx test/support/sandbox.ts "$1" "$work/lab"); }
-is_running() { grep -qF "/$(< "$work/lab/cgroup")" "/proc/$(< "$work/lab/pid")/cgroup"; } 2> /dev/null
+is_running() { grep -qF "/$(cat "$work/lab/cgroup")" "/proc/$(cat "$work/lab/pid")/cgroup"; } 2> /dev/null
 is_ready() { curl -fsS -m 2 --unix-socket "$work/docker.sock" http://engine/_ping > /dev/null 2>&1; }
 inside() { nsenter -t "$(cat "$work/lab/pid")" -m -n -p -u -i -- "$repository/deploy/node/join.sh" "$@"; }
 # COXSWAIN_CACHE overrides the repository's cache directory.
