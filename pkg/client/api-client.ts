@@ -17,6 +17,7 @@ import {
   objectPath,
   type ApiObject,
   type NewObject,
+  type Persisted,
   type ObjectKey,
   type Resource,
 } from './resource.ts';
@@ -62,7 +63,7 @@ export interface ListQuery {
 }
 
 export interface ListResponse<T extends ApiObject> {
-  readonly items: readonly T[];
+  readonly items: readonly Persisted<T>[];
   readonly resourceVersion: string;
   readonly continue?: string;
 }
@@ -154,8 +155,12 @@ export class ApiClient {
     this.#transport.close();
   }
 
-  async get<T extends ApiObject>(resource: Resource<T>, key: ObjectKey, options?: RequestOptions): Promise<T> {
-    return (await this.#json({ method: 'GET', path: objectPath(resource, key), options })) as T;
+  async get<T extends ApiObject>(
+    resource: Resource<T>,
+    key: ObjectKey,
+    options?: RequestOptions,
+  ): Promise<Persisted<T>> {
+    return (await this.#json({ method: 'GET', path: objectPath(resource, key), options })) as Persisted<T>;
   }
 
   /** Returns one page, or everything if no limit is given. Items include apiVersion and kind. */
@@ -170,10 +175,11 @@ export class ApiClient {
       query,
       accept: acceptFor(resource, 'PartialObjectMetadataList'),
       options,
-    })) as { readonly metadata?: ListMeta; readonly items?: readonly T[] | null };
+    })) as { readonly metadata?: ListMeta; readonly items?: readonly Persisted<T>[] | null };
     const typeMeta = { apiVersion: apiVersionOf(resource), kind: resource.kind };
     // Items of most lists have no apiVersion and kind, and metadata-only items have a different kind.
-    const typed = (item: T): T => ('kind' in item ? { ...item, ...typeMeta } : { ...typeMeta, ...(item as T) });
+    const typed = (item: Persisted<T>): Persisted<T> =>
+      Object.hasOwn(item, 'kind') ? { ...item, ...typeMeta } : { ...typeMeta, ...item };
     return {
       items: (reply.items ?? []).map(typed),
       resourceVersion: reply.metadata?.resourceVersion ?? '',
@@ -182,7 +188,11 @@ export class ApiClient {
   }
 
   /** Creates the object in the namespace of its metadata. */
-  async create<T extends ApiObject>(resource: Resource<T>, object: NewObject<T>, options?: RequestOptions): Promise<T> {
+  async create<T extends ApiObject>(
+    resource: Resource<T>,
+    object: NewObject<T>,
+    options?: RequestOptions,
+  ): Promise<Persisted<T>> {
     const { metadata } = object as ApiObject;
     return (await this.#json({
       method: 'POST',
@@ -190,7 +200,7 @@ export class ApiClient {
       body: jsonText(object),
       query: writeQuery(options),
       options,
-    })) as T;
+    })) as Persisted<T>;
   }
 
   /** Replaces the object. If it has a resourceVersion, the update fails when the stored object has changed. */
@@ -198,7 +208,7 @@ export class ApiClient {
     resource: Resource<T>,
     object: T,
     options: RequestOptions & { readonly subresource?: string } = {},
-  ): Promise<T> {
+  ): Promise<Persisted<T>> {
     const key = { namespace: object.metadata.namespace, name: object.metadata.name ?? '' };
     return (await this.#json({
       method: 'PUT',
@@ -206,7 +216,7 @@ export class ApiClient {
       body: jsonText(object),
       query: writeQuery(options),
       options,
-    })) as T;
+    })) as Persisted<T>;
   }
 
   async patch<T extends ApiObject>(
@@ -214,7 +224,7 @@ export class ApiClient {
     key: ObjectKey,
     patch: PatchRequest,
     options?: RequestOptions,
-  ): Promise<T> {
+  ): Promise<Persisted<T>> {
     const query = {
       ...writeQuery(options),
       ...(patch.fieldManager === undefined ? {} : { fieldManager: patch.fieldManager }),
@@ -227,7 +237,7 @@ export class ApiClient {
       contentType: patchContentType[patch.type],
       query,
       options,
-    })) as T;
+    })) as Persisted<T>;
   }
 
   /** Returns the object if finalizers or a grace period delay its deletion, else a Status. */

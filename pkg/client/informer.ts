@@ -2,14 +2,20 @@ import { must } from '../base/assert.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { Reflector, type ReflectorOptions, type Store } from './reflector.ts';
-import { keyOf, type ApiObject, type Resource } from './resource.ts';
+import { keyOf, type ApiObject, type Persisted, type Resource } from './resource.ts';
 
 export type InformerEvent<T extends ApiObject> =
-  | { readonly kind: 'added'; readonly object: T; readonly previous?: undefined }
-  | { readonly kind: 'updated'; readonly object: T; readonly previous: T }
-  | { readonly kind: 'deleted'; readonly object: T; readonly previous?: undefined };
+  | { readonly kind: 'added'; readonly object: Persisted<T>; readonly previous?: undefined }
+  | { readonly kind: 'updated'; readonly object: Persisted<T>; readonly previous: Persisted<T> }
+  | { readonly kind: 'deleted'; readonly object: Persisted<T>; readonly previous?: undefined };
 
 export type IndexFunction<T> = (object: T) => readonly string[];
+
+/** The members of an informer that do not depend on the type of its objects, for lists of different informers. */
+export type AnyInformer = Pick<
+  Informer<ApiObject>,
+  'name' | 'resource' | 'synced' | 'size' | 'resourceVersion' | 'get' | 'list' | 'onChange' | 'waitForSync' | 'run'
+>;
 
 export interface InformerOptions<T extends ApiObject> extends ReflectorOptions {
   readonly indexes?: Readonly<Record<string, IndexFunction<T>>>;
@@ -30,11 +36,11 @@ export interface InformerOptions<T extends ApiObject> extends ReflectorOptions {
 export class Informer<T extends ApiObject> implements Runnable {
   readonly name: string;
   readonly resource: Resource<T>;
-  readonly #objects = new Map<string, T>();
-  readonly #byNamespace = new Map<string, Map<string, T>>();
+  readonly #objects = new Map<string, Persisted<T>>();
+  readonly #byNamespace = new Map<string, Map<string, Persisted<T>>>();
   readonly #indexes = new Map<
     string,
-    { readonly valuesOf: IndexFunction<T>; readonly buckets: Map<string, Map<string, T>> }
+    { readonly valuesOf: IndexFunction<T>; readonly buckets: Map<string, Map<string, Persisted<T>>> }
   >();
   readonly #listeners: ((event: InformerEvent<T>) => void)[] = [];
   readonly #reflector: Reflector<T>;
@@ -48,9 +54,9 @@ export class Informer<T extends ApiObject> implements Runnable {
     this.#logger = deps.logger;
     const store: Store<T> = {
       trim: transform,
-      replace: (objects) => this.#replace(objects),
-      upsert: (object) => this.#notify(this.#upsert(object)),
-      remove: (object) => this.#notify(this.#remove(keyOf(object), object)),
+      replace: (objects) => this.#replace(objects as readonly Persisted<T>[]),
+      upsert: (object) => this.#notify(this.#upsert(object as Persisted<T>)),
+      remove: (object) => this.#notify(this.#remove(keyOf(object), object as Persisted<T>)),
     };
     this.#reflector = new Reflector(client, resource, query, store, deps);
     this.addIndexes(indexes);
@@ -69,15 +75,15 @@ export class Informer<T extends ApiObject> implements Runnable {
     return this.#reflector.resourceVersion;
   }
 
-  get(key: string): T | undefined {
+  get(key: string): Persisted<T> | undefined {
     return this.#objects.get(key);
   }
 
-  list(namespace?: string): readonly T[] {
+  list(namespace?: string): readonly Persisted<T>[] {
     return [
       ...(namespace === undefined
         ? this.#objects
-        : (this.#byNamespace.get(namespace) ?? new Map<string, T>())
+        : (this.#byNamespace.get(namespace) ?? new Map<string, Persisted<T>>())
       ).values(),
     ];
   }
@@ -88,7 +94,7 @@ export class Informer<T extends ApiObject> implements Runnable {
   }
 
   /** Returns the objects that the index lists under `value`. Throws if the index was not declared. */
-  byIndex(index: string, value: string): readonly T[] {
+  byIndex(index: string, value: string): readonly Persisted<T>[] {
     const bucket = must(
       this.#indexes.get(index),
       `informer of ${this.resource.plural} has no index ${index}`,
@@ -128,7 +134,7 @@ export class Informer<T extends ApiObject> implements Runnable {
   }
 
   /** Listeners may start work immediately, so they are called only after the whole list is stored. */
-  #replace(objects: readonly T[]): void {
+  #replace(objects: readonly Persisted<T>[]): void {
     const events: InformerEvent<T>[] = [];
     if (this.#objects.size > 0) {
       const present = new Set(objects.map(keyOf));
@@ -142,7 +148,7 @@ export class Informer<T extends ApiObject> implements Runnable {
     for (const wake of waiters) wake();
   }
 
-  #upsert(object: T): readonly InformerEvent<T>[] {
+  #upsert(object: Persisted<T>): readonly InformerEvent<T>[] {
     const key = keyOf(object);
     let previous = this.#objects.get(key);
     if (
@@ -160,7 +166,7 @@ export class Informer<T extends ApiObject> implements Runnable {
     return events;
   }
 
-  #remove(key: string, object: T): readonly InformerEvent<T>[] {
+  #remove(key: string, object: Persisted<T>): readonly InformerEvent<T>[] {
     const previous = this.#objects.get(key);
     if (previous === undefined) return [];
     this.#put(key, previous, undefined);
@@ -182,9 +188,9 @@ export class Informer<T extends ApiObject> implements Runnable {
     }
   }
 
-  #put(key: string, previous: T | undefined, object: T | undefined): void {
+  #put(key: string, previous: Persisted<T> | undefined, object: Persisted<T> | undefined): void {
     const namespace = (object ?? previous)?.metadata.namespace ?? '';
-    const inNamespace = this.#byNamespace.get(namespace) ?? new Map<string, T>();
+    const inNamespace = this.#byNamespace.get(namespace) ?? new Map<string, Persisted<T>>();
     if (object === undefined) {
       this.#objects.delete(key);
       inNamespace.delete(key);
@@ -196,7 +202,7 @@ export class Informer<T extends ApiObject> implements Runnable {
     for (const name of this.#indexes.keys()) this.#index(name, key, previous, object);
   }
 
-  #index(name: string, key: string, previous: T | undefined, object: T | undefined): void {
+  #index(name: string, key: string, previous: Persisted<T> | undefined, object: Persisted<T> | undefined): void {
     const { valuesOf, buckets } = must(this.#indexes.get(name), 'index vanished');
     const values = object === undefined ? [] : valuesOf(object);
     for (const value of previous === undefined ? [] : valuesOf(previous)) {
@@ -206,8 +212,8 @@ export class Informer<T extends ApiObject> implements Runnable {
       if (bucket.size === 0) buckets.delete(value);
     }
     for (const value of values) {
-      const bucket = buckets.get(value) ?? new Map<string, T>();
-      buckets.set(value, bucket.set(key, object as T));
+      const bucket = buckets.get(value) ?? new Map<string, Persisted<T>>();
+      buckets.set(value, bucket.set(key, object as Persisted<T>));
     }
   }
 }

@@ -2,12 +2,15 @@ import { checkPathSegment } from '../api/names.ts';
 import type { ObjectMeta } from '../generated/types/meta-v1.ts';
 import { ClientError } from './client-error.ts';
 
-/** The fields of every stored object. */
+/** The fields of every API object. */
 export interface ApiObject {
   readonly apiVersion: string;
   readonly kind: string;
   readonly metadata: ObjectMeta;
 }
+
+/** An object that the API server has stored, and which therefore has a name and a UID. */
+export type Persisted<T extends ApiObject> = T & { readonly metadata: { readonly name: string; readonly uid: string } };
 
 /** The API path and kind of a resource. `T` exists only at compile time. */
 export interface Resource<T extends ApiObject = ApiObject> {

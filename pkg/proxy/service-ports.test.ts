@@ -1,3 +1,4 @@
+import type { Persisted } from '../client/resource.ts';
 import type { Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
 import { ServicePorts, type PortChanges } from './service-ports.ts';
@@ -10,7 +11,7 @@ class Cluster {
   readonly #backends = new Map<string, string>();
   looked = 0;
   readonly ports = new ServicePorts(
-    { get: (name) => this.services.get(name) },
+    { get: (name) => this.services.get(name) as Persisted<Service> | undefined },
     {
       byIndex: (_, service) => {
         this.looked++;

@@ -1,4 +1,4 @@
-import type { Informer, InformerEvent } from '../../client/informer.ts';
+import type { AnyInformer, InformerEvent } from '../../client/informer.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
@@ -6,7 +6,7 @@ import type { Frontend } from './model.ts';
 
 /** An additional informer that `ClusterState` runs. */
 export interface Watch {
-  readonly informer: Informer<never>;
+  readonly informer: AnyInformer;
   /** Whether a change may alter the plan. Absent: each one may. */
   readonly isNews?: (event: InformerEvent<ApiObject>) => boolean;
 }

@@ -1,7 +1,7 @@
 import { controllerOf } from '../../api/meta/accessors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer } from '../../client/informer.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import { deployments, replicaSets, replicationControllers, statefulSets } from '../../client/resources.ts';
 import type { Scale } from '../../generated/types/autoscaling-v1.ts';
@@ -23,9 +23,9 @@ interface ScaleOfOwner {
 /** Finds how many pods the controllers of some pods want. */
 export class ExpectedScale {
   readonly #client: ApiClient;
-  readonly #byKind: Readonly<Record<string, Informer<ApiObject>>>;
+  readonly #byKind: Readonly<Record<string, AnyInformer>>;
   /** Informers of the built-in controllers. For other kinds, the scale subresource is read each time. */
-  readonly informers: readonly Informer<ApiObject>[];
+  readonly informers: readonly AnyInformer[];
   constructor({ client, informers }: ControllerContext) {
     this.#client = client;
     this.#byKind = {
@@ -33,7 +33,7 @@ export class ExpectedScale {
       'apps Deployment': informers.informer(deployments),
       'apps StatefulSet': informers.informer(statefulSets),
       ' ReplicationController': informers.informer(replicationControllers),
-    } as unknown as Record<string, Informer<ApiObject>>;
+    };
     this.informers = Object.values(this.#byKind);
   }
 

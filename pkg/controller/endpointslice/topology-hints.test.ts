@@ -1,4 +1,5 @@
 import { endpointSlices, nodes, pods, services } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Node, Pod, Service } from '../../generated/types/core-v1.ts';
 import { withRig, type ControllerRig } from '../testing/rig.ts';
 import type { WorkQueue } from '../../base/workqueue.ts';
@@ -96,7 +97,7 @@ test('a node heartbeat syncs no Service, a readiness change only annotated ones,
   );
   const after = (object: Node): string => {
     added.length = 0;
-    notify({ kind: 'updated', object, previous: node('a') });
+    notify({ kind: 'updated', object: object as Persisted<Node>, previous: node('a') as Persisted<Node> });
     return added.join();
   };
   const beat = { type: 'Ready', status: 'True', lastHeartbeatTime: '2030-01-01T00:00:00Z' };

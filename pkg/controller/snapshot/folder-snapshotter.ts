@@ -10,7 +10,7 @@ import { quantityToInteger } from '../../api/quantity.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { nodes, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -53,7 +53,7 @@ class FolderSnapshotter {
   readonly #volumes: Informer<PersistentVolume>;
   readonly #requests: FolderRequests;
   readonly #events: EventRecorder;
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, { informers }: ServedInformers) {
     this.#context = context;
     this.#contents = informers.informer(volumeSnapshotContents);
@@ -62,12 +62,7 @@ class FolderSnapshotter {
     const nodeInformer = context.informers.informer(nodes);
     this.#requests = new FolderRequests(context.client, nodeInformer);
     this.#events = context.recorder(folderProvisioner);
-    this.informers = [
-      this.#contents,
-      this.#classes,
-      this.#volumes,
-      nodeInformer,
-    ] as unknown as readonly Informer<never>[];
+    this.informers = [this.#contents, this.#classes, this.#volumes, nodeInformer];
   }
 
   async syncContent(name: string, signal: AbortSignal): Promise<void> {

@@ -1,6 +1,6 @@
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -56,7 +56,7 @@ class GroupBinder {
   readonly #writer: GroupWriter;
   readonly #members: GroupMembers;
   readonly #deletion: GroupDeletion;
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, single: ServedInformers, served: ServedInformers) {
     this.#context = context;
     this.#groups = served.informers.informer(volumeGroupSnapshots);
@@ -90,7 +90,7 @@ class GroupBinder {
       this.#memberContents,
       this.#claims,
       this.#volumes,
-    ] as unknown as readonly Informer<never>[];
+    ];
   }
 
   async syncGroup(key: string, signal: AbortSignal): Promise<void> {

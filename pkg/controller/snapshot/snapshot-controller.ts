@@ -1,7 +1,7 @@
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { referenceTo } from '../../client/event-recorder.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -52,7 +52,7 @@ class SnapshotBinder {
   readonly #volumes: Informer<PersistentVolume>;
   readonly #writer: SnapshotWriter;
   readonly #deletion: SnapshotDeletion;
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, { informers }: ServedInformers) {
     this.#context = context;
     this.#snapshots = informers.informer(volumeSnapshots);
@@ -67,13 +67,7 @@ class SnapshotBinder {
       claims: this.#claims,
       writer: this.#writer,
     });
-    this.informers = [
-      this.#snapshots,
-      this.#contents,
-      this.#classes,
-      this.#claims,
-      this.#volumes,
-    ] as unknown as readonly Informer<never>[];
+    this.informers = [this.#snapshots, this.#contents, this.#classes, this.#claims, this.#volumes];
   }
 
   async syncSnapshot(key: string, signal: AbortSignal): Promise<void> {

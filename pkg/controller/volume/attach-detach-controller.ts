@@ -3,7 +3,7 @@ import { volumeClaimKeys } from '../../api/volumes.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { csiDrivers, nodes, persistentVolumes, pods, volumeAttachments } from '../../client/resources.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
@@ -39,7 +39,7 @@ class AttachDetach {
   readonly #unneededAtMs = new Map<string, number>();
   /** Attachments that the informer has yet to report, by name. Until then no other node may get the volume. */
   readonly #expected = new Map<string, { readonly volume: string; readonly untilMs: number }>();
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#pods = context.informers.informer(pods, {
@@ -52,13 +52,7 @@ class AttachDetach {
     this.#drivers = context.informers.informer(csiDrivers);
     this.#nodes = context.informers.informer(nodes);
     this.#events = context.recorder('attachdetach-controller');
-    this.informers = [
-      this.#pods,
-      this.#volumes,
-      this.#attachments,
-      this.#drivers,
-      this.#nodes,
-    ] as unknown as readonly Informer<never>[];
+    this.informers = [this.#pods, this.#volumes, this.#attachments, this.#drivers, this.#nodes];
   }
 
   #users(volume: PersistentVolume): readonly Pod[] {

@@ -15,7 +15,7 @@ import {
 } from '../../api/volumes.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes, pods, storageClasses } from '../../client/resources.ts';
 import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
@@ -45,7 +45,7 @@ class Binder {
   readonly #pods: Informer<Pod>;
   readonly #recorder: EventRecorder;
   readonly #writer: VolumeWriter;
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext) {
     this.#context = context;
     this.#volumes = context.informers.informer(persistentVolumes);
@@ -54,7 +54,7 @@ class Binder {
     this.#pods = context.informers.informer(pods);
     this.#recorder = context.recorder('persistentvolume-controller');
     this.#writer = new VolumeWriter(context);
-    this.informers = [this.#volumes, this.#claims, this.#classes, this.#pods] as unknown as readonly Informer<never>[];
+    this.informers = [this.#volumes, this.#claims, this.#classes, this.#pods];
   }
 
   /**

@@ -10,7 +10,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
-import type { Informer } from '../../client/informer.ts';
+import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -39,7 +39,7 @@ class FolderProvisioner {
   readonly #events: EventRecorder;
   readonly #requests: FolderRequests;
   readonly #sources: FolderSources;
-  readonly informers: readonly Informer<never>[];
+  readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, sources: readonly FolderSource[]) {
     this.#context = context;
     this.#volumes = context.informers.informer(persistentVolumes);
@@ -49,7 +49,7 @@ class FolderProvisioner {
     this.#events = context.recorder(folderProvisioner);
     this.#requests = new FolderRequests(context.client, this.#nodes);
     this.#sources = new FolderSources(context, this.#claims, this.#volumes, sources);
-    this.informers = [this.#volumes, this.#claims, this.#classes, this.#nodes] as unknown as readonly Informer<never>[];
+    this.informers = [this.#volumes, this.#claims, this.#classes, this.#nodes];
   }
 
   async syncClaim(key: string, signal: AbortSignal): Promise<void> {

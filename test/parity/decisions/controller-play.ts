@@ -1,3 +1,4 @@
+import type { Persisted } from '../../../pkg/client/resource.ts';
 import { VirtualClock, type Timer } from '../../../pkg/base/clock.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
@@ -100,7 +101,7 @@ export class ControllerPlay {
         ),
       waitForSync: () => Promise.resolve(),
       onChange: (listener: (event: InformerEvent<ApiObject>) => void) => {
-        for (const object of list()) listener({ kind: 'added', object });
+        for (const object of list()) listener({ kind: 'added', object: object as Persisted<ApiObject> });
       },
     };
   }

@@ -44,7 +44,7 @@ export class ClusterState implements LifecycleService {
     this.#secrets = informer(secrets, 'type=kubernetes.io/tls');
     this.#namespaces = informer(namespaces);
     const own = [this.#ingresses, this.#classes, this.#services, this.#slices, this.#secrets, this.#namespaces];
-    this.#all = [...own.map((row) => ({ informer: row as unknown as Informer<never> })), ...others];
+    this.#all = [...own.map((row) => ({ informer: row })), ...others];
   }
 
   get synced(): boolean {
@@ -64,7 +64,7 @@ export class ClusterState implements LifecycleService {
 
   onChange(listener: () => void): void {
     for (const { informer, isNews } of this.#all)
-      (informer as unknown as Informer<ApiObject>).onChange((event) => {
+      informer.onChange((event) => {
         if (informer.resource.plural === endpointSlices.plural && !this.#used.has(serviceKey(event.object))) return;
         if (isNews?.(event) === false) return;
         // Ignore status updates, which do not affect the desired state.

@@ -37,8 +37,8 @@ export class GatewayApi implements RouteSource {
     };
     this.#configMaps = new Informer(client, configMaps, { transform: onlyCas }, deps);
     this.watches = [
-      ...Object.values(this.#objects).map((row) => ({ informer: row as unknown as Informer<never> })),
-      { informer: this.#configMaps as unknown as Informer<never>, isNews: changesCas },
+      ...Object.values(this.#objects).map((row) => ({ informer: row })),
+      { informer: this.#configMaps, isNews: changesCas },
     ];
   }
 
