@@ -35,7 +35,7 @@ export function followPods<T extends ApiObject>({ pods, owners, queue, expectati
     if (key !== undefined) {
       const leaving = object.metadata.deletionTimestamp !== undefined;
       if (kind === 'added' && !leaving) expectations.creationObserved(key);
-      if (kind === 'deleted' || leaving) expectations.deletionObserved(key, object.metadata.uid ?? '');
+      if (kind === 'deleted' || leaving) expectations.deletionObserved(key, object.metadata.uid);
       queue.add(key);
     } else if (controllerOf(object) === undefined && kind !== 'deleted') {
       for (const owner of owners.list(object.metadata.namespace)) {

@@ -68,7 +68,7 @@ export class PodControl {
       this.#events.record(owner, {
         type: 'Normal',
         reason: 'SuccessfulCreate',
-        message: `Created pod: ${created.metadata.name ?? ''}`,
+        message: `Created pod: ${created.metadata.name}`,
       });
       return created;
     } catch (err) {

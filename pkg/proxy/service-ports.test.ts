@@ -15,7 +15,7 @@ class Cluster {
     {
       byIndex: (_, service) => {
         this.looked++;
-        return [slice(this.#backends.get(service) ?? '')];
+        return [slice(this.#backends.get(service) ?? '') as Persisted<EndpointSlice>];
       },
     },
   );

@@ -186,7 +186,7 @@ export class Scheduler implements Runnable {
   #follow(): void {
     const { informers } = this.#deps;
     informers.nodes.onChange((event) => {
-      if (event.kind === 'deleted') this.#cache.removeNode(event.object.metadata.name ?? '');
+      if (event.kind === 'deleted') this.#cache.removeNode(event.object.metadata.name);
       else this.#cache.setNode(event.object);
       if (event.kind === 'added') this.#queue.event('node-added');
       else if (event.kind === 'updated' && nodeChanged(event.previous, event.object)) this.#queue.event('node-updated');

@@ -2,6 +2,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { nodes } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import type { InstanceMetadata, Instances } from './provider.ts';
@@ -21,7 +22,7 @@ export class NodeController implements Runnable {
     this.#instances = instances;
     this.#queue = new WorkQueue({ name: this.name, clock: context.clock, logger: context.logger, workers: 2 });
     context.informers.informer(nodes).onChange(({ kind, object }) => {
-      if (kind !== 'deleted' && (isWaiting(object) || !isReady(object))) this.#queue.add(object.metadata.name ?? '');
+      if (kind !== 'deleted' && (isWaiting(object) || !isReady(object))) this.#queue.add(object.metadata.name);
     });
   }
 
@@ -39,7 +40,7 @@ export class NodeController implements Runnable {
     }, signal);
   }
 
-  async #initialize(node: Node, facts: InstanceMetadata): Promise<void> {
+  async #initialize(node: Persisted<Node>, facts: InstanceMetadata): Promise<void> {
     const { name = '', resourceVersion } = node.metadata;
     const labels = {
       ...(facts.instanceType !== undefined && { 'node.kubernetes.io/instance-type': facts.instanceType }),
@@ -55,7 +56,7 @@ export class NodeController implements Runnable {
       .record(node, { type: 'Normal', reason: 'Synced', message: 'Node synced successfully' });
   }
 
-  async #remove(node: Node): Promise<void> {
+  async #remove(node: Persisted<Node>): Promise<void> {
     const { name = '', uid } = node.metadata;
     const message = `Deleting node ${name} because it does not exist in the cloud provider`;
     this.#context
@@ -67,10 +68,10 @@ export class NodeController implements Runnable {
   }
 }
 
-function isWaiting({ spec }: Node): boolean {
+function isWaiting({ spec }: Persisted<Node>): boolean {
   return spec.taints?.some(({ key }) => key === uninitialized) === true;
 }
 
-function isReady({ status }: Node): boolean {
+function isReady({ status }: Persisted<Node>): boolean {
   return status.conditions?.some(({ type, status: is }) => type === 'Ready' && is === 'True') === true;
 }

@@ -2,6 +2,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { nodes } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import type { Route, Routes } from './provider.ts';
@@ -36,10 +37,10 @@ export class RouteController implements Runnable {
     }, signal);
   }
 
-  async #sync(all: readonly Node[]): Promise<void> {
+  async #sync(all: readonly Persisted<Node>[]): Promise<void> {
     const wanted = all.flatMap((node) =>
       ranges(node).map((destination): Route => {
-        const nodeName = node.metadata.name ?? '';
+        const nodeName = node.metadata.name;
         return {
           name: `${node.metadata.uid ?? nodeName}-${destination.replace(/[./:]/g, '-')}`,
           nodeName,
@@ -55,7 +56,7 @@ export class RouteController implements Runnable {
     for (const node of all) if (ranges(node).length > 0) await this.#report(node);
   }
 
-  async #report(node: Node): Promise<void> {
+  async #report(node: Persisted<Node>): Promise<void> {
     const isKnown = node.status.conditions?.some(
       ({ type, status }) => type === 'NetworkUnavailable' && status === 'False',
     );
@@ -72,12 +73,12 @@ export class RouteController implements Runnable {
     const body = { status: { conditions: [condition] } };
     await this.#context.client.patch(
       nodes,
-      { name: node.metadata.name ?? '' },
+      { name: node.metadata.name },
       { type: 'strategic', body, subresource: 'status' },
     );
   }
 }
 
-function ranges({ spec }: Node): readonly string[] {
+function ranges({ spec }: Persisted<Node>): readonly string[] {
   return spec.podCIDRs ?? (spec.podCIDR === undefined || spec.podCIDR === '' ? [] : [spec.podCIDR]);
 }

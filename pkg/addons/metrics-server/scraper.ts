@@ -51,7 +51,7 @@ export class Scraper implements Runnable {
   async run(signal: AbortSignal): Promise<void> {
     const { nodes, store } = this.#options;
     nodes.onChange(({ kind, object }) => {
-      const name = object.metadata.name ?? '';
+      const name = object.metadata.name;
       if (kind === 'deleted') {
         this.#running.get(name)?.abort(new Error('the node was deleted'));
         this.#running.delete(name);

@@ -54,8 +54,7 @@ export const clusterRoleAggregationController: ControllerFactory = (context) => 
     },
   });
   informer.onChange(() => {
-    for (const role of informer.list())
-      if (role.aggregationRule !== undefined) loop.queue.add(role.metadata.name ?? '');
+    for (const role of informer.list()) if (role.aggregationRule !== undefined) loop.queue.add(role.metadata.name);
   });
   return loop;
 };

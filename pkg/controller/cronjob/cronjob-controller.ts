@@ -5,7 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { type EventRecorder, referenceTo } from '../../client/event-recorder.ts';
-import { keyOf, type NewObject } from '../../client/resource.ts';
+import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { cronJobs, jobs } from '../../client/resources.ts';
 import type { CronJob, CronJobStatus, Job } from '../../generated/types/batch-v1.ts';
 import type { ObjectReference } from '../../generated/types/core-v1.ts';
@@ -30,7 +30,7 @@ export const cronJobController: ControllerFactory = (context) => {
     reconcile: async (key, signal) => {
       const cron = cronInformer.get(key);
       if (cron === undefined) return undefined;
-      const owned = jobInformer.byIndex(controllerIndex, cron.metadata.uid ?? '');
+      const owned = jobInformer.byIndex(controllerIndex, cron.metadata.uid);
       return new CronJobSync(context, events, cron, owned).run(signal);
     },
   });
@@ -50,7 +50,7 @@ export const cronJobController: ControllerFactory = (context) => {
 };
 
 /** Undefined if there is no future run. For an invalid schedule it is now, so that the sync records an event. */
-function waitOf({ metadata, spec, status }: CronJob, nowMs: number): number | undefined {
+function waitOf({ metadata, spec, status }: Persisted<CronJob>, nowMs: number): number | undefined {
   const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
   try {
     return nextSyncMs(parseSchedule(spec.schedule, spec.timeZone), lastMs, nowMs);
@@ -59,7 +59,7 @@ function waitOf({ metadata, spec, status }: CronJob, nowMs: number): number | un
   }
 }
 
-function finishedCondition({ status }: Job): 'Complete' | 'Failed' | undefined {
+function finishedCondition({ status }: Persisted<Job>): 'Complete' | 'Failed' | undefined {
   return (['Complete', 'Failed'] as const).find((type) => isConditionTrue(status?.conditions, type));
 }
 
@@ -67,10 +67,15 @@ function finishedCondition({ status }: Job): 'Complete' | 'Failed' | undefined {
 class CronJobSync {
   readonly #context: ControllerContext;
   readonly #events: EventRecorder;
-  readonly #jobs: readonly Job[];
-  #cron: CronJob;
+  readonly #jobs: readonly Persisted<Job>[];
+  #cron: Persisted<CronJob>;
   #status: CronJobStatus;
-  constructor(context: ControllerContext, events: EventRecorder, cron: CronJob, owned: readonly Job[]) {
+  constructor(
+    context: ControllerContext,
+    events: EventRecorder,
+    cron: Persisted<CronJob>,
+    owned: readonly Persisted<Job>[],
+  ) {
     this.#context = context;
     this.#events = events;
     this.#jobs = owned;
@@ -103,7 +108,7 @@ class CronJobSync {
   }
 
   /** Returns whether this job succeeded later than all that are known. */
-  #noteSuccess(job: Job): boolean {
+  #noteSuccess(job: Persisted<Job>): boolean {
     const { completionTime } = job.status ?? {};
     const isLater = (parseTime(completionTime) ?? 0) > (parseTime(this.#status.lastSuccessfulTime) ?? 0);
     if (finishedCondition(job) !== 'Complete' || !isLater) return false;
@@ -130,7 +135,7 @@ class CronJobSync {
     this.#events.record(this.#cron, { type, reason, message });
   }
 
-  #isActive({ metadata }: Job): boolean {
+  #isActive({ metadata }: Persisted<Job>): boolean {
     return this.#status.active?.some(({ uid }) => uid === metadata.uid) ?? false;
   }
 
@@ -145,14 +150,14 @@ class CronJobSync {
       if (end === undefined && !this.#isActive(job)) await this.#reportUnexpected(job, signal);
       if (end !== undefined && this.#isActive(job)) {
         this.#deactivate(job.metadata.uid);
-        this.#record('Normal', 'SawCompletedJob', `Saw completed job: ${job.metadata.name ?? ''}, condition: ${end}`);
+        this.#record('Normal', 'SawCompletedJob', `Saw completed job: ${job.metadata.name}, condition: ${end}`);
       }
       this.#noteSuccess(job);
     }
   }
 
   /** Such a job is not counted, so it does not block the next start. */
-  async #reportUnexpected(job: Job, signal: AbortSignal): Promise<void> {
+  async #reportUnexpected(job: Persisted<Job>, signal: AbortSignal): Promise<void> {
     // The cached CronJob may be older than the job that was created last.
     const fresh = await this.#context.client.get(cronJobs, splitKey(keyOf(this.#cron)), { signal });
     if (fresh.status?.active?.some(({ uid }) => uid === job.metadata.uid) === true) {
@@ -163,7 +168,7 @@ class CronJobSync {
     this.#record(
       'Warning',
       'UnexpectedJob',
-      `Saw a job that the controller did not create or forgot: ${job.metadata.name ?? ''}`,
+      `Saw a job that the controller did not create or forgot: ${job.metadata.name}`,
     );
   }
 
@@ -181,7 +186,7 @@ class CronJobSync {
   #find(
     key: { readonly namespace?: string | undefined; readonly name: string },
     signal: AbortSignal,
-  ): Promise<Job | undefined> {
+  ): Promise<Persisted<Job> | undefined> {
     return this.#context.client.get(jobs, key, { signal }).catch((err: unknown) => {
       if (hasCode(err, 'notFound')) return undefined;
       throw err;
@@ -189,23 +194,19 @@ class CronJobSync {
   }
 
   /** Returns the oldest jobs with this outcome beyond the history limit. */
-  #beyondHistory(end: 'Complete' | 'Failed', limit: number | undefined): readonly Job[] {
+  #beyondHistory(end: 'Complete' | 'Failed', limit: number | undefined): readonly Persisted<Job>[] {
     if (limit === undefined) return [];
     const finished = this.#jobs.filter((job) => finishedCondition(job) === end);
-    const startMs = (job: Job): number => parseTime(job.status?.startTime) ?? Infinity;
-    const byStart = (a: Job, b: Job): number =>
-      startMs(a) === startMs(b)
-        ? (a.metadata.name ?? '') < (b.metadata.name ?? '')
-          ? -1
-          : 1
-        : startMs(a) - startMs(b);
+    const startMs = (job: Persisted<Job>): number => parseTime(job.status?.startTime) ?? Infinity;
+    const byStart = (a: Persisted<Job>, b: Persisted<Job>): number =>
+      startMs(a) === startMs(b) ? (a.metadata.name < b.metadata.name ? -1 : 1) : startMs(a) - startMs(b);
     return finished
       .sort(byStart)
       .slice(0, Math.max(0, finished.length - limit))
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   }
 
-  async #remove(job: Job, signal: AbortSignal): Promise<boolean> {
+  async #remove(job: Persisted<Job>, signal: AbortSignal): Promise<boolean> {
     const { name = '', uid } = job.metadata;
     const options = { preconditions: { uid }, propagationPolicy: 'Background' } as const;
     try {
@@ -285,7 +286,7 @@ class CronJobSync {
    */
   async #start(dueMs: number, signal: AbortSignal): Promise<boolean> {
     const { concurrencyPolicy } = this.#cron.spec;
-    const name = `${this.#cron.metadata.name ?? ''}-${Math.floor(dueMs / 60_000)}`;
+    const name = `${this.#cron.metadata.name}-${Math.floor(dueMs / 60_000)}`;
     const { active = [], lastScheduleTime } = this.#status;
     if (active.some((job) => job.name === name) || parseTime(lastScheduleTime) === dueMs) return true;
     if (concurrencyPolicy === 'Forbid' && active.length > 0) {
@@ -317,7 +318,7 @@ class CronJobSync {
   }
 
   /** Returns undefined if the name belongs to an unrelated job, or to one that is already tracked. */
-  async #create(name: string, dueMs: number, signal: AbortSignal): Promise<Job | undefined> {
+  async #create(name: string, dueMs: number, signal: AbortSignal): Promise<Persisted<Job> | undefined> {
     const { jobTemplate, timeZone = 'UTC' } = this.#cron.spec;
     const { labels, annotations } = jobTemplate.metadata ?? {};
     const { namespace } = this.#cron.metadata;

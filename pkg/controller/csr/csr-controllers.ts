@@ -5,7 +5,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { hasCode } from '../../client/client-error.ts';
-import { keyOf } from '../../client/resource.ts';
+import { keyOf, type Persisted } from '../../client/resource.ts';
 import { certificateSigningRequests, nodes } from '../../client/resources.ts';
 import type { SubjectAccessReview } from '../../generated/types/authorization-v1.ts';
 import type {
@@ -78,7 +78,7 @@ export const csrApprovingController: ControllerFactory = (context) => {
 
 async function isApprovalAllowed(
   context: ControllerContext,
-  { spec }: CertificateSigningRequest,
+  { spec }: Persisted<CertificateSigningRequest>,
   permission: string,
   signal: AbortSignal,
 ): Promise<boolean> {
@@ -110,7 +110,7 @@ async function isApprovalAllowed(
 
 async function approve(
   context: ControllerContext,
-  csr: CertificateSigningRequest,
+  csr: Persisted<CertificateSigningRequest>,
   message: string,
   signal: AbortSignal,
 ): Promise<void> {
@@ -171,7 +171,7 @@ export const csrSigningController =
 
 async function sign(
   context: ControllerContext,
-  csr: CertificateSigningRequest,
+  csr: Persisted<CertificateSigningRequest>,
   ca: KeyPair,
   durationMs: number,
 ): Promise<{ readonly certPem: string } | { readonly fault: string }> {
@@ -179,7 +179,7 @@ async function sign(
   try {
     parsed = parseSigningRequest(pemOf(csr));
   } catch (err) {
-    return { fault: `unable to parse csr "${csr.metadata.name ?? ''}": ${errorMessage(err)}` };
+    return { fault: `unable to parse csr "${csr.metadata.name}": ${errorMessage(err)}` };
   }
   const fault = validateForSigner(csr.spec, parsed);
   if (fault !== undefined) return { fault };

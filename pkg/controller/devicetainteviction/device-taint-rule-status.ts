@@ -85,8 +85,8 @@ export function deviceTaintRuleStatus(context: ControllerContext, rules: Informe
   });
 
   rules.onChange(({ kind, object, previous }) => {
-    if (kind === 'deleted') evictions.delete(object.metadata.uid ?? '');
-    else if (!sameJson(object.spec, previous?.spec)) loop.queue.add(object.metadata.name ?? '');
+    if (kind === 'deleted') evictions.delete(object.metadata.uid);
+    else if (!sameJson(object.spec, previous?.spec)) loop.queue.add(object.metadata.name);
   });
   return {
     loop,

@@ -60,7 +60,7 @@ class EndpointSliceController implements Runnable {
     this.#slices.onChange(({ kind, object, previous }) => {
       for (const key of ownKey(object)) {
         if (kind === 'added') this.#expectations.creationObserved(key);
-        if (kind === 'deleted') this.#expectations.deletionObserved(key, object.metadata.uid ?? '');
+        if (kind === 'deleted') this.#expectations.deletionObserved(key, object.metadata.uid);
         this.#loop.queue.add(key);
       }
       // If a slice's labels were changed, it no longer belongs to the service and must be replaced.

@@ -1,5 +1,5 @@
 import { readOrUndefined } from '../../client/client-error.ts';
-import { keyOf, type NewObject } from '../../client/resource.ts';
+import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { endpoints, endpointSlices, services } from '../../client/resources.ts';
 import type { EndpointAddress, Endpoints, Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
@@ -22,18 +22,18 @@ const addressesMax = 1000;
 const notMirrored = new Set([triggerAnnotation, 'kubectl.kubernetes.io/last-applied-configuration']);
 
 /** Returns the EndpointSlices for Endpoints that a user created: one for each subset and address family. */
-export function mirroredSlices(source: Endpoints): readonly NewObject<EndpointSlice>[] {
+export function mirroredSlices(source: Persisted<Endpoints>): readonly NewObject<EndpointSlice>[] {
   const annotations = Object.fromEntries(
     Object.entries(source.metadata.annotations ?? {}).filter(([name]) => !notMirrored.has(name)),
   );
   const labels = {
     ...source.metadata.labels,
-    [serviceNameLabel]: source.metadata.name ?? '',
+    [serviceNameLabel]: source.metadata.name,
     [managedByLabel]: managedBy,
   };
   const metadata = {
     namespace: source.metadata.namespace,
-    generateName: `${source.metadata.name ?? ''}-`,
+    generateName: `${source.metadata.name}-`,
     labels,
     ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     ownerReferences: [controllerReferenceTo({ ...source, apiVersion: 'v1', kind: 'Endpoints' })],
@@ -70,13 +70,16 @@ function endpointOf({ ip, hostname = '', nodeName, targetRef }: EndpointAddress,
   };
 }
 
-function leftOut({ subsets = [] }: Endpoints): number {
+function leftOut({ subsets = [] }: Persisted<Endpoints>): number {
   return subsets
     .map(({ addresses = [], notReadyAddresses = [] }) => addresses.length + notReadyAddresses.length - addressesMax)
     .reduce((sum, surplus) => sum + Math.max(0, surplus), 0);
 }
 
-function isMirrored(service: Service | undefined, source: Endpoints | undefined): source is Endpoints {
+function isMirrored(
+  service: Service | undefined,
+  source: Persisted<Endpoints> | undefined,
+): source is Persisted<Endpoints> {
   if (service === undefined || source === undefined || selectsPods(service)) return false;
   return (
     source.metadata.labels?.['endpointslice.kubernetes.io/skip-mirror'] !== 'true' &&

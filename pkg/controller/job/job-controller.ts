@@ -5,7 +5,7 @@ import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
-import { keyOf, type NewObject } from '../../client/resource.ts';
+import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { jobs, pods } from '../../client/resources.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -71,7 +71,7 @@ class JobController implements Runnable {
     });
     this.#jobs.onChange(({ kind, object }) => {
       if (kind === 'deleted')
-        for (const pod of this.#pods.byIndex(controllerIndex, object.metadata.uid ?? '')) this.#enqueueOrphan(pod);
+        for (const pod of this.#pods.byIndex(controllerIndex, object.metadata.uid)) this.#enqueueOrphan(pod);
     });
   }
 
@@ -134,7 +134,7 @@ class JobController implements Runnable {
 
   async #carryOut(
     key: string,
-    job: Job,
+    job: Persisted<Job>,
     plan: JobPlan,
     expectationsMet: boolean,
     signal: AbortSignal,
@@ -168,7 +168,7 @@ class JobController implements Runnable {
 
   async #create(
     key: string,
-    job: Job,
+    job: Persisted<Job>,
     { create, annotations }: JobPlan,
     signal: AbortSignal,
   ): Promise<{ readonly made: number; readonly failure: unknown }> {
@@ -185,7 +185,7 @@ class JobController implements Runnable {
    */
   async #remove(
     key: string,
-    job: Job,
+    job: Persisted<Job>,
     toDelete: readonly Pod[],
     uncounted: boolean,
     signal: AbortSignal,
@@ -244,7 +244,7 @@ class JobController implements Runnable {
       await this.#release(pod, signal, { resourceVersion: pod.metadata.resourceVersion });
   }
 
-  async #writeStatus(job: Job, plan: JobPlan, signal: AbortSignal): Promise<void> {
+  async #writeStatus(job: Persisted<Job>, plan: JobPlan, signal: AbortSignal): Promise<void> {
     const status = withoutEmptyFields(plan.status, [
       'ready',
       'terminating',
@@ -267,11 +267,11 @@ function actionOf({ status, remove, end, create }: JobPlan): JobSyncAction {
   return create.length > 0 ? 'pods_created' : 'tracking';
 }
 
-function jobPod(job: Job, index: number | undefined, annotations: JobPlan['annotations']): NewObject<Pod> {
+function jobPod(job: Persisted<Job>, index: number | undefined, annotations: JobPlan['annotations']): NewObject<Pod> {
   const pod = podFromTemplate(job.spec.template, job);
   const finalizers = [...(pod.metadata.finalizers ?? []), trackingFinalizer];
   if (index === undefined) return { ...pod, metadata: { ...pod.metadata, finalizers } };
-  const name = `${job.metadata.name ?? ''}-${index}`;
+  const name = `${job.metadata.name}-${index}`;
   const suffix = `-${index}-`;
   const variable = {
     name: 'JOB_COMPLETION_INDEX',
@@ -287,7 +287,7 @@ function jobPod(job: Job, index: number | undefined, annotations: JobPlan['annot
     ...pod,
     metadata: {
       ...pod.metadata,
-      generateName: `${(job.metadata.name ?? '').slice(0, generatedPrefixMax - suffix.length)}${suffix}`,
+      generateName: `${(job.metadata.name).slice(0, generatedPrefixMax - suffix.length)}${suffix}`,
       finalizers,
       labels: { ...pod.metadata.labels, [indexAnnotation]: String(index) },
       annotations: { ...pod.metadata.annotations, [indexAnnotation]: String(index), ...annotations.get(index) },

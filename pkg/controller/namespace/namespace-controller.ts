@@ -1,6 +1,7 @@
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { namespaces, pods } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Namespace } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
@@ -35,11 +36,11 @@ export const namespaceController: ControllerFactory = (context) => {
 
 async function reconcile(
   context: ControllerContext,
-  cached: Namespace | undefined,
+  cached: Persisted<Namespace> | undefined,
   signal: AbortSignal,
 ): Promise<ReconcileResult | void> {
   if (cached?.metadata.deletionTimestamp === undefined) return undefined;
-  const name = cached.metadata.name ?? '';
+  const name = cached.metadata.name;
   const namespace = await context.client.get(namespaces, { name }, { signal }).catch((err: unknown) => {
     if (hasCode(err, 'notFound')) return undefined;
     throw err;

@@ -8,7 +8,7 @@ import { isPodReady } from '../../api/pod.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
-import { keyOf } from '../../client/resource.ts';
+import { keyOf, type Persisted } from '../../client/resource.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
 import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
@@ -72,14 +72,14 @@ class NodeLifecycleController implements Runnable {
           object,
           'Normal',
           'RegisteredNode',
-          `Node ${object.metadata.name ?? ''} event: Registered Node ${object.metadata.name ?? ''} in Controller`,
+          `Node ${object.metadata.name} event: Registered Node ${object.metadata.name} in Controller`,
         );
       if (kind === 'deleted')
         this.#recordNodeEvent(
           object,
           'Normal',
           'RemovingNode',
-          `Node ${object.metadata.name ?? ''} event: Removing Node ${object.metadata.name ?? ''} from Controller`,
+          `Node ${object.metadata.name} event: Removing Node ${object.metadata.name} from Controller`,
         );
     });
     this.#leases.onChange(({ kind, object, previous }) => {
@@ -96,7 +96,7 @@ class NodeLifecycleController implements Runnable {
     this.#lastHeartbeatMs.set(name ?? '', this.#context.clock.monotonicMs());
   }
 
-  #forget({ metadata: { name = '' } }: Node): void {
+  #forget({ metadata: { name = '' } }: Persisted<Node>): void {
     this.#lastHeartbeatMs.delete(name);
     this.#lastReady.delete(name);
     this.#unmarked.delete(name);
@@ -121,7 +121,7 @@ class NodeLifecycleController implements Runnable {
     }
   }
 
-  async #checkHeartbeat(node: Node, signal: AbortSignal): Promise<void> {
+  async #checkHeartbeat(node: Persisted<Node>, signal: AbortSignal): Promise<void> {
     const { name = '' } = node.metadata;
     const sinceHeartbeatMs = this.#context.clock.monotonicMs() - (this.#lastHeartbeatMs.get(name) ?? 0);
     const graceMs = readiness(node) === undefined ? this.#options.startupGraceMs : this.#options.graceMs;
@@ -173,7 +173,11 @@ class NodeLifecycleController implements Runnable {
     return waitMs === undefined ? undefined : { requeueAfterMs: waitMs };
   }
 
-  async #writeTaints(node: Node, taints: NonNullable<Node['spec']['taints']>, signal: AbortSignal): Promise<void> {
+  async #writeTaints(
+    node: Persisted<Node>,
+    taints: NonNullable<Node['spec']['taints']>,
+    signal: AbortSignal,
+  ): Promise<void> {
     const { resourceVersion, name = '' } = node.metadata;
     await this.#context.client.patch(
       nodes,
@@ -210,7 +214,7 @@ class NodeLifecycleController implements Runnable {
     if (failures.length > 0) throw failures[0];
   }
 
-  #recordNodeEvent(node: Node, type: 'Normal' | 'Warning', reason: string, message: string): void {
+  #recordNodeEvent(node: Persisted<Node>, type: 'Normal' | 'Warning', reason: string, message: string): void {
     this.#events.record(
       { kind: 'Node', apiVersion: 'v1', name: node.metadata.name, uid: node.metadata.uid },
       { type, reason, message },

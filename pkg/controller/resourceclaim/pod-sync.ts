@@ -4,6 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { pods, resourceClaims } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceClaimTemplate } from '../../generated/types/resource-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
@@ -61,7 +62,7 @@ export class PodSync {
   }
 
   /** Returns the name of the entry's claim if the pod's status does not have it yet. */
-  async #ensure(pod: Pod, entry: PodResourceClaim, signal: AbortSignal): Promise<string | undefined> {
+  async #ensure(pod: Persisted<Pod>, entry: PodResourceClaim, signal: AbortSignal): Promise<string | undefined> {
     if (entry.resourceClaimTemplateName === undefined) return undefined;
     const { namespace = '', uid = '' } = pod.metadata;
     const name = claimNameOf(pod, entry);
@@ -84,18 +85,18 @@ export class PodSync {
     const claim = await this.#context.client.create(resourceClaims, claimFromTemplate(template, pod, entry), {
       signal,
     });
-    made.set(entry.name, claim.metadata.name ?? '');
+    made.set(entry.name, claim.metadata.name);
     return claim.metadata.name;
   }
 
-  async #exists(pod: Pod, entry: PodResourceClaim, name: string, signal: AbortSignal): Promise<boolean> {
+  async #exists(pod: Persisted<Pod>, entry: PodResourceClaim, name: string, signal: AbortSignal): Promise<boolean> {
     const { namespace } = pod.metadata;
     const found = await readOrUndefined(this.#context.client.get(resourceClaims, { namespace, name }, { signal }));
     return found !== undefined && found.metadata.deletionTimestamp === undefined && isUsableBy(found, pod, entry);
   }
 
   /** Reserves allocated claims for a pod that was bound without the scheduler. */
-  async #reserve(pod: Pod, signal: AbortSignal): Promise<void> {
+  async #reserve(pod: Persisted<Pod>, signal: AbortSignal): Promise<void> {
     for (const entry of pod.spec.resourceClaims ?? []) {
       const claim = this.#informers.claims.get(`${pod.metadata.namespace ?? ''}/${claimNameOf(pod, entry) ?? ''}`);
       const users = claim?.status?.reservedFor ?? [];

@@ -3,7 +3,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { Informer, InformerEvent } from '../../client/informer.ts';
-import type { ApiObject, Resource } from '../../client/resource.ts';
+import type { ApiObject, Resource, Persisted } from '../../client/resource.ts';
 import {
   configMaps,
   persistentVolumeClaims,
@@ -167,7 +167,7 @@ class ResourceQuotaController implements Runnable {
     return (informer?.list() ?? []) as readonly DeviceClass[];
   }
 
-  async #collections(quota: ResourceQuota, signal: AbortSignal): Promise<readonly Counted[]> {
+  async #collections(quota: Persisted<ResourceQuota>, signal: AbortSignal): Promise<readonly Counted[]> {
     const namespace = quota.metadata.namespace ?? '';
     const known = [...this.#informers, this.#quotas as unknown as Informer<ApiObject>];
     const result: Counted[] = known.map((informer) => ({
@@ -191,6 +191,6 @@ class ResourceQuotaController implements Runnable {
   }
 }
 
-function keyOf({ metadata }: ResourceQuota): string {
-  return `${metadata.namespace ?? ''}/${metadata.name ?? ''}`;
+function keyOf({ metadata }: Persisted<ResourceQuota>): string {
+  return `${metadata.namespace ?? ''}/${metadata.name}`;
 }

@@ -106,13 +106,13 @@ export const serviceCidrController: ControllerFactory = (context) => {
     },
   });
   networks.onChange(({ object }) => {
-    loop.queue.add(object.metadata.name ?? '');
-    for (const other of networks.list()) if (networksOverlap(other, object)) loop.queue.add(other.metadata.name ?? '');
+    loop.queue.add(object.metadata.name);
+    for (const other of networks.list()) if (networksOverlap(other, object)) loop.queue.add(other.metadata.name);
   });
   addresses.onChange(({ object }) => {
     if (!isAllocated(object)) return;
     for (const network of networks.list())
-      if (containsAddress(network, object.metadata.name ?? '')) loop.queue.add(network.metadata.name ?? '');
+      if (containsAddress(network, object.metadata.name)) loop.queue.add(network.metadata.name);
   });
   return loop;
 };

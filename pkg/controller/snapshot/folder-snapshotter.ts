@@ -206,18 +206,18 @@ class FolderSnapshotter {
     this.#contents.onChange(({ object, kind }) => {
       if (!isOurs(object)) return;
       const directory = folderOf(object);
-      if (kind !== 'deleted') addContent(object.metadata.name ?? '');
+      if (kind !== 'deleted') addContent(object.metadata.name);
       else addFolder(directory);
     });
     this.#classes.onChange(({ object }) => {
       if (object.driver !== folderProvisioner) return;
-      for (const content of this.#contents.list()) if (isOurs(content)) addContent(content.metadata.name ?? '');
+      for (const content of this.#contents.list()) if (isOurs(content)) addContent(content.metadata.name);
     });
     this.#requests.watch((directory) => {
       if (!isSnapshotFolderName(directory)) return;
       const owner = this.#contents.list().find((content) => isOurs(content) && folderOf(content) === directory);
       if (owner === undefined) addFolder(directory);
-      else addContent(owner.metadata.name ?? '');
+      else addContent(owner.metadata.name);
     });
   }
 }

@@ -55,7 +55,7 @@ export class GroupDeletion {
       if (metadata.deletionTimestamp === undefined)
         await context.client.delete(
           volumeSnapshots,
-          { namespace: metadata.namespace, name: metadata.name ?? '' },
+          { namespace: metadata.namespace, name: metadata.name },
           { preconditions: { uid: metadata.uid } },
         );
     if (content?.spec.deletionPolicy !== 'Delete')

@@ -25,7 +25,7 @@ export function groupSources(
   const selected = claims
     .list(group.metadata.namespace)
     .filter(({ metadata }) => selectorMatches(selector, metadata.labels))
-    .sort((a, b) => ((a.metadata.name ?? '') < (b.metadata.name ?? '') ? -1 : 1));
+    .sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   if (selected.length === 0)
     throw new SnapshotInputError(
       `label selector ${formatLabelSelector(selector)} for group snapshot not applied to any PVC`,

@@ -227,7 +227,7 @@ class SnapshotBinder {
       await this.#writer.addFinalizers(persistentVolumeClaims, claim, [sourceClaimFinalizer], signal);
       return true;
     }
-    const cause = `snapshot controller failed to update ${claim.metadata.name ?? ''} on API server: cannot add finalizer on claim because it is being deleted`;
+    const cause = `snapshot controller failed to update ${claim.metadata.name} on API server: cannot add finalizer on claim because it is being deleted`;
     const message = `Failed to create snapshot content with error ${cause}`;
     await this.#writer.fail(snapshot, 'SnapshotContentCreationFailed', message, signal);
     return false;

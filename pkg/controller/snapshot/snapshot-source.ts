@@ -1,5 +1,6 @@
 import { folderProvisioner, isFolderVolume } from '../../api/claim-folders.ts';
 import type { Informer } from '../../client/informer.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { VolumeSnapshot } from './types.ts';
 import { SnapshotInputError } from './snapshot-input-error.ts';
@@ -12,10 +13,10 @@ export interface SnapshotSource {
 }
 
 /** Returns the driver that can take snapshots of the volume, and its name for it; undefined if there is none. */
-function driverOf(volume: PersistentVolume): Omit<SnapshotSource, 'volume'> | undefined {
+function driverOf(volume: Persisted<PersistentVolume>): Omit<SnapshotSource, 'volume'> | undefined {
   const { csi } = volume.spec;
   if (csi !== undefined) return { driver: csi.driver, handle: csi.volumeHandle };
-  return isFolderVolume(volume) ? { driver: folderProvisioner, handle: volume.metadata.name ?? '' } : undefined;
+  return isFolderVolume(volume) ? { driver: folderProvisioner, handle: volume.metadata.name } : undefined;
 }
 
 /** Returns the volume of the PVC that a snapshot names. Throws SnapshotInputError if there is no usable one. */

@@ -99,7 +99,7 @@ class StatefulSetController implements Runnable {
     if (set.metadata.deletionTimestamp !== undefined)
       return this.#writeDeletingStatus(
         set,
-        this.#pods.byIndex(controllerIndex, set.metadata.uid ?? '').filter(isMember),
+        this.#pods.byIndex(controllerIndex, set.metadata.uid).filter(isMember),
         signal,
       );
     const revisions = await claimObjects(

@@ -46,7 +46,7 @@ export const taintEvictionController: ControllerFactory = (context) => {
     const evicting = (node: typeof object | undefined): unknown =>
       node?.spec?.taints?.filter(({ effect }) => effect === 'NoExecute') ?? [];
     if (sameTyped(evicting(object), evicting(previous))) return;
-    for (const pod of podInformer.byIndex(nodeIndex, object.metadata.name ?? '')) loop.queue.add(keyOf(pod));
+    for (const pod of podInformer.byIndex(nodeIndex, object.metadata.name)) loop.queue.add(keyOf(pod));
   });
   return loop;
 };

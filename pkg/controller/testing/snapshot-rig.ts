@@ -53,7 +53,7 @@ const kubelets: ControllerFactory = ({ informers, client }) => {
     if (Object.keys(responses).length > 0)
       void client.patch(
         nodes,
-        { name: object.metadata.name ?? '' },
+        { name: object.metadata.name },
         { type: 'merge', body: { metadata: { annotations: responses } } },
       );
   });

@@ -54,7 +54,7 @@ export const ttlController: ControllerFactory = (context) => {
     const next = nextStep(step, informer.size);
     if (next === step) return;
     step = next;
-    for (const node of informer.list()) loop.queue.add(node.metadata.name ?? '');
+    for (const node of informer.list()) loop.queue.add(node.metadata.name);
   });
   return loop;
 };

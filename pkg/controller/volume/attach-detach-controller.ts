@@ -5,6 +5,7 @@ import { hasCode } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { csiDrivers, nodes, persistentVolumes, pods, volumeAttachments } from '../../client/resources.ts';
+import type { Persisted } from '../../client/resource.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -55,7 +56,7 @@ class AttachDetach {
     this.informers = [this.#pods, this.#volumes, this.#attachments, this.#drivers, this.#nodes];
   }
 
-  #users(volume: PersistentVolume): readonly Pod[] {
+  #users(volume: Persisted<PersistentVolume>): readonly Pod[] {
     // Its claim is gone; pods may use a later one of the same name.
     if (volume.status.phase === 'Released' || volume.status.phase === 'Failed') return [];
     const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
@@ -63,7 +64,11 @@ class AttachDetach {
   }
 
   /** An attachment names one of the PersistentVolumes of its volume, which may be gone. */
-  #attachmentsOf(volumes: readonly PersistentVolume[], driver: string, handle: string): readonly VolumeAttachment[] {
+  #attachmentsOf(
+    volumes: readonly Persisted<PersistentVolume>[],
+    driver: string,
+    handle: string,
+  ): readonly VolumeAttachment[] {
     return this.#attachments.list().filter(({ metadata, spec }) => {
       const source = spec.source.persistentVolumeName;
       if (source === undefined) return false;
@@ -89,7 +94,7 @@ class AttachDetach {
     }
     const attachments = this.#attachmentsOf(volumes, driver, volumeHandle);
     const users = volumes.flatMap((each) => this.#users(each));
-    const volumeFor = (node: string): PersistentVolume =>
+    const volumeFor = (node: string): Persisted<PersistentVolume> =>
       used.find((each) => this.#users(each).some(({ spec }) => spec.nodeName === node)) ?? volume;
     if (this.#drivers.get(driver)?.spec.attachRequired === false) {
       for (const attachment of superfluousAttachments(users, attachments)) await this.#detach(attachment, signal);
@@ -122,7 +127,12 @@ class AttachDetach {
     await this.#context.client.delete(volumeAttachments, { name }, { preconditions: { uid } }, { signal });
   }
 
-  async #attach(volume: PersistentVolume, attacher: string, nodeName: string, signal: AbortSignal): Promise<void> {
+  async #attach(
+    volume: Persisted<PersistentVolume>,
+    attacher: string,
+    nodeName: string,
+    signal: AbortSignal,
+  ): Promise<void> {
     const name = attachmentName(volume.spec.csi?.volumeHandle ?? '', attacher, nodeName);
     const untilMs = this.#context.clock.monotonicMs() + expectedMs;
     if (this.#attachments.get(name) === undefined)
@@ -174,7 +184,7 @@ class AttachDetach {
   #report(now: VolumeAttachment, before: VolumeAttachment | undefined): void {
     const volume = this.#volumes.get(now.spec.source.persistentVolumeName ?? '');
     if (volume === undefined) return;
-    const [name, { nodeName }] = [volume.metadata.name ?? '', now.spec];
+    const [name, { nodeName }] = [volume.metadata.name, now.spec];
     const problem = now.status?.attachError?.message;
     if (now.status?.attached === true && before?.status?.attached !== true)
       this.#notify(
@@ -195,7 +205,7 @@ class AttachDetach {
   }
 
   watch(queue: (uniqueName: string) => void, nodeQueue: (name: string) => void): void {
-    const volumeQueue = (volume: PersistentVolume | undefined): void => {
+    const volumeQueue = (volume: Persisted<PersistentVolume> | undefined): void => {
       if (volume?.spec.csi !== undefined) queue(uniqueVolumeName(volume));
     };
     const attachmentQueue = ({ metadata, spec }: VolumeAttachment): void => {
@@ -220,7 +230,7 @@ class AttachDetach {
         if (volume.spec.csi?.driver === object.metadata.name) volumeQueue(volume);
     });
     this.#attachments.onChange(({ kind, object, previous }) => {
-      this.#expected.delete(object.metadata.name ?? '');
+      this.#expected.delete(object.metadata.name);
       attachmentQueue(object);
       nodeQueue(object.spec.nodeName);
       if (kind !== 'deleted') this.#report(object, previous);
@@ -241,7 +251,11 @@ class AttachDetach {
 }
 
 /** Pods of other namespaces are counted, not named: the event's readers may not be allowed to see them. */
-function multiAttachError({ metadata, spec }: PersistentVolume, node: string, users: readonly Pod[]): string {
+function multiAttachError(
+  { metadata, spec }: Persisted<PersistentVolume>,
+  node: string,
+  users: readonly Pod[],
+): string {
   const others = users.filter((pod) => ![node, ''].includes(pod.spec.nodeName ?? '') && !isPodTerminal(pod));
   const names = others
     .filter((pod) => pod.metadata.namespace === spec.claimRef?.namespace)
@@ -250,7 +264,7 @@ function multiAttachError({ metadata, spec }: PersistentVolume, node: string, us
     ...(names.length > 0 ? [`pod(s) ${names.join(', ')}`] : []),
     ...(others.length > names.length ? [`${others.length - names.length} pod(s) in different namespaces`] : []),
   ];
-  return `Multi-Attach error for volume "${metadata.name ?? ''}" ${
+  return `Multi-Attach error for volume "${metadata.name}" ${
     parts.length === 0
       ? "Volume is already exclusively attached to one node and can't be attached to another"
       : `Volume is already used by ${parts.join(' and ')}`

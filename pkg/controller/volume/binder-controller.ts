@@ -132,7 +132,7 @@ class Binder {
     const names = this.#pods
       .list(claim.metadata.namespace)
       .filter(uses)
-      .map(({ metadata }) => metadata.name ?? '');
+      .map(({ metadata }) => metadata.name);
     if (names.length === 0)
       return { reason: 'WaitForFirstConsumer', message: 'waiting for first consumer to be created before binding' };
     return {
@@ -181,12 +181,12 @@ class Binder {
         ? undefined
         : volume.metadata.deletionTimestamp === undefined
           ? mismatch(volume, claim)
-          : `the volume is marked for deletion "${volume.metadata.name ?? ''}"`;
+          : `the volume is marked for deletion "${volume.metadata.name}"`;
     if (why === undefined) return this.#bind(claim, volume, signal);
     this.#recorder.record(claim, {
       type: 'Warning',
       reason: 'VolumeMismatch',
-      message: `Cannot bind to requested volume "${volume.metadata.name ?? ''}": ${why}`,
+      message: `Cannot bind to requested volume "${volume.metadata.name}": ${why}`,
     });
     await pending();
     return undefined;
@@ -293,10 +293,10 @@ class Binder {
       // A claim that is deleted before its volumeName was set may still be referenced by a volume.
       if (kind === 'deleted')
         for (const one of this.#volumes.list())
-          if (one.spec.claimRef?.uid === object.metadata.uid) volumeQueue(one.metadata.name ?? '');
+          if (one.spec.claimRef?.uid === object.metadata.uid) volumeQueue(one.metadata.name);
     });
     this.#volumes.onChange(({ object }) => {
-      volumeQueue(object.metadata.name ?? '');
+      volumeQueue(object.metadata.name);
       for (const claim of this.#claims.list()) {
         if (
           claim.spec.volumeName === object.metadata.name ||

@@ -22,7 +22,7 @@ export const ephemeralVolumeController: ControllerFactory = (context) => {
       if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return;
       const { namespace = '' } = pod.metadata;
       for (const [name, { metadata, spec }] of ephemeralClaims(pod)) {
-        const volume = name.slice((pod.metadata.name ?? '').length + 1);
+        const volume = name.slice(pod.metadata.name.length + 1);
         const refuse = (why: string): void =>
           events.record(pod, {
             type: 'Warning',

@@ -11,7 +11,7 @@ import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volume
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
-import { keyOf } from '../../client/resource.ts';
+import { keyOf, type Persisted } from '../../client/resource.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
@@ -216,14 +216,14 @@ class FolderProvisioner {
     return (await readOrUndefined(this.#context.client.get(persistentVolumes, { name }, { signal }))) !== undefined;
   }
 
-  async #delete(volume: PersistentVolume, signal: AbortSignal): Promise<void> {
-    const key = { name: volume.metadata.name ?? '' };
+  async #delete(volume: Persisted<PersistentVolume>, signal: AbortSignal): Promise<void> {
+    const key = { name: volume.metadata.name };
     if (volume.metadata.deletionTimestamp === undefined)
       await this.#context.client.delete(persistentVolumes, key, { preconditions: { uid: volume.metadata.uid } });
     else await this.#letGo(volume, signal);
   }
 
-  async #letGo(volume: PersistentVolume, signal: AbortSignal): Promise<void> {
+  async #letGo(volume: Persisted<PersistentVolume>, signal: AbortSignal): Promise<void> {
     const before = volume.metadata.finalizers ?? [];
     const finalizers = before.filter((finalizer) => finalizer !== folderFinalizer);
     if (finalizers.length < before.length)
@@ -242,7 +242,7 @@ class FolderProvisioner {
       if (cloned !== undefined) claimQueue(cloned);
     });
     this.#volumes.onChange(({ object }) => {
-      if (isFolderVolume(object)) volumeQueue(object.metadata.name ?? '');
+      if (isFolderVolume(object)) volumeQueue(object.metadata.name);
     });
     this.#requests.watch((folder) => {
       if (!isFolderVolumeName(folder)) return;
@@ -252,7 +252,7 @@ class FolderProvisioner {
     this.#nodes.onChange(({ kind }) => {
       // Requeue volumes that wait for the removal of a directory on the deleted node.
       if (kind === 'deleted')
-        for (const volume of this.#volumes.list()) if (isFolderVolume(volume)) volumeQueue(volume.metadata.name ?? '');
+        for (const volume of this.#volumes.list()) if (isFolderVolume(volume)) volumeQueue(volume.metadata.name);
     });
   }
 }

@@ -102,7 +102,7 @@ export class FolderSources {
     const volume = this.#volumes.get(source.spec.volumeName ?? '');
     if (volume === undefined || !isFolderVolume(volume) || volume.spec.claimRef?.uid !== source.metadata.uid)
       throw new SourceError('claim in dataSource not bound or invalid');
-    return { hostname: volumeHostname(volume) ?? '', folder: volume.metadata.name ?? '' };
+    return { hostname: volumeHostname(volume) ?? '', folder: volume.metadata.name };
   }
 
   /** Keeps the claim that this one is made from until `release`. */

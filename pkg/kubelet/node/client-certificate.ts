@@ -73,7 +73,7 @@ export async function requestCertificate(
     },
     { signal },
   );
-  const name = made.metadata.name ?? '';
+  const name = made.metadata.name;
   const untilMs = deps.clock.monotonicMs() + requestMsMax;
   for (let waitMs = pollMs.first; deps.clock.monotonicMs() < untilMs; waitMs = Math.min(waitMs * 1.5, pollMs.most)) {
     const { status } = await client.get(certificateSigningRequests, { name }, { signal });

@@ -54,7 +54,7 @@ async function tryRegister(client: ApiClient, identity: NodeIdentity, status: No
         spec: { drivers: [] },
         metadata: {
           name: identity.name,
-          ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: identity.name, uid: made.metadata.uid ?? '' }],
+          ownerReferences: [{ apiVersion: 'v1', kind: 'Node', name: identity.name, uid: made.metadata.uid }],
         },
       } as never)
       .catch(() => undefined);

@@ -94,7 +94,7 @@ export class PodEvents {
       type: event.type,
     });
     this.#series.delete(key);
-    this.#series.set(key, { namespace, name: created.metadata.name ?? '', count: 1, writtenAtMs: nowMs });
+    this.#series.set(key, { namespace, name: created.metadata.name, count: 1, writtenAtMs: nowMs });
     const oldest = this.#series.keys().next();
     if (this.#series.size > rememberedMax && oldest.done !== true) this.#series.delete(oldest.value);
   }

@@ -93,7 +93,7 @@ export class AddressAnnouncer implements Runnable {
       if (wanted.join() === announced(node).join()) continue;
       await this.#context.client.patch(
         nodes,
-        { name: node.metadata.name ?? '' },
+        { name: node.metadata.name },
         { type: 'merge', body: { metadata: { annotations: { [addressesAnnotation]: wanted.join() || null } } } },
       );
       logger.info(

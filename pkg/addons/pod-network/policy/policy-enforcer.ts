@@ -176,9 +176,7 @@ export class PolicyEnforcer implements Runnable {
     const plan = planPolicies({
       policies: this.#policies.list(),
       pods: knownPods(views, watched.attachments.list(), this.#nodeName),
-      namespaces: new Map(
-        watched.namespaces.list().map(({ metadata }) => [metadata.name ?? '', metadata.labels ?? {}]),
-      ),
+      namespaces: new Map(watched.namespaces.list().map(({ metadata }) => [metadata.name, metadata.labels ?? {}])),
       nodeName: this.#nodeName,
     });
     const wanted = renderPolicies({

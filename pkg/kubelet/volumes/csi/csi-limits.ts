@@ -17,7 +17,7 @@ export function csiLimits(
   const informer = new Informer(client, csiDrivers, { transform: dropManagedFields }, deps);
   const queue = new WorkQueue({ name: 'csi-limits', clock: deps.clock, logger: deps.logger, workers: 1 });
   informer.onChange(({ kind, object }) => {
-    if (kind !== 'deleted') queue.add(object.metadata.name ?? '');
+    if (kind !== 'deleted') queue.add(object.metadata.name);
   });
   const reconcile = async (name: string, signal: AbortSignal): Promise<{ requeueAfterMs: number } | undefined> => {
     const seconds = informer.get(name)?.spec.nodeAllocatableUpdatePeriodSeconds;
