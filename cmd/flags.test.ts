@@ -16,7 +16,7 @@ const processes: readonly (readonly [name: string, rows: readonly OptionRow[], a
 
 describe.each(processes)('%s', (name, rows, accepted) => {
   const judge = (...argv: readonly string[]): readonly string[] =>
-    checkAccepted(accepted, parseOptions({ name, version: '', prose: '', rows }, argv));
+    checkAccepted(accepted, parseOptions({ name, version: '', description: '', rows }, argv));
   test('no flag has two rows', () => {
     expect(new Set(rows.map((row) => row.name)).size).toBe(rows.length);
   });
@@ -44,7 +44,7 @@ test.each([
   ['kube-controller-manager', managerOptions],
   ['cloud-controller-manager', cloudOptions],
 ])('%s starts: no flag has two rows', (name, rows) => {
-  expect(parseOptions({ name, version: '', prose: '', rows }, []).string('cloud-provider')).toBe('local');
+  expect(parseOptions({ name, version: '', description: '', rows }, []).string('cloud-provider')).toBe('local');
 });
 
 test('node-network leaves the ports to kubelet and kube-proxy that they have in upstream', () => {

@@ -13,7 +13,7 @@ export interface FlagRow {
   readonly repeats?: boolean;
   readonly completes?: Completions;
   readonly hidden?: boolean;
-  readonly prose: string;
+  readonly description: string;
 }
 
 export interface CommandRow {

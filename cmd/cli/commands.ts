@@ -4,7 +4,13 @@ import type { CommandRow, FlagRow } from './command-line.ts';
 import { driverNames } from '../../pkg/cluster/config/driver-features.ts';
 import type { CommandName } from './command-names.ts';
 
-const name: FlagRow = { name: 'name', short: 'n', value: 'NAME', completes: 'cluster', prose: 'Select the cluster.' };
+const name: FlagRow = {
+  name: 'name',
+  short: 'n',
+  value: 'NAME',
+  completes: 'cluster',
+  description: 'Select the cluster.',
+};
 
 /** --state-dir selects an unnamed cluster, as created by the Makefile and "coxswain cluster". */
 const selection: readonly FlagRow[] = [
@@ -13,33 +19,33 @@ const selection: readonly FlagRow[] = [
     name: 'state-dir',
     value: 'DIR',
     completes: 'file',
-    prose: 'Select the cluster in a state directory, such as .coxswain.',
+    description: 'Select the cluster in a state directory, such as .coxswain.',
   },
   {
     name: 'driver',
     value: 'NAME',
     hidden: true,
-    prose: 'Specify the driver of a state directory that does not record it.',
+    description: 'Specify the driver of a state directory that does not record it.',
   },
 ];
 
 const workers: FlagRow = {
   name: 'workers',
   value: 'N',
-  prose: 'Set the number of workers (default 2; 0 with --quick or several control planes).',
+  description: 'Set the number of workers (default 2; 0 with --quick or several control planes).',
 };
 const apiPort: FlagRow = {
   name: 'api-port',
   value: 'PORT',
-  prose: 'Publish the API server on this port of 127.0.0.1 (default: a free port).',
+  description: 'Publish the API server on this port of 127.0.0.1 (default: a free port).',
 };
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',
   value: 'FILE',
   completes: 'file',
-  prose: 'Add the context to this file instead of $KUBECONFIG or ~/.kube/config.',
+  description: 'Add the context to this file instead of $KUBECONFIG or ~/.kube/config.',
 };
-const retain: FlagRow = { name: 'retain', prose: 'Keep the nodes for debugging if the creation fails.' };
+const retain: FlagRow = { name: 'retain', description: 'Keep the nodes for debugging if the creation fails.' };
 
 const hostAccess: readonly FlagRow[] = [
   {
@@ -48,61 +54,72 @@ const hostAccess: readonly FlagRow[] = [
     value: 'HOST:NODE[:ro]',
     repeats: true,
     completes: 'file',
-    prose: 'Mount a host directory on all nodes.',
+    description: 'Mount a host directory on all nodes.',
   },
-  { name: 'offline', prose: 'Block outbound network access from nodes and pods (default: $COXSWAIN_OFFLINE).' },
+  { name: 'offline', description: 'Block outbound network access from nodes and pods (default: $COXSWAIN_OFFLINE).' },
   {
     name: 'registry',
     value: 'PORT',
     bare: String(defaultRegistryPort),
-    prose: `Run a registry for "docker push" at localhost:PORT (default ${defaultRegistryPort}).`,
+    description: `Run a registry for "docker push" at localhost:PORT (default ${defaultRegistryPort}).`,
   },
-  { name: 'mirror', value: 'REGISTRY=URL', repeats: true, prose: 'Pull the images of a registry from a mirror.' },
-  { name: 'ca', value: 'FILE', repeats: true, completes: 'file', prose: "Trust this CA in addition to the host's." },
+  { name: 'mirror', value: 'REGISTRY=URL', repeats: true, description: 'Pull the images of a registry from a mirror.' },
+  {
+    name: 'ca',
+    value: 'FILE',
+    repeats: true,
+    completes: 'file',
+    description: "Trust this CA in addition to the host's.",
+  },
 ];
 
 const createFlags: readonly FlagRow[] = [
-  { ...name, prose: 'Set the cluster name; equivalent to the NAME argument.' },
+  { ...name, description: 'Set the cluster name; equivalent to the NAME argument.' },
   {
     name: 'config',
     short: 'f',
     value: 'FILE',
     completes: 'file',
-    prose: 'Read settings from a Coxswain or kind config file, or "-" for stdin. Flags override them.',
+    description: 'Read settings from a Coxswain or kind config file, or "-" for stdin. Flags override them.',
   },
   workers,
-  { name: 'control-planes', value: 'N', completes: ['1', '3', '5'], prose: 'Run 1, 3 or 5 control-plane nodes.' },
-  { name: 'quick', prose: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.' },
-  { name: 'from', value: 'FILE', completes: 'file', prose: 'Restore a snapshot from "coxswain save".' },
+  { name: 'control-planes', value: 'N', completes: ['1', '3', '5'], description: 'Run 1, 3 or 5 control-plane nodes.' },
+  { name: 'quick', description: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.' },
+  { name: 'from', value: 'FILE', completes: 'file', description: 'Restore a snapshot from "coxswain save".' },
   ...hostAccess,
   {
     name: 'disable',
     value: 'ADD-ONS',
     repeats: true,
     completes: addOnNames,
-    prose: `Disable add-ons: ${addOnNames.join(', ')}.`,
+    description: `Disable add-ons: ${addOnNames.join(', ')}.`,
   },
-  { name: 'feature-gates', value: 'NAME=BOOL,...', repeats: true, prose: 'Set feature gates of the control plane.' },
+  {
+    name: 'feature-gates',
+    value: 'NAME=BOOL,...',
+    repeats: true,
+    description: 'Set feature gates of the control plane.',
+  },
   {
     name: 'arg',
     value: 'COMPONENT:FLAG',
     repeats: true,
-    prose: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
+    description: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
   },
   {
     name: 'driver',
     value: 'NAME',
     completes: driverNames,
-    prose: 'Run nodes with the namespaces, docker or vagrant driver (default: the first that works).',
+    description: 'Run nodes with the namespaces, docker or vagrant driver (default: the first that works).',
   },
   apiPort,
-  { name: 'pod-network-cidr', value: 'CIDR', prose: 'Set the pod CIDR (default 172.16.0.0/16).' },
-  { name: 'all-in-one', hidden: true, prose: 'Run the control plane in two processes, to save memory.' },
+  { name: 'pod-network-cidr', value: 'CIDR', description: 'Set the pod CIDR (default 172.16.0.0/16).' },
+  { name: 'all-in-one', hidden: true, description: 'Run the control plane in two processes, to save memory.' },
   {
     name: 'runtime',
     value: 'NAME',
     completes: ['containerd', 'docker'],
-    prose: 'Run pods with containerd (default) or docker.',
+    description: 'Run pods with containerd (default) or docker.',
   },
   kubeconfig,
   retain,
@@ -113,7 +130,7 @@ const output = (...formats: readonly string[]): FlagRow => ({
   short: 'o',
   value: 'FORMAT',
   completes: formats,
-  prose: `Print as ${formats.join(' or ')}.`,
+  description: `Print as ${formats.join(' or ')}.`,
 });
 
 const byName = { usage: '[NAME]', completes: 'cluster', argumentsMax: 1 } as const;
@@ -148,8 +165,8 @@ export const commands = {
     ...byName,
     flags: [
       ...selection,
-      { ...workers, prose: 'Add workers, or drain and remove the last ones.' },
-      { ...apiPort, prose: 'Move the API server of a stopped cluster to this port of 127.0.0.1.' },
+      { ...workers, description: 'Add workers, or drain and remove the last ones.' },
+      { ...apiPort, description: 'Move the API server of a stopped cluster to this port of 127.0.0.1.' },
       ...hostAccess,
     ],
   },
@@ -161,8 +178,8 @@ export const commands = {
     completes: 'cluster',
     flags: [
       ...selection,
-      { name: 'all', prose: 'Delete all your clusters.' },
-      { ...kubeconfig, prose: 'Remove the context from this file too.' },
+      { name: 'all', description: 'Delete all your clusters.' },
+      { ...kubeconfig, description: 'Remove the context from this file too.' },
     ],
   },
   save: {
@@ -208,7 +225,7 @@ export const commands = {
     group: working,
     summary: "Print a cluster's kubeconfig",
     ...byName,
-    flags: [name, { name: 'merge', prose: 'Add the context to your kubeconfig and select it.' }, kubeconfig],
+    flags: [name, { name: 'merge', description: 'Add the context to your kubeconfig and select it.' }, kubeconfig],
   },
   shell: {
     group: working,
@@ -236,10 +253,10 @@ export const commands = {
     usage: '[NAME | RECORDING]',
     flags: [
       ...selection,
-      { name: 'open', prose: 'Open the URL in your browser.' },
-      { ...kubeconfig, prose: 'Show any Kubernetes cluster, using this kubeconfig.' },
-      { name: 'context', value: 'NAME', prose: 'Use this context of the kubeconfig.' },
-      { name: 'port', value: 'PORT', prose: 'Serve the dashboard on this port of 127.0.0.1.' },
+      { name: 'open', description: 'Open the URL in your browser.' },
+      { ...kubeconfig, description: 'Show any Kubernetes cluster, using this kubeconfig.' },
+      { name: 'context', value: 'NAME', description: 'Use this context of the kubeconfig.' },
+      { name: 'port', value: 'PORT', description: 'Serve the dashboard on this port of 127.0.0.1.' },
     ],
   },
   disconnect: {
@@ -265,7 +282,7 @@ export const commands = {
     details: 'The exit code is 1 when no driver can create a cluster.',
     argumentsMax: 0,
     flags: [
-      { name: 'driver', value: 'NAME', completes: driverNames, prose: 'Check only this driver.' },
+      { name: 'driver', value: 'NAME', completes: driverNames, description: 'Check only this driver.' },
       output('json'),
     ],
   },
@@ -285,7 +302,7 @@ export const commands = {
     details:
       'Existing clusters keep working. The next new cluster downloads and builds its images again. Docker images are kept.',
     argumentsMax: 0,
-    flags: [{ name: 'all', prose: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
+    flags: [{ name: 'all', description: 'Delete all your clusters too, for example before you uninstall Coxswain.' }],
   },
   help: {
     group: installation,

@@ -20,8 +20,8 @@ export function flagSyntax({ name, short, value, bare }: FlagRow): string {
   return `${short === undefined ? '' : `-${short}, `}--${name}${placeholder}`;
 }
 
-export function flagDescription({ prose, repeats }: FlagRow): string {
-  return repeats === true ? `${prose} Repeatable.` : prose;
+export function flagDescription({ description, repeats }: FlagRow): string {
+  return repeats === true ? `${description} Repeatable.` : description;
 }
 
 export function visibleFlags(command: CommandRow): readonly FlagRow[] {

@@ -14,11 +14,11 @@ const variables = {
 };
 
 /** Formats quoted commands as code. */
-const markdown = (prose: string): string => prose.replace(/"([^"]{2,})"/g, '`$1`');
-const paragraph = (prose: string): string => wrapped(markdown(prose), 0, 120);
+const markdown = (description: string): string => description.replace(/"([^"]{2,})"/g, '`$1`');
+const paragraph = (description: string): string => wrapped(markdown(description), 0, 120);
 
 function table(heading: string, rows: readonly (readonly [string, string])[]): readonly string[] {
-  const lines = rows.map(([name, prose]) => `| \`${name}\` | ${markdown(prose)} |`);
+  const lines = rows.map(([name, description]) => `| \`${name}\` | ${markdown(description)} |`);
   return rows.length === 0 ? [] : [[`| ${heading} | Description |`, '|---|---|', ...lines].join('\n')];
 }
 
@@ -51,7 +51,7 @@ export function cliReference(): string {
     '## Flags of coxswain cluster',
     ...table(
       'Flag',
-      directoryFlags.map(({ name, prose }) => [`--${name}`, prose]),
+      directoryFlags.map(({ name, description }) => [`--${name}`, description]),
     ),
   ];
   return `${parts.join('\n\n')}\n`;

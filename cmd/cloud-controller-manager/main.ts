@@ -69,9 +69,12 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
 }
 
 export async function main(argv: readonly string[]): Promise<void> {
-  const prose =
+  const description =
     "Run the cloud provider's controllers. kube-controller-manager runs them itself unless it has --cloud-provider=external.";
-  const options = parseOptions({ name: componentName, version: 'Kubernetes v1.36.2', prose, rows: optionRows }, argv);
+  const options = parseOptions(
+    { name: componentName, version: 'Kubernetes v1.36.2', description, rows: optionRows },
+    argv,
+  );
   const logger = createLogger(componentName, options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, (signal) => run(options, logger, signal));
 }

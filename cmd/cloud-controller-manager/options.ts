@@ -11,12 +11,12 @@ export const optionRows: readonly OptionRow[] = [
     name: 'cloud-provider',
     type: 'string',
     default: 'local',
-    prose: 'Name of the cloud provider. The only one is local.',
+    description: 'Name of the cloud provider. The only one is local.',
   },
   {
     name: 'controllers',
     type: 'list',
-    prose: `Controllers to run: '*' selects all, 'name' selects one, '-name' excludes one. All: ${localControllers.map((row) => row.name).join(', ')}. Default: *.`,
+    description: `Controllers to run: '*' selects all, 'name' selects one, '-name' excludes one. All: ${localControllers.map((row) => row.name).join(', ')}. Default: *.`,
   },
   ...managerRows
     .filter((row) => shared.test(row.name))

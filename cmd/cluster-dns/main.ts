@@ -13,8 +13,14 @@ import { systemExchange } from '../../pkg/addons/dns/server/exchange.ts';
 
 /** CoreDNS's flags, which start with a single dash. */
 const rows: readonly OptionRow[] = [
-  { name: 'conf', type: 'string', default: 'Corefile', prose: 'Path of the Corefile.' },
-  { name: 'dns.port', type: 'int', default: '53', short: 'p', prose: 'Port of server blocks that do not specify one.' },
+  { name: 'conf', type: 'string', default: 'Corefile', description: 'Path of the Corefile.' },
+  {
+    name: 'dns.port',
+    type: 'int',
+    default: '53',
+    short: 'p',
+    description: 'Port of server blocks that do not specify one.',
+  },
 ];
 
 function ownAddresses(): readonly string[] {
@@ -29,7 +35,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'cluster-dns',
       version: 'v1.36.2',
-      prose: 'Serve DNS for Services and pods. A replacement for CoreDNS that reads the same Corefile.',
+      description: 'Serve DNS for Services and pods. A replacement for CoreDNS that reads the same Corefile.',
       rows,
     },
     argv.map((word) => (/^-[a-z]{2,}/.test(word) ? `-${word}` : word)),

@@ -129,56 +129,56 @@ async function nodeArchive({ session, cluster }: Invocation): Promise<void> {
 }
 
 interface ClusterCommand {
-  readonly prose: string;
+  readonly description: string;
   readonly run: (invocation: Invocation) => Promise<void>;
 }
 
 const commands: Readonly<Record<string, ClusterCommand>> = {
   up: {
-    prose: 'Create the cluster, start it, or repair it',
+    description: 'Create the cluster, start it, or repair it',
     run: async (invocation) => reportDashboard(invocation.session, await start(invocation)),
   },
   upgrade: {
-    prose: 'Upgrade the running cluster to this release; pods keep running',
+    description: 'Upgrade the running cluster to this release; pods keep running',
     run: async ({ session, host, cluster }) => {
       await cluster.upgrade();
       session.print(`upgraded in ${host.progress.totalSeconds.toFixed(1)} s`);
     },
   },
-  demo: { prose: 'Run "up", deploy nginx, and request it through a Service', run: demo },
-  save: { prose: 'Save a snapshot of the running cluster, for "up --from FILE": save FILE', run: save },
-  reset: { prose: 'Restore the cluster to its initial state', run: reset },
-  fork: { prose: 'Start a copy of the running cluster in another directory: fork DIR', run: fork },
+  demo: { description: 'Run "up", deploy nginx, and request it through a Service', run: demo },
+  save: { description: 'Save a snapshot of the running cluster, for "up --from FILE": save FILE', run: save },
+  reset: { description: 'Restore the cluster to its initial state', run: reset },
+  fork: { description: 'Start a copy of the running cluster in another directory: fork DIR', run: fork },
   stop: {
-    prose: 'Stop the cluster and keep its data',
+    description: 'Stop the cluster and keep its data',
     run: async ({ session, cluster }) => {
       await cluster.stop();
       session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
     },
   },
   down: {
-    prose: 'Delete the cluster and its data, but not the built images',
+    description: 'Delete the cluster and its data, but not the built images',
     run: ({ options, cluster }) => cluster.delete({ purge: options.bool('purge') }),
   },
   disconnect: {
-    prose: 'Disconnect a node from the network: disconnect m-k8s',
+    description: 'Disconnect a node from the network: disconnect m-k8s',
     run: (invocation) => setLink(invocation, false),
   },
-  connect: { prose: 'Reconnect a node: connect m-k8s', run: (invocation) => setLink(invocation, true) },
+  connect: { description: 'Reconnect a node: connect m-k8s', run: (invocation) => setLink(invocation, true) },
   status: {
-    prose: 'Show nodes, pods and published ports',
+    description: 'Show nodes, pods and published ports',
     run: async ({ session, cluster }) => {
       if (!(await printStatus(cluster.open(), (text) => session.print(text.replace(/\n$/, ''))))) process.exitCode = 1;
     },
   },
-  exec: { prose: 'Run a command on a node: exec m-k8s -- crictl ps -q', run: exec },
-  images: { prose: 'Build the images without starting a cluster', run: images },
-  'node-image': { prose: 'Write the node image to an archive for "docker load"', run: nodeArchive },
+  exec: { description: 'Run a command on a node: exec m-k8s -- crictl ps -q', run: exec },
+  images: { description: 'Build the images without starting a cluster', run: images },
+  'node-image': { description: 'Write the node image to an archive for "docker load"', run: nodeArchive },
 };
 
 function listing(): string {
   return Object.entries(commands)
-    .map(([name, { prose }]) => `  ${name.padEnd(12)}${prose}`)
+    .map(([name, { description }]) => `  ${name.padEnd(12)}${description}`)
     .join('\n');
 }
 
@@ -195,7 +195,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'coxswain cluster',
       version: '1.36.0',
-      prose: `Manages the cluster of a state directory. For named clusters, see "coxswain --help".\n\nCommands:\n${listing()}`,
+      description: `Manages the cluster of a state directory. For named clusters, see "coxswain --help".\n\nCommands:\n${listing()}`,
       usage: 'COMMAND [flags]',
       rows: [...clusterFlags, ...internalFlags.map((row) => ({ ...row, hidden: true }))],
     },

@@ -3,71 +3,76 @@ import type { CommandOptions } from '../../pkg/base/options.ts';
 export const controlPlaneOptions: CommandOptions = {
   name: 'coxswain control-plane',
   version: '1.36.0',
-  prose:
+  description:
     'Run an in-memory control plane for tests in any language. It needs no root privileges or other binaries, and stops on SIGTERM.',
   rows: [
-    { name: 'port', type: 'int', default: '0', prose: 'Listen on this port of 127.0.0.1. 0 selects a free port.' },
+    {
+      name: 'port',
+      type: 'int',
+      default: '0',
+      description: 'Listen on this port of 127.0.0.1. 0 selects a free port.',
+    },
     {
       name: 'kubeconfig',
       type: 'string',
-      prose: 'Write the admin kubeconfig to this file, and remove it on exit. Defaults to a temporary file.',
+      description: 'Write the admin kubeconfig to this file, and remove it on exit. Defaults to a temporary file.',
     },
     {
       name: 'output',
       type: 'string',
       default: 'text',
-      prose: 'Print the ready message in this format: text (a shell command) or json.',
+      description: 'Print the ready message in this format: text (a shell command) or json.',
     },
     {
       name: 'exit-with-parent',
       type: 'bool',
       default: 'false',
-      prose: 'Exit when standard input closes, which happens when the parent process exits.',
+      description: 'Exit when standard input closes, which happens when the parent process exits.',
     },
     {
       name: 'controllers',
       type: 'list',
       default: '*',
-      prose:
+      description:
         'Run these controllers, as in kube-controller-manager: *, deployment-controller, -job-controller. An empty list runs none.',
     },
-    { name: 'scheduler', type: 'bool', default: 'true', prose: 'Run the scheduler.' },
+    { name: 'scheduler', type: 'bool', default: 'true', description: 'Run the scheduler.' },
     {
       name: 'state',
       type: 'string',
-      prose:
+      description:
         'Load the initial objects from a file of --save, a cluster snapshot, an etcd 3 snapshot, the output of "kubectl get -o yaml", or a "kubectl cluster-info dump" directory.',
     },
-    { name: 'save', type: 'string', prose: 'Save all objects to this file on exit, for use with --state.' },
+    { name: 'save', type: 'string', description: 'Save all objects to this file on exit, for use with --state.' },
     {
       name: 'nodes',
       type: 'int',
       default: '0',
-      prose: 'Add this many fake nodes. Their pods become Running immediately.',
+      description: 'Add this many fake nodes. Their pods become Running immediately.',
     },
     {
       name: 'containers',
       type: 'string',
-      prose:
+      description:
         'Simulate containers on the nodes, with logs, probes and crashes: simulated, or simulated-strict to fail the pull of unknown images.',
     },
     {
       name: 'default-storage-class',
       type: 'bool',
-      prose:
+      description:
         'Create the default StorageClass "fake". Defaults to true with --nodes and without --containers or --state.',
     },
     {
       name: 'virtual-time',
       type: 'bool',
       default: 'false',
-      prose: 'Use a virtual clock, which moves only on POST /coxswain/v1/advance.',
+      description: 'Use a virtual clock, which moves only on POST /coxswain/v1/advance.',
     },
     {
       name: 'start-time',
       type: 'string',
-      prose: 'Start the virtual clock at this time, such as 2026-01-31T08:00:00Z. Defaults to the current time.',
+      description: 'Start the virtual clock at this time, such as 2026-01-31T08:00:00Z. Defaults to the current time.',
     },
-    { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Set the log level. Level 4 logs every request.' },
+    { name: 'v', type: 'int', default: '0', short: 'v', description: 'Set the log level. Level 4 logs every request.' },
   ],
 };

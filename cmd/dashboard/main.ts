@@ -21,10 +21,10 @@ const rows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
-    prose: 'Path to the kubeconfig file. Defaults to $KUBECONFIG or ~/.kube/config.',
+    description: 'Path to the kubeconfig file. Defaults to $KUBECONFIG or ~/.kube/config.',
   },
-  { name: 'context', type: 'string', prose: 'Kubeconfig context to use. Defaults to the current context.' },
-  { name: 'port', type: 'int', default: '0', prose: 'Port to listen on at 127.0.0.1. Use 0 for any free port.' },
+  { name: 'context', type: 'string', description: 'Kubeconfig context to use. Defaults to the current context.' },
+  { name: 'port', type: 'int', default: '0', description: 'Port to listen on at 127.0.0.1. Use 0 for any free port.' },
 ];
 
 /** Unlike kubectl, which merges the files in $KUBECONFIG, the dashboard uses the first one that exists. */
@@ -65,7 +65,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'coxswain dashboard',
       version: '1.36.0',
-      prose: 'Serve the web dashboard for any Kubernetes cluster, or for the recording in FILE.',
+      description: 'Serve the web dashboard for any Kubernetes cluster, or for the recording in FILE.',
       usage: '[FILE] [flags]',
       rows,
     },

@@ -7,16 +7,20 @@ import { assetScripts, controllersVariable } from '../../pkg/embedded/envtest/as
 const table: CommandOptions = {
   name: 'coxswain envtest-assets',
   version: '1.36.0',
-  prose:
+  description:
     'Print a directory with the binaries for envtest, the test library of Go operators: KUBEBUILDER_ASSETS=$(coxswain envtest-assets) go test ./...',
   rows: [
     {
       name: 'controllers',
       type: 'bool',
       default: 'false',
-      prose: `Run controllers and garbage collection with the API server. ${controllersVariable} overrides the list at test time: "*" for all, "" for none.`,
+      description: `Run controllers and garbage collection with the API server. ${controllersVariable} overrides the list at test time: "*" for all, "" for none.`,
     },
-    { name: 'directory', type: 'string', prose: "Write the binaries to this directory instead of the user's cache." },
+    {
+      name: 'directory',
+      type: 'string',
+      description: "Write the binaries to this directory instead of the user's cache.",
+    },
   ],
 };
 

@@ -12,7 +12,7 @@ import { main as runControllers } from '../kube-controller-manager/main.ts';
  * a token, because envtest does not expose the key of its client CA.
  */
 export async function serveWithControllers([controllers = '', ...argv]: readonly string[]): Promise<void> {
-  const options = parseOptions({ name: 'kube-apiserver', version: '', prose: '', rows: optionRows }, argv);
+  const options = parseOptions({ name: 'kube-apiserver', version: '', description: '', rows: optionRows }, argv);
   const directory = options.required('cert-dir');
   const token = randomBytes(24).toString('base64url');
   const tokens = path.join(directory, 'controllers-tokens.csv');

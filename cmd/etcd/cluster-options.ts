@@ -6,98 +6,103 @@ export const clusterOptions: readonly OptionRow[] = [
     name: 'initial-advertise-peer-urls',
     type: 'list',
     default: 'http://localhost:2380',
-    prose: 'Peer URLs of this member, the same as in --initial-cluster.',
+    description: 'Peer URLs of this member, the same as in --initial-cluster.',
   },
   {
     name: 'initial-cluster',
     type: 'list',
     default: 'default=http://localhost:2380',
-    prose: 'All initial members: name=peer-url, comma-separated. Ignored when the member has data.',
+    description: 'All initial members: name=peer-url, comma-separated. Ignored when the member has data.',
   },
   {
     name: 'initial-cluster-state',
     type: 'string',
     default: 'new',
-    prose:
+    description:
       '"new" to bootstrap a cluster, "existing" to join the one to which "member add" has added this member. Ignored when the member has data.',
   },
   {
     name: 'initial-cluster-token',
     type: 'string',
     default: 'etcd-cluster',
-    prose: 'Initial cluster token. It is part of the IDs, so that clusters with the same URLs do not mix.',
+    description: 'Initial cluster token. It is part of the IDs, so that clusters with the same URLs do not mix.',
   },
   {
     name: 'restored-bump-revision',
     type: 'int',
     default: '0',
-    prose:
+    description:
       "Coxswain only: if nonzero, a restored cluster continues after every revision that clients may have seen, even if the same snapshot is restored repeatedly. At least this number is added, and more as time passes. Earlier revisions are compacted, as with etcdutl's --bump-revision and --mark-compacted. Must be the same on all members.",
   },
   {
     name: 'strict-reconfig-check',
     type: 'bool',
     default: 'true',
-    prose: 'Reject membership changes that could cause quorum loss.',
+    description: 'Reject membership changes that could cause quorum loss.',
   },
-  { name: 'max-learners', type: 'int', prose: 'Maximum number of learners.' },
+  { name: 'max-learners', type: 'int', description: 'Maximum number of learners.' },
   {
     name: 'experimental-max-learners',
     type: 'int',
     default: '1',
-    prose: 'Deprecated name of the flag without "experimental-".',
+    description: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'force-new-cluster',
     type: 'bool',
     default: 'false',
-    prose:
+    description:
       'Disaster recovery: create a single-member cluster from the data of this member. The former members must never start again.',
   },
   {
     name: 'experimental-initial-corrupt-check',
     type: 'bool',
     default: 'false',
-    prose: "Compare the data with the other members' before serving; also --feature-gates=InitialCorruptCheck=true.",
+    description:
+      "Compare the data with the other members' before serving; also --feature-gates=InitialCorruptCheck=true.",
   },
   {
     name: 'corrupt-check-time',
     type: 'duration',
-    prose: "Interval at which the leader compares all members' data; 0 disables it.",
+    description: "Interval at which the leader compares all members' data; 0 disables it.",
   },
   {
     name: 'experimental-corrupt-check-time',
     type: 'duration',
     default: '0s',
-    prose: 'Deprecated name of the flag without "experimental-".',
+    description: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'experimental-compact-hash-check-enabled',
     type: 'bool',
     default: 'false',
-    prose:
+    description:
       "Let the leader compare all members' data as of the last compaction; also --feature-gates=CompactHashCheck=true.",
   },
-  { name: 'compact-hash-check-time', type: 'duration', prose: 'Interval of the comparison as of the last compaction.' },
+  {
+    name: 'compact-hash-check-time',
+    type: 'duration',
+    description: 'Interval of the comparison as of the last compaction.',
+  },
   {
     name: 'experimental-compact-hash-check-time',
     type: 'duration',
     default: '1m',
-    prose: 'Deprecated name of the flag without "experimental-".',
+    description: 'Deprecated name of the flag without "experimental-".',
   },
   {
     name: 'peer-cert-allowed-cn',
     type: 'list',
-    prose: 'Accept only peers whose certificate has one of these common names.',
+    description: 'Accept only peers whose certificate has one of these common names.',
   },
   {
     name: 'peer-cert-allowed-hostname',
     type: 'list',
-    prose: 'Accept only peers whose certificate is valid for one of these host names or addresses.',
+    description: 'Accept only peers whose certificate is valid for one of these host names or addresses.',
   },
   {
     name: 'feature-gates',
     type: 'list',
-    prose: 'InitialCorruptCheck and CompactHashCheck, as Name=true; others have no effect.',
+    description: 'InitialCorruptCheck and CompactHashCheck, as Name=true; others have no effect.',
   },
 ];

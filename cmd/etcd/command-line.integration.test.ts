@@ -15,7 +15,7 @@ function configOf(
   environment: Record<string, string> = {},
 ): { readonly config: MemberConfig; readonly warnings: readonly string[] } {
   const line = gatherFlags(argv, environment, etcdOptions);
-  const options = parseOptions({ name: 'etcd', version: '0', prose: '', rows: etcdOptions }, line.argv);
+  const options = parseOptions({ name: 'etcd', version: '0', description: '', rows: etcdOptions }, line.argv);
   return { config: memberConfig(options), warnings: [...line.warnings, ...checkAccepted(acceptedFlags, options)] };
 }
 

@@ -25,7 +25,7 @@ function settingsOf(argv: readonly string[]): Settings {
     {
       name: 'etcd',
       version: etcdVersion,
-      prose:
+      description:
         'Run one etcd member: a Raft-replicated key-value store with history, watches and leases. Every flag can also be set as ETCD_NAME_OF_FLAG.',
       rows: etcdOptions,
     },

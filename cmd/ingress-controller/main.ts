@@ -20,37 +20,57 @@ import { IngressController } from '../../pkg/addons/ingress/ingress-controller.t
 import type { Certificate } from '../../pkg/addons/ingress/model.ts';
 
 const rows: readonly OptionRow[] = [
-  { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server; not needed in a pod.' },
+  { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
   {
     name: 'proxy-dir',
     type: 'string',
     default: '/run/ingress',
-    prose: 'Directory that the proxy reads its configuration from.',
+    description: 'Directory that the proxy reads its configuration from.',
   },
-  { name: 'namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the proxy and its Services.' },
+  {
+    name: 'namespace',
+    type: 'string',
+    default: 'kube-system',
+    description: 'Namespace of the proxy and its Services.',
+  },
   {
     name: 'service',
     type: 'string',
     default: 'ingress',
-    prose: 'Service whose address is published in the status of Ingresses.',
+    description: 'Service whose address is published in the status of Ingresses.',
   },
-  { name: 'http-port', type: 'int', default: '8080', prose: 'Port on which the proxy serves HTTP for Ingresses.' },
-  { name: 'https-port', type: 'int', default: '8443', prose: 'Port on which the proxy serves HTTPS for Ingresses.' },
+  {
+    name: 'http-port',
+    type: 'int',
+    default: '8080',
+    description: 'Port on which the proxy serves HTTP for Ingresses.',
+  },
+  {
+    name: 'https-port',
+    type: 'int',
+    default: '8443',
+    description: 'Port on which the proxy serves HTTPS for Ingresses.',
+  },
   {
     name: 'gateway-port-min',
     type: 'int',
     default: '10000',
-    prose: 'Lowest proxy port to assign to Gateways.',
+    description: 'Lowest proxy port to assign to Gateways.',
   },
   {
     name: 'gateway-api',
     type: 'bool',
     default: 'true',
-    prose: 'Install the Gateway API where it is missing, and serve it.',
+    description: 'Install the Gateway API where it is missing, and serve it.',
   },
-  { name: 'access-log', type: 'bool', default: 'false', prose: "Enable the proxy's access log." },
-  { name: 'proxy-healthz-port', type: 'int', default: '10254', prose: 'Port on which the proxy serves /healthz.' },
-  { name: 'healthz-port', type: 'int', default: '10256', prose: 'Port of /healthz, /readyz and /metrics.' },
+  { name: 'access-log', type: 'bool', default: 'false', description: "Enable the proxy's access log." },
+  {
+    name: 'proxy-healthz-port',
+    type: 'int',
+    default: '10254',
+    description: 'Port on which the proxy serves /healthz.',
+  },
+  { name: 'healthz-port', type: 'int', default: '10256', description: 'Port of /healthz, /readyz and /metrics.' },
 ];
 
 /** The default certificate, for hosts without their own. The PKI code is loaded when the first Ingress needs it. */
@@ -65,7 +85,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'ingress-controller',
       version: 'v1.36.2',
-      prose: 'Serve Ingresses and Gateways through an HAProxy that shares a directory with this process.',
+      description: 'Serve Ingresses and Gateways through an HAProxy that shares a directory with this process.',
       rows,
     },
     argv,

@@ -162,7 +162,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'kube-apiserver',
       version: `Kubernetes ${gitVersion}`,
-      prose: 'Serves the Kubernetes API from an etcd store.',
+      description: 'Serves the Kubernetes API from an etcd store.',
       rows: optionRows,
     },
     argv,

@@ -11,7 +11,7 @@ import {
 } from './security-config.ts';
 
 const given = (...argv: readonly string[]): Options =>
-  parseOptions({ name: 'kube-apiserver', version: '', prose: '', rows: optionRows }, argv);
+  parseOptions({ name: 'kube-apiserver', version: '', description: '', rows: optionRows }, argv);
 const tls = ['--tls-cert-file=c', '--tls-private-key-file=k'];
 
 describe('feature gates', () => {

@@ -12,7 +12,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const nowMs = Date.now();
 const files = (...flags: readonly string[]) =>
   servingCertificate(
-    parseOptions({ name: 'kube-apiserver', version: '', prose: '', rows: optionRows }, flags),
+    parseOptions({ name: 'kube-apiserver', version: '', description: '', rows: optionRows }, flags),
     '192.0.2.1',
     nowMs,
   );

@@ -15,84 +15,85 @@ export const accessRows: readonly OptionRow[] = (
     {
       name: 'authentication-kubeconfig',
       type: 'string',
-      prose:
+      description:
         "Kubeconfig for verifying tokens and reading the API server's client CAs. Defaults to the pod's service account. Without either, all requests are anonymous.",
     },
     {
       name: 'authentication-skip-lookup',
       type: 'bool',
-      prose: 'Do not read the client CAs from the API server.',
+      description: 'Do not read the client CAs from the API server.',
     },
     {
       name: 'authentication-tolerate-lookup-failure',
       type: 'bool',
       ignored: true,
-      prose: 'The lookup is retried until it succeeds. Until then, no client certificate is accepted.',
+      description: 'The lookup is retried until it succeeds. Until then, no client certificate is accepted.',
     },
     {
       name: 'authentication-token-webhook-cache-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'How long to cache token reviews.',
+      description: 'How long to cache token reviews.',
     },
     {
       name: 'authorization-kubeconfig',
       type: 'string',
-      prose:
+      description:
         "Kubeconfig for authorizing requests. Defaults to the pod's service account. Without either, only system:masters can access more than --authorization-always-allow-paths.",
     },
     {
       name: 'authorization-always-allow-paths',
       type: 'list',
       default: '/healthz,/readyz,/livez',
-      prose: 'Paths that skip authorization. A trailing * matches any suffix.',
+      description: 'Paths that skip authorization. A trailing * matches any suffix.',
     },
     {
       name: 'authorization-webhook-cache-authorized-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'How long to cache "allowed" responses.',
+      description: 'How long to cache "allowed" responses.',
     },
     {
       name: 'authorization-webhook-cache-unauthorized-ttl',
       type: 'duration',
       default: '10s',
-      prose: 'How long to cache "denied" responses.',
+      description: 'How long to cache "denied" responses.',
     },
     {
       name: 'client-ca-file',
       type: 'string',
-      prose: 'CA bundle for authenticating client certificates. Defaults to the one that the API server publishes.',
+      description:
+        'CA bundle for authenticating client certificates. Defaults to the one that the API server publishes.',
     },
     {
       name: 'requestheader-client-ca-file',
       type: 'string',
-      prose:
+      description:
         'CA bundle for front proxies, which pass users in headers. Defaults to the one that the API server publishes.',
     },
     {
       name: 'requestheader-allowed-names',
       type: 'list',
-      prose: 'Allowed common names of front proxies. By default, any certificate from their CA is allowed.',
+      description: 'Allowed common names of front proxies. By default, any certificate from their CA is allowed.',
     },
     {
       name: 'requestheader-username-headers',
       type: 'list',
       default: 'x-remote-user',
-      prose: 'Request headers that contain the user name.',
+      description: 'Request headers that contain the user name.',
     },
-    { name: 'requestheader-uid-headers', type: 'list', prose: "Request headers that contain the user's UID." },
+    { name: 'requestheader-uid-headers', type: 'list', description: "Request headers that contain the user's UID." },
     {
       name: 'requestheader-group-headers',
       type: 'list',
       default: 'x-remote-group',
-      prose: "Request headers that contain the user's groups.",
+      description: "Request headers that contain the user's groups.",
     },
     {
       name: 'requestheader-extra-headers-prefix',
       type: 'list',
       default: 'x-remote-extra-',
-      prose: 'Prefixes of request headers that contain extra user information.',
+      description: 'Prefixes of request headers that contain extra user information.',
     },
   ] satisfies readonly OptionRow[]
 ).map((row) => ({ ...row, group }));

@@ -22,7 +22,7 @@ const table = {
   name: 'kube-controller-manager',
   version: 'Kubernetes v1.36.2',
   rows: optionRows,
-  prose:
+  description:
     'Run the controllers that move the cluster toward its desired state. Upstream controllers that are not implemented are listed in a warning at startup.',
 };
 

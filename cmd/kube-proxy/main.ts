@@ -141,7 +141,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'kube-proxy',
       version: 'v1.36.2',
-      prose: 'Route Service traffic on one node.',
+      description: 'Route Service traffic on one node.',
       rows: [...optionRows, ...acceptedRows(acceptedFlags)],
     },
     argv,

@@ -3,7 +3,7 @@ import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */
-const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], path: string, prose: string])[] = [
+const fieldFlags: readonly (readonly [name: string, type: OptionRow['type'], path: string, description: string])[] = [
   ['kubeconfig', 'string', 'clientConnection.kubeconfig', 'Kubeconfig for the API server.'],
   ['hostname-override', 'string', 'hostnameOverride', 'Name of the node. Defaults to the hostname.'],
   ['cluster-cidr', 'string', 'clusterCIDR', 'Address range of all pods; one for each family, separated by a comma.'],
@@ -149,14 +149,16 @@ export const acceptedFlags: AcceptedFlags = {
 };
 
 export const optionRows: readonly OptionRow[] = [
-  { name: 'config', type: 'string', prose: 'File with a KubeProxyConfiguration; flags override it.' },
-  { name: 'cleanup', type: 'bool', prose: 'Remove the rules of all modes, and exit.' },
-  ...fieldFlags.map(([name, type, , prose]): OptionRow => ({ name, type, prose, ...(name === 'v' && { short: 'v' }) })),
+  { name: 'config', type: 'string', description: 'File with a KubeProxyConfiguration; flags override it.' },
+  { name: 'cleanup', type: 'bool', description: 'Remove the rules of all modes, and exit.' },
+  ...fieldFlags.map(
+    ([name, type, , description]): OptionRow => ({ name, type, description, ...(name === 'v' && { short: 'v' }) }),
+  ),
   {
     name: 'iptables-backend',
     type: 'string',
     default: 'auto',
-    prose: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
+    description: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
 ];
 

@@ -107,7 +107,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
 
 export async function main(argv: readonly string[]): Promise<void> {
   const options = parseOptions(
-    { name: 'kube-scheduler', version: 'v1.36.2', prose: 'Assigns unscheduled pods to nodes.', rows: optionRows },
+    { name: 'kube-scheduler', version: 'v1.36.2', description: 'Assigns unscheduled pods to nodes.', rows: optionRows },
     argv,
   );
   await runMain(createLogger('kube-scheduler'), (signal) => run(options, signal));

@@ -5,50 +5,55 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubeconfig',
     type: 'string',
-    prose: "Kubeconfig for the API server. Defaults to the pod's service account.",
+    description: "Kubeconfig for the API server. Defaults to the pod's service account.",
   },
   {
     name: 'config',
     type: 'string',
-    prose:
+    description:
       'KubeSchedulerConfiguration file: profiles, back-off, kubeconfig and leader election. Unsupported fields are rejected.',
   },
-  { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
+  { name: 'bind-address', type: 'string', default: '0.0.0.0', description: 'Address of the HTTPS port.' },
   {
     name: 'secure-port',
     type: 'int',
     default: '10259',
-    prose: 'HTTPS port of /healthz, /metrics and /debug/why?pod=NAMESPACE/NAME.',
+    description: 'HTTPS port of /healthz, /metrics and /debug/why?pod=NAMESPACE/NAME.',
   },
-  { name: 'tls-cert-file', type: 'string', prose: 'Serving certificate; default: a self-signed one.' },
-  { name: 'tls-private-key-file', type: 'string', prose: 'Private key of the serving certificate.' },
-  { name: 'leader-elect', type: 'bool', default: 'true', prose: 'Schedule only while holding the Lease.' },
+  { name: 'tls-cert-file', type: 'string', description: 'Serving certificate; default: a self-signed one.' },
+  { name: 'tls-private-key-file', type: 'string', description: 'Private key of the serving certificate.' },
+  { name: 'leader-elect', type: 'bool', default: 'true', description: 'Schedule only while holding the Lease.' },
   {
     name: 'leader-elect-lease-duration',
     type: 'duration',
     default: '15s',
-    prose: 'Time after the last renewal before another instance may take over.',
+    description: 'Time after the last renewal before another instance may take over.',
   },
   {
     name: 'leader-elect-renew-deadline',
     type: 'duration',
     default: '10s',
-    prose: 'Time after which a leader that cannot renew the Lease steps down.',
+    description: 'Time after which a leader that cannot renew the Lease steps down.',
   },
   {
     name: 'leader-elect-retry-period',
     type: 'duration',
     default: '2s',
-    prose: 'Interval between attempts to acquire the Lease or to retry a failed renewal.',
+    description: 'Interval between attempts to acquire the Lease or to retry a failed renewal.',
   },
-  { name: 'leader-elect-resource-name', type: 'string', default: 'kube-scheduler', prose: 'Name of the Lease.' },
-  { name: 'leader-elect-resource-namespace', type: 'string', default: 'kube-system', prose: 'Namespace of the Lease.' },
+  { name: 'leader-elect-resource-name', type: 'string', default: 'kube-scheduler', description: 'Name of the Lease.' },
+  {
+    name: 'leader-elect-resource-namespace',
+    type: 'string',
+    default: 'kube-system',
+    description: 'Namespace of the Lease.',
+  },
   {
     name: 'feature-gates',
     type: 'map',
-    prose:
+    description:
       'Feature gates of v1.36. DRADeviceTaintRules applies DeviceTaintRules if the API server serves them; all other gates keep their defaults.',
   },
-  { name: 'v', type: 'int', default: '0', short: 'v', prose: 'Log level; 4 or more for debugging.' },
+  { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more for debugging.' },
   ...accessRows,
 ];

@@ -113,7 +113,7 @@ export function findKubeadmCommand(commands: readonly KubeadmCommand[], argv: re
     {
       name: path,
       version: kubernetesVersion,
-      prose: command.description,
+      description: command.description,
       rows,
       ...(command.usage !== undefined && { usage: `${command.usage} [flags]` }),
     },

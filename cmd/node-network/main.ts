@@ -19,41 +19,45 @@ import { CniResults } from '../../pkg/addons/pod-network/policy/cni-results.ts';
 import { PolicyEnforcer } from '../../pkg/addons/pod-network/policy/policy-enforcer.ts';
 
 export const optionRows: readonly OptionRow[] = [
-  { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server.' },
-  { name: 'node-name', type: 'string', prose: 'Name of the node.' },
+  { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server.' },
+  { name: 'node-name', type: 'string', description: 'Name of the node.' },
   {
     name: 'cluster-cidr',
     type: 'string',
     default: '172.16.0.0/16',
-    prose: 'Address range of all pods; one range, or one for each address family, separated by a comma.',
+    description: 'Address range of all pods; one range, or one for each address family, separated by a comma.',
   },
   {
     name: 'tunnel',
     type: 'string',
     default: 'auto',
-    prose:
+    description:
       "When to reach other nodes' pods through VXLAN: auto (if the node is not on a directly connected network), always, or never.",
   },
   {
     name: 'cni-conf-dir',
     type: 'string',
     default: '/etc/cni/net.d',
-    prose: 'Directory in which the container runtime reads CNI configurations.',
+    description: 'Directory in which the container runtime reads CNI configurations.',
   },
   {
     name: 'cni-cache-dir',
     type: 'string',
     default: '/var/lib/cni/results',
-    prose: "Directory in which the container runtime keeps the addresses of this node's pods.",
+    description: "Directory in which the container runtime keeps the addresses of this node's pods.",
   },
-  { name: 'mtu', type: 'int', prose: "MTU of the pods' interfaces. Default: that of the default route, at most 1500." },
+  {
+    name: 'mtu',
+    type: 'int',
+    description: "MTU of the pods' interfaces. Default: that of the default route, at most 1500.",
+  },
   {
     name: 'iptables-backend',
     type: 'string',
     default: 'auto',
-    prose: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
+    description: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
-  { name: 'healthz-port', type: 'int', default: '10253', prose: 'Port of /healthz and /metrics on 127.0.0.1.' },
+  { name: 'healthz-port', type: 'int', default: '10253', description: 'Port of /healthz and /metrics on 127.0.0.1.' },
 ];
 
 export async function main(argv: readonly string[]): Promise<void> {
@@ -61,7 +65,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'node-network',
       version: 'v1.36.2',
-      prose: 'Configure pod addresses and routes on one node, and enforce network policies there.',
+      description: 'Configure pod addresses and routes on one node, and enforce network policies there.',
       rows: optionRows,
     },
     argv,

@@ -14,7 +14,7 @@ const rows: readonly OptionRow[] = [
   {
     name: 'port',
     type: 'int',
-    prose: `Listen on this port of 127.0.0.1. Defaults to ${usualPort}, or a free port if that is in use. The browser stores one cluster per port.`,
+    description: `Listen on this port of 127.0.0.1. Defaults to ${usualPort}, or a free port if that is in use. The browser stores one cluster per port.`,
   },
 ];
 
@@ -38,7 +38,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'coxswain playground',
       version: '1.36.0',
-      prose:
+      description:
         'Serve the playground: a Kubernetes cluster with simulated containers that runs and is stored in your browser.',
       rows,
     },

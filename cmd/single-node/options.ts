@@ -6,58 +6,59 @@ export const apiPort = 6443;
 export const singleNodeOptions: CommandOptions = {
   name: 'coxswain single-node',
   version: '1.36.0',
-  prose: 'Run a single-node cluster for tests in one process, with its objects in memory. Requires containerd.',
+  description: 'Run a single-node cluster for tests in one process, with its objects in memory. Requires containerd.',
   rows: [
-    { name: 'node-name', type: 'string', default: 'node-1', prose: 'Name of the node.' },
-    { name: 'api-port', type: 'int', default: String(apiPort), prose: 'Port of the API server.' },
+    { name: 'node-name', type: 'string', default: 'node-1', description: 'Name of the node.' },
+    { name: 'api-port', type: 'int', default: String(apiPort), description: 'Port of the API server.' },
     {
       name: 'control-port',
       type: 'int',
       default: '6444',
-      prose:
+      description:
         "Port of the control API for resets, snapshots and images. Requires an administrator's client certificate.",
     },
     {
       name: 'join',
       type: 'string',
-      prose:
+      description:
         'Join an existing cluster as a worker, using this kubeconfig from POST /nodes/NAME of its control API. Waits until the file exists.',
     },
     {
       name: 'state',
       type: 'string',
-      prose: 'File that persists objects and keys between starts. It is written within ten seconds of a change.',
+      description: 'File that persists objects and keys between starts. It is written within ten seconds of a change.',
     },
     {
       name: 'control-socket',
       type: 'string',
-      prose: 'Serve the control API on this Unix socket instead of a port.',
+      description: 'Serve the control API on this Unix socket instead of a port.',
     },
     {
       name: 'from',
       type: 'string',
-      prose: 'Restore this snapshot, from GET /saved of a control API.',
+      description: 'Restore this snapshot, from GET /saved of a control API.',
     },
-    { name: 'tls-san', type: 'list', prose: "Additional names and addresses for the API server's certificate." },
+    { name: 'tls-san', type: 'list', description: "Additional names and addresses for the API server's certificate." },
     {
       name: 'load-balancer-addresses',
       type: 'string',
-      prose:
+      description:
         "Unused addresses on the node's network for Services of type LoadBalancer, such as 192.168.1.200-192.168.1.250. By default, they get no address.",
     },
     {
       name: 'pod-network-cidr',
       type: 'string',
       default: '172.16.0.0/16',
-      prose: 'Pod CIDR. It must not overlap with external addresses that pods connect to.',
+      description: 'Pod CIDR. It must not overlap with external addresses that pods connect to.',
     },
     {
       name: 'extra-args',
       type: 'string',
       default: '[]',
-      prose: 'Extra flags of the components, as JSON: [{"component": "kubelet", "name": "max-pods", "value": "50"}].',
+      description:
+        'Extra flags of the components, as JSON: [{"component": "kubelet", "name": "max-pods", "value": "50"}].',
     },
-    { name: 'v', type: 'int', default: '0', prose: 'Log verbosity; 4 or more logs every decision.' },
+    { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every decision.' },
   ],
 };
 

@@ -13,15 +13,20 @@ import { admissionWebhook } from '../../pkg/addons/vpa/admission/webhook.ts';
 import { vpaRoles } from '../../pkg/addons/vpa/roles.ts';
 
 const rows: readonly OptionRow[] = [
-  { name: 'kubeconfig', type: 'string', prose: 'Kubeconfig for the API server; not needed in a pod.' },
-  { name: 'interval', type: 'duration', default: '1m0s', prose: 'Interval between usage samples; at least 10s.' },
-  { name: 'bind-address', type: 'string', default: '0.0.0.0', prose: 'Address of the HTTPS port.' },
-  { name: 'port', type: 'int', default: '8000', prose: 'HTTPS port of the webhook, /livez, /readyz and /metrics.' },
+  { name: 'kubeconfig', type: 'string', description: 'Kubeconfig for the API server; not needed in a pod.' },
+  { name: 'interval', type: 'duration', default: '1m0s', description: 'Interval between usage samples; at least 10s.' },
+  { name: 'bind-address', type: 'string', default: '0.0.0.0', description: 'Address of the HTTPS port.' },
+  {
+    name: 'port',
+    type: 'int',
+    default: '8000',
+    description: 'HTTPS port of the webhook, /livez, /readyz and /metrics.',
+  },
   {
     name: 'webhook-service',
     type: 'string',
     default: 'vpa-webhook.kube-system',
-    prose: 'Service of the webhook, as NAME.NAMESPACE. The certificate is issued for it.',
+    description: 'Service of the webhook, as NAME.NAMESPACE. The certificate is issued for it.',
   },
 ];
 const shortestIntervalMs = 10_000;
@@ -51,7 +56,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'vpa',
       version: 'v1.36.2',
-      prose: 'Recommend and apply pod resource requests for VerticalPodAutoscalers.',
+      description: 'Recommend and apply pod resource requests for VerticalPodAutoscalers.',
       rows,
     },
     argv,

@@ -18,12 +18,12 @@ export interface AcceptedFlags {
 }
 
 export function acceptedRows({ warned, refused }: AcceptedFlags): readonly OptionRow[] {
-  const row = ([name, type, fallback]: AcceptedFlag, prose: string): OptionRow => ({
+  const row = ([name, type, fallback]: AcceptedFlag, description: string): OptionRow => ({
     name,
     type,
     default: fallback,
     group: 'Compatibility flags (no effect)',
-    prose,
+    description,
   });
   return [
     ...warned.map((flag) => row(flag, `Ignored: ${flag[3]}.`)),

@@ -144,13 +144,13 @@ describe('lifecycle', () => {
 
 describe('options', () => {
   const rows: readonly OptionRow[] = [
-    { name: 'secure', type: 'bool', default: 'false', prose: 'x' },
-    { name: 'wait', type: 'duration', default: '1m30s', prose: 'x' },
-    { name: 'servers', type: 'list', prose: 'x' },
-    { name: 'labels', type: 'map', prose: 'x' },
-    { name: 'v', type: 'int', default: '0', short: 'v', prose: 'x' },
+    { name: 'secure', type: 'bool', default: 'false', description: 'x' },
+    { name: 'wait', type: 'duration', default: '1m30s', description: 'x' },
+    { name: 'servers', type: 'list', description: 'x' },
+    { name: 'labels', type: 'map', description: 'x' },
+    { name: 'v', type: 'int', default: '0', short: 'v', description: 'x' },
   ];
-  const parse = (...argv: string[]): Options => parseOptions({ name: 'x', version: '1', prose: 'x', rows }, argv);
+  const parse = (...argv: string[]): Options => parseOptions({ name: 'x', version: '1', description: 'x', rows }, argv);
 
   test("booleans may be bare, lists repeat and join, durations are Go's", () => {
     const options = parse('--secure', '--servers=a,b', '--servers', 'c', '--labels=k=v,l=w', '-v', '4', 'rest');
@@ -163,7 +163,7 @@ describe('options', () => {
     expect([options.int('v'), options.durationMs('wait'), options.args]).toEqual([4, 90_000, ['rest']]);
     expect(parse('--secure=false').bool('secure')).toBe(false);
     const trunc = parseOptions(
-      { name: 'x', version: '1', prose: 'x', rows: [{ name: 'no-trunc', type: 'bool', prose: 'x' }] },
+      { name: 'x', version: '1', description: 'x', rows: [{ name: 'no-trunc', type: 'bool', description: 'x' }] },
       [],
     );
     expect(trunc.bool('no-trunc')).toBe(false);

@@ -10,7 +10,7 @@ export interface OptionRow {
   readonly type: 'string' | 'int' | 'float' | 'bool' | 'duration' | 'list' | 'map';
   /** The default value, as typed on a command line. Without it, the option is unset by default. */
   readonly default?: string;
-  readonly prose: string;
+  readonly description: string;
   readonly short?: string;
   /** Accepted without effect, so that upstream's command lines work; --help says so. */
   readonly ignored?: boolean;
@@ -105,7 +105,7 @@ export class Options {
 export interface CommandOptions {
   readonly name: string;
   readonly version: string;
-  readonly prose: string;
+  readonly description: string;
   readonly rows: readonly OptionRow[];
   readonly usage?: string;
 }
@@ -116,7 +116,7 @@ export interface CommandOptions {
  */
 export function parseOptions(table: CommandOptions, argv: readonly string[]): Options {
   const command = new Command(table.name)
-    .description(table.prose)
+    .description(table.description)
     .version(table.version, '--version', 'Print the version and exit.')
     .allowExcessArguments(true)
     .exitOverride((err) => {
@@ -143,7 +143,7 @@ function commanderOption(row: OptionRow): Option {
   const short = row.short === undefined ? '' : `-${row.short}, `;
   const fallback = row.default === undefined || row.default === '' ? '' : ` (default ${row.default})`;
   const note = row.ignored ? ' Accepted for compatibility; has no effect.' : '';
-  const option = new Option(`${short}--${row.name} <${row.type}>`, `${row.prose}${note}${fallback}`);
+  const option = new Option(`${short}--${row.name} <${row.type}>`, `${row.description}${note}${fallback}`);
   option.attributeName = () => attributeName(row.name);
   // --no-trunc is a flag by that name, not the opposite of --trunc.
   option.negate = false;

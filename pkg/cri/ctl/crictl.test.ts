@@ -23,7 +23,7 @@ test('flags belong to crictl, to its command, or to the command in the container
 
 test('arguments after the container are its command, even if they look like flags', () => {
   const { rest } = split('exec', 'abc', 'sh', '-c', 'ls --all');
-  expect(parseOptions({ name: '', version: '', prose: '', rows: optionRows.exec }, rest).args).toEqual([
+  expect(parseOptions({ name: '', version: '', description: '', rows: optionRows.exec }, rest).args).toEqual([
     'abc',
     'sh',
     '-c',
@@ -43,7 +43,7 @@ test('containers are chosen by name, namespace, state and label, the newest firs
   const chosen = (...argv: readonly string[]): readonly string[] =>
     choose(
       pods,
-      parseOptions({ name: '', version: '', prose: '', rows: optionRows.pods }, argv),
+      parseOptions({ name: '', version: '', description: '', rows: optionRows.pods }, argv),
       ({ metadata }) => metadata,
     ).map(({ id }) => id);
   expect(chosen()).toEqual(['b2', 'c3', 'a1']);

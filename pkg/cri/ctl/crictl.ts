@@ -19,47 +19,57 @@ import { attach, execute, showLogs } from './streams.ts';
 const version = '1.36.0';
 
 interface Verb extends VerbFlags {
-  readonly prose: string;
+  readonly description: string;
   readonly usage?: string;
   readonly run: (options: Options, runtime: RuntimeConnection) => Promise<void>;
 }
 
 const verbs: Readonly<Record<string, Verb>> = {
-  ps: { prose: 'List containers', rows: optionRows.ps, run: listContainers },
-  pods: { prose: 'List pods', rows: optionRows.pods, run: listPods },
-  images: { prose: 'List images', usage: '[IMAGE]', rows: optionRows.images, run: listImages },
-  logs: { prose: 'Print the logs of a container', usage: 'CONTAINER', rows: optionRows.logs, run: showLogs },
+  ps: { description: 'List containers', rows: optionRows.ps, run: listContainers },
+  pods: { description: 'List pods', rows: optionRows.pods, run: listPods },
+  images: { description: 'List images', usage: '[IMAGE]', rows: optionRows.images, run: listImages },
+  logs: { description: 'Print the logs of a container', usage: 'CONTAINER', rows: optionRows.logs, run: showLogs },
   exec: {
-    prose: 'Run a command in a container',
+    description: 'Run a command in a container',
     usage: '[flags] CONTAINER COMMAND [ARGUMENT...]',
     rows: optionRows.exec,
     takesCommand: true,
     run: execute,
   },
-  attach: { prose: "Attach to a container's main process", usage: 'CONTAINER', rows: optionRows.attach, run: attach },
+  attach: {
+    description: "Attach to a container's main process",
+    usage: 'CONTAINER',
+    rows: optionRows.attach,
+    run: attach,
+  },
   inspect: {
-    prose: 'Show the status of containers',
+    description: 'Show the status of containers',
     usage: 'CONTAINER...',
     rows: optionRows.inspect,
     run: inspectContainers,
   },
-  inspectp: { prose: 'Show the status of pods', usage: 'POD...', rows: optionRows.inspect, run: inspectPods },
-  inspecti: { prose: 'Show the status of images', usage: 'IMAGE...', rows: optionRows.inspect, run: inspectImages },
-  stats: { prose: 'Show container resource usage', rows: optionRows.stats, run: listStats },
-  pull: { prose: 'Pull an image', usage: 'IMAGE', rows: optionRows.pull, run: pullImage },
-  rmi: { prose: 'Remove images', usage: 'IMAGE...', rows: optionRows.rmi, run: removeImages },
-  start: { prose: 'Start created containers', usage: 'CONTAINER...', rows: [], run: startContainers },
+  inspectp: { description: 'Show the status of pods', usage: 'POD...', rows: optionRows.inspect, run: inspectPods },
+  inspecti: {
+    description: 'Show the status of images',
+    usage: 'IMAGE...',
+    rows: optionRows.inspect,
+    run: inspectImages,
+  },
+  stats: { description: 'Show container resource usage', rows: optionRows.stats, run: listStats },
+  pull: { description: 'Pull an image', usage: 'IMAGE', rows: optionRows.pull, run: pullImage },
+  rmi: { description: 'Remove images', usage: 'IMAGE...', rows: optionRows.rmi, run: removeImages },
+  start: { description: 'Start created containers', usage: 'CONTAINER...', rows: [], run: startContainers },
   stop: {
-    prose: 'Stop containers (the kubelet restarts them)',
+    description: 'Stop containers (the kubelet restarts them)',
     usage: 'CONTAINER...',
     rows: optionRows.stop,
     run: stopContainers,
   },
-  rm: { prose: 'Remove containers', usage: 'CONTAINER...', rows: optionRows.remove, run: removeContainers },
-  stopp: { prose: 'Stop pods', usage: 'POD...', rows: [], run: stopPods },
-  rmp: { prose: 'Remove pods', usage: 'POD...', rows: optionRows.remove, run: removePods },
-  info: { prose: 'Show the status of the runtime', rows: optionRows.inspect, run: showStatus },
-  version: { prose: 'Show the version of the runtime', rows: [], run: showVersion },
+  rm: { description: 'Remove containers', usage: 'CONTAINER...', rows: optionRows.remove, run: removeContainers },
+  stopp: { description: 'Stop pods', usage: 'POD...', rows: [], run: stopPods },
+  rmp: { description: 'Remove pods', usage: 'POD...', rows: optionRows.remove, run: removePods },
+  info: { description: 'Show the status of the runtime', rows: optionRows.inspect, run: showStatus },
+  version: { description: 'Show the version of the runtime', rows: [], run: showVersion },
 };
 
 const otherNames: Readonly<Record<string, string>> = { image: 'images', img: 'images', i: 'info', e: 'exec' };
@@ -83,7 +93,7 @@ const rejected: Readonly<Record<string, string>> = {
 };
 
 function usage(): string {
-  const lines = Object.entries(verbs).map(([name, { prose }]) => `  ${name.padEnd(12)}${prose}`);
+  const lines = Object.entries(verbs).map(([name, { description }]) => `  ${name.padEnd(12)}${description}`);
   return `usage: crictl [--runtime-endpoint SOCKET] COMMAND [flags]\n\nInspect and debug the container runtime of this node directly.\n\n${lines.join('\n')}\n\nRun "crictl COMMAND --help" to list a command's flags. IDs may be abbreviated.\n`;
 }
 
@@ -98,10 +108,16 @@ export async function runCrictl(argv: readonly string[]): Promise<void> {
     else throw new OptionError(`unknown command "${name}"; "crictl --help" lists them`);
     return;
   }
-  const about = { name: 'crictl', version, prose: 'Inspect and debug the container runtime of this node.' };
+  const about = { name: 'crictl', version, description: 'Inspect and debug the container runtime of this node.' };
   const global = parseOptions({ ...about, rows: globalRows }, line.global);
   const options = parseOptions(
-    { name: `crictl ${name}`, version, prose: `${verb.prose}.`, rows: verb.rows, usage: verb.usage ?? '[flags]' },
+    {
+      name: `crictl ${name}`,
+      version,
+      description: `${verb.description}.`,
+      rows: verb.rows,
+      usage: verb.usage ?? '[flags]',
+    },
     line.rest,
   );
   const runtime = new RuntimeConnection(global);

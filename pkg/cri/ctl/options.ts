@@ -1,15 +1,15 @@
 import type { OptionRow } from '../../base/options.ts';
 
-const flag = (name: string, prose: string, short?: string): OptionRow => ({
+const flag = (name: string, description: string, short?: string): OptionRow => ({
   name,
   type: 'bool',
-  prose,
+  description,
   ...(short !== undefined && { short }),
 });
-const text = (name: string, prose: string, short?: string, value?: string): OptionRow => ({
+const text = (name: string, description: string, short?: string, value?: string): OptionRow => ({
   name,
   type: 'string',
-  prose,
+  description,
   ...(short !== undefined && { short }),
   ...(value !== undefined && { default: value }),
 });
@@ -27,22 +27,22 @@ export const globalRows: readonly OptionRow[] = [
     short: 't',
     type: 'duration',
     default: '20s',
-    prose: 'Timeout for runtime calls. Pulls may take up to 30 minutes.',
+    description: 'Timeout for runtime calls. Pulls may take up to 30 minutes.',
   },
   text('config', 'Configuration file.', 'c', '/etc/crictl.yaml'),
-  { ...flag('debug', '', 'D'), prose: 'No additional output is printed.', ignored: true },
+  { ...flag('debug', '', 'D'), description: 'No additional output is printed.', ignored: true },
 ];
 
 export const output = (value: string): OptionRow => text('output', 'Output format: json, yaml or table.', 'o', value);
 const quiet = flag('quiet', 'Print only IDs.', 'q');
 const whole = flag('no-trunc', 'Do not truncate IDs.');
 const id = text('id', 'Filter by ID prefix.');
-const label: OptionRow = { name: 'label', type: 'list', prose: 'Filter by label, as key=value.' };
+const label: OptionRow = { name: 'label', type: 'list', description: 'Filter by label, as key=value.' };
 const name = text('name', 'Filter by name, as a regular expression.');
 const namespace = text('namespace', 'Filter by pod namespace, as a regular expression.');
 const newest: readonly OptionRow[] = [
   flag('latest', 'Show only the most recent one.', 'l'),
-  { name: 'last', short: 'n', type: 'int', default: '0', prose: 'Show only the N most recent ones.' },
+  { name: 'last', short: 'n', type: 'int', default: '0', description: 'Show only the N most recent ones.' },
 ];
 
 const listRows = [output('table'), quiet, whole, id, label, name, namespace, ...newest];
@@ -64,25 +64,36 @@ export const optionRows = {
     label,
     podOfContainer,
     flag('all', 'Include containers that are not running.', 'a'),
-    { name: 'seconds', short: 's', type: 'int', default: '1', prose: 'Sample CPU usage for this many seconds.' },
+    { name: 'seconds', short: 's', type: 'int', default: '1', description: 'Sample CPU usage for this many seconds.' },
   ],
   inspect: [output('json')],
   logs: [
     flag('follow', 'Follow the log.', 'f'),
-    { name: 'tail', type: 'int', default: '-1', prose: 'Number of lines to show from the end; -1 shows all.' },
+    { name: 'tail', type: 'int', default: '-1', description: 'Number of lines to show from the end; -1 shows all.' },
     flag('timestamps', 'Show timestamps.', 't'),
     flag('previous', 'Show the log of the previous container instance.', 'p'),
     text('since', 'Show logs since this time, or for a duration such as 10m.'),
-    { name: 'limit-bytes', type: 'int', default: '0', prose: 'Maximum number of bytes to show; 0 means no limit.' },
+    {
+      name: 'limit-bytes',
+      type: 'int',
+      default: '0',
+      description: 'Maximum number of bytes to show; 0 means no limit.',
+    },
   ],
   exec: [
     flag('interactive', 'Keep standard input open.', 'i'),
     flag('tty', 'Allocate a terminal.', 't'),
-    { ...flag('sync', '', 's'), prose: 'Output is always that of the command, in order.', ignored: true },
+    { ...flag('sync', '', 's'), description: 'Output is always that of the command, in order.', ignored: true },
   ],
   attach: [flag('stdin', 'Keep standard input open.', 'i'), flag('tty', "Use the container's terminal.", 't')],
   stop: [
-    { name: 'timeout', short: 't', type: 'int', default: '0', prose: 'Seconds to wait before killing the container.' },
+    {
+      name: 'timeout',
+      short: 't',
+      type: 'int',
+      default: '0',
+      description: 'Seconds to wait before killing the container.',
+    },
   ],
   remove: [flag('all', 'Remove all.', 'a'), flag('force', 'Stop it first if it is running.', 'f')],
   rmi: [flag('all', 'Remove all.', 'a'), flag('prune', 'Remove all unused images.', 'q')],

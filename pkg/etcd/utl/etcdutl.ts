@@ -14,7 +14,7 @@ const apiVersion = '3.6';
 
 interface UtilityCommand {
   readonly usage: string;
-  readonly prose: string;
+  readonly description: string;
   readonly rows: readonly OptionRow[];
   readonly run: (options: Options) => Promise<void> | void;
 }
@@ -23,25 +23,25 @@ interface UtilityCommand {
 const commands: Readonly<Record<string, UtilityCommand>> = {
   'snapshot restore': {
     usage: 'FILE --data-dir DIR [flags]',
-    prose: 'Create the data directory for a member of a new cluster from a snapshot of any etcd 3.x.',
+    description: 'Create the data directory for a member of a new cluster from a snapshot of any etcd 3.x.',
     rows: restoreOptions,
     run: restoreSnapshot,
   },
   'snapshot status': {
     usage: 'FILE [flags]',
-    prose: 'Check the structure of a snapshot and print its status.',
+    description: 'Check the structure of a snapshot and print its status.',
     rows: statusOptions,
     run: printStatus,
   },
   hashkv: {
     usage: 'FILE [flags]',
-    prose: "Print the hash of a snapshot's history, as HashKV does for a running member.",
+    description: "Print the hash of a snapshot's history, as HashKV does for a running member.",
     rows: hashOptions,
     run: printHash,
   },
   version: {
     usage: '',
-    prose: 'Print the etcd version whose files this tool reads and writes.',
+    description: 'Print the etcd version whose files this tool reads and writes.',
     rows: [],
     run: () => {
       process.stdout.write(`etcdutl version: ${version}\nAPI version: ${apiVersion}\n`);
@@ -49,7 +49,7 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
   },
   defrag: {
     usage: '',
-    prose: 'Not supported: there is nothing to defragment.',
+    description: 'Not supported: there is nothing to defragment.',
     rows: [],
     run: () =>
       refuse(
@@ -58,7 +58,7 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
   },
   migrate: {
     usage: '',
-    prose: 'Not supported: there is only one storage version.',
+    description: 'Not supported: there is only one storage version.',
     rows: [],
     run: () =>
       refuse(
@@ -67,7 +67,7 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
   },
   backup: {
     usage: '',
-    prose: 'Not supported: this command is for etcd v2.',
+    description: 'Not supported: this command is for etcd v2.',
     rows: [],
     run: () => refuse('backup: this command is for etcd v2, which is not supported; use etcdctl snapshot save'),
   },
@@ -90,7 +90,7 @@ export async function runEtcdutl(argv: readonly string[]): Promise<void> {
   }
   const rejected = command.rows.length === 0 && name !== 'version';
   const options = parseOptions(
-    { name: `etcdutl ${name}`, version, prose: command.prose, usage: command.usage, rows: command.rows },
+    { name: `etcdutl ${name}`, version, description: command.description, usage: command.usage, rows: command.rows },
     rejected ? rest.filter((word) => word === '--help' || word === '-h') : rest,
   );
   try {
@@ -121,7 +121,7 @@ function findCommand(argv: readonly string[]): { readonly name: string; readonly
 }
 
 function usage(): string {
-  const lines = Object.entries(commands).map(([name, { prose }]) => `  ${name.padEnd(18)}${prose}`);
+  const lines = Object.entries(commands).map(([name, { description }]) => `  ${name.padEnd(18)}${description}`);
   return `usage: etcdutl COMMAND [flags]\n\nOperates on etcd data files while no member is using them.\n\n${lines.join('\n')}\n\nRun "etcdutl COMMAND --help" to list a command's flags.\n`;
 }
 

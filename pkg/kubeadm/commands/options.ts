@@ -3,9 +3,14 @@ import { kubeadmPaths } from '../config/constants.ts';
 
 type Row = Omit<OptionRow, 'name'>;
 
-const text = (prose: string, more: Partial<Row> = {}): Row => ({ type: 'string', prose, ...more });
-const list = (prose: string): Row => ({ type: 'list', prose });
-const flag = (prose: string, more: Partial<Row> = {}): Row => ({ type: 'bool', default: 'false', prose, ...more });
+const text = (description: string, more: Partial<Row> = {}): Row => ({ type: 'string', description, ...more });
+const list = (description: string): Row => ({ type: 'list', description });
+const flag = (description: string, more: Partial<Row> = {}): Row => ({
+  type: 'bool',
+  default: 'false',
+  description,
+  ...more,
+});
 
 /** The flags of all commands. They match upstream's unless the description says otherwise. */
 const rows = {
@@ -20,9 +25,9 @@ const rows = {
   'apiserver-advertise-address': text(
     'IP address that the API server advertises (default: the address of the default interface).',
   ),
-  'apiserver-bind-port': { type: 'int', prose: 'Port of the API server (default 6443).' },
+  'apiserver-bind-port': { type: 'int', description: 'Port of the API server (default 6443).' },
   'apiserver-cert-extra-sans': list("Extra subject alternative names for the API server's certificate."),
-  'apiserver-extra-args': { type: 'map', prose: 'Extra flags for kube-apiserver, as NAME=VALUE.' },
+  'apiserver-extra-args': { type: 'map', description: 'Extra flags for kube-apiserver, as NAME=VALUE.' },
   'cert-dir': text(`Directory of the certificates (default ${kubeadmPaths.pki}).`),
   'certificate-key': text(
     'Key that encrypts the control plane certificates in the kubeadm-certs Secret, as 64 hexadecimal digits.',
@@ -34,12 +39,15 @@ const rows = {
   config: text(
     'Path to a kubeadm.k8s.io/v1beta4 or v1beta3 configuration file. It can also configure the kubelet and kube-proxy.',
   ),
-  'context-lines': { type: 'int', short: 'c', prose: 'Lines of context in the diff (default 3).' },
+  'context-lines': { type: 'int', short: 'c', description: 'Lines of context in the diff (default 3).' },
   'control-plane': flag('Join as a control plane node.'),
   'control-plane-endpoint': text(
     'Stable HOST[:PORT] of the control plane. Required for more than one control plane node.',
   ),
-  'controller-manager-extra-args': { type: 'map', prose: 'Extra flags for kube-controller-manager, as NAME=VALUE.' },
+  'controller-manager-extra-args': {
+    type: 'map',
+    description: 'Extra flags for kube-controller-manager, as NAME=VALUE.',
+  },
   'cri-socket': text('Socket of the container runtime (default unix:///run/containerd/containerd.sock).'),
   description: text("Description of the token's purpose."),
   'discovery-file': text('Path or HTTPS URL of a kubeconfig to load the cluster information from.'),
@@ -50,7 +58,7 @@ const rows = {
   ),
   'dry-run': flag('Print what would be done without changing anything.'),
   'etcd-upgrade': flag('Upgrade etcd.', { default: 'true' }),
-  'feature-gates': { type: 'map', prose: 'Feature gates of kubeadm, as NAME=true|false.' },
+  'feature-gates': { type: 'map', description: 'Feature gates of kubeadm, as NAME=true|false.' },
   force: flag('Proceed without prompting for confirmation.', { short: 'f' }),
   groups: list('Extra groups that the token authenticates as.'),
   'ignore-preflight-errors': list('Checks whose errors are shown as warnings. Use "all" for every check.'),
@@ -72,7 +80,7 @@ const rows = {
   'pod-network-cidr': text('CIDR for pod IPs (default 172.16.0.0/16). For dual-stack, add an IPv6 CIDR after a comma.'),
   'print-config': flag("Print the cluster's configuration first."),
   'print-join-command': flag('Print the whole join command instead of the token.'),
-  'scheduler-extra-args': { type: 'map', prose: 'Extra flags for kube-scheduler, as NAME=VALUE.' },
+  'scheduler-extra-args': { type: 'map', description: 'Extra flags for kube-scheduler, as NAME=VALUE.' },
   'service-cidr': text('CIDR for Service IPs (default 10.96.0.0/12). For dual-stack, add an IPv6 CIDR after a comma.'),
   'service-dns-domain': text('DNS domain of services (default cluster.local).'),
   'show-managed-fields': flag('Ignored, because the output has no managed fields.', { ignored: true }),
@@ -81,15 +89,18 @@ const rows = {
   'skip-token-print': flag('Do not print the token.'),
   timeout: {
     type: 'duration',
-    prose: 'Timeout for each wait. Overrides the timeouts in the configuration. Not in upstream kubeadm.',
+    description: 'Timeout for each wait. Overrides the timeouts in the configuration. Not in upstream kubeadm.',
   },
   'tls-bootstrap-token': text('Token that authenticates this node during TLS bootstrap.'),
   token: text('Bootstrap token. By default, init generates one.'),
-  'token-ttl': { type: 'duration', prose: 'Time until the token expires (default 24h). With 0, it never expires.' },
-  ttl: { type: 'duration', prose: 'Time until the token expires (default 24h). With 0, it never expires.' },
+  'token-ttl': {
+    type: 'duration',
+    description: 'Time until the token expires (default 24h). With 0, it never expires.',
+  },
+  ttl: { type: 'duration', description: 'Time until the token expires (default 24h). With 0, it never expires.' },
   'upload-certs': flag('Upload the encrypted control plane certificates to the kubeadm-certs Secret.'),
   usages: list('Allowed uses of the token: signing, authentication.'),
-  'validity-period': { type: 'duration', default: '8760h', prose: 'Validity period of the certificate.' },
+  'validity-period': { type: 'duration', default: '8760h', description: 'Validity period of the certificate.' },
   yes: flag('Do not prompt for confirmation.', { short: 'y' }),
 } as const satisfies Readonly<Record<string, Row>>;
 
@@ -102,24 +113,24 @@ export const commonRows: readonly OptionRow[] = [
     type: 'int',
     default: '0',
     short: 'v',
-    prose: 'Log verbosity. At 5 or higher, errors include a stack trace.',
+    description: 'Log verbosity. At 5 or higher, errors include a stack trace.',
   },
-  { name: 'rootfs', type: 'string', prose: 'Not supported. Run kubeadm under chroot instead.' },
+  { name: 'rootfs', type: 'string', description: 'Not supported. Run kubeadm under chroot instead.' },
   ...(['add-dir-header', 'one-output', 'skip-headers', 'skip-log-headers'] as const).map(
     (name): OptionRow => ({
       name,
       type: 'bool',
       default: 'false',
-      prose: 'Ignored, because kubeadm writes no log.',
+      description: 'Ignored, because kubeadm writes no log.',
       ignored: true,
     }),
   ),
-  { name: 'log-file', type: 'string', prose: 'Ignored, because kubeadm writes no log.', ignored: true },
+  { name: 'log-file', type: 'string', description: 'Ignored, because kubeadm writes no log.', ignored: true },
   {
     name: 'log-file-max-size',
     type: 'int',
     default: '1800',
-    prose: 'Ignored, because kubeadm writes no log.',
+    description: 'Ignored, because kubeadm writes no log.',
     ignored: true,
   },
 ];

@@ -31,7 +31,7 @@ async function openMember(): Promise<{ readonly client: EtcdClient; readonly clo
     'election-timeout': '5000',
   };
   const argv = Object.entries(flags).map(([name, value]) => `--${name}=${value}`);
-  const config = memberConfig(parseOptions({ name: 'etcd', version: '', prose: '', rows: etcdOptions }, argv));
+  const config = memberConfig(parseOptions({ name: 'etcd', version: '', description: '', rows: etcdOptions }, argv));
   const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
   const stop = new AbortController();
   const running = new EtcdMember(config, deps).run(stop.signal);
