@@ -49,7 +49,7 @@ const apiserver: Readonly<Record<string, PackageRule>> = {
   'pkg/apiserver/steps': apiserverPart('site verbs aggregation services objects answers contracts storage'),
   'pkg/apiserver/verbs': apiserverPart('streams objects answers resources contracts storage'),
   'pkg/apiserver/aggregation': apiserverPart('streams site services objects answers contracts outgoing files storage'),
-  'pkg/apiserver/streams': apiserverPart('services objects answers resources contracts', 'pkg/transport/spdy'),
+  'pkg/apiserver/streams': apiserverPart('services objects answers resources contracts files', 'pkg/transport/spdy'),
   'pkg/apiserver/flow-control': apiserverPart('site contracts storage'),
   'pkg/apiserver/site': apiserverPart('custom answers resources contracts storage'),
   'pkg/apiserver/bootstrap': apiserverPart('authorization objects contracts storage'),

@@ -15,7 +15,10 @@ const { late } = await import('../../pkg/late.ts');
     ),
     source('cmd/vpa/main.ts', "import { owners } from '../../pkg/addons/vpa/owners.ts';\n"),
     source('cmd/coxswain/main.ts', "const main = await import('../one/main.ts');\n"),
-    source('pkg/addons/vpa/owners.ts', "import { ofOptional } from '../../of-optional.ts';\nexport const owners = 1;\n"),
+    source(
+      'pkg/addons/vpa/owners.ts',
+      "import { ofOptional } from '../../of-optional.ts';\nexport const owners = 1;\n",
+    ),
     source('pkg/of-optional.ts', 'export const ofOptional = 1;\n'),
     source(
       'pkg/shared.ts',

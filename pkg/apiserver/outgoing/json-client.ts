@@ -31,7 +31,7 @@ export interface JsonClientDeps {
 
 /** Calls one server with JSON over persistent connections. Every call ends within its timeout. */
 export class JsonClient {
-  readonly #to: Destination;
+  #to: Destination;
   readonly #url: URL;
   readonly #clock: Clock;
   readonly #connections: KeptConnections;
@@ -62,6 +62,8 @@ export class JsonClient {
     const link = linkSignal(signal);
     const timer = this.#clock.after(timeoutMs, () => link.abort(new Error(`no response within ${timeoutMs} ms`)));
     try {
+      if (this.#to.latest !== undefined)
+        this.#to = { ...this.#to, ...(await this.#to.latest(this.#clock.monotonicMs())) };
       const answer = await this.#send(
         method,
         path ?? `${cleanPath(this.#url.pathname)}${this.#url.search}`,

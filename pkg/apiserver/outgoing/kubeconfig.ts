@@ -8,10 +8,15 @@ import { shapeFault, type FileShape } from '../../api/file-shape.ts';
 export interface Destination extends TlsIdentity {
   readonly url: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** Set if the credentials come from files, which may be rotated. Returns their contents, at most a minute old. */
+  readonly latest?: (nowMs: number) => Promise<ClientCredentials>;
 }
 
 /** The credentials of the caller. */
-export type ClientCredentials = Pick<Destination, 'clientCert' | 'clientKey' | 'headers'>;
+export type ClientCredentials = Pick<Destination, 'clientCert' | 'clientKey' | 'headers' | 'latest'>;
+
+/** As in client-go. */
+const rereadMs = 60_000;
 
 export class OutgoingError extends Error {
   override readonly name = 'OutgoingError';
@@ -95,6 +100,21 @@ async function pemOf(file: string, part: JsonObject, field: string, readText: Te
 }
 
 async function credentialsOf(file: string, user: JsonObject, readText: TextReader): Promise<ClientCredentials> {
+  const first = await readCredentials(file, user, readText);
+  if (['tokenFile', 'client-certificate', 'client-key'].every((field) => text(user[field]) === undefined)) return first;
+  let current = Promise.resolve(first);
+  let readMs = -Infinity;
+  const latest = (nowMs: number): Promise<ClientCredentials> => {
+    if (nowMs - readMs < rereadMs) return current;
+    readMs = nowMs;
+    // If a file is missing during a rotation, the previous credentials stay in use.
+    const previous = current;
+    return (current = readCredentials(file, user, readText).catch(() => previous));
+  };
+  return { ...first, latest };
+}
+
+async function readCredentials(file: string, user: JsonObject, readText: TextReader): Promise<ClientCredentials> {
   refuse(file, user, 'exec', 'auth-provider');
   const [clientCert, clientKey] = await Promise.all([
     pemOf(file, user, 'client-certificate', readText),

@@ -1,6 +1,7 @@
 import { put, testDeps, user } from '../authentication/testdata/deps.ts';
 import type { ConnectRequest } from '../contracts/handlers.ts';
 import { checkAddress, hostCheck } from './host-check.ts';
+import { WatchedFiles } from '../files/watched-files.ts';
 import { streamHandlers } from './stream-handlers.ts';
 
 const refused = [
@@ -62,7 +63,10 @@ describe('the host of a node', () => {
         metadata: { name: 'w1' },
         status: { addresses: [{ type: 'InternalIP', address: '127.0.0.1' }] },
       });
-      const handlers = await streamHandlers({ addressTypes: ['InternalIP'] }, { ...deps, checkHost: check });
+      const handlers = await streamHandlers(
+        { addressTypes: ['InternalIP'] },
+        { ...deps, watched: new WatchedFiles(deps.readText, deps), checkHost: check },
+      );
       const proxy = handlers.find(({ resource, subresource }) => resource === 'nodes' && subresource === 'proxy');
       const attributes = { user: user('admin'), resource: 'nodes', subresource: 'proxy', name };
       await expect(proxy?.connect({ attributes } as unknown as ConnectRequest)).rejects.toThrow('address not allowed');

@@ -4,6 +4,7 @@ import type { OutgoingAnswer, OutgoingRequest, TlsIdentity, Upgraded } from '../
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { type ApiError, badRequest, notFound, resourceName } from '../contracts/api-error.ts';
+import type { WatchedFiles } from '../files/watched-files.ts';
 
 export interface KubeletConfig {
   /** --kubelet-client-certificate and --kubelet-client-key */
@@ -30,7 +31,8 @@ const defaultPort = 10_250;
  * object.
  */
 export class KubeletTransport {
-  readonly identity: TlsIdentity;
+  /** Replaced when the certificate files change. */
+  identity: TlsIdentity;
   readonly #addressTypes: readonly string[];
   readonly #deps: TransportDeps;
   private constructor(identity: TlsIdentity, addressTypes: readonly string[], deps: TransportDeps) {
@@ -41,19 +43,27 @@ export class KubeletTransport {
 
   static async create(
     config: KubeletConfig,
-    deps: TransportDeps & Pick<ServerDeps, 'readText'>,
+    deps: TransportDeps & { readonly watched: Pick<WatchedFiles, 'add'> },
   ): Promise<KubeletTransport> {
     const { clientCertificateFile, clientKeyFile, authorityFile, addressTypes } = config;
-    return new KubeletTransport(
-      {
-        ...(clientCertificateFile === undefined ? {} : { clientCert: await deps.readText(clientCertificateFile) }),
-        ...(clientKeyFile === undefined ? {} : { clientKey: await deps.readText(clientKeyFile) }),
-        ...(authorityFile === undefined ? {} : { ca: await deps.readText(authorityFile) }),
-        insecure: authorityFile === undefined,
-      },
-      addressTypes,
-      deps,
-    );
+    const insecure = authorityFile === undefined;
+    const transport = new KubeletTransport({ insecure }, addressTypes, deps);
+    const files = Object.entries({
+      clientCert: clientCertificateFile,
+      clientKey: clientKeyFile,
+      ca: authorityFile,
+    }).filter((entry): entry is [string, string] => entry[1] !== undefined);
+    if (files.length > 0)
+      await deps.watched.add(
+        files.map(([, file]) => file),
+        (texts) => {
+          transport.identity = {
+            insecure,
+            ...Object.fromEntries(files.map(([field], index) => [field, texts[index]])),
+          };
+        },
+      );
+    return transport;
   }
 
   async locate(nodeName: string): Promise<KubeletEndpoint> {

@@ -6,6 +6,7 @@ import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import type { OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
 import { functionOutgoing, type FunctionAnswer } from '../outgoing/function-outgoing.ts';
+import { WatchedFiles } from '../files/watched-files.ts';
 import { streamHandlers } from './stream-handlers.ts';
 
 /** Both ends of a connection. Each closes with the other, as those of a socket do. */
@@ -50,7 +51,10 @@ beforeAll(async () => {
     metadata: { namespace: 'ns', name: 'p' },
     spec: { nodeName: 'made-up', containers: [{ name: 'c' }] },
   });
-  handlers = await streamHandlers({ addressTypes: ['InternalIP'] }, { ...deps, checkHost: () => Promise.resolve() });
+  handlers = await streamHandlers(
+    { addressTypes: ['InternalIP'] },
+    { ...deps, watched: new WatchedFiles(deps.readText, deps), checkHost: () => Promise.resolve() },
+  );
 });
 
 function connect(subresource: string, query: string, more: Partial<ConnectRequest>): Promise<void> {

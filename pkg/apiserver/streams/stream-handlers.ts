@@ -1,6 +1,7 @@
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import type { ConnectHandler } from '../contracts/handlers.ts';
 import type { HostCheck } from './host-check.ts';
+import type { WatchedFiles } from '../files/watched-files.ts';
 import { KubeletTransport, type KubeletConfig } from './kubelet-transport.ts';
 import { LogHandler } from './log.ts';
 import { proxyHandlers } from './proxy.ts';
@@ -11,6 +12,7 @@ export type StreamConfig = KubeletConfig;
 export interface StreamDeps extends ServerDeps {
   /** Decides to which hosts nodes/proxy may connect: hostCheck, unless a test's kubelet is on loopback. */
   readonly checkHost: HostCheck;
+  readonly watched: Pick<WatchedFiles, 'add'>;
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   encodeRstStream,
   HeaderBlockWriter,
 } from '../../transport/spdy/frames.ts';
+import { WatchedFiles } from '../files/watched-files.ts';
 import { streamHandlers } from './stream-handlers.ts';
 import { startFakeKubelet, type FakeKubelet } from './testdata/fake-kubelet.ts';
 
@@ -56,7 +57,7 @@ beforeAll(async () => {
   const handlers = await streamHandlers(
     { addressTypes: ['InternalIP'] },
     // The kubelet of these tests is on loopback.
-    { ...deps, checkHost: () => Promise.resolve() },
+    { ...deps, watched: new WatchedFiles(deps.readText, deps), checkHost: () => Promise.resolve() },
   );
   const run = async (
     url: URL,

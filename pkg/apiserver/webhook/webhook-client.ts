@@ -85,12 +85,10 @@ export class WebhookClient {
     shown = `${shown}${shown.includes('?') ? '&' : '?'}timeout=${String(Math.round(timeoutMs / 1000))}s`;
     try {
       const endpoint = await this.#endpoint(target, timeoutMs, link.signal);
-      return await this.#post(
-        endpoint,
-        { ...authorities(target), ...credentialsFor(users, endpoint.serverName, endpoint.port) },
-        jsonText(body),
-        link.signal,
-      );
+      const configured = credentialsFor(users, endpoint.serverName, endpoint.port);
+      const credentials =
+        configured?.latest === undefined ? configured : await configured.latest(this.#clock.monotonicMs());
+      return await this.#post(endpoint, { ...authorities(target), ...credentials }, jsonText(body), link.signal);
     } catch (err) {
       if (late)
         throw new WebhookError('timeout', `Post ${JSON.stringify(shown)}: context deadline exceeded`, { cause: err });
