@@ -29,8 +29,14 @@ test("a snapshot is restored by changing the path in etcd's manifest, and all co
     (text) => text.includes('/kept') && !text.includes('/lost'),
     400_000,
   );
+  // The API server needs only two members, so the first one may still be starting.
+  const first = await eventually(
+    'the first member responds',
+    () => onControlPlane(`${etcdctl} get /none -w json`),
+    Boolean,
+  );
   // The three members are compared at one revision, because writes continue.
-  const { header } = JSON.parse(await onControlPlane(`${etcdctl} get /none -w json`)) as {
+  const { header } = JSON.parse(first) as {
     readonly header: { readonly revision: number };
   };
   const hashes = await eventually(

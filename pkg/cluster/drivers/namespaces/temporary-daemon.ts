@@ -69,7 +69,14 @@ export async function withTemporaryDaemon(
 ): Promise<void> {
   const { holder, pid } = await createNamespaces(toolbox);
   const start = (wanted: readonly string[], stdio: StdioOptions): ChildProcess => {
-    const flags = [...joinUserNamespaceFlags(pid), `--target=${pid}`, '--mount', '--net', '--pid'];
+    // With --target, nsenter would try to enter these before the user namespace.
+    const namespaces = `/proc/${pid}/ns`;
+    const flags = [
+      ...joinUserNamespaceFlags(pid),
+      `--mount=${namespaces}/mnt`,
+      `--net=${namespaces}/net`,
+      `--pid=${namespaces}/pid`,
+    ];
     const filter = hasSingleId(pid) ? ['setpriv', '--seccomp-filter', '/usr/lib/coxswain/single-id.bpf'] : [];
     const [program, ...args] = toolbox.nsenter([...flags, '--', ...filter, ...wanted]);
     return spawn(program, args, { stdio, env: { PATH: searchPath, LC_ALL: 'C.UTF-8' } });
