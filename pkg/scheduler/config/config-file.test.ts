@@ -142,7 +142,7 @@ test.each<[string, JsonObject, string]>([
     profile({ plugins: { score: { enabled: [{ name: 'Mine' }] } } }),
     'plugin "Mine" does not exist',
   ],
-  ['no binding of volumes', off('multiPoint', '*'), 'VolumeBinding cannot be turned off'],
+  ['no binding of volumes', off('multiPoint', '*'), 'VolumeBinding cannot be disabled'],
   ['half a plugin', off('preFilter', 'NodeResourcesFit'), 'NodeResourcesFit needs preFilter for filter'],
   [
     'another order of the queue',
