@@ -204,12 +204,15 @@ export class NamespaceNode implements ClusterNode {
    * stopped. Also adds the lines of `hosts` that /etc/hosts lacks, for nodes that have joined since this one booted.
    */
   async repair(hosts: string): Promise<void> {
-    const present = (await this.readFile('/etc/hosts').catch(() => '')).split('\n');
+    // `exec` and `readFile` would deadlock here, because the driver passes this call to `waitFor`.
+    const pids = this.#runningPids;
+    const present = (await this.#run(pids, ['cat', '/etc/hosts'])).stdout.split('\n');
     const missing = hosts.split('\n').filter((line) => line !== '' && !present.includes(line));
-    if (missing.length > 0) await this.exec(['tee', '--append', '/etc/hosts'], { input: `${missing.join('\n')}\n` });
+    if (missing.length > 0)
+      await this.#run(pids, ['tee', '--append', '/etc/hosts'], { input: `${missing.join('\n')}\n` });
     const services = this.pathFromHere('/run/services');
     const wanted = listDirectory(services).filter((name) => !existsSync(path.join(services, name, 'stopped')));
-    if (wanted.length > 0) await this.exec(['systemctl', 'start', ...wanted]);
+    if (wanted.length > 0) await this.#run(pids, ['systemctl', 'start', ...wanted]);
   }
 
   async powerOff(): Promise<void> {

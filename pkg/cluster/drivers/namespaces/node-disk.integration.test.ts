@@ -93,3 +93,10 @@ test("a symbolic link on a node's disk cannot redirect a mount into the host", a
   await two.powerOn();
   expect(await on(two, 'ls /elsewhere/file')).toBe('/elsewhere/file');
 }, 60_000);
+
+test('a repair that later commands wait for adds each missing host name once', async () => {
+  for (const hosts of ['192.168.1.103 w3-k8s\n', '192.168.1.103 w3-k8s\n192.168.1.104 w4-k8s\n']) {
+    one.waitFor(one.repair(hosts));
+    expect(await on(one, 'grep -e -k8s /etc/hosts')).toBe(hosts.trim());
+  }
+});
