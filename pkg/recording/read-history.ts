@@ -7,7 +7,7 @@ import { idOf, type ObjectId } from './history/change.ts';
 import type { History } from './history/history.ts';
 import { getJson } from './get-json.ts';
 import { oldestRevision } from './oldest-revision.ts';
-import { watchedResources } from './watched-resources.ts';
+import { watchedResources } from './history/watched-resources.ts';
 
 /**
  * After a watch has caught up with the list, it may still deliver objects that were created and deleted. It ends after

@@ -1,7 +1,7 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import type { ApiObject } from '../../client/resource.ts';
-import { watchedResources } from '../../recording/watched-resources.ts';
+import { watchedResources } from '../../recording/history/watched-resources.ts';
 import type { Change } from '../../recording/history/change.ts';
 import { isRoutine, describeChange } from './describe.ts';
 

@@ -4,7 +4,7 @@ import type { WatchEvent } from '../../client/watch-stream.ts';
 import { getJson } from '../../recording/get-json.ts';
 import { idOf, resourceName } from '../../recording/history/change.ts';
 import type { History } from '../../recording/history/history.ts';
-import { watchedResources } from '../../recording/watched-resources.ts';
+import { watchedResources } from '../../recording/history/watched-resources.ts';
 import { backfill } from './backfill.ts';
 import type { BrowserTransport } from './browser-transport.ts';
 import { listCollection, pathOf, type Collection, type Listing, type ListResult } from './collection.ts';

@@ -15,7 +15,7 @@ import { endpointSlice } from '../../api/kinds/discovery/endpoint-slice.ts';
 import { podDisruptionBudget } from '../../api/kinds/policy/pod-disruption-budget.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
-import { watchedResources } from '../../recording/watched-resources.ts';
+import { watchedResources } from '../../recording/history/watched-resources.ts';
 
 type TableBehavior = Pick<KindBehavior, 'columns' | 'row' | 'compareRows' | 'selectableFields'>;
 

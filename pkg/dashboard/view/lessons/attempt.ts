@@ -4,7 +4,7 @@ import { LessonError } from '../../lessons/lesson-error.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
 import { lookAt } from '../../lessons/lesson-state.ts';
-import { watchedResources } from '../../../recording/watched-resources.ts';
+import { watchedResources } from '../../../recording/history/watched-resources.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 

@@ -1,4 +1,4 @@
-import type { Resource } from '../client/resource.ts';
+import type { Resource } from '../../client/resource.ts';
 
 const resource = (group: string, version: string, plural: string, kind: string, namespaced = true): Resource => ({
   group,
