@@ -2,8 +2,18 @@
 //
 // Jest gives each test file a context whose global object is a proxy. V8 cannot optimize lookups in it, so each use of
 // `Object`, `Math` or `Map` leaves JavaScript. DONT_CONTEXTIFY keeps the isolation without that cost.
+const { AsyncLocalStorage } = require('node:async_hooks');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+
+// In Node.js 20 and 22, an AsyncLocalStorage that was used slows down every promise of the process and keeps its test
+// file in memory, until it is disabled.
+const usedStorages = new Set();
+const { run } = AsyncLocalStorage.prototype;
+AsyncLocalStorage.prototype.run = function (...args) {
+  usedStorages.add(this);
+  return run.apply(this, args);
+};
 
 module.exports = class Environment extends TestEnvironment {
   constructor(config, context) {
@@ -15,5 +25,11 @@ module.exports = class Environment extends TestEnvironment {
     } finally {
       vm.createContext = createContext;
     }
+  }
+
+  async teardown() {
+    for (const storage of usedStorages) storage.disable();
+    usedStorages.clear();
+    await super.teardown();
   }
 };
