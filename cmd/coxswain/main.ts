@@ -30,6 +30,7 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   'envtest-assets': () => import('../envtest-assets/main.ts'),
   kubectl: () => import('../kubectl/main.ts'),
   'what-if': () => import('../what-if/main.ts'),
+  'check-operator': () => import('../check-operator/main.ts'),
   crictl: () => import('../crictl/main.ts'),
   page: () => import('../dashboard/main.ts'),
   play: () => import('../playground/main.ts'),

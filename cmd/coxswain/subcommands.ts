@@ -2,6 +2,7 @@
 export const tools = {
   kubectl: 'Run the built-in kubectl',
   'what-if': 'Predict the effect of a drain, a resize or an upgrade',
+  'check-operator': 'Find bugs in an operator by injecting faults',
   playground: 'Serve a simulated cluster that runs in your browser',
   'control-plane': 'Run a control plane without nodes, for tests in any language',
   'envtest-assets': 'Provide the binaries for envtest, to test Go operators (KUBEBUILDER_ASSETS)',

@@ -1,0 +1,133 @@
+import { availableParallelism } from 'node:os';
+import { type CommandOptions, OptionError, type Options } from '../../pkg/base/options.ts';
+import type { CheckOptions } from '../../pkg/check-operator/check-options.ts';
+import { allFaults, defaultFaults } from '../../pkg/check-operator/plans.ts';
+
+export const checkOperatorOptions: CommandOptions = {
+  name: 'coxswain check-operator',
+  version: '1.36.0',
+  usage: '--steps DIRECTORY [options] -- COMMAND [ARG...]',
+  prose:
+    'Run an operator against in-memory clusters, first without faults and then with one fault per run, and report its bugs. COMMAND gets $KUBECONFIG; {kubeconfig}, {port}, {webhook-port} and {cert-dir} in its arguments are replaced for each run. Exits with 0 for no findings, 1 for findings, and 2 if the check could not run.',
+  rows: [
+    { name: 'install', type: 'list', prose: 'Apply this file, directory or kustomization first. Repeatable.' },
+    {
+      name: 'steps',
+      type: 'string',
+      prose: 'Apply the manifests in this directory in order. A file named NAME.delete.yaml deletes its objects.',
+    },
+    { name: 'service-account', type: 'string', prose: 'Run the operator as NAMESPACE/NAME instead of as an admin.' },
+    {
+      name: 'wait-for',
+      type: 'list',
+      prose:
+        'Require [STEP:]CONDITION of the custom resources after each step, as in "kubectl wait --for". Repeatable.',
+    },
+    { name: 'ignore', type: 'list', prose: 'Leave KIND[/NAME][:PATH] out of all comparisons. Repeatable.' },
+    {
+      name: 'faults',
+      type: 'list',
+      default: defaultFaults.join(','),
+      prose: 'Inject these faults. Also accepts skip, all and none.',
+    },
+    {
+      name: 'only',
+      type: 'list',
+      prose: 'Run only the plan with this name, or the plans whose names contain this text. Repeatable.',
+    },
+    {
+      name: 'patience',
+      type: 'duration',
+      default: '5s',
+      prose: 'Consider a step finished when no object has changed for this long.',
+    },
+    {
+      name: 'confirm-patience',
+      type: 'duration',
+      prose: 'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --patience.',
+    },
+    {
+      name: 'jobs',
+      type: 'int',
+      short: 'j',
+      prose: 'Run this many plans at once. Defaults to twice the number of CPUs, up to 8.',
+    },
+    { name: 'output', type: 'string', short: 'o', default: 'text', prose: 'Print the report as text, json or junit.' },
+    {
+      name: 'recordings',
+      type: 'string',
+      default: 'recordings',
+      prose: 'Save the recording and the log of each finding in this directory.',
+    },
+    {
+      name: 'exec-rules',
+      type: 'string',
+      prose: 'Read the results of exec in pods from this file. By default, every command succeeds.',
+    },
+    { name: 'nodes', type: 'int', default: '3', prose: 'Give each cluster this many fake nodes.' },
+    {
+      name: 'webhook-port',
+      type: 'int',
+      default: '9443',
+      prose: "Call the operator's webhooks on this port of 127.0.0.1.",
+    },
+  ],
+};
+
+function faultsOf(options: Options): CheckOptions['faults'] {
+  return options.list('faults').flatMap((name) => {
+    if (name === 'none' || name === 'all') return name === 'all' ? allFaults : [];
+    const fault = allFaults.find((one) => one === name);
+    if (fault === undefined)
+      throw new OptionError(`--faults: "${name}" must be one of ${allFaults.join(', ')}, all, none`);
+    return [fault];
+  });
+}
+
+function atLeast(name: string, value: number, minimum: number): number {
+  if (value < minimum) throw new OptionError(`--${name} must be ${minimum === 0 ? 'zero or more' : 'positive'}`);
+  return value;
+}
+
+export function checkOptionsOf(options: Options): CheckOptions {
+  if (options.args.length === 0) throw new OptionError('missing the operator\'s command; add it after "--"');
+  const patienceMs = atLeast('patience', options.durationMs('patience'), 1);
+  // 65 s covers frameworks such as kopf, which retry after a minute.
+  const confirmMs = Math.min(13 * patienceMs, Math.max(65_000, 2 * patienceMs));
+  return {
+    command: options.args,
+    install: options.list('install'),
+    steps: options.required('steps'),
+    serviceAccount: options.optional('service-account'),
+    waitFor: options.list('wait-for'),
+    ignore: options.list('ignore'),
+    faults: faultsOf(options),
+    only: options.list('only'),
+    execRules: options.optional('exec-rules'),
+    nodes: atLeast('nodes', options.int('nodes'), 0),
+    webhookPort: atLeast('webhook-port', options.int('webhook-port'), 1),
+    jobs: options.has('jobs') ? atLeast('jobs', options.int('jobs'), 1) : Math.min(8, 2 * availableParallelism()),
+    patienceMs,
+    confirmPatienceMs: options.has('confirm-patience')
+      ? atLeast('confirm-patience', options.durationMs('confirm-patience'), 1)
+      : confirmMs,
+    recordings: options.required('recordings'),
+  };
+}
+
+/** Returns the same command line for one plan, or without faults, and with text output. */
+export function replayArguments(argv: readonly string[], command: readonly string[], plan?: string): readonly string[] {
+  const flags = argv.slice(0, argv.includes('--') ? argv.indexOf('--') : argv.length - command.length);
+  const replaced = /^(?:--only|--faults|--output|-o)$/;
+  const kept = flags.filter(
+    (arg, index) => !replaced.test(arg.replace(/=.*|(?<=^-o).*/, '')) && !replaced.test(flags[index - 1] ?? ''),
+  );
+  return [
+    'coxswain',
+    'check-operator',
+    ...kept,
+    ...(plan === undefined ? ['--faults', 'none'] : ['--only', plan]),
+    '--',
+    ...command,
+  ];
+}

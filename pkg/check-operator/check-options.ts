@@ -1,0 +1,35 @@
+import type { FaultKind } from './plans.ts';
+
+export interface CheckOptions {
+  /** The operator's command line. */
+  readonly command: readonly string[];
+  /** Files and directories to apply before the operator starts. */
+  readonly install: readonly string[];
+  /** A directory of manifests, or one manifest. */
+  readonly steps: string;
+  /** NAMESPACE/NAME. Without it, the operator is an admin. */
+  readonly serviceAccount?: string | undefined;
+  /** Conditions as CONDITION or STEP:CONDITION. */
+  readonly waitFor: readonly string[];
+  /** Fields to leave out of comparisons, as KIND[/NAME][:PATH]. */
+  readonly ignore: readonly string[];
+  readonly faults: readonly FaultKind[];
+  /** Runs only these plans, whatever `faults` says. */
+  readonly only: readonly string[];
+  /** A file with rules for exec in pods. */
+  readonly execRules?: string | undefined;
+  readonly nodes: number;
+  readonly webhookPort: number;
+  readonly jobs: number;
+  /** A step is over when no object has changed for this long. */
+  readonly patienceMs: number;
+  /** The same for the rerun that confirms a finding. */
+  readonly confirmPatienceMs: number;
+  /** The directory for the recordings and logs of findings. */
+  readonly recordings: string;
+}
+
+/** The check could not run. The message names the cause and, where possible, the fix. */
+export class CheckError extends Error {
+  override readonly name = 'CheckError';
+}

@@ -1,0 +1,143 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer } from 'node:net';
+import path from 'node:path';
+import type { Identity } from '../../embedded/identity.ts';
+
+const logLengthMax = 2 ** 20;
+const restartsMax = 10;
+const restartDelayMs = 200;
+
+export interface OperatorSetup {
+  readonly command: readonly string[];
+  /** An empty directory, which becomes the operator's HOME and TMPDIR. */
+  readonly directory: string;
+  readonly url: string;
+  readonly token: string;
+  readonly identity: Identity;
+  readonly webhookPort: number;
+}
+
+export async function freePort(): Promise<number> {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
+  return port;
+}
+
+/** Writes the kubeconfig and the webhook certificate, and returns the command with its placeholders filled in. */
+async function prepare({ command, directory, url, token, identity, webhookPort }: OperatorSetup) {
+  // The default locations of client-go and controller-runtime, so that an operator cannot reach the user's own cluster.
+  const kubeconfig = path.join(directory, '.kube', 'config');
+  const certDir = path.join(directory, 'k8s-webhook-server', 'serving-certs');
+  for (const each of [path.dirname(kubeconfig), certDir]) mkdirSync(each, { recursive: true });
+  const name = 'check-operator';
+  const ca = Buffer.from(identity.authority.certPem).toString('base64');
+  const config = {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name, cluster: { server: url, 'certificate-authority-data': ca } }],
+    users: [{ name, user: { token } }],
+    contexts: [{ name, context: { cluster: name, user: name, namespace: 'default' } }],
+    'current-context': name,
+  };
+  writeFileSync(kubeconfig, JSON.stringify(config, null, 2), { mode: 0o600 });
+  writeFileSync(path.join(certDir, 'tls.crt'), identity.serving.certPem);
+  writeFileSync(path.join(certDir, 'tls.key'), identity.serving.keyPem, { mode: 0o600 });
+  const args: string[] = [];
+  for (const arg of command) {
+    let text = arg.replaceAll('{kubeconfig}', kubeconfig).replaceAll('{cert-dir}', certDir);
+    while (text.includes('{port}')) text = text.replace('{port}', String(await freePort()));
+    args.push(text.replaceAll('{webhook-port}', String(webhookPort)));
+  }
+  const { KUBERNETES_SERVICE_HOST: _, ...inherited } = process.env;
+  return { args, env: { ...inherited, KUBECONFIG: kubeconfig, HOME: directory, TMPDIR: directory } };
+}
+
+/** Returns true if a thread of the process or its descendants is using or waiting for a CPU. Linux only. */
+function isRunnable(pid: number | string): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/task`).some((task) => {
+      const read = (name: string): string => readFileSync(`/proc/${pid}/task/${task}/${name}`, 'utf8');
+      return /\) [RD] /.test(read('stat')) || (read('children').match(/\d+/g) ?? []).some(isRunnable);
+    });
+  } catch {
+    return false;
+  }
+}
+
+/** The operator's process. Like a kubelet, this class restarts it when it exits. */
+export class OperatorProcess {
+  /** The tail of stdout and stderr. */
+  log = '';
+  /** One entry for each exit that the check did not cause. */
+  readonly exits: string[] = [];
+  readonly #launch: Awaited<ReturnType<typeof prepare>>;
+  readonly #beforeStart: () => Promise<void>;
+  #child: ChildProcess | undefined;
+  #exited: Promise<unknown> = Promise.resolve();
+  /** Incremented by `kill`, to cancel a pending restart. */
+  #generation = 0;
+  private constructor(launch: Awaited<ReturnType<typeof prepare>>, beforeStart: () => Promise<void>) {
+    this.#launch = launch;
+    this.#beforeStart = beforeStart;
+  }
+
+  static async create(setup: OperatorSetup, beforeStart: () => Promise<void>): Promise<OperatorProcess> {
+    return new OperatorProcess(await prepare(setup), beforeStart);
+  }
+
+  get isBusy(): boolean {
+    return this.#child?.pid !== undefined && isRunnable(this.#child.pid);
+  }
+
+  /** Whether it has exited so often that it is no longer restarted. */
+  get hasGivenUp(): boolean {
+    return this.exits.length > restartsMax;
+  }
+
+  async start(delayMs = 0): Promise<void> {
+    const generation = this.#generation;
+    await Promise.all([this.#exited, new Promise((resolve) => setTimeout(resolve, delayMs))]);
+    if (generation === this.#generation) await this.#beforeStart();
+    if (generation !== this.#generation) return;
+    const [file = '', ...args] = this.#launch.args;
+    // Its own process group lets `kill` reach the children of a wrapper script.
+    const child = spawn(file, args, { env: this.#launch.env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    this.#child = child;
+    for (const stream of [child.stdout, child.stderr])
+      stream.setEncoding('utf8').on('data', (text: string) => this.#append(text));
+    this.#exited = once(child, 'exit')
+      .then(
+        ([code, signal]) => `exited with ${String(signal ?? `code ${String(code)}`)}`,
+        (err: Error) => `could not start: ${err.message}`,
+      )
+      .then((reason) => {
+        if (this.#child !== child) return;
+        this.exits.push(reason);
+        void this.kill(reason);
+        if (!this.hasGivenUp) void this.start(restartDelayMs);
+      });
+  }
+
+  /** Sends SIGKILL synchronously, and resolves when the process has exited. */
+  async kill(reason = 'was killed'): Promise<void> {
+    const child = this.#child;
+    this.#child = undefined;
+    this.#generation++;
+    if (child !== undefined) this.#append(`--- check-operator: the operator ${reason}\n`);
+    try {
+      if (child?.pid !== undefined) process.kill(process.platform === 'win32' ? child.pid : -child.pid, 'SIGKILL');
+    } catch {
+      // The process group is already gone.
+    }
+    await this.#exited;
+  }
+
+  #append(text: string): void {
+    this.log += text;
+    if (this.log.length > 2 * logLengthMax) this.log = this.log.slice(-logLengthMax);
+  }
+}
