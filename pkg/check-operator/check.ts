@@ -14,8 +14,9 @@ import {
 import type { Finding, PlanOutcome, Report } from './report/finding.ts';
 import { commandLine } from './report/format.ts';
 import { writeDifferences } from './report/write-differences.ts';
+import { logTail, withLogTail } from './run/operator-process.ts';
 import { RunQueue } from './run/run-queue.ts';
-import { type Baseline, type RunOptions, type RunResult, runSteps, withLogTail } from './run/run.ts';
+import { type Baseline, type RunOptions, type RunResult, runSteps } from './run/run.ts';
 import type { Scenario } from './run/session.ts';
 import { install } from './setup/install.ts';
 import { readExecRules } from './setup/manifests.ts';
@@ -53,6 +54,8 @@ class Check {
   readonly #queue: RunQueue;
   /** Runs without faults that wait long at one step, by step. */
   readonly #controls = new Map<number, Promise<RunResult>>();
+  /** Equal for findings with the same step and differences. */
+  readonly #signatures = new Map<Finding, string>();
   constructor(scenario: Scenario, environment: CheckEnvironment, queue: RunQueue) {
     this.#scenario = scenario;
     this.#environment = environment;
@@ -142,7 +145,7 @@ class Check {
       kind: 'operator-exit',
       step: run.step,
       summary: `the operator ${run.exits[0]}`,
-      details: run.log.trimEnd().split('\n').slice(-6),
+      details: logTail(run.log, 6),
     };
     this.findings.push(this.#describe(run.loop === undefined ? exit : writeLoop(run.step, run.loop), run));
     this.notes.add('faults were not checked, because the operator does not settle without them');
@@ -181,20 +184,20 @@ class Check {
     this.#environment.progress('running plans', 0, plans.length);
     // Some operators compare timestamps in whole seconds, and behave differently if steps follow each other quickly.
     const isFast = (await this.#run({ baseline, minQuietMs: fastQuietMs })).differences.length === 0;
+    // Setting every outcome now keeps them in the order of the plans.
+    for (const { id } of plans) this.outcomes.set(id, 'not-triggered');
+    let done = 0;
     const results = await Promise.all(
       plans.map(async (plan) => {
         const run = await this.#run({ baseline, plan, minQuietMs: isFast ? fastQuietMs : carefulQuietMs });
         this.outcomes.set(plan.id, run.triggered ? 'passed' : 'not-triggered');
         if (run.exits.length > 0)
           this.notes.add(`the operator ${run.exits[0]} after some ${plan.fault.kind} faults, and was restarted`);
-        this.#environment.progress('running plans', this.outcomes.size, plans.length);
+        this.#environment.progress('running plans', ++done, plans.length);
         return run.differences.length === 0 ? [] : [[plan, run] as const];
       }),
     );
     this.plansPerMinute = Math.round((plans.length * 60_000) / (performance.now() - startMs));
-    const outcomes = plans.map(({ id }) => [id, this.outcomes.get(id) ?? 'passed'] as const);
-    this.outcomes.clear();
-    for (const [id, outcome] of outcomes) this.outcomes.set(id, outcome);
     const groups = new Map<string, (readonly [Plan, RunResult])[]>();
     for (const entry of results.flat())
       groups.set(signatureOf(entry[1]), [...(groups.get(signatureOf(entry[1])) ?? []), entry]);
@@ -276,8 +279,6 @@ class Check {
     this.#signatures.set(finding, signatureOf(confirmed));
     return [finding, ...others.flat()];
   }
-
-  readonly #signatures = new Map<Finding, string>();
 
   #addMerged(finding: Finding): void {
     const signature = this.#signatures.get(finding);

@@ -6,6 +6,8 @@ import path from 'node:path';
 import type { Identity } from '../../embedded/identity.ts';
 
 const logLengthMax = 2 ** 20;
+/** Starts the lines that the check adds to the log. */
+const marker = '--- check-operator:';
 const restartsMax = 10;
 const restartDelayMs = 200;
 
@@ -127,7 +129,7 @@ export class OperatorProcess {
     const child = this.#child;
     this.#child = undefined;
     this.#generation++;
-    if (child !== undefined) this.#append(`--- check-operator: the operator ${reason}\n`);
+    if (child !== undefined) this.#append(`${marker} the operator ${reason}\n`);
     try {
       if (child?.pid !== undefined) process.kill(process.platform === 'win32' ? child.pid : -child.pid, 'SIGKILL');
     } catch {
@@ -140,4 +142,15 @@ export class OperatorProcess {
     this.log += text;
     if (this.log.length > 2 * logLengthMax) this.log = this.log.slice(-logLengthMax);
   }
+}
+
+/** Returns the last lines that the operator itself printed. */
+export function logTail(log: string, count: number): readonly string[] {
+  const lines = log.split('\n').filter((line) => line !== '' && !line.startsWith(marker));
+  return lines.slice(-count).map((line) => line.slice(0, 300));
+}
+
+export function withLogTail(message: string, log: string): string {
+  const lines = logTail(log, 15);
+  return lines.length === 0 ? message : `${message}\nThe operator's last output:\n  ${lines.join('\n  ')}`;
 }

@@ -8,6 +8,7 @@ import type { State } from '../state/capture.ts';
 import type { Difference, Expectation } from '../state/expectation.ts';
 import type { Naming } from '../state/naming.ts';
 import { type Activity, describeRequest, type Write } from './activity.ts';
+import { withLogTail } from './operator-process.ts';
 import { type Scenario, Session } from './session.ts';
 
 /** The outcome of the reference runs, against which other runs are compared. */
@@ -249,13 +250,4 @@ export async function runSteps(scenario: Scenario, options: RunOptions): Promise
   } finally {
     await session.stop();
   }
-}
-
-export function withLogTail(message: string, log: string): string {
-  const lines = log
-    .trimEnd()
-    .split('\n')
-    .slice(-15)
-    .map((line) => `  ${line.slice(0, 300)}`);
-  return log.trim() === '' ? message : `${message}\nThe operator's last output:\n${lines.join('\n')}`;
 }

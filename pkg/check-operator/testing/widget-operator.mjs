@@ -61,11 +61,12 @@ async function ensureWorker(name, uid, ownerReferences) {
   const isWorker = ({ metadata }) => metadata.labels?.worker === uid;
   const all = bug === 'trusts-cache' ? [...caches[configMaps].values()] : (await api('GET', configMaps)).items;
   if (all.some(isWorker)) return;
-  const identity =
+  const identity = () =>
     bug === 'random-name'
       ? { name: `${name}-worker-${randomBytes(4).toString('hex')}` }
       : { generateName: `${name}-worker-` };
-  const create = () => api('POST', configMaps, { metadata: { ...identity, labels: { worker: uid }, ownerReferences } });
+  const create = () =>
+    api('POST', configMaps, { metadata: { ...identity(), labels: { worker: uid }, ownerReferences } });
   await (bug === 'blind-retry' || bug === 'random-name' ? create().catch(create) : create());
   if (bug === 'trusts-cache') await delay(200);
 }
@@ -109,7 +110,7 @@ function enqueue() {
     for (const widget of caches[widgets].values())
       await reconcile(widget).catch((err) => {
         console.error(err.message);
-        setTimeout(enqueue, 100);
+        setTimeout(enqueue, bug === 'slow-retry' ? 4000 : 100);
       });
   });
 }

@@ -1,0 +1,49 @@
+// A cheap subset of the planted bugs. planted-bugs.slow.test.ts has the others.
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { bundledBinary } from '../base/testing/bundled-binary.ts';
+import { reportOf, runCheck } from './testing/run-check.ts';
+
+const directory = mkdtempSync(path.join(tmpdir(), 'check-operator-test-'));
+const plan = 'crash 02-configure update configmaps/shop-config';
+beforeAll(() => void bundledBinary('coxswain'), 120_000);
+afterAll(() => rmSync(directory, { recursive: true }));
+jest.setTimeout(300_000);
+
+test.concurrent('finds a crash between two writes, and names the write that never came', async () => {
+  const { findings } = await reportOf(directory, ['--only', plan], 'two-writes');
+  expect(findings).toMatchObject([
+    {
+      kind: 'fault',
+      step: '02-configure',
+      plan,
+      details: ['ConfigMap default/shop-restart: data.color is "red", expected "blue"'],
+      missingWrites: ['update ConfigMap default/shop-restart: data.color'],
+      replay: expect.stringContaining(` --only '${plan}' -- `),
+    },
+  ]);
+  expect(existsSync(path.join(directory, findings[0]?.recording ?? 'none'))).toBe(true);
+});
+
+test.concurrent('the fixed operator passes the same plan', async () => {
+  const flags = ['--only', plan, '--wait-for=jsonpath={.status.phase}=Ready'];
+  expect(await reportOf(directory, flags, 'none')).toMatchObject({
+    findings: [],
+    plans: [{ id: plan, outcome: 'passed' }],
+  });
+});
+
+test.concurrent('names the missing RBAC rule', async () => {
+  expect((await reportOf(directory, ['--faults=none'], 'missing-rule')).findings).toMatchObject([
+    { kind: 'forbidden', rule: { apiGroups: [''], resources: ['services'], verbs: ['get'] } },
+  ]);
+});
+
+test.concurrent('exits with 2 if the operator does nothing', async () => {
+  expect(await runCheck(directory, [], 'idle')).toMatchObject({
+    exitCode: 2,
+    stdout: '',
+    stderr: expect.stringContaining('the operator changed nothing in any step'),
+  });
+});
