@@ -7,69 +7,79 @@ export const checkOperatorOptions: CommandOptions = {
   name: 'coxswain check-operator',
   version: '1.36.0',
   usage: '--steps DIRECTORY [options] -- COMMAND [ARG...]',
-  prose:
+  description:
     'Run an operator against in-memory clusters, first without faults and then with one fault per run, and report its bugs. COMMAND gets $KUBECONFIG; {kubeconfig}, {port}, {webhook-port} and {cert-dir} in its arguments are replaced for each run. Exits with 0 for no findings, 1 for findings, and 2 if the check could not run.',
   rows: [
-    { name: 'install', type: 'list', prose: 'Apply this file, directory or kustomization first. Repeatable.' },
+    { name: 'install', type: 'list', description: 'Apply this file, directory or kustomization first. Repeatable.' },
     {
       name: 'steps',
       type: 'string',
-      prose: 'Apply the manifests in this directory in order. A file named NAME.delete.yaml deletes its objects.',
+      description: 'Apply the manifests in this directory in order. A file named NAME.delete.yaml deletes its objects.',
     },
-    { name: 'service-account', type: 'string', prose: 'Run the operator as NAMESPACE/NAME instead of as an admin.' },
+    {
+      name: 'service-account',
+      type: 'string',
+      description: 'Run the operator as NAMESPACE/NAME instead of as an admin.',
+    },
     {
       name: 'wait-for',
       type: 'list',
-      prose:
+      description:
         'Require [STEP:]CONDITION of the custom resources after each step, as in "kubectl wait --for". Repeatable.',
     },
-    { name: 'ignore', type: 'list', prose: 'Leave KIND[/NAME][:PATH] out of all comparisons. Repeatable.' },
+    { name: 'ignore', type: 'list', description: 'Leave KIND[/NAME][:PATH] out of all comparisons. Repeatable.' },
     {
       name: 'faults',
       type: 'list',
       default: defaultFaults.join(','),
-      prose: 'Inject these faults. Also accepts skip, all and none.',
+      description: 'Inject these faults. Also accepts skip, all and none.',
     },
     {
       name: 'only',
       type: 'list',
-      prose: 'Run only the plan with this name, or the plans whose names contain this text. Repeatable.',
+      description: 'Run only the plan with this name, or the plans whose names contain this text. Repeatable.',
     },
     {
       name: 'patience',
       type: 'duration',
       default: '5s',
-      prose: 'Consider a step finished when no object has changed for this long.',
+      description: 'Consider a step finished when no object has changed for this long.',
     },
     {
       name: 'confirm-patience',
       type: 'duration',
-      prose: 'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --patience.',
+      description: 'Wait this long in the rerun that confirms a finding. Defaults to 65s with the default --patience.',
     },
     {
       name: 'jobs',
       type: 'int',
       short: 'j',
-      prose: 'Run this many plans at once. Defaults to twice the number of CPUs, up to 8.',
+      description: 'Run this many plans at once. Defaults to twice the number of CPUs, up to 8.',
     },
-    { name: 'output', type: 'string', short: 'o', default: 'text', prose: 'Print the report as text, json or junit.' },
+    {
+      name: 'output',
+      type: 'string',
+      short: 'o',
+      default: 'text',
+      description: 'Print the report as text, json or junit.',
+    },
     {
       name: 'recordings',
       type: 'string',
       default: 'recordings',
-      prose: 'Save the recording and the log of each finding in this directory.',
+      description: 'Save the recording and the log of each finding in this directory.',
     },
     {
       name: 'exec-rules',
       type: 'string',
-      prose: 'Read the results of exec in pods from this file. By default, every command succeeds.',
+      description: 'Read the results of exec in pods from this file. By default, every command succeeds.',
     },
-    { name: 'nodes', type: 'int', default: '3', prose: 'Give each cluster this many fake nodes.' },
+    { name: 'nodes', type: 'int', default: '3', description: 'Give each cluster this many fake nodes.' },
     {
       name: 'webhook-port',
       type: 'int',
       default: '9443',
-      prose: "Call the operator's webhooks on this port of 127.0.0.1.",
+      description: "Call the operator's webhooks on this port of 127.0.0.1.",
     },
   ],
 };

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import type { Outgoing, OutgoingRequest, Sender } from '../../apiserver/contracts/outgoing.ts';
 import { nodeOutgoing } from '../../apiserver/outgoing/node-outgoing.ts';
 import { type ControlPlane, type Snapshot, startControlPlane } from '../../embedded/control-plane.ts';
@@ -24,5 +25,6 @@ export function startRunCluster(
       return { ...wrap(pool), close: () => pool.close() };
     },
   };
-  return startControlPlane({ from, nodes }, { outgoing });
+  // Operators copy resource versions into objects. A random start keeps the reference runs from agreeing on them.
+  return startControlPlane({ from, nodes, after: randomInt(1_000_000, 1_000_000_000) }, { outgoing });
 }

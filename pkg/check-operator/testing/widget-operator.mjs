@@ -97,7 +97,10 @@ async function reconcile(cached) {
   else if (widget.status?.color !== color) await ensure(exported, { name }, { color }).catch(console.error);
   const phase = bug === 'loop' && widget.status?.phase === 'Ready' ? 'Updating' : 'Ready';
   if (widget.status?.color !== color || widget.status.phase !== phase)
-    await api('PUT', `${widgets}/${name}/status`, { ...widget, status: { color, phase } });
+    await api('PUT', `${widgets}/${name}/status`, {
+      ...widget,
+      status: { color, phase, syncedVersion: widget.metadata.resourceVersion },
+    });
 }
 
 let work = Promise.resolve();
