@@ -278,7 +278,7 @@ bench-node: node_modules dist/coxswain.cjs ## Measure the kubelet's pod startup,
 bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_CHURN, BENCH_SECONDS)
 	@npx tsx test/bench/nodes/main.ts
 
-bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 2,000 pods (BENCH_ROUNDS, BENCH_OTHER)
+bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,000 pods (BENCH_ROUNDS, BENCH_OTHER)
 	@npx tsx test/integration/dashboard/bench.ts
 
 # Prerequisites
