@@ -42,7 +42,9 @@ async function stopProcessTree(pid: number, beforeStop: (pid: number) => void): 
 export async function whilePaused<T>({ root, scripts }: Paths, work: () => Promise<T>): Promise<T> {
   const pid = sandboxPid(root);
   if (pid === undefined) throw new ClusterError('not-up', 'the cluster is not running', 'run "coxswain start"');
-  const cgroup = enclosingCgroup(`/proc/${pid}`, sandboxCgroup(root) ?? '');
+  const name = sandboxCgroup(root) ?? '';
+  // A delegated cgroup is not at the top of the tree. In a container, /proc can show a prefix that /sys does not have.
+  const cgroup = existsSync(freezerOf(name).controlFile) ? name : enclosingCgroup(`/proc/${pid}`, name);
   const freezer = cgroup === undefined ? undefined : freezerOf(cgroup);
   // It acts when its input closes, and runs in its own session, which Ctrl+C does not reach.
   const resumer = spawn(path.join(scripts, 'resume.sh'), freezer ? [freezer.controlFile, freezer.thawValue] : [], {
