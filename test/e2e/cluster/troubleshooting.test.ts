@@ -73,7 +73,7 @@ test('kubectl and kubeadm report an expired certificate, and a renewal fixes it'
   await shell(
     'm-k8s',
     `cp ${conf} /tmp/expired.conf; cd /tmp; openssl req -new -newkey rsa:2048 -nodes -keyout old.key -subj "/O=kubeadm:cluster-admins/CN=kubernetes-admin" -out old.csr 2>/dev/null;
-     openssl x509 -req -in old.csr -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -set_serial 7 -days -1 -out old.crt 2>/dev/null;
+     openssl x509 -req -in old.csr -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -set_serial 7 -not_before 20200101000000Z -not_after 20210101000000Z -out old.crt 2>/dev/null;
      kubectl --kubeconfig=${conf} config set-credentials kubernetes-admin --client-certificate=old.crt --client-key=old.key --embed-certs`,
   );
   expect(await shell('m-k8s', `kubectl --kubeconfig=${conf} get nodes`)).toMatch(
