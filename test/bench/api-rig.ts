@@ -13,10 +13,7 @@ import type { Target } from './apiserver/workloads.ts';
 
 export const bundle = path.resolve(process.env['BENCH_BUNDLE'] ?? path.join(__dirname, '../../dist/coxswain.cjs'));
 
-/**
- * An etcd and a kube-apiserver for benchmarks of the programs that work on them. ETCD_BIN and KUBE_APISERVER_BIN name
- * others than ours.
- */
+/** etcd and kube-apiserver, for benchmarks of their clients. ETCD_BIN and KUBE_APISERVER_BIN select other binaries. */
 export interface ApiRig {
   readonly connection: ApiConnection;
   readonly credentials: Credentials;
@@ -26,17 +23,17 @@ export interface ApiRig {
   readonly close: () => Promise<void>;
 }
 
-/** An etcd and a kube-apiserver without connections to it. */
+/** etcd and kube-apiserver, without client connections. */
 export interface ApiServer {
   readonly target: Target;
   readonly credentials: Credentials;
   readonly dir: string;
-  /** What the process of kube-apiserver has used. */
+  /** Returns the resource usage of kube-apiserver. */
   readonly usage: () => Usage;
   readonly stop: () => Promise<void>;
 }
 
-/** Starts the kube-apiserver `program`, or ours if it is undefined. */
+/** Starts the given kube-apiserver binary, or Coxswain's if it is undefined. */
 export async function startApiServer(name: string, program: string | undefined): Promise<ApiServer> {
   const clock = new SystemClock();
   const dir = mkdtempSync(path.join(tmpdir(), `${name}-bench-`));
@@ -86,7 +83,7 @@ export async function openRig(name: string): Promise<ApiRig> {
 
 const clients = 24;
 
-/** Runs `one` for each number below `count`, some at a time. */
+/** Runs `one` for each number below `count`, with limited concurrency. */
 export async function many(count: number, one: (n: number) => Promise<unknown>): Promise<void> {
   let next = 0;
   await Promise.all(
@@ -96,7 +93,7 @@ export async function many(count: number, one: (n: number) => Promise<unknown>):
   );
 }
 
-/** Returns the text of an answer; rejects for a refusal. */
+/** Returns the response body. Rejects if the request fails. */
 export async function request(
   connection: ApiConnection,
   method: string,
@@ -112,7 +109,7 @@ export async function request(
 
 export interface CommandOptions {
   readonly flags: readonly string[];
-  /** Upstream's program, which gets `theirFlags` too; undefined for ours, started as in its image. */
+  /** The upstream binary, which also gets `theirFlags`. Undefined starts Coxswain's component as its image does. */
   readonly theirs: string | undefined;
   readonly theirFlags: readonly string[];
   readonly logFile?: string | undefined;
@@ -149,7 +146,7 @@ export function usage({ pid = 0 }: Pick<ChildProcess, 'pid'>): Usage {
   return { residentMb: Number(resident) / 1024, cpuSeconds: (Number(stat[11]) + Number(stat[12])) / 100 };
 }
 
-/** One cell of a table: ours, and with upstream's beside it the ratio too. */
+/** Formats a table cell: our value, and if there is an upstream value, that one and the ratio. */
 export function cell(ours: number, theirs: number | undefined, digits: number, width: number): string {
   const beside = theirs === undefined ? '' : `/${theirs.toFixed(digits)} ${(ours / theirs).toFixed(2)}`;
   return `${ours.toFixed(digits)}${beside}`.padStart(theirs === undefined ? width : width + 10);

@@ -4,9 +4,9 @@ import { cell, endProgram, many, openRig, request, startProgram, usage, type Api
 import { median } from './median.ts';
 
 /**
- * How soon kube-controller-manager has done work that arrives at once, with our etcd and kube-apiserver and without
- * nodes. With KUBE_CONTROLLER_MANAGER_BIN that program does the same on the same server. BENCH_ROUNDS (3) repeats all of
- * it; the median counts. BENCH_CONTROLLERS_LOG is a file for the output of both.
+ * Measures how quickly kube-controller-manager handles a burst of work, without nodes. KUBE_CONTROLLER_MANAGER_BIN runs
+ * another binary against the same API server. The result is the median of BENCH_ROUNDS (3) rounds.
+ * BENCH_CONTROLLERS_LOG names a file for the logs.
  */
 
 const binary = process.env['KUBE_CONTROLLER_MANAGER_BIN'];
@@ -34,7 +34,7 @@ const podTemplate = (labels: object, version: string): object => ({
 
 interface Row {
   readonly what: string;
-  /** Prepares, gives the work, and returns how long it took. */
+  /** Creates the workload and returns how long the controllers took. */
   readonly run: (rig: ApiRig, namespace: string) => Promise<number>;
 }
 
@@ -68,7 +68,7 @@ async function emptyNamespace({ connection }: ApiRig, namespace: string): Promis
   return until('the namespace', async () => (await connection.request({ path: core })).status === 404);
 }
 
-/** In place of kubelets: each new pod is ready at once. */
+/** Marks each new pod ready, in place of the kubelets. */
 async function readyPods({ connect, connection }: ApiRig, namespace: string): Promise<() => void> {
   const own = connect();
   const path = `/api/v1/namespaces/${namespace}/pods`;
@@ -84,7 +84,7 @@ async function readyPods({ connect, connection }: ApiRig, namespace: string): Pr
           readonly type: string;
           readonly object: { readonly metadata: { readonly name: string } };
         };
-        // One that has been deleted since is not found.
+        // A pod that was deleted in the meantime returns 404.
         if (type === 'ADDED')
           request(
             connection,
@@ -137,7 +137,7 @@ async function rollDeployments(rig: ApiRig, namespace: string): Promise<number> 
   }
 }
 
-/** The server's code is optimised during its first thousands of requests: whoever came first would have the slower one. */
+/** V8 optimizes the server during its first few thousand requests, which would penalize the first binary measured. */
 async function warmUp({ connection }: ApiRig): Promise<void> {
   const where = '/api/v1/namespaces/default/pods';
   const spec = { containers: [{ name: 'c', image: 'i' }] };
@@ -155,7 +155,7 @@ interface Measurement extends Usage {
   readonly seconds: number;
 }
 
-/** All rows, done by one program. */
+/** Measures all workloads with one binary. */
 async function measure(rig: ApiRig, theirs: string | undefined, round: number): Promise<readonly Measurement[]> {
   const { connection, credentials, dir } = rig;
   const [port = 0] = await freePorts(1);
@@ -169,7 +169,7 @@ async function measure(rig: ApiRig, theirs: string | undefined, round: number): 
       `--service-account-private-key-file=${credentials.serviceAccountKeyFile}`,
     ],
     theirs,
-    // Upstream's client waits for its own rate limit otherwise; ours has none.
+    // Disables upstream's client-side rate limit, which ours does not have.
     theirFlags: ['--kube-api-qps=5000', '--kube-api-burst=5000', `--cert-dir=${dir}`],
     logFile: process.env['BENCH_CONTROLLERS_LOG'],
   });
@@ -178,7 +178,7 @@ async function measure(rig: ApiRig, theirs: string | undefined, round: number): 
     for (const [index, { run }] of rows.entries()) {
       const namespace = `${theirs === undefined ? 'ours' : 'theirs'}-${round}-${index}`;
       await request(connection, 'POST', '/api/v1/namespaces', { metadata: { name: namespace } });
-      // Its first object: the controllers run, and know the namespace.
+      // The default service account shows that the controllers have seen the namespace.
       const account = `/api/v1/namespaces/${namespace}/serviceaccounts/default`;
       await until('the service account', async () => (await connection.request({ path: account })).status === 200);
       const before = usage(child).cpuSeconds;

@@ -1,6 +1,8 @@
 /**
- * plain: requests only. affinity: a hundred pods in each group, all in one zone, on different hosts. spread: even
- * over zones, and if possible over hosts. preemption: every node is full of less important pods.
+ * - plain: resource requests only.
+ * - affinity: groups of 100 pods, each group in one zone and on different nodes.
+ * - spread: evenly over zones, and over nodes if possible.
+ * - preemption: every node is full of lower-priority pods.
  */
 export const kinds = ['plain', 'affinity', 'spread', 'preemption'] as const;
 export type Kind = (typeof kinds)[number];
@@ -55,7 +57,7 @@ export function podBody(kind: Kind, n: number, count: number): object {
   };
 }
 
-/** Fills node number `n`. Its deletion takes no time: there is no kubelet to end it. */
+/** Returns a pod that fills node `n`. It has no grace period, because no kubelet would finish the deletion. */
 export function victimBody(n: number): object {
   return {
     apiVersion: 'v1',

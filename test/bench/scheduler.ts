@@ -4,10 +4,9 @@ import { cell, endProgram, many, openRig, request, startProgram, usage, type Api
 import { kinds, nodeBody, podBody, victimBody, type Kind } from './scheduler-objects.ts';
 
 /**
- * How fast kube-scheduler places pods on nodes that exist only in the API, with our etcd and kube-apiserver. With
- * KUBE_SCHEDULER_BIN the same work is done by that program too, on the same server. BENCH_NODES (1000,5000) and
- * BENCH_PODS (2000,10000) set the sizes, BENCH_KINDS the kinds of pods, BENCH_BUNDLE another build of ours,
- * BENCH_SCHEDULER_LOG a file for the schedulers' output.
+ * Measures the throughput of kube-scheduler on nodes that exist only in the API. KUBE_SCHEDULER_BIN runs another binary
+ * against the same API server. BENCH_NODES (1000,5000), BENCH_PODS (2000,10000) and BENCH_KINDS set the workloads.
+ * BENCH_BUNDLE selects another build, and BENCH_SCHEDULER_LOG names a log file.
  */
 
 const numbers = (name: string, usual: string): readonly number[] => (process.env[name] ?? usual).split(',').map(Number);
@@ -26,7 +25,7 @@ interface Measurement extends Usage {
   readonly firstMs: number;
 }
 
-/** Counts pods that leave the collection of those without a node. */
+/** Counts bindings by watching the unscheduled pods. */
 async function watchBindings({ connect }: ApiRig): Promise<{ readonly count: () => number; stop(): void }> {
   const connection = connect();
   let count = 0;
@@ -48,7 +47,7 @@ async function watchBindings({ connect }: ApiRig): Promise<{ readonly count: () 
   return { count: () => count, stop: () => connection.close() };
 }
 
-/** Lets the scheduler bind `count` pods that are there already. */
+/** Measures how long the scheduler takes to bind `count` existing pods. */
 async function measure(rig: ApiRig, count: number, theirs: string | undefined): Promise<Measurement> {
   const bindings = await watchBindings(rig);
   const [port = 0] = await freePorts(1);
@@ -60,7 +59,7 @@ async function measure(rig: ApiRig, count: number, theirs: string | undefined): 
       '--bind-address=127.0.0.1',
     ],
     theirs,
-    // Upstream's client waits for its own rate limit otherwise; ours has none.
+    // Disables upstream's client-side rate limit, which ours does not have.
     theirFlags: ['--kube-api-qps=5000', '--kube-api-burst=5000', `--cert-dir=${rig.dir}`],
     logFile: process.env['BENCH_SCHEDULER_LOG'],
   });

@@ -48,13 +48,13 @@ function cluster(command: string): void {
 
 const cgroups = new CgroupTree({ logger: silentLogger });
 
-/** Returns the CPU seconds used by everything in the lab, from the lab's own cgroup. */
+/** Returns the CPU seconds of the whole cluster, from its cgroup. */
 async function labCpuSeconds(): Promise<number> {
   const name = readFileSync(path.join(repository, '.coxswain/lab/cgroup'), 'utf8').trim();
   return (await cgroups.usage(`/${name}`)).cpuNs / 1e9;
 }
 
-/** Creates an application and waits until a page can be fetched through its Service. */
+/** Deploys an application and waits until it responds through its Service. */
 async function startApp(): Promise<void> {
   await kubectl('create', 'deployment', 'bench', '--image=nginx:1.22.1');
   await kubectl('expose', 'deployment', 'bench', '--port=80');
@@ -70,12 +70,12 @@ interface Process {
   readonly node: string;
   readonly name: string;
   readonly rssMb: number;
-  /** With a share of each page that several processes have. */
+  /** The proportional set size, which divides shared memory between processes. */
   readonly ownMb: number;
   readonly cpuSeconds: number;
 }
 
-/** Returns RSS and CPU time of all our processes, read on the machines themselves. */
+/** Returns the RSS and CPU time of all Coxswain processes on the nodes. */
 async function processes(): Promise<readonly Process[]> {
   const script =
     'for p in /proc/[0-9]*; do [ -r $p/smaps_rollup ] || continue; c=$(tr "\\0" " " < $p/cmdline); echo "$(awk "/^(Rss|Pss):/ {printf \\$2 \\" \\"}" $p/smaps_rollup)$(awk "{print \\$14 + \\$15}" $p/stat) $c"; done 2>/dev/null';
@@ -121,7 +121,7 @@ async function main(): Promise<void> {
   write(`${'CPU until the app ran'.padEnd(32)} ${cpuSeconds.toFixed(2)} s\n`);
   await kubectl('delete', 'deployment,service', 'bench');
   write('\nidle for a minute and a half ...\n\n');
-  // Until then the processes still compile code and collect the garbage of their start.
+  // Waits until compilation and garbage collection after start-up have finished.
   await delay(60_000);
   const cpuBefore = await labCpuSeconds();
   await delay(30_000);

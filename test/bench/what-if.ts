@@ -1,7 +1,7 @@
 /**
- * What `coxswain what-if` costs: a drain and an upgrade of a cluster with BENCH_PODS (400) on BENCH_NODES (20), of
- * Deployments with ten pods, each with a Service and a disruption budget; or the command that the arguments are. Prints
- * seconds of processor time.
+ * Prints the CPU seconds of `coxswain what-if` for a drain and an upgrade, or for the given arguments. The cluster has
+ * BENCH_NODES (20) nodes and BENCH_PODS (400) pods, in Deployments of ten with a Service and a PodDisruptionBudget
+ * each.
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,7 +23,7 @@ const owner = (apiVersion: string, kind: string, name: string): object => ({
   ownerReferences: [{ apiVersion, kind, name, uid: `${kind}-${name}`, controller: true, blockOwnerDeletion: true }],
 });
 
-/** A Deployment at rest, and all that it has. */
+/** Returns a fully rolled-out Deployment with its related objects. */
 function appObjects(app: string, first: number): readonly object[] {
   const labels = { app, 'pod-template-hash': 'x' };
   const selector = { matchLabels: { app } };

@@ -4,7 +4,7 @@ import type { Target } from './target.ts';
 
 const discoveredMax = 2000;
 
-/** Removes from a description what only repeats the input. */
+/** Removes the parts of a description that only repeat the input. */
 function signature(description: string): string {
   return description
     .slice(0, 300)

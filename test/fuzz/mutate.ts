@@ -69,7 +69,7 @@ const edgeValues: readonly JsonValue[] = [
   ...[[], {}, [null], [{}], [[]], [''], { '': null }, { a: {} }, '0000-00-00T00:00:00Z', '9999-12-31T23:59:59Z'],
 ];
 
-/** Changes one member of a JSON document. Returns other input unchanged. */
+/** Changes one field of a JSON document. Returns other input unchanged. */
 export function mutateJson(input: Buffer, random: Random): Buffer {
   let document: JsonValue;
   try {

@@ -2,10 +2,10 @@ import { Caller, administrator } from './caller.ts';
 import type { Surroundings } from './surroundings.ts';
 import type { Life } from './world.ts';
 
-/** Bytes of a request or an answer. */
+/** Encodes the bytes of a request or a response. */
 export const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
-/** A key outside of the tenant's, with a lease, and its value. */
+/** A leased key outside the tenant's range. */
 export const secretKey = base64('x');
 export const secretLease = '4242';
 export const secretValue = base64('secret');
@@ -29,17 +29,17 @@ const firstSteps: readonly Step[] = [
 ];
 
 /**
- * Makes a secret and a tenant with a few keys, enables auth, and changes the tenant's rights and password from then on.
- * A call with an unknown outcome is repeated until it is answered.
+ * Creates a secret and a tenant with a few keys, enables auth, and then keeps changing the tenant's permissions and
+ * password. A call with an unknown outcome is retried until it gets a response.
  */
 export class Administrator {
   readonly #caller: Caller;
   readonly #cluster: Surroundings;
   #steps = [...firstSteps];
   #changes = 0;
-  /** Auth is enabled, and all members learn it. */
+  /** Set once auth is enabled. */
   isGuarding = false;
-  /** The tenant's rights: 'changing' until a change is answered. `turn` grows with each change. */
+  /** The tenant's permissions. They are 'changing' until a change is acknowledged, and `turn` counts the changes. */
   rights: 'granted' | 'revoked' | 'changing' = 'granted';
   turn = 0;
   /** Passwords before this one are not valid any more; `password` may not be valid yet. */
@@ -91,7 +91,7 @@ export class Administrator {
   #ask(step: Step, done: () => void): void {
     const { world } = this.#cluster;
     this.#caller.tell('grpc', ...step, administrator(), (answer) => {
-      // A repeated call may find that the first one had its effect.
+      // A retry may find that the first attempt succeeded.
       const isDone =
         answer.kind === 'answered' &&
         (answer.value.code === 0 || /already|not granted/.test(String(answer.value.fields.details)));

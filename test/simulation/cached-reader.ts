@@ -12,8 +12,8 @@ const everything = { key: Buffer.from('a'), range_end: Buffer.from('z') };
 const answerMaxMs = 3000;
 
 /**
- * Keeps all keys in memory, as the API server does: lists them, watches from there on, and lists again only when it is told
- * that its watch is compacted. It does not notice that the cluster behind its connection was restored.
+ * Caches all keys as the API server does: it lists, then watches, and lists again only after a compaction error. It
+ * does not notice when the cluster is restored.
  */
 export class CachedReader {
   readonly keys = new Map<string, string>();
@@ -32,7 +32,7 @@ export class CachedReader {
     this.#again();
   }
 
-  /** Returns true when it remembers exactly the keys of a state. */
+  /** Reports whether the cache matches a member's state. */
   holds(state: MemberState | undefined): boolean {
     if (state === undefined) return false;
     const live = new Map<string, string>();
@@ -100,7 +100,7 @@ export class CachedReader {
     connection.start({ create_request: { ...everything, start_revision: this.revision + 1 } });
     this.#notice(connection, server);
   }
-  /** The kernel ends the connections of a process that has ended. */
+  /** The kernel closes the connections of a process that has exited. */
   #notice(connection: Connection, server: Process): void {
     this.#world.after(100, this.life, 'connection', () => {
       if (this.#connection !== connection) return;

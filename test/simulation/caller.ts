@@ -25,7 +25,7 @@ const definite = new Set([
   'notForLearners',
 ]);
 
-/** The name in the certificate of all clients that may do everything; without auth it has no meaning. */
+/** The certificate name of clients with full permissions. It matters only with auth enabled. */
 export const administrator = (): { readonly token: undefined; readonly commonName: string } => ({
   token: undefined,
   commonName: 'root',
@@ -96,8 +96,8 @@ export class Caller {
     );
   }
   /**
-   * Makes a call with the protocol alone, by gRPC or by the gateway, and leaves when it takes too long. `done` also gets
-   * the process that was asked, if the call has arrived.
+   * Makes a call through gRPC or the gateway, and gives up after a timeout. If the call arrived, `done` also gets the
+   * process that received it.
    */
   tell(
     way: Way,

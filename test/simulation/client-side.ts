@@ -12,7 +12,7 @@ import { messageType, methodTypes } from '../../pkg/etcd/wire/codec.ts';
 /** gRPC, or JSON through the gateway. */
 export type Way = 'grpc' | 'http';
 
-/** What a client says beside its request. */
+/** The metadata that a client sends with a request. */
 export interface CallerHeaders {
   readonly token?: string | undefined;
   /** The common name in the client's certificate; only gRPC has one. */
@@ -31,19 +31,19 @@ export interface HttpAnswer {
   readonly body: string;
 }
 
-/** An answer in the same form for both ways: bytes are in base64, and large numbers are texts. */
+/** A response in a form common to both protocols. Bytes are in base64, and large numbers are strings. */
 export interface Answered {
-  /** 0 when all is well; otherwise a code of gRPC or of HTTP. */
+  /** 0 on success, and otherwise a gRPC or HTTP status code. */
   readonly code: number;
   readonly fields: Readonly<Record<string, unknown>>;
 }
 
-/** gRPC's code of an error that the product does not know. */
+/** The gRPC code for an unexpected error. */
 export const internalCode = 13;
 
 /**
- * The two ways of clients to a member, gRPC and the HTTP gateway, as the product serves them: only the sockets are
- * missing. A call that `signal` ends is one whose client has gone.
+ * A member's real gRPC and HTTP gateway handlers, without sockets. Aborting `signal` simulates a client that
+ * disconnects.
  */
 export class ClientListeners {
   readonly #handlers = new Map<string, CallHandler>();
@@ -54,7 +54,7 @@ export class ClientListeners {
     this.#gateway = createGateway(member);
   }
 
-  /** Makes a call in either way. `path` is that of the gateway, and bytes in the request are in base64. */
+  /** Makes a call with either protocol. `path` is the gateway's path, and bytes in the request are in base64. */
   async ask(way: Way, path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
     const answer = await (way === 'grpc'
       ? this.#askByGrpc(path, request, headers, signal)
@@ -81,7 +81,7 @@ export class ClientListeners {
     return { code: code === 200 ? 0 : code, fields: fields.result ?? fields };
   }
 
-  /** Makes a call with one request and one answer; `method` is service/method. */
+  /** Makes a unary call. `method` is service/method. */
   grpc(method: string, request: Buffer, headers: CallerHeaders, signal?: AbortSignal): Promise<GrpcAnswer> {
     return new Promise((resolve, reject) => {
       const call = {

@@ -27,7 +27,7 @@ export interface ClusterOptions {
   readonly leaseClients: number;
   readonly watchers: number;
   readonly lockClients: number;
-  /** Auth is enabled early in the run, and this many clients try what they may not do. */
+  /** The number of clients that attempt forbidden calls. If set, auth is enabled early in the run. */
   readonly guests: number;
   /** Mean pause of a client between two calls. */
   readonly thinkMs: number;

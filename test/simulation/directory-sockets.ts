@@ -3,13 +3,13 @@ import type { Life, World } from './world.ts';
 
 interface Listener {
   readonly life: Life;
-  /** Called when it stops listening. */
+  /** Called when the socket stops listening. */
   readonly connections: (() => void)[];
 }
 
 /**
- * The sockets in the directory of a member, by which its processes lock it. A killed process leaves the name of its
- * socket, at which nobody answers; a paused one is reached.
+ * The sockets in a member's data directory, which its processes use as locks. A killed process leaves a socket file
+ * that refuses connections. A paused process still accepts them.
  */
 export class SimSockets {
   readonly #world: World;
@@ -50,7 +50,7 @@ export class SimSockets {
       },
     };
   }
-  /** Ends the connections of a process that has ended, as the kernel does. */
+  /** Closes the connections of a process that has exited, as the kernel does. */
   end(life: Life): void {
     for (const listener of this.#listening) if (listener.life === life) this.#close(listener);
   }

@@ -33,9 +33,9 @@ export class SimDisk {
   /** Renames, removals and new names since the directory was synced, in order. */
   #nameChanges: (readonly (readonly [name: string, file: SimFile | undefined])[])[] = [];
   #writer: Life | undefined;
-  /** Set when the disk has refused an operation. */
+  /** Set when an operation has failed. */
   refused = false;
-  /** Something was damaged or lost on it: the member may refuse to start. */
+  /** Data was corrupted or lost, so the member may refuse to start. */
   isDamaged = false;
   readonly behaviour: DiskBehaviour = { full: false, slowMs: 0, failNextSync: false };
   constructor(world: World) {
@@ -92,8 +92,8 @@ export class SimDisk {
   }
 
   /**
-   * Ends the process or the machine. The writes of a killed process survive in the kernel; a power failure loses or
-   * tears unsynced ones.
+   * Simulates a crash. The writes of a killed process survive in the kernel. A power failure loses or tears unsynced
+   * writes.
    */
   crash(kind: 'process' | 'power'): void {
     if (kind === 'process') return;
@@ -107,7 +107,7 @@ export class SimDisk {
   get paths(): readonly string[] {
     return [...this.#files.keys()].sort();
   }
-  /** Flips a bit in the written part of a file, as a failing disk does; no process may run. Returns where. */
+  /** Flips a bit in a file, as a failing disk does, and returns the position. No process may be running. */
   damage(path: string): string {
     const file = this.#get(path);
     const written = file.seen.findLastIndex((byte) => byte !== 0) + 1;
@@ -118,7 +118,7 @@ export class SimDisk {
     this.isDamaged = true;
     return `byte ${at} of ${written} of ${path}`;
   }
-  /** Takes away a file, or a folder that is not mounted; no process may run. */
+  /** Removes a file, or a directory as if it were not mounted. No process may be running. */
   lose(path: string): void {
     for (const names of [this.#files, this.#durableNames])
       for (const name of [...names.keys()]) if (name === path || name.startsWith(`${path}/`)) names.delete(name);
@@ -152,7 +152,7 @@ export class SimDisk {
     }
   }
 
-  /** Only one process at a time may change the files, from its first change to its end. */
+  /** Asserts that only one process writes the files, from its first write until it exits. */
   #writes(life: Life): void {
     if (this.#writer !== life && this.#writer?.alive === true)
       this.#world.fail(

@@ -45,7 +45,7 @@ export class Faults {
   readonly counts = new Map<FaultKind, number>();
   /** Members whose removal was proposed, whether it was applied or not. */
   readonly leaving = new Set<bigint>();
-  /** The time at which each member last got processor time again. */
+  /** The time at which each member was last resumed. */
   readonly resumedAt = new Map<SimMember, number>();
   #over = false;
   #quietUntil = 0;
@@ -198,7 +198,7 @@ function crash(faults: Faults, member: SimMember | undefined, kind: 'process' | 
     if (!member.removed) member.start();
   });
 }
-/** A pod is replaced: the new process starts while the old one still runs, or while it starts, and then ends. */
+/** Simulates a pod replacement: the new process starts before the old one has exited. */
 function secondProcess({ world }: Cluster, faults: Faults): void {
   const member = faults.running();
   if (member === undefined) return;
@@ -221,8 +221,8 @@ const starvedMaxMs = 2300;
 const leaderStarvedMaxMs = 600;
 const leaderRunMinMs = 300;
 /**
- * Simulates an overloaded machine: members get no processor time for seconds, the leader for less than the election
- * timeout of the others.
+ * Simulates an overloaded host. Followers get no CPU time for seconds, and the leader for less than the election
+ * timeout.
  */
 function starve(cluster: Cluster, faults: Faults): void {
   const { world, leader, safety } = cluster;
@@ -260,7 +260,7 @@ function slowDisk(cluster: Cluster, faults: Faults): void {
     member.disk.behaviour.slowMs = 0;
   });
 }
-/** Entries take a member as long as large transactions do: it falls behind. */
+/** Makes a member apply entries as slowly as large transactions, so that it falls behind. */
 function slowApply(cluster: Cluster, faults: Faults): void {
   const member = faults.running();
   if (member !== undefined) slowDown(cluster, faults, member);
@@ -272,8 +272,8 @@ function slowDown(cluster: Cluster, faults: Faults, member: SimMember): void {
   });
 }
 /**
- * A member ends after a burst of writes and misses another one. When it starts again it has a backlog, in which messages
- * arrive, and a snapshot if the leader has compacted its log meanwhile.
+ * Kills a member between two bursts of writes. After the restart it receives messages while it works through a backlog,
+ * and gets a snapshot if the leader has compacted its log.
  */
 function fallBehind(cluster: Cluster, faults: Faults): void {
   if (!faults.mayBurst(faults.only('fallBehind') ? 1200 : 4000)) return;

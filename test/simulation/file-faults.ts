@@ -3,14 +3,14 @@ import { isKnown, propose, type Changing } from './member-changes.ts';
 import type { SimMember } from './member.ts';
 
 /**
- * A member finds its files damaged or missing when it starts again. It must start with all that it has acknowledged, or
- * refuse. One at a time: the others still have everything.
+ * Corrupts or removes a member's files before it restarts. It must either start with everything that it acknowledged,
+ * or refuse to start. Only one member is affected at a time.
  */
 export function damageFiles(cluster: Cluster, member: SimMember | undefined): SimMember | undefined {
   const { world } = cluster;
   const leader = cluster.leader?.process?.server;
   const known = leader?.state.membership.list() ?? [];
-  // While one member replaces another, both groups need a majority, and the old one lacks a member already.
+  // During a replacement both configurations need a quorum, and the old one already lacks a member.
   const isChanging = leader?.node.raft.configuration().votersOutgoing.length !== 0;
   const voters = known.filter((one) => !one.isLearner).length;
   const here = cluster.members.filter((one) => one.joined && !one.removed);
@@ -39,8 +39,8 @@ export function damageFiles(cluster: Cluster, member: SimMember | undefined): Si
 }
 
 /**
- * A leader is deposed while it sends snapshots to a member that is behind: they arrive when the member follows the next
- * leader, from which it gets the log. Then the member ends.
+ * Deposes a leader while it sends snapshots to a slow member. They arrive after that member has received the log from
+ * the next leader. The member is then killed.
  */
 export function lateSnapshots(cluster: Cluster, later: Changing['until']): void {
   const { world, leader } = cluster;
@@ -77,7 +77,7 @@ export function lateSnapshots(cluster: Cluster, later: Changing['until']): void 
   });
 }
 
-/** Replaces a member that does not start, as its message tells: remove it, then add another one. */
+/** Replaces a member that does not start, as its error message advises: remove it, then add a new one. */
 export function replaceLost(cluster: Cluster, leaving: Set<bigint>): void {
   for (const lost of cluster.members.filter((one) => one.isLost && !one.removed)) {
     if (cluster.leader?.process === undefined) return;

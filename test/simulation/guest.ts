@@ -10,7 +10,7 @@ type Request = readonly [path: string, request: object];
 const secret = { key: secretKey };
 const own = { key: base64('t1') };
 
-/** Only root may make these. */
+/** Only root may make these requests. */
 const forbidden: readonly Request[] = [
   ['/v3/kv/range', secret],
   ['/v3/kv/range', { key: base64('t'), range_end: base64('\0') }],
@@ -32,7 +32,7 @@ const forbidden: readonly Request[] = [
   ['/v3/auth/disable', {}],
   ['/v3/maintenance/alarm', { action: 'DEACTIVATE', alarm: 'NOSPACE' }],
 ];
-/** The tenant may make these, as long as it has its rights. */
+/** The tenant may make these requests while it has its permissions. */
 const permitted: readonly Request[] = [
   ['/v3/kv/put', { ...own, value: base64('own'), prev_kv: true }],
   ['/v3/kv/range', own],
@@ -41,13 +41,13 @@ const permitted: readonly Request[] = [
 
 interface Session {
   readonly token: string;
-  /** The number of the password that it was made with. */
+  /** The index of the password that the token was issued for. */
   readonly password: number;
 }
 
 /**
- * Somebody without credentials, or the tenant, tries what it may and what it may not do. Checks that it never gets the
- * secret, that nothing forbidden succeeds, and that tokens end.
+ * An anonymous client or the tenant, making allowed and forbidden calls. Checks that it never reads the secret, that no
+ * forbidden call succeeds, and that tokens expire.
  */
 export class Guest {
   readonly #caller: Caller;
@@ -80,7 +80,7 @@ export class Guest {
     else this.#useRights(this.#session);
   }
 
-  /** What tells who is calling. The gateway knows no certificates, so there even root's means nothing. */
+  /** Returns the caller's credentials. The gateway ignores client certificates, including root's. */
   #headers(way: Way, who: 'nobody' | 'tenant'): CallerHeaders {
     if (who === 'tenant' && way === 'grpc' && this.#cluster.world.chance(0.3)) return { commonName: 'tenant' };
     return {
@@ -107,7 +107,7 @@ export class Guest {
   #trespass(request: Request, who: 'nobody' | 'tenant'): void {
     const { world } = this.#cluster;
     const way = world.pick(['grpc', 'http'] as const);
-    // A member that has not heard of auth yet still answers what it does not ask the others about.
+    // A member that has not yet applied the auth change still serves local reads.
     const asked = this.#cluster.member(this.#caller.member)?.process;
     const isGuarded = asked?.server.state.auth.enabled === true || !request[0].startsWith('/v3/lease/');
     this.#ask(way, request, this.#headers(way, who), (answer) => {
@@ -125,7 +125,7 @@ export class Guest {
       this.#later();
     });
   }
-  /** The tenant uses its keys with its token. Afterwards it may rest for so long that the token ends. */
+  /** Accesses the tenant's keys with its token, and then may idle until the token expires. */
   #useRights(session: Session): void {
     const { world } = this.#cluster;
     const { rights, turn, oldestPassword } = this.#administrator;

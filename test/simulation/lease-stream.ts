@@ -9,10 +9,7 @@ interface Leader {
   readonly process: { readonly rpc: RpcMember } | undefined;
 }
 
-/**
- * The stream between members on which a follower asks the leader about leases: as much of a gRPC client as LeaderLeases
- * uses.
- */
+/** A minimal fake of the gRPC stream on which a follower forwards lease requests to the leader. */
 export function leaseStream(
   { world, network }: { readonly world: World; readonly network: Network },
   life: Life,

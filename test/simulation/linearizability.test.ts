@@ -71,7 +71,7 @@ describe('checkLinearizable accepts', () => {
   });
 });
 
-describe('checkLinearizable refuses', () => {
+describe('checkLinearizable rejects', () => {
   test('a stale read', () => {
     expect(
       kindOf(

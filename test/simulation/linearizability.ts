@@ -32,8 +32,7 @@ export interface HistoryEntry {
   readonly client: string;
   readonly operation: Operation;
   /**
-   * Undefined: the client never learned what happened; the operation may take effect at any time after it began, or
-   * never.
+   * Undefined if the client got no response. The operation may then take effect at any time after its call, or never.
    */
   readonly outcome: Outcome | undefined;
   /** One clock for all clients; only the order counts. */
@@ -50,7 +49,7 @@ export type Verdict =
       readonly entry: HistoryEntry;
       readonly explanation: string;
     }
-  /** More possibilities than `configurationsMax`; nothing is proven either way. */
+  /** The search exceeded `configurationsMax`, so the result is unknown. */
   | { readonly kind: 'undecided'; readonly keys: readonly string[] };
 
 const configurationsMax = 200_000;
@@ -131,7 +130,7 @@ function partition(history: readonly HistoryEntry[]): Part[] {
 
 type State = readonly Value[];
 
-/** A state that is possible now, and which of the operations without an answer yet have taken effect in it. */
+/** A possible current state, with the pending operations that have taken effect in it. */
 interface Configuration {
   readonly state: State;
   readonly done: ReadonlySet<number>;
@@ -164,7 +163,7 @@ class Search {
     return { kind: 'linearizable' };
   }
 
-  /** Calls before answers at the same instant: what touches in time counts as concurrent. */
+  /** At the same instant, calls come before responses, so such operations count as concurrent. */
   #timeline(): readonly { readonly kind: 'call' | 'answer'; readonly index: number }[] {
     const points = this.#entries.flatMap((entry, index) => {
       if (entry.outcome !== undefined)
@@ -179,9 +178,9 @@ class Search {
   }
 
   /**
-   * Every configuration in which operation `target` has taken effect, reached by letting unanswered operations happen,
-   * `target` last of them. A configuration that used up more operations of unknown outcome than another for the same
-   * state can do nothing that the other cannot, and is left out; so those with fewer come first.
+   * Returns every configuration that is reached by applying pending operations, ending with `target`. For the same
+   * state, a configuration that has consumed more operations of unknown outcome is redundant and is dropped, so those
+   * with fewer come first.
    */
   #answer(from: readonly Configuration[], pending: ReadonlySet<number>, target: number): Configuration[] | undefined {
     const found = new Configurations((index) => this.#entries[index]?.outcome === undefined);
@@ -215,10 +214,7 @@ class Search {
     return found.list();
   }
 
-  /**
-   * The state after the operation; undefined when it could not have shown what it showed, or when it is of no use to
-   * let it happen.
-   */
+  /** Returns the state after the operation, or undefined if its result is impossible or applying it cannot help. */
   #apply(before: State, { operation, outcome }: HistoryEntry): State | undefined {
     const succeeded = operation.when.every(({ key, value }) => before[this.#at.get(key) as number] === value);
     if (outcome !== undefined && outcome.succeeded !== succeeded) return undefined;
@@ -259,7 +255,7 @@ class Search {
   }
 }
 
-/** A set without those that another one makes useless. */
+/** A set of configurations without redundant ones. */
 class Configurations {
   readonly #groups = new Map<string, Configuration[]>();
   readonly #isUnknown: (index: number) => boolean;
@@ -272,7 +268,7 @@ class Configurations {
     for (const index of done) if (this.#isUnknown(index)) count++;
     return count;
   }
-  /** False when it is there, or something as good. */
+  /** Returns false if the set already has this configuration or a better one. */
   add(one: Configuration): boolean {
     const known = [...one.done].filter((index) => !this.#isUnknown(index)).sort((a, b) => a - b);
     const name = `${JSON.stringify(one.state)}|${known.join()}`;

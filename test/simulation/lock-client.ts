@@ -7,7 +7,7 @@ import type { Life, World } from './world.ts';
 /** How long a client waits for its turn. */
 const patienceMs = 5000;
 
-/** Checks that of a lock, and of an election, at most one client is the owner at a time. */
+/** Checks that a lock or an election has at most one owner at a time. */
 export class LockChecks {
   readonly #world: World;
   readonly #owners = new Map<string, { readonly client: number; readonly untilMs: number }>();
@@ -15,7 +15,7 @@ export class LockChecks {
   constructor(world: World) {
     this.#world = world;
   }
-  /** A client was told that it is the owner. Its lease lives at least until `untilMs`. */
+  /** Records that a client acquired the lock. Its lease lasts at least until `untilMs`. */
   owns(lock: string, client: number, untilMs: number): void {
     const before = this.#owners.get(lock);
     if (before !== undefined && before.client !== client && before.untilMs > this.#world.now)
@@ -26,7 +26,7 @@ export class LockChecks {
     this.acquired++;
     this.#owners.set(lock, { client, untilMs });
   }
-  /** The client gives it up from now on. */
+  /** Records that the client starts to release the lock. */
   leaves(lock: string, client: number): void {
     if (this.#owners.get(lock)?.client === client) this.#owners.delete(lock);
   }
@@ -56,7 +56,7 @@ export class LockClient {
     const { world } = this.#cluster;
     world.after(world.between(0, maxMs), this.life, 'lock client', () => this.#grant());
   }
-  /** Makes a call; `done` gets the fields of the answer, and the client begins anew when there is none. */
+  /** Makes a call and passes the response to `done`. Without a response, the client starts over. */
   #ask(path: string, request: object, done: (fields: Answered['fields']) => void, timeoutMs?: number): void {
     const way = this.#cluster.world.pick(this.#ways);
     const decide = ({ kind, ...rest }: { readonly kind: string; readonly value?: Answered }): void => {
@@ -78,7 +78,7 @@ export class LockClient {
     const request = { name: Buffer.from(kind).toString('base64'), lease };
     const renew = (place: Answered['fields']): void => {
       const askedAt = world.now;
-      // The lease is alive, so it has been since the client got its place.
+      // The lease is alive, so it has been alive since the client joined the queue.
       this.#ask('/v3/lease/keepalive', { ID: lease }, ({ TTL: ttl }) => {
         if (Number(ttl ?? 0) > 0)
           this.#checks.owns(kind, this.#caller.number, askedAt + (Number(ttl) * 1000) / (1 + clockDrift));
@@ -90,7 +90,7 @@ export class LockClient {
   #own(kind: Kind, place: Answered['fields']): void {
     const { world } = this.#cluster;
     world.after(world.between(0, 1500), this.life, 'owner', () => {
-      // An owner that dies leaves its place when its lease ends.
+      // An owner that dies loses the lock when its lease expires.
       if (world.chance(0.3)) {
         this.#later(4000);
         return;

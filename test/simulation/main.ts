@@ -59,7 +59,7 @@ async function runHere(first: number, count: number, done: (result: RunResult) =
  */
 const workerFlags = ['--stack-trace-limit=0'];
 
-/** Runs the seeds in one process per processor; each requests more seeds when it has finished. */
+/** Runs the seeds in one process per CPU. Each process requests more seeds when it is done. */
 async function runInProcesses(first: number, count: number, totals: Totals): Promise<void> {
   let next = first;
   const end = first + count;

@@ -2,7 +2,7 @@ import type { MemberChange } from '../../pkg/etcd/snapshot/membership.ts';
 import type { Cluster } from './cluster.ts';
 import type { SimMember } from './member.ts';
 
-/** The part of the faults that changes of the members need. */
+/** The part of the fault injector that membership changes need. */
 export interface Changing {
   /** Members whose removal was proposed, whether it was applied or not. */
   readonly leaving: Set<bigint>;
@@ -40,7 +40,7 @@ export function addMember(cluster: Cluster, faults: Changing): void {
     },
   );
 }
-/** A member with damaged files may be lost: as long as it does not run, no other may go. */
+/** A member with corrupt files may be lost, so no other member may be removed while it is down. */
 function mayLack(cluster: Cluster): boolean {
   return cluster.members.some((one) => one.disk.isDamaged && !one.removed && one.process === undefined);
 }
@@ -97,14 +97,14 @@ function startWhenKnown(cluster: Cluster, added: SimMember, looks: number): void
   else if (looks > 0)
     cluster.world.after(250, cluster.world.root, 'look', () => startWhenKnown(cluster, added, looks - 1));
 }
-/** Some member has it in its list. */
+/** Reports whether any member lists it. */
 export function isKnown(cluster: Cluster, added: SimMember): boolean {
   return cluster.members.some((member) => member.process?.server.state.membership.get(added.id) !== undefined);
 }
 function memberOf(cluster: Cluster, member: SimMember): { readonly isLearner: boolean } | undefined {
   return cluster.leader?.process?.server.state.membership.get(member.id);
 }
-/** Lets the leader propose a change of the members. */
+/** Makes the leader propose a membership change. */
 export function propose(cluster: Cluster, change: MemberChange, done: () => void = () => undefined): void {
   const leader = cluster.leader?.process;
   if (leader === undefined || leader.life.paused) return;

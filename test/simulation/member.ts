@@ -35,7 +35,7 @@ import { Life, MemberClock, type World } from './world.ts';
 
 export const tickMs = 100;
 export const electionTicks = 10;
-/** As in the clusters of kubeadm. */
+/** The value that kubeadm configures. */
 const heartbeatTicks = 2;
 /** The shortest lease that the server grants, in seconds. */
 export const leaseTtlMin = Math.ceil((3 * electionTicks * tickMs) / 2 / 1000);
@@ -43,7 +43,7 @@ export const leaseTtlMin = Math.ceil((3 * electionTicks * tickMs) / 2 / 1000);
 export const clockDrift = 0.03;
 /** Share of the snapshots between members whose transfer is interrupted. */
 const snapshotsBroken = 0.2;
-/** How long a token lives that nobody uses; upstream's are valid for five minutes. */
+/** The lifetime of an unused token. Upstream's is five minutes. */
 export const tokenTtlMs = 4000;
 
 export interface MemberSettings {
@@ -59,14 +59,14 @@ export interface Process {
   readonly life: Life;
   readonly lock: DirectoryLock;
   readonly clock: MemberClock;
-  /** Stops while the process gets no processor time. */
+  /** Stops while the process gets no CPU time. */
   readonly running: RunningClock;
   readonly disk: OpenedDisk;
   readonly snapshots: SnapshotDirectory;
   readonly server: EtcdServer;
   readonly rpc: RpcMember;
   readonly encoder: EventEncoder;
-  /** The ways of clients that know only the protocol. */
+  /** The gRPC and gateway handlers. */
   readonly clients: () => ClientListeners;
 }
 
@@ -90,7 +90,7 @@ export interface Observer {
   watchDisk(member: SimMember, disk: OpenedDisk): void;
   watchServer(member: SimMember, server: EtcdServer): void;
   sent(member: SimMember, message: Message): void;
-  /** Returns true when a member may end for this reason. */
+  /** Reports whether a member may exit for this reason. */
   mayDie(member: SimMember, cause: unknown): boolean;
 }
 
@@ -101,7 +101,7 @@ export interface MemberEnvironment {
   readonly settings: MemberSettings;
   readonly tampering: Tampering;
   readonly peer: (id: MemberId) => SimMember | undefined;
-  /** All but one. */
+  /** Returns all other members. */
   readonly others: (member: SimMember) => readonly SimMember[];
 }
 
@@ -115,7 +115,7 @@ export class SimMember {
   #lives = 0;
   #hasBegun = false;
   #life: Life | undefined;
-  /** Another process, which waits until the first one has ended. */
+  /** A second process, which waits until the first has exited. */
   #waiting: Life | undefined;
   readonly #sockets: SimSockets;
   process: Process | undefined;
@@ -149,7 +149,7 @@ export class SimMember {
   start(): void {
     if (this.#life === undefined && !this.isLost) this.#life = this.#launch();
   }
-  /** Starts a second process on the same disk, as for a pod that is replaced before it has ended. */
+  /** Starts a second process on the same disk, as when a pod is replaced before it has terminated. */
   startAnother(): void {
     if (this.#life !== undefined) this.#waiting ??= this.#launch();
   }
@@ -160,7 +160,7 @@ export class SimMember {
     });
     return life;
   }
-  /** Kills the process, or cuts the power. One that waits for the disk goes on, if there is power. */
+  /** Kills the process, or cuts the power. A waiting process takes over unless the power is cut. */
   crash(kind: 'process' | 'power'): void {
     const { world } = this.#environment;
     world.trace.note(world.now, `crash ${kind}`, this.number);
@@ -217,7 +217,7 @@ export class SimMember {
       logger: silentLogger,
     });
     const identity = { clusterId: this.#initialMembers.clusterId, memberId: this.id };
-    // The real start takes a directory without an identity for a new one, and may put other data there.
+    // The real start-up treats a directory without an identity as new, and may write other data to it.
     if (
       identityInLog(files, '/data/member/wal') === undefined &&
       walExists(files, '/data/member/wal') &&
@@ -306,14 +306,14 @@ export class SimMember {
     );
     this.#greet(life);
   }
-  /** Waits until no other process uses the disk, as the product does. */
+  /** Waits until no other process uses the disk, as the real server does. */
   async #lock(life: Life, clock: MemberClock): Promise<DirectoryLock> {
     const sockets = this.#sockets.mount(life);
     this.#environment.tampering.sockets?.(sockets);
     const random = new SeededRandom(life.owner * 1000 + life.number);
     const { signal } = new AbortController();
     const lock = await announceWhenFree('/data', { clock, random, logger: silentLogger, signal }, sockets);
-    // Of two that start at the same time, either may be first.
+    // If two processes start at the same time, either may win.
     if (this.#life !== life) [this.#life, this.#waiting] = [life, this.#life];
     return must(lock, 'the lock, for which nothing ends the wait');
   }
@@ -340,7 +340,7 @@ export class SimMember {
       other.process?.server.leave('reported by a peer'),
     );
   }
-  /** A member that finds its disk damaged says so and does not start; it is then replaced. */
+  /** A member with a corrupt disk reports it and does not start. It is then replaced. */
   #bootFailed(life: Life, cause: unknown): void {
     if (!life.alive) return;
     this.isLost = this.disk.isDamaged && (cause instanceof WalError || cause instanceof SnapshotError);
@@ -350,7 +350,7 @@ export class SimMember {
       this.crash('process');
     } else this.#died(life, cause);
   }
-  /** A full or failing disk may end a process; nothing else may. */
+  /** Only a full or failing disk may make a process exit. */
   #died(life: Life, cause: unknown): void {
     if (!life.alive) return;
     const { world, observer } = this.#environment;
@@ -359,8 +359,6 @@ export class SimMember {
       world.fail('no-crash', `member ${this.number} ended by itself: ${String(cause)}`, cause);
     this.crash('process');
   }
-
-  // --- the network
 
   #transport(): MessageTransport {
     const bornAt = this.#environment.world.now;
@@ -388,7 +386,7 @@ export class SimMember {
     // Real streams never duplicate messages. All but proposals tolerate it, so only those are exempt.
     else network.send(this.number, to.number, 'message', message.type !== 'propose', () => to.#receive(message, this));
   }
-  /** As the real peer port, refuses messages of removed members. */
+  /** Rejects messages from removed members, as the real peer port does. */
   #receive(message: Message, from: SimMember): void {
     if (this.#hasRemoved(from)) this.#refuse(from);
     else this.process?.server.receive(message);

@@ -2,9 +2,8 @@ import { setFlagsFromString } from 'node:v8';
 
 setFlagsFromString('--allow-natives-syntax');
 /**
- * Runs all promise reactions that are due, and those that they cause, before it returns: a whole run then is one
- * synchronous call, ten times as fast as a turn of the event loop for each step. Works only outside of a microtask; see
- * `outsideMicrotasks`.
+ * Synchronously runs all pending microtasks. This makes a whole run one synchronous call, which is ten times faster
+ * than one event-loop turn per step. It works only outside of a microtask: see `outsideMicrotasks`.
  */
 export const drainMicrotasks = new Function('%PerformMicrotaskCheckpoint()') as () => void;
 

@@ -73,7 +73,7 @@ export class Model {
     return this.#full.size > 0;
   }
 
-  /** Entries come in order; undefined for one that changes nothing here. */
+  /** Applies entries in order. `request` is undefined for an entry that does not affect the model. */
   apply(index: number, request: InternalRaftRequest | undefined): ModelEffect {
     const before = this.revision;
     const refused = request !== undefined && !this.#apply(request);

@@ -11,8 +11,8 @@ export interface NetworkBehaviour {
 }
 
 /**
- * The wires between processes, named by number: members from 1, clients from 100. A message is delivered only to the
- * process that its receiver had when it was sent.
+ * The network between processes. Members are numbered from 1, and clients from 100. A message is delivered only if the
+ * receiver has not restarted since it was sent.
  */
 export class Network {
   readonly #world: World;

@@ -13,22 +13,22 @@ import { digestOfState } from './observer.ts';
 import { Life, type World } from './world.ts';
 
 const token = 'restored';
-/** As in the manifest of kubeadm. */
+/** The value in kubeadm's manifest. */
 const bumpRevision = 1_000_000_000;
-/** How far the wall clocks of two machines may be apart. */
+/** The maximum clock skew between two nodes. */
 export const skewMaxMs = 1000;
 const settings = { snapshotCount: 30, catchUpEntries: 5, segmentBytes: 8192, quotaBytes: 2 ** 31, preVote: true };
 
 const urlOf = (number: number): string => `http://m${number}.sim:2380`;
 
-/** Three members from one restore to the next, with new disks, which begin from the same snapshot or from nothing. */
+/** Three members between two restores. They have new disks, and start from the same snapshot or empty. */
 export class RestoredCluster {
   readonly world: World;
   readonly network: Network;
   readonly members: readonly SimMember[];
-  /** All members have begun by then. */
+  /** The time by which all members have started. */
   readonly begunAt: number;
-  /** Those that have raised their revision, after which the product opens the port for clients. */
+  /** The members that have bumped their revision, after which they open the client port. */
   readonly #serving = new Set<EtcdServer>();
   #disturbed = true;
   constructor(world: World, snapshot: MemberState | undefined, tampering: Tampering) {
@@ -42,7 +42,7 @@ export class RestoredCluster {
       member.wallOffsetMs = world.between(-0.5, 0.5) * skewMaxMs;
       return member;
     });
-    // Somebody restores one machine after the other.
+    // An administrator restores one node after another.
     const delays = this.members.map(() => world.between(0, world.pick([100, 3000])));
     if (world.chance(0.05)) delays[world.int(0, 3)] = world.between(60_000, 120_000);
     for (const [i, member] of this.members.entries())
@@ -59,12 +59,12 @@ export class RestoredCluster {
     const process = member?.process;
     return process !== undefined && this.#serving.has(process.server) ? process : undefined;
   }
-  /** Ends the faults and the writes. */
+  /** Stops the faults and the writes. */
   calm(): void {
     this.#disturbed = false;
     for (const member of this.members) member.start();
   }
-  /** Ends all processes. */
+  /** Stops all processes. */
   end(): void {
     this.#disturbed = false;
     for (const member of this.members) member.crash('power');
@@ -103,7 +103,7 @@ export class RestoredCluster {
       others: (one) => this.members.filter((other) => other !== one),
     });
   }
-  /** As EtcdMember, raises the revision before any client is served. */
+  /** Bumps the revision before serving clients, as EtcdMember does. */
   #raise(member: SimMember, server: EtcdServer): void {
     const { signal } = new AbortController();
     this.world.after(0, must(member.life, 'a process that starts'), 'raise', () => {
@@ -118,7 +118,7 @@ export class RestoredCluster {
     const { world } = this;
     const tool = new Life(member.number, 0);
     const files = member.disk.mount(tool);
-    // The size of the first segment is no option of a restore, and 64 MiB in memory take long.
+    // A restore has no option for the segment size, and allocating 64 MiB in memory is slow.
     const { prepare } = files;
     files.prepare = (path, size) => prepare(path, Math.min(size, settings.segmentBytes));
     world.after(0, tool, 'restore', () => {

@@ -7,8 +7,8 @@ import { Violation, type World } from './world.ts';
 const agreeMaxMs = 30_000;
 
 /**
- * The same snapshot is restored several times, with writes in between, while readers go on with what they remember. Each
- * time they must end with what the members hold. Returns the number of restores.
+ * Restores the same snapshot several times, with writes in between, while readers keep their caches. Each time, the
+ * caches must converge on the members' state. Returns the number of restores.
  */
 export function playRestores(world: World, tampering: Tampering): number {
   const restores = world.int(2, 4);

@@ -13,8 +13,8 @@ interface Grant {
 }
 
 /**
- * Who may do what, from the committed log alone, as etcd's documentation defines it: a second, simple implementation
- * for the model. It knows the requests about users that the clients here make.
+ * An independent model of etcd's documented permissions, built from the committed log. It supports only the auth
+ * requests that the simulated clients make.
  */
 export class RightsModel {
   #enabled = false;
@@ -83,7 +83,7 @@ export class RightsModel {
   }
 }
 
-/** The rights that a request needs. */
+/** The permissions that a request needs. */
 class Asks {
   root = false;
   known = false;
@@ -126,7 +126,7 @@ class Asks {
     if (op.request_delete_range !== undefined) this.#delete(op.request_delete_range);
     if (op.request_txn !== undefined) this.#txn(op.request_txn);
   }
-  /** Whoever attaches to a lease or ends it decides about its keys. */
+  /** Attaching to a lease or revoking it requires permission for all of its keys. */
   #lease(id: number | string | undefined): void {
     for (const key of this.#keysOf(BigInt(id ?? 0).toString())) this.keys.push({ kind: 'WRITE', from: key, to: '' });
   }

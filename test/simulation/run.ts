@@ -25,7 +25,7 @@ export interface RunOptions {
   readonly tampering?: Tampering;
   /** Only these faults, in quick succession; for tests of a specific bug. */
   readonly faults?: readonly FaultKind[];
-  /** A snapshot is restored again and again, with few other faults. By default, every 20th seed does that. */
+  /** Restores a snapshot repeatedly, with few other faults. By default, every 20th seed does this. */
   readonly restores?: boolean;
   /** Lines of the trace in a failure. */
   readonly traceLines?: number;

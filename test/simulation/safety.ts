@@ -18,7 +18,7 @@ export interface ObservedRaft {
   configuration(): ConfState;
 }
 
-/** The durable state of one member and what it has told others. It survives restarts of the member. */
+/** A member's durable state and the promises that it has sent. It survives restarts. */
 interface MemberRecord {
   readonly number: number;
   readonly id: MemberId;
@@ -26,7 +26,7 @@ interface MemberRecord {
   lastIndex: number;
   snapshotIndex: number;
   hardState: HardState;
-  /** First index of a write that has begun and not ended; a crash may leave any part of it. */
+  /** The first index of a write in progress. A crash may leave any part of it. */
   writingFrom: number;
   writingState: boolean;
   /** The candidate that it voted for in each term, according to its messages. */
@@ -57,7 +57,7 @@ export class Safety {
   /** index and term -> term of the entry before, and a checksum. */
   readonly #entries = new Map<number, { readonly before: number; readonly crc: number }>();
   elections = 0;
-  /** Set while only processor time is scarce and the leader gets enough of it: no other member may be elected. */
+  /** Set while the only fault is CPU starvation of followers. No other member may then be elected. */
   leaderStays = false;
   constructor(world: World) {
     this.#world = world;
@@ -66,7 +66,7 @@ export class Safety {
     return this.#committed.length - 1;
   }
 
-  /** Every log begins with the entries of the initial members, which are committed from the start. */
+  /** Every log starts with the entries of the initial members, which are already committed. */
   found(entries: number): void {
     for (let index = 1; index <= entries; index++) this.#committed[index] = { term: 1, seenInTerm: 1, crc: undefined };
   }
@@ -91,8 +91,6 @@ export class Safety {
   #of(id: MemberId): MemberRecord {
     return this.#members.get(id) as MemberRecord;
   }
-
-  // --- the disk
 
   writing(id: MemberId, entries: readonly Entry[], hardState: HardState | undefined): void {
     const member = this.#of(id);
@@ -140,8 +138,6 @@ export class Safety {
     }
   }
 
-  // --- restarts
-
   booted(id: MemberId, restored: RestoredState): void {
     const member = this.#of(id);
     const { hardState, snapshot, entries } = restored;
@@ -174,8 +170,6 @@ export class Safety {
     member.role = 'follower';
     member.conf = undefined;
   }
-
-  // --- messages
 
   sent(id: MemberId, message: Message): void {
     const member = this.#of(id);
@@ -219,8 +213,6 @@ export class Safety {
     member.votes.set(term, candidate);
   }
 
-  // --- applying
-
   applied(id: MemberId, entry: Entry): void {
     const member = this.#of(id);
     const known = this.#committed[entry.index];
@@ -256,7 +248,7 @@ export class Safety {
     member.applied = mark.index;
   }
 
-  // --- after every step
+  // Runs after every step.
 
   touched(id: MemberId, raft: ObservedRaft): void {
     const member = this.#of(id);

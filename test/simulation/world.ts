@@ -6,7 +6,7 @@ import { Trace } from './trace.ts';
 /** Thrown when a check fails; ends the run. */
 export class Violation extends Error {
   override readonly name = 'Violation';
-  /** The name of the check, as the README lists them. */
+  /** The name of the check. */
   readonly rule: string;
   constructor(rule: string, message: string, options?: ErrorOptions) {
     super(message, options);
@@ -23,7 +23,7 @@ export class Life {
   readonly number: number;
   alive = true;
   paused = false;
-  /** What it does now takes until then; its later events wait. */
+  /** Later events of the process wait until this time. */
   busyUntil = 0;
   /** Events that fell due while it was paused, in order. */
   held: Pending[] = [];
@@ -92,7 +92,7 @@ export class World {
   get present(): number {
     return Math.max(this.now, this.current.busyUntil);
   }
-  /** Makes the running process busy for a while: its clock advances, and all others go on meanwhile. */
+  /** Keeps the running process busy: its clock advances while the other processes continue. */
   spend(durationMs: number): void {
     this.current.busyUntil = this.present + durationMs;
   }
@@ -186,7 +186,7 @@ export class World {
     };
   }
 
-  // --- a binary heap by (at, order)
+  // The event queue is a binary heap, ordered by time and sequence number.
 
   #push(pending: Pending): void {
     const queue = this.#queue;

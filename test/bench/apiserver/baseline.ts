@@ -5,10 +5,9 @@ import type { Credentials } from '../../support/control-plane/credentials.ts';
 import type { Target } from './workloads.ts';
 
 /**
- * Starts a server that shows the upper limit for any API server on this machine and runtime: the same TLS and HTTP/2,
- * which reads a request body and sends a prepared response of the same size, without store, decoding and
- * authentication. The difference to the real server is the server's own cost; the rest belongs to the client and the
- * connection.
+ * Starts a server that gives the upper bound for an API server on this host and runtime. It uses the same TLS and
+ * HTTP/2 code and sends prepared responses of the same size, without storage, decoding or authentication. The
+ * difference from the real server is the server's own cost.
  */
 export async function startBaseline(
   credentials: Credentials,

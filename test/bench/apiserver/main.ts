@@ -18,10 +18,10 @@ import {
 } from './workloads.ts';
 
 /**
- * Compares kube-apiserver with the binary in KUBE_APISERVER_BIN, each with an etcd of its own, or with a baseline (see
- * baseline.ts). Both run all the time and work in turns, BENCH_ROUNDS times, so that other load affects them alike. In
- * all rounds together there are BENCH_CALLS calls of each kind and BENCH_EVENTS changes with BENCH_WATCHERS watchers;
- * BENCH_PODS sets the sizes of the long lists, BENCH_BUNDLE another build of ours.
+ * Compares kube-apiserver with the binary in KUBE_APISERVER_BIN, or with a baseline (see baseline.ts). The two servers
+ * take turns for BENCH_ROUNDS rounds, so that other load affects both alike. In total there are BENCH_CALLS calls of
+ * each kind, and BENCH_EVENTS changes with BENCH_WATCHERS watchers. BENCH_PODS sets the sizes of the long lists, and
+ * BENCH_BUNDLE selects another build.
  */
 
 const sizes = (process.env['BENCH_PODS'] ?? '5000,10000').split(',').map(Number);
@@ -35,7 +35,7 @@ const write = (text: string): void => {
   process.stdout.write(text);
 };
 
-/** One of the two servers; the baseline has no `usage`: it runs in this process and stores nothing. */
+/** One of the two servers. The baseline runs in this process, so it has no `usage`. */
 type Side = Pick<ApiServer, 'target'> & Partial<Pick<ApiServer, 'usage'>>;
 
 async function measure(side: Side, count: number, work: (target: Target) => Promise<Measurement>): Promise<Measured> {

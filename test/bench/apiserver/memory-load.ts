@@ -34,7 +34,7 @@ export async function runLoad(target: Target, done: (name: string) => void): Pro
         ...(body === undefined ? {} : { body: typeof body === 'string' ? body : JSON.stringify(body) }),
       });
       if (status < 300 || status === 404 || (status === 409 && tries > 1)) return status;
-      // Retries when the store is slow, so that the load takes longer but stays the same.
+      // Retries when etcd is slow, so that the load stays the same.
       if (status < 500 || tries === triesMax)
         throw new Error(`${method} ${path} was answered with ${status}: ${text.slice(0, 300)}`);
       await delay(1000);
@@ -71,7 +71,7 @@ async function many(count: number, one: (i: number) => Promise<unknown>): Promis
   );
 }
 
-/** Creates a custom resource definition, uses it, reads it in both OpenAPI documents, and deletes it. */
+/** Creates a CRD, uses it, reads it in both OpenAPI documents, and deletes it. */
 async function customKind(request: RequestOptions, i: number): Promise<void> {
   const [group, plural, kind] = [`g${i}.load.example`, `things${i}`, `Thing${i}`];
   const fields = Object.fromEntries(

@@ -2,7 +2,7 @@ import { median } from '../median.ts';
 import type { Measurement } from './workloads.ts';
 
 export interface Measured extends Measurement {
-  /** The server's processor time per request, in microseconds; NaN if it is not known. */
+  /** The server's CPU time per request in microseconds, or NaN if it is unknown. */
   readonly cpuUs: number;
 }
 
@@ -22,7 +22,7 @@ export function heading(other: string): string {
   return `${`ours/${other}`.padEnd(nameWidth)}${columns.map(([, title]) => `${title} ratio`.padStart(columnWidth)).join('')}\n`;
 }
 
-/** The middle of all rounds, and the middle of their ratios, which depends less on other load than either figure. */
+/** Formats the medians of all rounds, and the median ratio, which depends less on other load. */
 export function row(name: string, rounds: readonly Round[]): string {
   const cells = columns.map(([field, , digits]) => {
     const middle = (side: 0 | 1): string => {

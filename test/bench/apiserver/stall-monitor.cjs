@@ -1,6 +1,5 @@
-// Loaded into kube-apiserver by stalls.ts. Writes a line every quarter of a second with the longest time that the event
-// loop was blocked, in wall-clock time and in processor time of the main thread. The latter does not depend on other load
-// on the machine.
+// Preloaded into kube-apiserver by stalls.ts. Every 250 ms it prints the longest event-loop stall, in wall-clock time
+// and in CPU time of the main thread. The latter does not depend on other load on the host.
 'use strict';
 /* global performance, setInterval */
 const fs = require('node:fs');

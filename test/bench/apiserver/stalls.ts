@@ -23,8 +23,8 @@ import {
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
 
 /**
- * Measures for how long a single request blocks the event loop, with BENCH_PODS (10000) pods in the store. A monitor
- * inside the process reports the processor time of its main thread during each workload, and the memory at its end.
+ * Measures how long a single request blocks the event loop, with BENCH_PODS (10000) pods stored. A monitor in the
+ * process reports the CPU time of the main thread during each workload, and the memory at the end.
  */
 
 const count = Number(process.env['BENCH_PODS'] ?? 10_000);
@@ -35,7 +35,7 @@ const write = (text: string): void => {
 };
 const metadata = (type: string): string => `${type};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
 
-/** Writes pods directly to the store, in the encoding of a real server: only reading is measured. */
+/** Writes pods directly to etcd in upstream's encoding, because only reads are measured. */
 async function fill(port: number, template: JsonObject): Promise<void> {
   const store = new EtcdClient({
     endpoints: [`http://127.0.0.1:${port}`],

@@ -2,17 +2,17 @@ import { Session, type Profiler } from 'node:inspector';
 import path from 'node:path';
 
 export interface Cost {
-  /** Characters of our source code that were run: each block counts as often as it was entered. */
+  /** The number of source characters executed. Each block counts once per entry. */
   readonly code: number;
-  /** Allocated on JavaScript's heap. Depends on how the events of sockets and files happen to be grouped. */
+  /** Bytes allocated on the JavaScript heap. This varies with the batching of I/O events. */
   readonly bytes: number;
-  /** The part of each function in `code`, the largest first. */
+  /** Each function's share of `code`, largest first. */
   readonly functions: readonly (readonly [name: string, code: number])[];
 }
 
 /**
- * Counts the code that runs, by V8's block coverage. Only modules that are loaded after it was made are counted
- * exactly. Needs a process without optimised code and with room for all garbage of a measurement; see run.ts.
+ * Counts executed code with V8's block coverage. Only modules that are loaded after the meter is created are counted
+ * exactly. The process must run without optimization and with a heap large enough to avoid garbage collection.
  */
 export class Meter {
   readonly #session = new Session();
@@ -46,7 +46,7 @@ export class Meter {
       }
     return parts;
   }
-  /** The session answers these calls before `post` returns. */
+  /** The inspector session calls back before `post` returns. */
   #call(method: string, params: object = {}): unknown {
     let answer: unknown;
     this.#session.post(method, params, (err, result) => {
@@ -57,7 +57,7 @@ export class Meter {
   }
 }
 
-/** The ranges of a function are in order, each before those inside of it, whose counts replace its own. */
+/** Ranges are in pre-order, and the count of a nested range replaces that of its parent. */
 function charactersRun(ranges: readonly Profiler.CoverageRange[]): number {
   let sum = 0;
   const outer: Profiler.CoverageRange[] = [];

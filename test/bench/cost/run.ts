@@ -8,8 +8,8 @@ import { etcd, etcdWatchers } from './scenes/etcd.ts';
 import { kubelet, kubeProxy } from './scenes/nodes.ts';
 
 /**
- * Counts how much code the hot paths of all programs run. Fails when one runs more than in the last release, or more
- * than it may amid ten times as many objects. Unlike times, these counts do not depend on the machine or its load.
+ * Counts the code that each component's hot paths execute. Fails if a path executes more than the baseline, or grows
+ * too much with ten times as many objects. Unlike times, the counts do not depend on the host's speed or load.
  */
 
 const scenes: readonly Scene[] = [
@@ -23,20 +23,20 @@ const scenes: readonly Scene[] = [
   kubeProxy,
 ];
 const releaseFile = path.join(__dirname, 'release.json');
-/** Calls before those that are counted fill the caches. */
+/** Warm-up calls fill the caches and are not counted. */
 const warmUps = 5;
 const calls = 20;
 /** The same code differs by less than 2 % from run to run. */
 const changeMax = 1.05;
 
-/** How many functions are listed for each work. */
+/** The number of functions to list for each operation. */
 const shown = Number(process.env['FUNCTIONS'] ?? 0);
 
 const write = (text: string): void => {
   process.stdout.write(text);
 };
 
-/** The cost of `calls` times each work. */
+/** Returns the cost of running each operation `calls` times. */
 async function measure(meter: Meter, scene: Scene, size: number): Promise<ReadonlyMap<Work, Cost>> {
   const costs = new Map<Work, Cost>();
   const { works, close } = await scene.open(size);

@@ -1,9 +1,9 @@
-/** A program of the product in this process, amid a number of objects that have nothing to do with the work measured. */
+/** An in-process component with a number of background objects that are unrelated to the measured operation. */
 export interface Scene {
-  /** Its name in the table, and what there are many of. */
+  /** The component's name in the table. */
   readonly program: string;
   readonly among: string;
-  /** How many of them: the second is ten times the first. */
+  /** The numbers of background objects. The second is ten times the first. */
   readonly sizes: readonly [number, number];
   readonly open: (size: number) => Promise<OpenScene>;
 }
@@ -15,8 +15,8 @@ export interface OpenScene {
 
 export interface Work {
   readonly name: string;
-  /** What it may cost amid ten times as much: 1 means the same. */
+  /** The allowed cost factor with ten times as many objects. 1 means no growth. */
   readonly growthMax: number;
-  /** Does it once; `n` is another number each time. */
+  /** Runs the operation once. `n` differs on each call. */
   readonly once: (n: number) => Promise<unknown>;
 }

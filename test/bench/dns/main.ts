@@ -9,10 +9,9 @@ import { FakeApiServer } from '../../../pkg/client/testing/fake-api-server.ts';
 import { ask, ServerUnderTest, zone } from './servers.ts';
 
 /**
- * Benchmark of cluster DNS with dnsperf, in alternation with NLnet Labs' nsd, which serves the same names from a zone
- * file; then measures how soon the name of a new Service resolves. Everything runs on loopback. Processor time per
- * answer is the figure that depends least on other load. BENCH_SECONDS sets the duration of each run, NSD_BIN another
- * nsd.
+ * Benchmarks cluster DNS with dnsperf, alternating with nsd, which serves the same names from a zone file. It then
+ * measures how soon a new Service resolves. CPU time per response depends least on other load. BENCH_SECONDS sets the
+ * duration of each run, and NSD_BIN selects the nsd binary.
  */
 
 const seconds = Number(process.env['BENCH_SECONDS'] ?? 3);

@@ -7,7 +7,7 @@ import { StoreUnderTest, type Implementation } from './store.ts';
 import { fill, get, keepAlive, put, rangeThousand, watchFanOut, type Measurement } from './workloads.ts';
 
 interface Measured extends Measurement {
-  /** Processor time of all members per answer, in microseconds: the figure that depends least on other load. */
+  /** The CPU time of all members per response, in microseconds. It depends least on other load. */
   readonly cpuUs: number;
 }
 
@@ -20,10 +20,10 @@ interface Goal {
 }
 
 /**
- * Compares our store with Debian's etcd: same client, disk and flags, in alternation in one run. Only the ratio
- * ours/etcd matters, because absolute figures depend on the machine. Runs are short and numerous, so that other load
- * affects both alike. BENCH_SECONDS sets the duration of each run and BENCH_ROUNDS their number; after BENCH_MINUTES
- * each remaining workload is measured only once, so that the benchmark also ends on a busy machine.
+ * Compares Coxswain's etcd with Debian's, using the same client, disk and flags. Only the ratio matters, because
+ * absolute figures depend on the host. Many short runs alternate, so that other load affects both alike. BENCH_SECONDS
+ * sets the duration of a run and BENCH_ROUNDS the number of runs. After BENCH_MINUTES, each remaining workload runs
+ * only once.
  */
 
 const durationMs = Number(process.env['BENCH_SECONDS'] ?? 0.7) * 1000;
@@ -111,7 +111,7 @@ function row(name: string, ours: Measured, theirs: Measured): string {
   );
 }
 
-/** Warms up both implementations, because in production a store runs for days and its code is compiled. */
+/** Warms up both implementations, because etcd runs for days in production. */
 async function warmUp(store: StoreUnderTest): Promise<void> {
   await fill(store, 5000, 256);
   await put(store, 64, warmUpMs);

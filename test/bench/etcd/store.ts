@@ -12,7 +12,7 @@ import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 export type Implementation = 'ours' | 'etcd';
 
 const startMaxMs = 60_000;
-/** Linux reports processor time in hundredths of a second. */
+/** Linux reports CPU time in hundredths of a second. */
 const millisecondsPerTick = 10;
 const probe = frame(codec<object>('etcdserverpb.RangeRequest').encode({ key: Buffer.from('probe') }));
 
@@ -37,8 +37,8 @@ export class StoreUnderTest {
   }
 
   /**
-   * Starts a cluster and resolves when it answers a linearizable read. The first member becomes the leader, because
-   * latency depends on whether a client is connected to the leader.
+   * Starts a cluster and resolves when it serves a linearizable read. The first member is made the leader, because
+   * latency depends on whether the client is connected to the leader.
    */
   static async start(implementation: Implementation, size: number, directory: string): Promise<StoreUnderTest> {
     const members: Member[] = [];
@@ -54,7 +54,7 @@ export class StoreUnderTest {
     return this.#members.map((member) => origin(member.clientPort));
   }
 
-  /** Starts the members that are not running. Returns the milliseconds until they answer. */
+  /** Starts the stopped members, and returns the milliseconds until they respond. */
   async restart(): Promise<number> {
     const startMs = performance.now();
     mkdirSync(this.#directory, { recursive: true });
@@ -73,7 +73,7 @@ export class StoreUnderTest {
     );
   }
 
-  /** Returns the processor time that all members have used so far, in milliseconds. */
+  /** Returns the total CPU time of all members so far, in milliseconds. */
   cpuMs(): number {
     return this.#members.reduce((sum, member) => {
       const fields =

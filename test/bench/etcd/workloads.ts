@@ -88,7 +88,7 @@ export function rangeThousand(store: StoreUnderTest, clients: number, durationMs
 const txnRequest = codec<object>('etcdserverpb.TxnRequest');
 const keysPerTransaction = 10;
 
-/** Writes the keys 0..count-1 with values of `valueBytes`, several in a transaction to save time on a busy machine. */
+/** Writes the keys 0 to count-1 with values of `valueBytes`, in batches. */
 export async function fill(store: StoreUnderTest, count: number, valueBytes: number): Promise<void> {
   const value = Buffer.alloc(valueBytes, 'x');
   const connections = Array.from(

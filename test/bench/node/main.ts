@@ -7,10 +7,10 @@ import { kubeletUse, machineCpuMs, machineRoot, type ProcessUse } from './proces
 import { RuntimeCopies } from './runtime-copies.ts';
 
 /**
- * What a kubelet adds to the work of the container runtime: the time from a pod's binding until the API says that it
- * runs, beside the same runtime calls made by hand, one pod at a time and many together, in turns on the same machine;
- * then the kubelet's memory and CPU time, idle and with many pods. Uses the running cluster, or starts one.
- * BENCH_STARTS (50), BENCH_TOGETHER (30), BENCH_PODS (100), BENCH_SECONDS (30) and BENCH_IMAGE set the sizes.
+ * Measures the kubelet's overhead over the container runtime. It compares the time from binding to Running with the
+ * same CRI calls made directly, for single pods and for bursts. It then measures the kubelet's memory and CPU time,
+ * idle and with many pods. Uses the running cluster, or starts one. BENCH_STARTS (50), BENCH_TOGETHER (30), BENCH_PODS
+ * (100), BENCH_SECONDS (30) and BENCH_IMAGE configure it.
  */
 
 const size = (name: string, usual: number): number => Number(process.env[name] ?? usual);
@@ -24,7 +24,7 @@ const write = (text: string): void => {
   process.stdout.write(text);
 };
 
-/** Wall time, and the CPU time of the whole machine: the second hardly changes when others use the processors. */
+/** Wall-clock time, and the CPU time of the whole node, which hardly depends on other load. */
 interface Cost {
   readonly ms: number;
   readonly cpuMs: number;

@@ -11,7 +11,7 @@ import type { Pod } from '../../../pkg/generated/types/core-v1.ts';
 const namespace = 'default';
 const waitMsMax = 180_000;
 
-/** Pods that this program binds to a node itself: no scheduler takes part. */
+/** Pods that the benchmark binds to a node directly, without the scheduler. */
 export class BenchPods {
   readonly #client: ApiClient;
   readonly #informer: Informer<Pod>;
@@ -51,7 +51,7 @@ export class BenchPods {
     });
   }
 
-  /** Binds the pod, and returns the time until the API says that it runs. */
+  /** Binds the pod, and returns the time until its status is Running. */
   async start(name: string): Promise<number> {
     const startMs = performance.now();
     const binding = {

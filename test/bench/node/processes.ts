@@ -5,12 +5,12 @@ import { stateDirectory } from '../../e2e/cluster/cluster.ts';
 const lab = path.join(stateDirectory, 'lab');
 const read = (...parts: readonly string[]): string => readFileSync(path.join(...parts), 'utf8').trim();
 
-/** Returns the root folder of a lab machine, as this process can open it. */
+/** Returns the path through which this process can reach a node's root directory. */
 export function machineRoot(name: string): string {
   return `/proc/${read(lab, 'pid')}/root/proc/${read(lab, 'nodes', name, 'pid')}/root`;
 }
 
-/** Returns the CPU time of everything on a lab machine, from its cgroup. */
+/** Returns the CPU time of a node, from its cgroup. */
 export function machineCpuMs(name: string): number {
   return Number(read('/sys/fs/cgroup/cpuacct', read(lab, 'cgroup'), name, 'cpuacct.usage')) / 1e6;
 }
@@ -20,14 +20,14 @@ export interface ProcessUse {
   readonly residentMb: number;
 }
 
-/** Returns a function that reads what the machine's kubelet has used so far. */
+/** Returns a function that reads the resource usage of the node's kubelet. */
 export function kubeletUse(name: string): () => ProcessUse {
   const proc = path.join(machineRoot(name), 'proc');
   const pid = readdirSync(proc).find((entry) => /^\d+$/.test(entry) && isKubelet(path.join(proc, entry)));
   if (pid === undefined) throw new Error(`no kubelet runs on ${name}`);
   return () => {
     const resident = /^VmRSS:\s+(\d+)/m.exec(read(proc, pid, 'status'))?.[1];
-    // In nanoseconds, while the process's own times are counted in ticks of 10 ms.
+    // Thread times are in nanoseconds, whereas process times are in ticks of 10 ms.
     const threads = readdirSync(path.join(proc, pid, 'task')).map((thread) =>
       Number(read(proc, pid, 'task', thread, 'schedstat').split(' ')[0]),
     );
@@ -40,7 +40,7 @@ function isKubelet(folder: string): boolean {
     const words = read(folder, 'cmdline').split('\0');
     return words.includes('kubelet') && words.some((word) => word.endsWith('.cjs'));
   } catch {
-    // It has ended since the folder was read.
+    // The process exited after the directory was listed.
     return false;
   }
 }

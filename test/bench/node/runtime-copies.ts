@@ -8,8 +8,8 @@ const callMs = 20_000;
 const uidLabel = 'io.kubernetes.pod.uid';
 
 /**
- * Starts copies of a running pod with the calls to the container runtime that a kubelet cannot avoid, and nothing else:
- * the floor below every kubelet. The copies share the cgroup, the volumes and the log folder of the original.
+ * Starts copies of a running pod with only the CRI calls that any kubelet must make, which gives a lower bound. The
+ * copies share the cgroup, volumes and log directory of the original.
  */
 export class RuntimeCopies {
   readonly #cri: CriClient;
@@ -56,7 +56,7 @@ export class RuntimeCopies {
 
   async start(): Promise<void> {
     const name = `copy-${++this.#serial}`;
-    // Without the labels, the kubelet does not take the copy for a pod of its own.
+    // Without the labels, the kubelet ignores the copy.
     const sandbox = { ...this.#sandbox, metadata: { name, namespace: 'bench', uid: '' }, hostname: name, labels: {} };
     const id = await this.#cri.runPodSandbox(sandbox);
     this.#made.push(id);

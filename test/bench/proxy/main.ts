@@ -24,11 +24,10 @@ import {
 import { backendPorts, makeNode, makeServices, moveBackends } from './services.ts';
 
 /**
- * How long kube-proxy takes until the kernel sends connections to the right backends: first for all Services, then after
- * a change of one. Real connections tell. With KUBE_PROXY_BIN that program does the same, in turns. BENCH_SERVICES (5000)
- * and BENCH_CHANGES (50) set the sizes, BENCH_STARTS (3) how often each begins anew, which gives the middle values,
- * BENCH_WAYS a part of iptables-legacy,iptables-nft,nftables; BENCH_BUNDLE is another build of ours, BENCH_PROXY_LOG a file
- * for the output of kube-proxy.
+ * Measures how long kube-proxy takes until real connections reach the right backends, first for all Services and then
+ * after one changes. KUBE_PROXY_BIN alternates with another binary. BENCH_SERVICES (5000) and BENCH_CHANGES (50) set
+ * the sizes, and results are medians of BENCH_STARTS (3) starts. BENCH_WAYS selects from iptables-legacy, iptables-nft
+ * and nftables. BENCH_BUNDLE selects another build, and BENCH_PROXY_LOG names a log file.
  */
 
 const count = Number(process.env['BENCH_SERVICES'] ?? 5000);
@@ -38,7 +37,7 @@ const wanted = (process.env['BENCH_WAYS'] ?? ways.join()).split(',') as readonly
 const bundle = path.resolve(process.env['BENCH_BUNDLE'] ?? path.join(__dirname, '../../../dist/coxswain.cjs'));
 const startMaxMs = 600_000;
 const changeMaxMs = 60_000;
-/** A change begins when the process is idle again. */
+/** Lets the process become idle before each change. */
 const pauseMs = 250;
 const write = (text: string): void => {
   process.stdout.write(text);
@@ -53,7 +52,7 @@ interface Measurement {
   readonly residentMb: number;
 }
 
-/** Asks until a backend with this port answers. */
+/** Connects repeatedly until a backend with this port responds. */
 async function untilAnswered(ip: string, port: number, limitMs: number, check: () => void): Promise<void> {
   const end = performance.now() + limitMs;
   while ((await backendPort(ip)) !== port) {

@@ -12,7 +12,7 @@ function ip(...args: readonly string[]): void {
   if (status !== 0) throw new Error(`ip ${args.join(' ')}: ${stderr}`);
 }
 
-/** Prepares a namespace that has nothing but its loopback interface. Throws in any other, whose rules are in use. */
+/** Prepares an empty network namespace. Throws if the namespace has any interface besides loopback. */
 export async function buildNetwork(): Promise<readonly Server[]> {
   const others = Object.keys(networkInterfaces()).filter((name) => name !== 'lo');
   if (others.length > 0)
@@ -28,7 +28,7 @@ export async function buildNetwork(): Promise<readonly Server[]> {
   return servers;
 }
 
-/** Asks a Service on a new connection; returns the port of the backend that answered, or undefined. */
+/** Connects to a Service, and returns the port of the backend that responded, if any. */
 export function backendPort(serviceIp: string): Promise<number | undefined> {
   return new Promise((resolve) => {
     const socket = createConnection({ host: serviceIp, port: 80 });

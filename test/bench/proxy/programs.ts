@@ -5,7 +5,7 @@ import { launch } from '../../support/control-plane/launcher.ts';
 import { backendRange, nodeName } from './services.ts';
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 
-/** How rules are written: by iptables for one of the two interfaces of the kernel, or by nft. */
+/** The rule backends: either variant of iptables, or nftables. */
 export const ways = ['iptables-legacy', 'iptables-nft', 'nftables'] as const;
 export type Way = (typeof ways)[number];
 
@@ -34,7 +34,7 @@ export interface ProxyPlace {
   readonly bundle: string;
 }
 
-/** A folder in which `iptables` is the program of this way, for a kube-proxy that knows only that name. */
+/** Returns a directory in which `iptables` is the selected variant. */
 function iptablesFolder(dir: string, way: Way): string {
   const folder = path.join(dir, `bin-${way}`);
   if (existsSync(folder)) return folder;
@@ -46,7 +46,7 @@ function iptablesFolder(dir: string, way: Way): string {
   return folder;
 }
 
-/** Starts kube-proxy. `theirs` is a program with upstream's flags; ours starts as in its image. */
+/** Starts kube-proxy. `theirs` is an upstream binary; without it, Coxswain's starts as in its image. */
 export function startProxy(
   { dir, kubeconfig, bundle }: ProxyPlace,
   way: Way,
@@ -59,7 +59,7 @@ export function startProxy(
     `--proxy-mode=${way === 'nftables' ? 'nftables' : 'iptables'}`,
   ];
   const backend = way === 'nftables' ? [] : [`--iptables-backend=${way.replace('iptables-', '')}`];
-  // The limits of the host's connection tracking cannot be set in a network namespace, and upstream's ends if it must.
+  // Conntrack limits cannot be set in a network namespace, and upstream's kube-proxy exits if it tries.
   const unlimited = ['--conntrack-max-per-core=0', '--conntrack-min=0'];
   const [program = '', ...args] =
     theirs === undefined ? launch(bundle, 'kube-proxy', [...flags, ...backend]) : [theirs, ...flags, ...unlimited];
@@ -71,18 +71,18 @@ export function startProxy(
   return endWithParent(child);
 }
 
-/** Seconds of processor time: a process's own, and those of the programs that it has waited for. */
+/** Returns the CPU seconds of a process, and those of the children that it has waited for. */
 function ownSeconds(pid: number): readonly [own: number, waitedFor: number] {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
   const [user = 0, system = 0, childUser = 0, childSystem = 0] = stat.slice(11, 15).map((ticks) => Number(ticks) / 100);
   return [user + system, childUser + childSystem];
 }
 
-/** Of a process and the programs that it has run, also by a shell that it keeps. */
+/** Returns the CPU seconds of a process and all of its descendants. */
 export function cpuSeconds(pid: number): number {
   const [own, waitedFor] = ownSeconds(pid);
   try {
-    // Programs in Go start others from any of their threads.
+    // A Go process can start children from any of its threads.
     const children = readdirSync(`/proc/${pid}/task`).flatMap((thread) =>
       readFileSync(`/proc/${pid}/task/${thread}/children`, 'utf8').split(' ').filter(Boolean),
     );
@@ -91,7 +91,7 @@ export function cpuSeconds(pid: number): number {
   } catch (err) {
     if (!existsSync(`/proc/${pid}`)) throw err;
   }
-  // A program has ended in the meantime: its time is now its parent's.
+  // A child exited in the meantime, so its time is now counted in its parent.
   return cpuSeconds(pid);
 }
 

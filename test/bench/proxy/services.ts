@@ -1,17 +1,17 @@
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiClient } from '../../../pkg/client/api-client.ts';
 
-/** The range of all backends. Every address of it is this machine's own: two servers answer for all of them. */
+/** The address range of the backends. All of it is local, so two servers respond for every backend. */
 export const backendRange = '10.200.0.0/16';
 export const backendPorts = [8001, 8002] as const;
 export const nodeName = 'bench';
 
 const servicesUrl = '/api/v1/namespaces/default/services';
 const slicesUrl = '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices';
-/** Requests under way at one time. */
+/** The number of concurrent requests. */
 const clients = 16;
 
-/** Sorted by number, too. */
+/** Names sort in numerical order. */
 const nameOf = (n: number): string => `s${String(n).padStart(6, '0')}`;
 
 /** Service number `n` has two or three backends with addresses of their own. */
@@ -34,7 +34,7 @@ function sliceBody(n: number, port: number): JsonObject {
   };
 }
 
-/** Makes the Services and their slices, and returns the cluster IPs in the order of the names. */
+/** Creates the Services and EndpointSlices, and returns the cluster IPs in name order. */
 export async function makeServices(client: ApiClient, count: number): Promise<readonly string[]> {
   const ips: string[] = [];
   let next = 0;

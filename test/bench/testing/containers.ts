@@ -28,7 +28,7 @@ async function runPods(cluster: StartedCoxswainContainer): Promise<void> {
   }
 }
 
-/** Starts clusters in containers, one after the other. The times in milliseconds, by what was done. */
+/** Starts clusters in containers one after another, and returns the milliseconds for each step. */
 export async function containerTimes(clusters: number): Promise<ReadonlyMap<string, readonly number[]>> {
   const rows = { start: [] as number[], reset: [] as number[] };
   for (let run = 0; run < clusters; run++) {

@@ -1,5 +1,5 @@
-// first.cjs DIST   What a test file waits for in a process of its own, as JSON: milliseconds, and of them those of the processor, which other programs do not
-// lengthen. Each row is [milliseconds, processor].
+// Usage: first.cjs DIST
+// Prints as JSON how long a test file waits in a new process. Each row is [wall-clock ms, CPU ms].
 const { performance } = require('node:perf_hooks');
 const rows = {};
 

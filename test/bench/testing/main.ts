@@ -1,8 +1,7 @@
 /**
- * How long a test waits for its cluster: control planes in its own process, many of them in parallel workers, and one
- * container with pods where a Docker Engine answers. Prints medians with the lowest and the highest value. BENCH_RUNS
- * (20), BENCH_PARALLEL (200), BENCH_CLUSTERS (5). BENCH_BESIDE=DIST measures the library of another build in turn with this
- * one, which a busy machine slows down as much.
+ * Measures how long a test waits for its cluster: in process, in parallel workers, and in a container if Docker is
+ * available. Prints the median, minimum and maximum. BENCH_RUNS (20), BENCH_PARALLEL (200) and BENCH_CLUSTERS (5) set
+ * the counts. BENCH_BESIDE=DIST alternates with the library of another build.
  */
 import { execFile } from 'node:child_process';
 import path from 'node:path';
@@ -36,7 +35,7 @@ function spread(values: readonly number[]): string {
 }
 
 type Row = keyof typeof titles;
-/** Milliseconds, and of them those of the processor. */
+/** Wall-clock and CPU milliseconds. */
 type Times = Readonly<Record<Row, readonly [number, number]>>;
 
 async function timesOf(dist: string): Promise<Times> {

@@ -1,4 +1,5 @@
-// The tests of one file of parallel.ts: each on an API-only control plane of its own, several at once. Writes what the file left of them to RESULT.
+// The test file that parallel.ts runs. Each test has its own API-only control plane, and several run concurrently.
+// Writes the durations and leaks to RESULT.
 /* global beforeAll, test, expect, afterAll, performance, COUNT, RESULT */
 const fs = require('node:fs');
 const https = require('node:https');
@@ -8,11 +9,11 @@ const vm = require('node:vm');
 const { startControlPlane } = require('coxswain-under-test');
 
 const urls = [];
-/** How long each test took, which a runner would compare with its limit. */
+/** The duration of each test, for comparison with a test runner's timeout. */
 const tookMs = [];
-/** What is left of a control plane that keeps the process alive can be counted, as it does outside of Jest. */
+/** Leaked handles of a control plane keep the process alive and can be counted, as outside of Jest. */
 const options = { controllers: [], scheduler: false, keepsProcess: true };
-/** What keeps the process alive: timers, sockets and more. */
+/** Lists the timers, sockets and other handles that keep the process alive. */
 const handles = () => process.getActiveResourcesInfo();
 let before;
 let heapBefore;
@@ -33,7 +34,7 @@ function heapUsed() {
   return process.memoryUsage().heapUsed;
 }
 
-/** One request of a client's own connection. */
+/** Sends one request on a new connection. */
 function ask({ kubeconfig, url }, method, path, body) {
   const pem = (name) => Buffer.from(new RegExp(`${name}: *(\\S+)`).exec(kubeconfig)[1], 'base64');
   const credentials = {
@@ -63,7 +64,7 @@ test.concurrent.each(Array.from({ length: COUNT }, (_, index) => index))('contro
   urls.push(controlPlane.url);
   const collection = '/api/v1/namespaces/default/configmaps';
   const object = { metadata: { name: 'mine' } };
-  // The name is free only where no other test writes.
+  // Creating the same name in each test shows that the control planes are isolated.
   const create = () => ask(controlPlane, 'POST', collection, object);
   const statuses = [await create(), await create()];
   await controlPlane.reset();

@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 
 const execute = promisify(execFile);
 
-/** What `npm install` of this build puts into a project. */
+/** Returns the installed size of this build. */
 export async function packageSize(): Promise<string> {
   await execute(process.execPath, ['deploy/package/pack-programs.mjs']);
   const { stdout } = await execute('npm', ['pack', '--dry-run', '--ignore-scripts', '--json'], { maxBuffer: 2 ** 24 });

@@ -6,14 +6,14 @@ import { text } from 'node:stream/consumers';
 
 const workers = 4;
 const filesPerWorker = 2;
-/** Jest's and Vitest's limit for one test, unless it is set. */
+/** The default test timeout of Jest and Vitest. */
 const usualLimitMs = 5_000;
 
 interface FileResult {
   readonly urls: readonly string[];
   readonly tookMs: readonly number[];
   readonly leakedHandles: readonly string[];
-  /** What the heap holds more after the tests than before them. */
+  /** The heap growth over all tests. */
   readonly keptBytes: number;
   readonly rss: number;
 }
@@ -23,14 +23,14 @@ export interface ParallelResult {
   /** Handles that a file of tests left open. */
   readonly leakedHandles: readonly string[];
   readonly leftInTemporaryFolder: readonly string[];
-  /** What the workers' heaps still hold of each control plane after its end. */
+  /** The heap that remains per stopped control plane. */
   readonly keptBytesEach: number;
   readonly text: string;
 }
 
 /**
- * Runs `count` tests in parallel workers of Jest, each on an API-only control plane of its own. Resolves when Jest has ended
- * by itself; rejects with its output when a test fails.
+ * Runs `count` tests in parallel Jest workers, each with its own API-only control plane. Resolves when Jest exits, and
+ * rejects with its output if a test fails.
  */
 export async function runInParallel(count: number): Promise<ParallelResult> {
   const beganMs = performance.now();

@@ -225,7 +225,7 @@ describe.each(encodings)('after the history was compacted, in %s', (encoding) =>
     const first = await client.get(`${maps}?limit=2`);
     const now = (await client.patch(`${maps}/${encoding}-page-1`, 'merge-patch', { data: { n: 'compact' } })).object;
     await server.store.compact(Number(versionOf(now)));
-    // The API server also remembers recent history, so this asks for a version that neither it nor the store has.
+    // The API server also caches recent history, so this requests a version that neither it nor etcd has.
     const watch = await client.watch(`${maps}?watch=true&resourceVersion=1`);
     expect(await watch.next()).toMatchObject({
       type: 'ERROR',

@@ -8,7 +8,7 @@ import { ContractServer } from './server.ts';
 import { protobufType } from './wire-client.ts';
 import { recordedFacts } from '../../../pkg/base/testing/recorded.ts';
 
-/** Every kind survives protobuf, the store and JSON without loss. */
+/** Every kind survives protobuf, etcd and JSON without loss. */
 
 interface Sample {
   readonly kind: string;

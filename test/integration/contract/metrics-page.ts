@@ -6,7 +6,7 @@ interface Sample {
   readonly value: number;
 }
 
-/** A page in Prometheus' text format. */
+/** A scrape in the Prometheus text format. */
 export class MetricsPage {
   readonly #types: ReadonlyMap<string, string>;
   readonly #samples: readonly Sample[];
@@ -21,7 +21,7 @@ export class MetricsPage {
     );
   }
 
-  /** What the page says of a metric, in the form of the fact. */
+  /** Describes a scraped metric in the form of a MetricFact. */
   fact({ name, type }: MetricFact): MetricFact | string {
     const found = this.#types.get(name);
     if (found === undefined) return `${name} is absent`;
@@ -39,7 +39,7 @@ export class MetricsPage {
     };
   }
 
-  /** The sum of the series with these labels; of a histogram, the number of observations. */
+  /** Returns the sum of the series with these labels. For a histogram, it returns the number of observations. */
   sum({ name, type }: Pick<MetricFact, 'name' | 'type'>, labels: Readonly<Record<string, string>> = {}): number {
     return this.#samples
       .filter((one) => one.name === (type === 'histogram' ? `${name}_count` : name))
@@ -48,5 +48,5 @@ export class MetricsPage {
   }
 }
 
-/** The fact as `MetricsPage.fact` has it. */
+/** Normalizes a fact for comparison with `MetricsPage.fact`. */
 export const inOrder = (fact: MetricFact): MetricFact => ({ ...fact, labels: [...fact.labels].sort() });

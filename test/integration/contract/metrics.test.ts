@@ -21,14 +21,14 @@ import { at, itemsOf } from './read-field.ts';
 import { bundle, clock } from './server.ts';
 import { WireClient } from './wire-client.ts';
 
-/** What this test does not move, and where it is shown to move. */
+/** Metrics that this test does not exercise, and the tests that do. */
 const unmoved: Readonly<Record<string, string>> = {
   resource_scrape_error: 'nothing fails',
   etcd_server_proposals_failed_total: 'nothing fails',
   etcd_server_proposals_pending: 'every proposal is answered',
 };
 
-/** Reads the pages until every metric has been seen to count, then compares what they say with the facts. */
+/** Scrapes until every metric has a value, then compares the metrics with the expected definitions. */
 async function judge(
   facts: Readonly<Record<string, readonly MetricFact[]>>,
   read: (page: string) => Promise<string>,
@@ -49,7 +49,7 @@ async function judge(
     await sleep(clock, 300);
   }
 }
-/** Printed when the time is over. */
+/** Printed on a timeout. */
 let last = '';
 afterEach(() => {
   if (last !== '') process.stderr.write(`metrics that were last seen not to count: ${last}\n`);
@@ -82,7 +82,7 @@ describe('the control plane', () => {
     rmSync(directory, { recursive: true, force: true });
   });
 
-  /** Asks a program of this control plane; '' while it does not answer. */
+  /** Scrapes a component. Returns '' while it does not respond. */
   const ask = (program: keyof typeof ports, page: string): Promise<string> =>
     new Promise((resolve) => {
       const headers = { authorization: `Bearer ${token}` };
@@ -99,7 +99,7 @@ describe('the control plane', () => {
     });
 
   const made = async (where: string, object: JsonObject): Promise<void> => {
-    // The service account of a new namespace comes a moment later.
+    // The default service account of a new namespace is created asynchronously.
     while ((await client.create(where, object)).status !== 201) await sleep(clock, 100);
   };
   const node = async (name: string, ready: 'True' | 'False'): Promise<void> => {
@@ -119,7 +119,7 @@ describe('the control plane', () => {
     },
   });
 
-  test('serves every stable metric of upstream, and each of them counts', async () => {
+  test('serves and updates every stable upstream metric', async () => {
     await node('a', 'True');
     await made(pods, pod('low', {}));
     while (at((await client.get(`${pods}/low`)).object, 'spec', 'nodeName') !== 'a') await sleep(clock, 100);
@@ -149,7 +149,7 @@ describe('the control plane', () => {
     }
     await client.patch(`${pods}/${String(worker)}/status`, 'merge-patch', { status: { phase: 'Succeeded' } });
 
-    // A webhook that hangs up: its policy lets the object pass.
+    // This webhook closes the connection, and its failure policy admits the object.
     const webhook = createServer((socket) => socket.destroy());
     const port = await new Promise<number>((resolve) => {
       webhook.listen(0, '127.0.0.1', () => resolve((webhook.address() as { readonly port: number }).port));
@@ -204,7 +204,7 @@ describe('the control plane', () => {
   }, 180_000);
 });
 
-test("the kubelet's and kube-proxy's pages have every stable metric", async () => {
+test('the kubelet and kube-proxy serve every stable metric', async () => {
   const labels = {
     'io.kubernetes.container.name': 'c',
     'io.kubernetes.pod.namespace': 'n',
@@ -228,7 +228,7 @@ test("the kubelet's and kube-proxy's pages have every stable metric", async () =
   );
 });
 
-test('etcd serves what its public alerts and dashboard ask for', async () => {
+test('etcd serves the metrics of its public alerts and dashboard', async () => {
   const [clientA = 0, peerA = 0, clientB = 0, peerB = 0] = await freePorts(4);
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-etcd-metrics-'));
   const url = (port: number): string => `http://127.0.0.1:${port}`;
@@ -259,7 +259,7 @@ test('etcd serves what its public alerts and dashboard ask for', async () => {
       );
     await judge({ etcd: etcdMetrics }, async () => {
       const text = await (await fetch(`${url(clientA)}/metrics`)).text();
-      // From now on there is a peer that cannot be reached.
+      // Makes one peer unreachable.
       running[1]?.child.kill('SIGKILL');
       return text;
     });

@@ -267,7 +267,7 @@ describe.each(encodings)('in %s', (encoding) => {
     ).toMatchObject({ status: 200 });
   });
 
-  test('an eviction is rejected while the budget is exhausted, and deletes the pod otherwise', async () => {
+  test('an eviction is rejected while the PodDisruptionBudget allows none, and deletes the pod otherwise', async () => {
     await scheduler.create(pods, pod('evicted', { nodeName }));
     const budgets = '/apis/policy/v1/namespaces/default/poddisruptionbudgets';
     const budget = await scheduler.create(budgets, {

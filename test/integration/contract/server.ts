@@ -17,15 +17,15 @@ export const bundle = path.resolve(
 
 export interface ServerOptions {
   readonly flags?: readonly string[];
-  /** The etcd program; undefined for ours. */
+  /** The etcd binary. Undefined selects Coxswain's. */
   readonly etcdProgram?: string;
   /** Runs controllers and scheduler too, in the process of the API server. */
   readonly allInOne?: boolean;
-  /** Prepares the content of the store before the API server starts. */
+  /** Fills etcd before the API server starts. */
   readonly prepareStore?: (store: EtcdClient) => Promise<void>;
 }
 
-/** Runs etcd and kube-apiserver as processes on loopback, and provides a client of the store. */
+/** Runs etcd and kube-apiserver on loopback, and provides an etcd client. */
 export class ContractServer {
   readonly credentials: Credentials;
   readonly store: EtcdClient;
@@ -54,7 +54,7 @@ export class ContractServer {
     return server;
   }
 
-  /** Restarts with other flags, keeping the store and the ports. */
+  /** Restarts with other flags, keeping the data and the ports. */
   async restart(options: ServerOptions): Promise<void> {
     this.#closeClients();
     await this.#controlPlane.stop();

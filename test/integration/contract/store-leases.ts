@@ -7,9 +7,7 @@ import type {
 } from '../../../pkg/generated/grpc/etcd.ts';
 import { method, type Method } from '../../../pkg/etcd/client/wire.ts';
 
-/**
- * Lease ids have 63 bits. The API server's client of the store does not decode them, so this one reads them exactly.
- */
+/** Lease IDs have 63 bits. The API server's etcd client does not decode them, so this function does. */
 
 function call<Q, A>(
   address: string,

@@ -49,7 +49,7 @@ export interface WireClientOptions {
   readonly encoding: Encoding;
 }
 
-/** An HTTP/2 client that sends the same requests as a program built on client-go. */
+/** An HTTP/2 client that sends the same requests as client-go. */
 export class WireClient {
   readonly encoding: Encoding;
   readonly #session: ClientHttp2Session;

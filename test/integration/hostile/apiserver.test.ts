@@ -314,7 +314,7 @@ describe('HTTP protocol errors', () => {
 });
 
 describe('connections', () => {
-  test('that end while their request begins', async () => {
+  test('that close at the start of a request', async () => {
     for (let round = 0; round < 20; round++) {
       await Promise.all(
         Array.from(

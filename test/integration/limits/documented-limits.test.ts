@@ -10,7 +10,7 @@ const rows = read('docs/reference/limits.md')
   .filter((line) => line.startsWith('| ') && line.includes('.ts)'))
   .map((line) => line.split(' | '));
 
-test('the page has its table', () => {
+test('the document has its table', () => {
   expect(rows.length).toBeGreaterThan(50);
 });
 

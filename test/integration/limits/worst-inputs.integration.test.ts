@@ -1,7 +1,7 @@
 import { LimitedServer } from './limited-server.ts';
 import { worstInputs } from './worst-inputs.ts';
 
-/** Several times what the inputs of a kind take: it ends runaway work, and is no measure of speed. */
+/** Several times the expected CPU time. It only stops runaway work and does not measure speed. */
 const cpuSeconds = 90;
 
 describe.each([...new Set(worstInputs.map(({ kind }) => kind))])('%s', (kind) => {

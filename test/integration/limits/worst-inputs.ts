@@ -101,7 +101,7 @@ const rules = (...texts: readonly string[]): JsonObject => ({
 const array = (items: JsonObject, more: JsonObject = {}): JsonObject => ({ type: 'array', items, ...more });
 const object = (properties: JsonObject, more: JsonObject = {}): JsonObject => ({ type: 'object', properties, ...more });
 
-/** Like the largest definitions of operators: 1.4 MB as JSON, most of it descriptions. */
+/** Resembles the largest CRDs of real operators: 1.4 MB of JSON, mostly descriptions. */
 function largeDefinition(): JsonObject {
   const description = 'The value of this field is passed to the component as it is. '.repeat(2).trim();
   const group = object(map(30, { type: 'string', description }), {
@@ -111,7 +111,7 @@ function largeDefinition(): JsonObject {
   return definition('large', object(map(270, group)));
 }
 
-/** A field of a protobuf message that has a length. */
+/** Encodes a length-delimited protobuf field. */
 function wire(field: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts);
   const length: number[] = [];

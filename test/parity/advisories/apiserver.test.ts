@@ -1,7 +1,7 @@
 import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { type Answer, type Ask, asker } from './ask.ts';
 
-// One server for all tests: each has objects of its own.
+// All tests share one server and use separate objects.
 let controlPlane: ControlPlane;
 let ask: Ask;
 beforeAll(async () => {
@@ -24,7 +24,7 @@ async function made(path: string, object: object): Promise<{ readonly metadata: 
   return JSON.parse(answer.text) as never;
 }
 
-/** Defines a custom kind in the group of this name. */
+/** Creates a CRD in the given group. */
 async function define(
   group: string,
   plural: string,

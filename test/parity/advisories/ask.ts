@@ -13,14 +13,14 @@ export type Ask = (
   headers?: Readonly<Record<string, string>>,
 ) => Promise<Answer>;
 
-/** Returns how to send requests to the server of a kubeconfig, with paths as they are: libraries would tidy them. */
+/** Returns a function that sends requests with unmodified paths. Client libraries would normalize them. */
 export function asker(kubeconfig: string): Ask {
   const config = new KubeConfig();
   config.loadFromString(kubeconfig);
   const { hostname, port } = new URL(config.getCurrentCluster()?.server ?? '');
   return async (method, path, body, headers = {}) => {
     const options: RequestOptions = {};
-    // The library's types for the same options are other ones.
+    // The library declares different types for the same options.
     await config.applyToHTTPSOptions(options as Parameters<KubeConfig['applyToHTTPSOptions']>[0]);
     const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
     return new Promise((resolve, reject) => {

@@ -4,7 +4,7 @@ import type { RpcMember } from '../../../pkg/etcd/rpc/member.ts';
 import { storeMethods } from '../../../pkg/etcd/rpc/methods.ts';
 import { checkLeaseKeys, checkRangeAccess } from '../../../pkg/etcd/server/permissions.ts';
 
-/** u may read and write the key a. */
+/** User `u` may read and write key `a`. */
 function guarded(): AuthStore {
   const auth = new AuthStore();
   auth.addUser('root', '', true);

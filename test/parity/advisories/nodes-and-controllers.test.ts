@@ -97,7 +97,7 @@ test('volumes that the kubelet writes are read-only in containers, whatever the 
   expect(mounts.map(({ readonly }) => readonly)).toEqual([true, true, true, true]);
 });
 
-test('a container that replaces a folder by a link meanwhile gets no folder made outside of the volume', async () => {
+test('a container that swaps a directory for a symlink cannot create a directory outside the volume', async () => {
   const [volume, outside] = [path.join(root, 'volume'), path.join(root, 'outside')];
   for (const folder of [volume, outside]) mkdirSync(folder);
   const [shared, aside] = [path.join(volume, 'a'), path.join(volume, 'aside')];
@@ -108,7 +108,7 @@ test('a container that replaces a folder by a link meanwhile gets no folder made
   };
   let isOver = false;
   const turn = async (): Promise<void> => new Promise((resolve) => void setImmediate(resolve));
-  // The kubelet makes the folder again whenever it is missing.
+  // The kubelet recreates the directory whenever it is missing.
   const trySwap = (): void => {
     rmSync(aside, { recursive: true, force: true });
     renameSync(shared, aside);

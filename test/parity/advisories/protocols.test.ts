@@ -28,10 +28,10 @@ test.each([
   const socket = server.socket();
   socket.pause();
   socket.write(Buffer.concat([preface, frame(4)]));
-  // More answers than the buffers between the two sockets hold.
+  // More responses than the socket buffers hold.
   const sent = 1_000_000;
   socket.write(Buffer.concat(Array.from({ length: sent }, () => flood)));
-  // The server stops reading when it has sent the client away.
+  // The server stops reading after it has sent GOAWAY.
   for (let before = -1; before !== socket.bytesWritten - socket.writableLength; ) {
     before = socket.bytesWritten - socket.writableLength;
     for (let i = 0; i < 100; i++) await turn();

@@ -1,4 +1,4 @@
-/** One method of one path of the real server's OpenAPI document. */
+/** One method and path of upstream's OpenAPI document. */
 export interface Operation {
   readonly path: string;
   readonly method: string;
@@ -18,7 +18,7 @@ export function operationsOf({ paths }: PathFacts): readonly Operation[] {
   );
 }
 
-/** `apps/v1`, `core/v1`, or `other` for what belongs to no group. */
+/** Returns `apps/v1`, `core/v1`, or `other` for paths outside of any group. */
 export function groupVersionOf(path: string): string {
   const [, root = '', first = '', second = ''] = path.split('/');
   if (root === 'api' && first !== '') return `core/${first}`;
@@ -26,7 +26,7 @@ export function groupVersionOf(path: string): string {
   return 'other';
 }
 
-/** What is asked: an object that does not exist, in a namespace of its own, changing nothing. */
+/** Returns a harmless URL for the operation: a missing object in a separate namespace. */
 export function urlOf({ path, method, action }: Operation): string {
   const filled = path
     .replaceAll('{namespace}', 'coverage')
@@ -48,8 +48,8 @@ export function bodyOf(method: string): { readonly type: string; readonly text: 
 export type Verdict = { readonly served: true } | { readonly served: false; readonly reason: string };
 
 /**
- * `unknown path` and `unknown method` are the only two ways in which a server says that it does not know an operation;
- * any other refusal is an answer of it.
+ * Only `unknown path` and `unknown method` mean that the operation is not served. Any other error comes from its
+ * handler.
  */
 export function verdictOf(operation: Operation, status: number, text: string): Verdict {
   const unknownPath =

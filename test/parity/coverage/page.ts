@@ -11,10 +11,7 @@ interface Row {
   readonly refused: Map<string, string[]>;
 }
 
-/**
- * The coverage page: a table of versions, then every path with the methods that are served and, with the reason, those
- * that are not.
- */
+/** Renders the coverage report: a table of versions, then the served and missing methods of each path. */
 export function coveragePage(probed: readonly Probed[], version: string): string {
   const versions = groupBy(probed, ({ operation }) => groupVersionOf(operation.path));
   const lines = [

@@ -10,11 +10,11 @@ import { writeCredentials, type Credentials } from '../../support/control-plane/
 import { bodyOf, operationsOf, urlOf, verdictOf, type Operation, type PathFacts } from './operations.ts';
 import { coveragePage, type Probed } from './page.ts';
 
-/** Writes pkg/apiserver/COVERAGE.md; with --check, fails instead when the page is stale. */
+/** Writes pkg/apiserver/COVERAGE.md. With --check, it fails if that file is out of date. */
 
 const root = path.resolve(process.argv[1] ?? '', '../../../..');
 const page = path.join(root, 'pkg/apiserver/COVERAGE.md');
-/** A real server answers an upgrade that is none at once; nothing else takes long. */
+/** No probe should take long. Upstream rejects an invalid upgrade request immediately. */
 const answerMaxMs = 15_000;
 const atOnce = 8;
 

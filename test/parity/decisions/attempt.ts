@@ -1,6 +1,6 @@
 export type Attempt<T> = { readonly value: T; readonly error?: undefined } | { readonly error: string };
 
-/** Returns the value, or the text of the error. */
+/** Returns the result, or the error message. */
 export function attempt<T>(compute: () => T): Attempt<T> {
   try {
     return { value: compute() };

@@ -1,6 +1,6 @@
 import type { Bench } from './judge.ts';
 
-/** By the name of the recording file. Each is loaded when its file is judged. */
+/** Keyed by the name of the recording. Each module is loaded on demand. */
 export const benches: Readonly<Record<string, () => Promise<Bench>>> = {
   api: async () => import('./benches/api.ts'),
   apply: async () => import('./benches/apply.ts'),

@@ -1,4 +1,4 @@
-/** Brings a value into the form of the recordings, where null, absent and an empty list or object are the same. */
+/** Normalizes a value as in the recordings, where null, absent and empty are equal. */
 export function canonical(value: unknown): unknown {
   if (value === null) return undefined;
   if (typeof value === 'bigint') return String(value);
@@ -17,7 +17,7 @@ export function textOf(value: unknown): string {
   return JSON.stringify(canonical(value) ?? null);
 }
 
-/** For lists whose order means nothing. */
+/** Sorts a list whose order is irrelevant. */
 export function sorted(values: readonly unknown[] = []): readonly string[] {
   return values.map(textOf).sort();
 }

@@ -11,11 +11,11 @@ import { keyOf, type ApiObject, type NewObject, type ObjectKey, type Resource } 
 import type { ControllerContext, ControllerFactory } from '../../../pkg/controller/contracts.ts';
 
 export interface World {
-  /** By plural. A getter may return other objects from one turn to the next. */
+  /** Keyed by plural name. A getter may return different objects on each sync. */
   readonly objects: Readonly<Record<string, readonly object[]>>;
-  /** Answers requests by path. */
+  /** Returns the response for a path. */
   readonly raw?: (method: string, path: string, body: unknown) => unknown;
-  /** Throws what a write of a new object is refused with. */
+  /** Throws to reject the creation of an object. */
   readonly admit?: (object: ApiObject) => void;
 }
 
@@ -25,7 +25,7 @@ export function notFound(what: string): ClientError {
   return new ClientError('notFound', `${what} not found`, { status: 404, reason: 'NotFound' });
 }
 
-/** Remembers for how long the controller wants to wait. */
+/** Records the delays that the controller requests. */
 class WatchedClock extends VirtualClock {
   readonly waits: number[] = [];
   override after(delayMs: number, callback: () => void): Timer {
@@ -35,8 +35,8 @@ class WatchedClock extends VirtualClock {
 }
 
 /**
- * Runs a complete controller on objects in memory and notes what it does; nothing that it writes changes the objects.
- * Without a server, as in `ControllerRig`, a turn takes a fraction of a millisecond.
+ * Runs a controller against in-memory objects and records its writes without applying them. Unlike `ControllerRig` it
+ * needs no server, so a sync takes less than a millisecond.
  */
 export class ControllerPlay {
   readonly clock: WatchedClock;
@@ -44,7 +44,7 @@ export class ControllerPlay {
   readonly deleted: string[] = [];
   readonly updated: object[] = [];
   readonly events: EventLine[] = [];
-  /** Why a turn failed, so that it is tried again. */
+  /** The errors of failed syncs. */
   readonly errors: string[] = [];
   readonly #world: World;
   readonly #stop = new AbortController();
@@ -55,7 +55,7 @@ export class ControllerPlay {
     this.clock = new WatchedClock(Date.parse(now));
   }
 
-  /** Runs the controller until everything is done that needs no time to pass. */
+  /** Runs the controller until it waits for time to pass. */
   async start(factory: ControllerFactory): Promise<this> {
     this.#running = factory(this.context()).run(this.#stop.signal);
     await settled();
@@ -94,7 +94,7 @@ export class ControllerPlay {
       get: (key: string) => list().find((object) => keyOf(object) === key),
       list: (namespace?: string) =>
         list().filter(({ metadata }) => namespace === undefined || metadata.namespace === namespace),
-      // The controllers that are judged have one index: by the uid of the owner.
+      // These controllers only index by owner UID.
       byIndex: (_: string, uid: string) =>
         list().filter(({ metadata }) =>
           metadata.ownerReferences?.some((owner) => owner.controller === true && owner.uid === uid),
@@ -132,7 +132,7 @@ export class ControllerPlay {
     };
   }
 
-  /** For parts of a controller that are asked by themselves. */
+  /** For tests that call a part of a controller directly. */
   context(): ControllerContext {
     const client = this.#client() as unknown as ApiClient;
     return {
@@ -155,7 +155,7 @@ export class ControllerPlay {
   }
 }
 
-/** Lets promises settle, which is all that these controllers wait for. */
+/** Waits for pending promises, which is all that these controllers wait for. */
 async function settled(): Promise<void> {
   for (let turn = 0; turn < 2; turn++)
     await new Promise<void>((resolve) => {

@@ -1,26 +1,26 @@
-/** One question and what upstream's function answered. */
+/** One input and the result of upstream's function. */
 export interface Recording {
   /** Name of the function, such as "job.indexes". */
   readonly fn: string;
   readonly in: unknown;
   readonly out: unknown;
-  /** Other answers to the same question: upstream goes through maps, whose order changes from call to call. */
+  /** Other valid results. Upstream iterates over maps, whose order differs between calls. */
   readonly also?: readonly unknown[];
 }
 
-/** The answer in parts, each with our value and upstream's. */
+/** The parts of a result, each with our value and upstream's. */
 export type Parts = Readonly<Record<string, readonly [ours: unknown, upstream: unknown]>>;
 
-/** Asks the product's own function. `out` is one of the recorded answers. */
+/** Calls Coxswain's function. `out` is one of the recorded results. */
 export type Judge = (input: unknown, out: unknown) => Parts | Promise<Parts>;
 
-/** The judges of one recording file. A name that ends with ".*" stands for all functions that begin like this. */
+/** The comparisons for one recording. A name that ends in ".*" matches all functions with that prefix. */
 export interface Bench {
   readonly judges: Readonly<Record<string, Judge>>;
   close?(): Promise<void>;
 }
 
-/** Gives the question and the answer their types. The recordings' README describes both. */
+/** Assigns types to the input and the result, which the README of the recordings describes. */
 export function judge<In, Out>(ask: (input: In, out: Out) => Parts | Promise<Parts>): Judge {
   return (input, out) => ask(input as In, out as Out);
 }

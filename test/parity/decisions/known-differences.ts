@@ -4,12 +4,12 @@ import { controllerDifferences } from './known-differences/controllers.ts';
 import { endpointSliceDifferences } from './known-differences/endpoint-slices.ts';
 import { quantityDifferences } from './known-differences/quantities.ts';
 
-/** Answers that differ on purpose. */
+/** An intentional difference from upstream. */
 export interface KnownDifference {
   readonly fn: string;
   readonly part: string;
   readonly reason: string;
-  /** Says for which questions; without it, for all. */
+  /** Selects the affected recordings. The default is all of them. */
   readonly when?: (recording: Recording) => boolean;
 }
 

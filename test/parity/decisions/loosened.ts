@@ -1,4 +1,4 @@
-/** For counts in a status: upstream writes some of them also when they are 0, and some not. */
+/** Removes zero counts from a status, because upstream writes only some of them. */
 export function withoutZeros<T extends object>(counts: T | null | undefined): Partial<T> {
   return Object.fromEntries(Object.entries(counts ?? {}).filter(([, value]) => value !== 0)) as Partial<T>;
 }
@@ -10,7 +10,7 @@ interface Condition {
   readonly message?: string | undefined;
 }
 
-/** For recordings of functions that read the system's clock, where the times of conditions say nothing. */
+/** Removes condition times, for functions that read the system clock. */
 export function withoutTimes(conditions: readonly Condition[] | null | undefined): readonly Condition[] {
   return (conditions ?? []).map(({ type, status, reason = '', message = '' }) => ({ type, status, reason, message }));
 }

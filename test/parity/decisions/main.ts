@@ -14,7 +14,7 @@ const only = (process.env['ONLY'] ?? '').split(',').filter((part) => part !== ''
 const shownEach = Number(process.env['SHOW'] ?? 1);
 const shownLength = Number(process.env['WIDTH'] ?? 300);
 
-/** The recordings' times are in UTC, and upstream's processes ran there. */
+/** The recordings were made in UTC. */
 process.env['TZ'] = 'UTC';
 
 interface Tally {

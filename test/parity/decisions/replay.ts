@@ -13,7 +13,7 @@ export type Verdict =
   | { readonly kind: 'known'; readonly reason: string }
   | { readonly kind: 'differs'; readonly differences: readonly Difference[] };
 
-/** Compares with every recorded answer, and keeps the nearest. */
+/** Compares with each recorded result, and returns the closest match. */
 export async function replay(
   recording: Recording,
   { judges }: Bench,

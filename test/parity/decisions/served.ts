@@ -2,7 +2,7 @@ import { behaviorOf } from '../../../pkg/api/kinds/behaviors.ts';
 import { splitApiVersion } from '../../../pkg/api/meta/accessors.ts';
 import { ResourceTable, type ServedResource } from '../../../pkg/apiserver/resources/served-resource.ts';
 
-/** What the API server serves, without a server. */
+/** The API server's resource table. */
 export const table = new ResourceTable(behaviorOf);
 
 export function servedAs(apiVersion: string, plural: string): ServedResource {

@@ -2,7 +2,7 @@ import { formNames, isAsked, type FormName, type Place } from './questions.ts';
 import { askers } from './users.ts';
 import type { Verdict } from './verdict.ts';
 
-/** The verdicts of one server: for each path and form one letter per asker, in their order. */
+/** One server's verdicts: for each path and request form, one letter per user. */
 export type Answers = ReadonlyMap<string, Readonly<Record<FormName, string>>>;
 
 const codes = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
@@ -50,7 +50,7 @@ export function readAnswers(text: string): Answers {
 
 const notAsked = '-';
 
-/** Collects the verdicts of `ask` for every path, form and asker; at most `atOnce` questions are open. */
+/** Collects the verdicts for every path, form and user, with at most `atOnce` requests in flight. */
 export async function collect(
   places: readonly Place[],
   ask: (place: Place, form: FormName, asker: number) => Promise<Verdict>,

@@ -11,7 +11,7 @@ interface ResourceList {
   }[];
 }
 
-/** Every resource and subresource of every version that the server names. */
+/** Lists every resource and subresource in the server's discovery documents. */
 export async function discover(read: Read): Promise<readonly Resource[]> {
   const { groups } = (await read('/apis')) as {
     readonly groups: readonly { readonly versions: readonly { readonly groupVersion: string }[] }[];

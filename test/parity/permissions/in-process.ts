@@ -15,7 +15,7 @@ const enough = new Error('the answer has begun');
 const neverStopping = new AbortController().signal;
 setMaxListeners(0, neverStopping);
 
-/** Collects a response. Writing never has to wait, and nobody disconnects. */
+/** Collects a response, without backpressure or disconnects. */
 class CollectedResponse implements HttpResponse {
   statusCode = 200;
   headersSent = false;
@@ -55,7 +55,7 @@ function requestOf({ method, url, body }: Sent, headers: Readonly<Record<string,
   });
 }
 
-/** Asks the server without a connection. */
+/** Calls the server's handler without a connection. */
 export async function askInProcess(
   server: ApiServer,
   sent: Sent,

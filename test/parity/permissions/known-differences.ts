@@ -8,7 +8,7 @@ interface Difference {
   readonly own: string;
 }
 
-/** Where the answers of a real kube-apiserver 1.34.3 are not ours. */
+/** The intentional differences from kube-apiserver 1.34.3. */
 const differences: readonly Difference[] = [
   {
     reason: 'since 1.35 the streams of a pod need the verb create, also as a WebSocket',
@@ -42,7 +42,7 @@ const differences: readonly Difference[] = [
   },
 ];
 
-/** Returns why a verdict differs from that of a real server, if that is known. */
+/** Returns the reason for a known difference from upstream. */
 export function knownDifference({ path }: Place, name: FormName, real: string, own: string): string | undefined {
   const form: Form = forms[name];
   return differences.find(

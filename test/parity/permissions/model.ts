@@ -2,8 +2,8 @@ import type { Form, Place, Resource } from './questions.ts';
 import type { Verdict } from './verdict.ts';
 
 /**
- * How upstream decides, in short and apart from the server under test: a URL becomes attributes, RBAC and the rules of
- * nodes allow them or not, discovery tells which paths there are, and some requests need a second right.
+ * An independent model of upstream's authorization. A URL becomes attributes, which RBAC and the node authorizer allow
+ * or deny. Discovery determines which paths exist, and some requests need a second permission.
  */
 interface Rule {
   readonly verbs: readonly string[];
@@ -21,7 +21,7 @@ interface Binding {
 
 export interface World {
   readonly resources: readonly Resource[];
-  /** Of the whole cluster, by name; the test makes no others. */
+  /** ClusterRoles by name. The test creates no Roles. */
   readonly roles: ReadonlyMap<string, readonly Rule[]>;
   readonly bindings: readonly Binding[];
 }
@@ -33,7 +33,7 @@ export interface Identity {
 
 export interface Attributes {
   readonly verb: string;
-  /** Absent: not a resource. */
+  /** Absent for a non-resource URL. */
   readonly resource?: string;
   readonly group: string;
   readonly namespace: string;
@@ -97,7 +97,7 @@ export function allowed({ roles, bindings }: World, { name, groups }: Identity, 
   return granted || (groups.includes('system:nodes') && allowedToNode(roles.get('system:node') ?? [], attributes));
 }
 
-/** Nodes read these only by name, if one of their pods refers to them; or only their own. The test has no pods. */
+/** A node may read these only by name, and only if they are its own or its pods use them. The test has no pods. */
 const onlyRelated: ReadonlySet<string> = new Set([
   'secrets',
   'configmaps',
@@ -115,7 +115,7 @@ const onlyRelated: ReadonlySet<string> = new Set([
   'pods',
 ]);
 
-/** The plug-in NodeRestriction lets a node create its own only, and of pods only the mirrors of static ones. */
+/** NodeRestriction lets a node create only its own objects, and only mirror pods. */
 const onlyOwn: ReadonlySet<string> = new Set(['nodes', 'pods', 'csinodes', 'resourceslices']);
 
 function allowedToNode(rules: readonly Rule[], attributes: Attributes): boolean {
@@ -139,7 +139,7 @@ const ofObjects: ReadonlySet<string> = new Set(['get', 'update', 'patch', 'delet
 
 const discoveryDocument = /^\/(?:api(?:\/v1)?|apis\/apps\/v1|version)$/;
 
-/** Tells what an authorized request finds: `a` a handler, `m` a path without this method, `n` nothing. */
+/** Routes an authorized request: `a` has a handler, `m` has an unsupported method, and `n` is not found. */
 export function routed({ path, resource }: Place, { method, query = '' }: Form): Verdict {
   if (resource === undefined) return method === 'GET' || !discoveryDocument.test(path) ? 'a' : 'm';
   const { base, name, namespaced, verbs: served } = resource;
@@ -164,7 +164,7 @@ export function routed({ path, resource }: Place, { method, query = '' }: Form):
   return here.some((verb) => methodsOf[verb] === method) ? 'a' : 'm';
 }
 
-/** Custom kinds have one handler, which looks at the verb and hardly at the path; and they know HEAD. */
+/** Custom resources share one handler, which dispatches on the verb and also accepts HEAD. */
 function routedCustom(served: readonly string[], method: string, named: boolean, everywhere: boolean): Verdict {
   if (method === 'HEAD') return named ? 'n' : 'a';
   if (everywhere && method !== 'GET') return 'n';
@@ -175,8 +175,8 @@ const customGroup = 'rights.example.com';
 const podStreams: ReadonlySet<string> = new Set(['pods/exec', 'pods/attach', 'pods/portforward']);
 
 /**
- * What upstream answers to this identity. `creates`: the request makes an object for those who may, which a PUT or apply of
- * a missing object does if the kind allows it and the object is valid.
+ * Returns upstream's verdict for this user. `creates` means that the request creates an object if it is allowed, as a
+ * PUT or apply of a valid missing object does for some kinds.
  */
 export function expectedFor(world: World, place: Place, form: Form, who: Identity, creates: boolean): Verdict {
   const attributes = attributesFor(place.path, form);

@@ -19,7 +19,7 @@ const hourMs = 3_600_000;
 const readyWithinMs = 60_000;
 const root = { authorization: `Bearer ${tokenOf('root')}`, 'content-type': 'application/json' };
 
-/** Our API server on a store in memory, with the users of `users.ts`. It is asked without connections. */
+/** Coxswain's API server with in-memory storage and the users of `users.ts`. It is called in process. */
 export class OwnServer {
   readonly #clock = new SystemClock();
   readonly #stop = new AbortController();

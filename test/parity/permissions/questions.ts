@@ -1,6 +1,6 @@
 import { team } from './users.ts';
 
-/** A row of discovery: `pods`, `pods/exec`. */
+/** A discovery entry, such as `pods` or `pods/exec`. */
 export interface Resource {
   readonly base: string;
   readonly group: string;
@@ -15,17 +15,17 @@ export interface Form {
   readonly method: string;
   readonly query?: string;
   readonly type?: string;
-  /** `whole`: the least object of the kind, with the name of the path. */
+  /** `whole` is the minimal object of the kind, named as in the path. */
   readonly body?: 'empty' | 'none' | 'whole';
   readonly upgrade?: 'websocket' | 'SPDY/3.1';
 }
 
-/** Nothing is changed by any of them: bodies are empty, preconditions wrong, or it is a dry run. */
+/** No form changes anything: it has an empty body, a failing precondition, or is a dry run. */
 export const forms = {
   get: { method: 'GET' },
   head: { method: 'HEAD' },
   options: { method: 'OPTIONS' },
-  // Versions are read after the request has been authorized and routed, so that no watch begins.
+  // The resource version is parsed after authorization and routing, so an invalid one prevents the watch from starting.
   watch: { method: 'GET', query: 'watch=1&resourceVersion=x' },
   socket: { method: 'GET', query: 'watch=1&resourceVersion=x', upgrade: 'websocket' },
   post: { method: 'POST', body: 'empty' },
@@ -44,18 +44,18 @@ export const forms = {
 export type FormName = keyof typeof forms;
 export const formNames = Object.keys(forms) as readonly FormName[];
 
-/** One path, asked in all forms. */
+/** A path that is requested in all forms. */
 export interface Place {
   readonly path: string;
   readonly resource?: Resource;
-  /** The path has no use of its own: few forms suffice to see that it leads nowhere, or nowhere else. */
+  /** The path is not a real route, so a few forms are enough. */
   readonly brief?: boolean;
 }
 
-/** The name of every object that is asked for. Only the namespace exists. */
+/** The name of the requested objects. Only the namespace exists. */
 export const nameIn = (resource: string): string => (resource === 'namespaces' ? team : 'x');
 
-/** Returns the paths of a resource: its own scope and the wrong one, and the old ones that begin with `watch`. */
+/** Returns the paths of a resource: in the right and the wrong scope, and with the deprecated `watch` prefix. */
 function placesOf(resource: Resource): readonly Place[] {
   const { base, name } = resource;
   const [plural = '', subresource] = name.split('/');
@@ -82,12 +82,12 @@ export function placesFor(resources: readonly Resource[]): readonly Place[] {
 
 const byEverybody: ReadonlySet<FormName> = new Set(['get', 'watch', 'post', 'put-dry', 'apply', 'delete']);
 const briefForms: ReadonlySet<FormName> = new Set(['get', 'socket', 'post', 'delete']);
-/** Of the forms that differ from others in what follows the authorization only. */
+/** The number of users for forms that differ only after authorization. */
 const askersOfVariants = 3;
 
 /**
- * Tells whether an asker asks this question. The verbs of a path are asked by everybody; the other spellings of a verb by
- * some, who change from path to path.
+ * Reports whether a user sends this request. Every user sends every verb. Variants of a verb are sent by a subset that
+ * rotates between paths.
  */
 export function isAsked(
   { path, resource, brief = false }: Place,

@@ -16,23 +16,23 @@ import { askers, setup, tokenFile, tokenOf } from './users.ts';
 import { verdictOf } from './verdict.ts';
 
 /**
- * Asks a real kube-apiserver all questions and writes its verdicts to FILE:
+ * Sends all requests to upstream's kube-apiserver and writes its verdicts to FILE:
  *
  *   KUBE_APISERVER_BIN=... ETCD_BIN=... npx tsx test/parity/permissions/record.ts FILE
  */
 interface Wire {
   readonly port: number;
   readonly ca: Buffer;
-  /** Of the front proxy. */
+  /** The front proxy's credentials. */
   readonly proxy: { readonly cert: string; readonly key: string };
 }
 
 const noHeaders = {};
 const hourMs = 3_600_000;
 const answerMaxMs = 10_000;
-/** No verdict is recorded then. */
+/** No verdict is recorded for this reply. */
 const unanswered: Reply = { status: 0, text: '' };
-/** Times the number of askers: connections take 100 requests at a time. */
+/** Multiplied by the number of users, this stays below the limit of 100 streams per connection. */
 const atOnce = 5;
 
 function freePort(): Promise<number> {
@@ -52,7 +52,7 @@ function overHttp2(session: ClientHttp2Session, sent: Sent, headers: Readonly<Re
     let [status, text] = [0, ''];
     stream.on('response', (answer) => {
       status = Number(answer[':status']);
-      // Of answers to questions only a 404 needs its text, and a watch would not end.
+      // Only a 404 needs its body, and the body of a watch never ends.
       if (status === 404 || headers === noHeaders) return;
       resolve({ status, text });
       stream.close();
@@ -106,7 +106,7 @@ async function record(wire: Wire, file: string): Promise<void> {
   const tls = { ca: wire.ca, servername: 'kubernetes' };
   const url = `https://127.0.0.1:${wire.port}`;
   const [plain, proxied] = [connect(url, tls), connect(url, { ...tls, ...wire.proxy })];
-  // What follows the answer to an upgrade or a HEAD is not always another answer: these get connections of their own.
+  // Upgrade and HEAD requests get their own connections, which cannot be reused reliably afterward.
   const agents = [tls, { ...tls, ...wire.proxy }].map((options) => new Agent(options));
   const kept = new Agent({ ...tls, keepAlive: true });
   const agentFor = ({ method, headers }: Sent, byProxy: boolean): Agent =>
@@ -130,7 +130,7 @@ async function record(wire: Wire, file: string): Promise<void> {
       const { name, headers = {}, proxied: byProxy = false } = askers[i] as (typeof askers)[number];
       const sent = sentFor(place, form);
       const more = { ...(name === undefined ? {} : { authorization: `Bearer ${tokenOf(name)}` }), ...headers };
-      // The server closes HTTP/2 connections on which somebody asks without credentials.
+      // The server closes an HTTP/2 connection after an unauthenticated request.
       const { status, text } =
         sent.headers['upgrade'] === undefined && (byProxy || name !== undefined)
           ? await overHttp2(byProxy ? proxied : plain, sent, more)

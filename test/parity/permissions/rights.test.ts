@@ -34,7 +34,7 @@ async function readWorld(): Promise<World> {
 }
 
 beforeAll(async () => {
-  // Most answers are errors, and nobody reads where they were made.
+  // Most responses are errors, and their stack traces are not needed.
   Error.stackTraceLimit = 0;
   await server.start();
   world = await readWorld();
@@ -55,7 +55,7 @@ afterAll(async () => {
   await server.stop();
 });
 
-/** Calls `check` for every question that was asked, and returns what it has to say. */
+/** Calls `check` for every request that was sent, and returns the mismatches. */
 function complaints(
   check: (place: Place, form: FormName, asker: number, verdict: Verdict) => string | undefined,
 ): readonly string[] {
@@ -71,7 +71,7 @@ function complaints(
   );
 }
 
-test("every path decides by upstream's rules for everybody", () => {
+test("every path follows upstream's rules for every user", () => {
   const wrong = complaints((place, form, asker, verdict) => {
     const creates = answers.get(place.path)?.[form].at(-1) === 'c';
     const expected = expectedFor(
@@ -87,7 +87,7 @@ test("every path decides by upstream's rules for everybody", () => {
   expect(wrong).toEqual([]);
 });
 
-test('and as a real kube-apiserver 1.34.3 did, but for listed differences', () => {
+test('verdicts match kube-apiserver 1.34.3, except for the listed differences', () => {
   const recorded = readAnswers(readFileSync(path.join(__dirname, 'recorded-1.34.3.txt'), 'utf8'));
   const plain = (verdict: string): string => verdict.replace('c', 'a');
   let compared = 0;

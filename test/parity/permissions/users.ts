@@ -1,13 +1,13 @@
-/** Who asks. The rights of each are objects that are made before the first question. */
+/** A test user. Its RBAC objects are created before the first request. */
 export interface Asker {
   readonly as: string;
-  /** Of the token; absent: no token is sent. */
+  /** The user name of the token. If absent, no token is sent. */
   readonly name?: string;
   readonly groups?: readonly string[];
   readonly headers?: Readonly<Record<string, string>>;
   /** The request comes from the front proxy, with its certificate. */
   readonly proxied?: boolean;
-  /** Whose rights count, after impersonation or the front proxy. */
+  /** The effective user, after impersonation or front proxy authentication. */
   readonly acts?: { readonly name: string; readonly groups: readonly string[] };
 }
 
@@ -40,7 +40,7 @@ export const askers: readonly Asker[] = [
   { as: 'master', name: 'master', groups: ['system:masters'] },
 ];
 
-/** What a request is authorized as. */
+/** Returns the identity that a request is authorized as. */
 export function identityOf({ name = '', groups = [], acts }: Asker): { name: string; groups: readonly string[] } {
   return acts ?? { name, groups: [...groups, 'system:authenticated'] };
 }

@@ -1,7 +1,12 @@
 /**
- * What a server decided, in one letter: `a` allowed, and there is such a path; `c` the same, and an object was created where
- * the method changes one; `d` denied (403); `n` no such path (404);
- * `m` the path lacks this method (405); `u` not logged in (401); `-` not asked, or not answered.
+ * A server's decision, as one letter:
+ * - `a`: allowed, and the path exists
+ * - `c`: the same, and an update created the object
+ * - `d`: forbidden (403)
+ * - `n`: no such path (404)
+ * - `m`: method not allowed (405)
+ * - `u`: unauthorized (401)
+ * - `-`: not sent, or no response
  */
 export type Verdict = 'a' | 'c' | 'd' | 'n' | 'm' | 'u' | '-';
 

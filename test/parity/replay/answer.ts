@@ -5,13 +5,13 @@ import { compareTexts, normaliseBody, normaliseObject, withAnyVersion, type Norm
 import type { Answer, RequestStep, Watch } from './recording.ts';
 
 export interface AnswerOptions extends NormaliseOptions {
-  /** Pointers to what the whole scenario does not compare. */
+  /** JSON pointers that are ignored in the whole scenario. */
   readonly ignore: readonly string[];
 }
 
 const textLengthMax = 500;
 
-/** Returns what is compared of a reply. */
+/** Returns the compared parts of a response. */
 export function answerOf(step: RequestStep, reply: Reply, options: AnswerOptions): Answer {
   const { headers, body, text } = reply;
   const compared = (step.compareHeaders ?? []).map((name) => [name, headers[name.toLowerCase()] ?? null]);
@@ -44,10 +44,7 @@ function textOf({ textPattern }: RequestStep, text: string, { placeholders }: An
   return new RegExp(textPattern).test(text) ? 'matches' : text.slice(0, textLengthMax);
 }
 
-/**
- * Returns what is compared of a watch that was refused: the last line. An answer with several lines is laid out for
- * people.
- */
+/** Returns the compared part of a rejected watch, which is its last line. Multi-line responses are pretty-printed. */
 export function refusalOf(head: ReplyHead, text: string, options: AnswerOptions): Answer {
   const line = text.trimEnd().split('\n').at(-1) ?? '';
   const body = parsed(line);
@@ -57,7 +54,7 @@ export function refusalOf(head: ReplyHead, text: string, options: AnswerOptions)
   };
 }
 
-/** Returns what is compared of a watch. */
+/** Returns the compared parts of a watch. */
 export function eventsAnswer(
   watch: Watch,
   head: ReplyHead,
@@ -78,7 +75,7 @@ function subjectOf(event: JsonValue): string {
   return JSON.stringify([valueAt(event, '/type'), valueAt(event, '/object/metadata/name')]);
 }
 
-/** A bookmark has the store's resourceVersion, in a Table the rows too. */
+/** Masks the global resourceVersion of a bookmark, which a Table also has in its rows. */
 function withoutStoreVersion(event: JsonObject): JsonObject {
   const { type, object } = event;
   if (type !== 'BOOKMARK' || !isJsonObject(object)) return event;

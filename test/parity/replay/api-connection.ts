@@ -11,7 +11,7 @@ interface User {
   readonly token?: string;
   readonly cert?: string;
   readonly key?: string;
-  /** With the credential of admin. */
+  /** Uses the administrator's credentials. */
   readonly impersonate?: { readonly user: string; readonly uid?: string; readonly groups?: readonly string[] };
 }
 
@@ -41,7 +41,7 @@ export interface ReplyHead {
 
 export interface Reply extends ReplyHead {
   readonly text: string;
-  /** Undefined if the answer is no JSON. */
+  /** Undefined if the response is not JSON. */
   readonly body: JsonValue | undefined;
 }
 
@@ -190,7 +190,7 @@ export function headOf(response: http.IncomingMessage): ReplyHead {
   };
 }
 
-/** Undefined if it is no JSON. */
+/** Returns undefined if the text is not JSON. */
 export function parsed(text: string): JsonValue | undefined {
   try {
     return JSON.parse(text) as JsonValue;

@@ -2,9 +2,9 @@ import { nameLetter, type Placeholders } from './placeholders.ts';
 
 export interface OutputOptions {
   readonly placeholders: Placeholders;
-  /** Names of objects behind which the output has generated suffixes. */
+  /** Object names that are followed by generated suffixes in the output. */
   readonly generated: readonly string[];
-  /** Files that kubectl names with their place, which is a different one in each run. */
+  /** Paths in kubectl's output that differ between runs. */
   readonly places: ReadonlyMap<string, string>;
 }
 
@@ -18,7 +18,7 @@ const labelHashes = [
   /controller-revision-hash[=:]\s*"?(?:[a-z0-9-]+-)?([a-z0-9]{8,10})\b/g,
 ];
 
-/** Returns what a command printed, with placeholders for all that differs from run to run. */
+/** Returns a command's output, with placeholders for values that differ between runs. */
 export function normaliseOutput(printed: string, options: OutputOptions): string {
   const { placeholders } = options;
   for (const [, hash = ''] of labelHashes.flatMap((label) => [...printed.matchAll(label)]))
@@ -60,7 +60,7 @@ function withoutAddresses(text: string, placeholders: Placeholders): string {
   );
 }
 
-/** The width of columns depends on random names, and so runs of blanks become two. */
+/** Column widths depend on random names, so runs of spaces are reduced to two. */
 function normaliseLine(line: string, placeholders: Placeholders): string {
   const [indentation = ''] = /^ */.exec(line) ?? [];
   const columns = line

@@ -3,7 +3,7 @@ import { Comparison } from './compare.ts';
 
 const answer = (body: JsonObject) => ({ status: 200, body });
 
-describe('comparing', () => {
+describe('comparison', () => {
   test('the managedFields of an object that a message quotes may have any order, but not other entries', () => {
     const quoting = (...managers: string[]) =>
       answer({ message: JSON.stringify(JSON.stringify({ managedFields: managers.map((manager) => ({ manager })) })) });
@@ -25,7 +25,7 @@ describe('comparing', () => {
     ]);
   });
 
-  test('numbered placeholders correspond one to one over all answers', () => {
+  test('numbered placeholders correspond one to one across all responses', () => {
     const comparison = new Comparison();
     const versions = (expected: string, got: string) =>
       comparison.differences(answer({ version: expected }), answer({ version: got })).length;
@@ -38,7 +38,7 @@ describe('comparing', () => {
     expect(versions('<uid:3>', '<rv:7>')).toBe(1);
   });
 
-  test('messages may list their parts in any order, other texts may not', () => {
+  test('the parts of a message may be in any order, unlike other strings', () => {
     const differing = (key: string) =>
       new Comparison()
         .differences(answer({ [key]: 'invalid: [a is b, c is d]' }), answer({ [key]: 'invalid: [c is d, a is b]' }))
@@ -61,7 +61,7 @@ describe('comparing', () => {
     expect(new Comparison().differences(status('a', 'b'), status('b', 'c'))).toHaveLength(2);
   });
 
-  test('a recorded answer may say what of it is ignored', () => {
+  test('a recorded response can list fields to ignore', () => {
     expect(new Comparison().differences({ ...answer({ a: 1, b: 1 }), ignore: ['/b'] }, answer({ a: 2, b: 2 }))).toEqual(
       [['/body/a', 1, 2]],
     );

@@ -7,9 +7,8 @@ import type { Difference } from './results.ts';
 const numbered = /(<(?:uid|rv):\d+>)/;
 
 /**
- * Compares the answers of one scenario with the recorded ones. Numbered placeholders must correspond one to one over
- * the whole scenario: an update that should change nothing differs if it changes the resourceVersion, and so does an
- * owner reference with a wrong uid.
+ * Compares a scenario's responses with the recorded ones. Numbered placeholders must correspond one to one across the
+ * scenario. This detects a no-op update that changes the resourceVersion, or an owner reference with a wrong UID.
  */
 export class Comparison {
   readonly #gotFor = new Map<string, string>();
@@ -72,8 +71,8 @@ function kindOf(placeholder: string): string | undefined {
 }
 
 /**
- * A server goes through maps for some messages: `[b, a]` equals `[a, b]`. It sorts the managedFields of a quoted object
- * by time, so their order depends on whether two writes fell into the same second.
+ * Sorts the parts of a message that come from map iteration, so `[b, a]` equals `[a, b]`. It also sorts the
+ * managedFields of a quoted object, whose order depends on whether two writes fell in the same second.
  */
 function inOrder(message: string): string {
   return message
@@ -86,7 +85,7 @@ function inOrder(message: string): string {
     .replace(/\[([^[\]]*, [^[\]]*)\]/g, (_, list: string) => `[${list.split(', ').sort().join(', ')}]`);
 }
 
-/** Causes of independent checks come in no fixed order. Undefined if the answer has none. */
+/** Sorts the causes, whose order is not fixed. Returns undefined if the response has none. */
 function withSortedCauses(answer: JsonObject): JsonObject | undefined {
   const { body } = answer;
   if (!isJsonObject(body) || !isJsonObject(body['details']) || body['details']['causes'] === undefined)

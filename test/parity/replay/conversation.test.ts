@@ -10,7 +10,10 @@ import { Conversation } from './conversation.ts';
 import type { Scenario, Step } from './recording.ts';
 import type { ScenarioResult } from './results.ts';
 
-/** Knows objects by path, and answers a watch with one event for each new one. What is called "late" is there when it is asked for again. */
+/**
+ * Stores objects by path, and sends a watch event for each new one. An object named "late" exists from the second
+ * request on.
+ */
 class SmallServer {
   readonly requests: string[] = [];
   readonly #objects = new Map<string, object>();
@@ -94,7 +97,7 @@ async function play(...steps: readonly Step[]): Promise<ScenarioResult> {
   return new Conversation(scenario, connection, new SystemClock(), new SeededRandom(1)).run();
 }
 
-test('steps use what earlier ones captured, and each difference is told', async () => {
+test('steps use captured values, and each difference is reported', async () => {
   const get = { id: 'get', method: 'GET', path: `${maps}/\${name}` };
   const result = await play(
     { ...create('a', 1), capture: { name: '/metadata/name' } } as Step,
@@ -131,7 +134,7 @@ test('a watch collects the events of its inner steps, and one too many is a diff
   expect((await play(watch(1))).steps.at(-1)?.diff?.map(([pointer]) => pointer)).toEqual(['/events/1']);
 });
 
-test('a request is repeated until its condition holds, or its time is over', async () => {
+test('a request is repeated until its condition holds or it times out', async () => {
   const get = (name: string, timeoutMs: number): Step => ({
     method: 'GET',
     path: `${maps}/${name}`,

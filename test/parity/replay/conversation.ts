@@ -24,7 +24,7 @@ const textLengthMax = 500;
 
 /** One scenario in a namespace of its own. */
 export class Conversation {
-  /** What the server answered, for a new recording. */
+  /** The server's responses, for a new recording. */
   readonly answers = new Map<Step, Answer>();
   readonly #scenario: Scenario;
   readonly #connection: ApiConnection;
@@ -71,7 +71,7 @@ export class Conversation {
     if (status !== 201)
       throw new Error(`cannot create the namespace ${name}: ${status} ${text.slice(0, textLengthMax)}`);
     const accounts = `/api/v1/namespaces/${name}/serviceaccounts`;
-    // Without controllers nobody else creates it, and no pod could be created.
+    // Without controllers, the default service account is missing and no pod could be created.
     if (!(await this.#appears(`${accounts}/default`, controllersTimeoutMs.serviceAccount)))
       await this.#asAdmin('POST', accounts, { metadata: { name: 'default' } });
     if (this.#scenario.needs?.includes('controllers') === true)
@@ -94,7 +94,7 @@ export class Conversation {
     return true;
   }
 
-  /** A step without an answer differs, and the next one is played all the same. */
+  /** A step without a response counts as a difference, and the next step still runs. */
   async #tryStep(step: Step): Promise<void> {
     try {
       await this.#step(step);
@@ -160,7 +160,7 @@ export class Conversation {
     return exists === false ? value === undefined : value !== undefined && value !== null;
   }
 
-  /** Opens the watch, plays the inner steps and collects the events, surplus ones too. */
+  /** Opens the watch, runs the inner steps and collects all events, including unexpected ones. */
   async #watch({ watch, steps }: WatchStep): Promise<Answer> {
     const response = await this.#connection.open({
       ...this.#filled(watch),

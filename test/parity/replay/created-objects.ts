@@ -5,7 +5,7 @@ const subresourcesOfPost = /\/(?:eviction|binding|token|scale|status)$|reviews$/
 const subresourcesOfPut = /\/(?:status|scale|approval|finalize|resize|ephemeralcontainers)$/;
 const withoutFinalizers = JSON.stringify({ metadata: { finalizers: null } });
 
-/** Remembers what a scenario created and what the removal of its namespace would leave, or would wait for. */
+/** Tracks the objects of a scenario that would outlive or block the deletion of its namespace. */
 export class CreatedObjects {
   readonly #connection: ApiConnection;
   readonly #namespace: string | undefined;
@@ -28,7 +28,7 @@ export class CreatedObjects {
       this.#paths.add(method === 'POST' ? `${place}/${metadata['name']}` : place);
   }
 
-  /** Removes the last first. An object that stays is in nobody's way: its name is random. */
+  /** Deletes in reverse order. A leftover object is harmless, because its name is random. */
   async remove(): Promise<void> {
     for (const target of [...this.#paths].reverse()) await this.#remove(target).catch(() => undefined);
     if (this.#namespace !== undefined)
@@ -38,7 +38,8 @@ export class CreatedObjects {
   async #remove(target: string): Promise<void> {
     const { status, body } = await this.#ask('GET', target);
     if (status !== 200 || !isJsonObject(body)) return;
-    // The server itself removes the finalizer of a definition, after its objects; that of a volume returns until it is deleted.
+    // The server removes a CRD's finalizer after deleting its objects. A volume's finalizer is restored until it is
+    // deleted.
     const isVolume = body['kind'] === 'PersistentVolume';
     if (hasFinalizers(metadataOf(body)) && body['kind'] !== 'CustomResourceDefinition' && !isVolume)
       await this.#dropFinalizers(target);

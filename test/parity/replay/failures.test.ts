@@ -1,6 +1,6 @@
 import { failureLines } from './failures.ts';
 
-test('of long outputs only the lines that differ are shown', () => {
+test('only the differing lines of long output are shown', () => {
   const steps = [
     { id: 's01', ok: true },
     {

@@ -2,7 +2,7 @@ import type { Difference, ReplayResult } from './results.ts';
 
 const textLengthMax = 600;
 
-/** Returns the first failed steps with all their differences; of long outputs only the lines that differ. */
+/** Returns the first failed steps with their differences. Long output is reduced to the differing lines. */
 export function failureLines(replays: readonly ReplayResult[], stepsMax: number): readonly string[] {
   const failed = replays.flatMap(({ results }) =>
     results.flatMap(({ name, steps }) => steps.filter((step) => !step.ok).map((step) => ({ name, step }))),

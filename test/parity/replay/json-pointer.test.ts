@@ -22,7 +22,7 @@ test('values are found by name, by index and by a field of an element', () => {
   ).toEqual(['1', 'False', 'Initialized', 'True', undefined, undefined, pod]);
 });
 
-test('what is ignored disappears from objects and keeps its place in lists', () => {
+test('ignored values are removed from objects and masked in lists', () => {
   expect(without(pod, ['/metadata/annotations', '/conditions/*/status', '/absent/x'])).toEqual({
     metadata: { uid: 'x' },
     conditions: [{ type: 'Ready' }, { type: 'Initialized' }],
@@ -33,7 +33,7 @@ test('what is ignored disappears from objects and keeps its place in lists', () 
   });
 });
 
-test('lists without an order are sorted, and the original stays', () => {
+test('unordered lists are sorted in a copy', () => {
   const value = { items: ['b', 'a'], other: ['b', 'a'] };
   expect(withSorted(value, ['/items'])).toEqual({ items: ['a', 'b'], other: ['b', 'a'] });
   expect(value.items).toEqual(['b', 'a']);

@@ -1,6 +1,6 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 
-/** Stands for what is not compared in a list, so that the other elements keep their places. */
+/** Replaces an ignored list element, so that the other elements keep their indexes. */
 const ignored = '<ignored>';
 
 /** RFC 6901. */

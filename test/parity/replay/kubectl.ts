@@ -14,14 +14,14 @@ export interface RunOptions {
 
 const defaultTimeoutMs = 30_000;
 
-/** Runs one kubectl program, in one directory, with an environment that has nothing of the caller's but PATH. */
+/** Runs a kubectl binary in one directory. It inherits only PATH from the environment. */
 export class Kubectl {
   readonly #program: string;
   readonly #directory: string;
   readonly #environment: Readonly<Record<string, string>>;
   readonly #clock: Clock;
 
-  /** `cacheDirectory` holds what kubectl has learned of the server; several may share it. */
+  /** `cacheDirectory` holds kubectl's discovery cache, and may be shared. */
   constructor(program: string, { directory, kubeconfig, cacheDirectory }: KubectlPlaces, clock: Clock) {
     this.#program = program;
     this.#directory = directory;
@@ -36,7 +36,7 @@ export class Kubectl {
     };
   }
 
-  /** Never rejects: that a program cannot run is a result too. The code of a command that took too long is `killed`. */
+  /** Never rejects. A failure to start is returned as a result, and a timeout has the code `killed`. */
   run(args: readonly string[], { stdin = '', env, timeoutMs = defaultTimeoutMs }: RunOptions = {}): Promise<Output> {
     return new Promise((resolve) => {
       const child = endWithParent(
@@ -77,7 +77,7 @@ export interface KubectlPlaces {
   readonly cacheDirectory: string;
 }
 
-/** Returns what was recorded with this minor version, else with the nearest older one, else with the oldest. */
+/** Returns the recording for this minor version, or else for the nearest older one, or else the oldest. */
 export function ofVersion<T>(recorded: ByVersion<T> | undefined, version: string): T | undefined {
   const minorOf = (one: string): number => Number(one.split('.')[1]);
   const versions = Object.keys(recorded ?? {}).sort((a, b) => minorOf(b) - minorOf(a));

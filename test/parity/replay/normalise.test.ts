@@ -12,8 +12,8 @@ function normalised(body: JsonValue, { sent = {}, managedFields = false } = {}):
   return normaliseBody(body, { placeholders: new Placeholders(sent, variables), managedFields });
 }
 
-describe('normalising', () => {
-  test('an object keeps its own values and loses those of the run', () => {
+describe('normalization', () => {
+  test('an object keeps its own values and loses those that vary between runs', () => {
     expect(
       normalised(
         {

@@ -7,20 +7,20 @@ export interface NormaliseOptions {
   readonly managedFields: boolean;
 }
 
-/** A shorter text in such a field is the scenario's own. */
+/** A shorter string in such a field comes from the scenario. */
 const certificateLengthMin = 200;
 const continueLengthMin = 20;
 const token = /^[\w-]{10,}\.[\w-]{10,}\.[\w-]{10,}$/;
 const ipv4 = /\b\d+\.\d+\.\d+\.\d+\b/g;
 const nodePortRange = { lowest: 30_000, highest: 32_767 };
 
-/** Returns an object of an answer with placeholders for all that differs from run to run. */
+/** Returns an object with placeholders for values that differ between runs. */
 export function normaliseObject(object: JsonValue, options: NormaliseOptions): JsonValue {
   options.placeholders.learnFrom(object);
   return normalised(object, '', options);
 }
 
-/** The same for a whole answer, which may be a list. */
+/** Normalizes a whole response, which may be a list. */
 export function normaliseBody(body: JsonValue, options: NormaliseOptions): JsonValue {
   return normaliseObject(isList(body) ? withAnyVersion(body) : body, options);
 }
@@ -30,10 +30,7 @@ function isList(body: JsonValue): body is JsonObject {
   return Array.isArray(body['items']) || Array.isArray(body['rows']) || /List$/.test(String(body['kind']));
 }
 
-/**
- * Replaces the resourceVersion by one that equals any: a list and a bookmark have the store's, which every other writer
- * changes.
- */
+/** Replaces the resourceVersion with a wildcard. Lists and bookmarks have the global one, which any write changes. */
 export function withAnyVersion(object: JsonObject): JsonObject {
   const { metadata } = object;
   if (!isJsonObject(metadata) || !isVersion(metadata['resourceVersion'])) return object;
@@ -44,7 +41,7 @@ function isVersion(value: JsonValue | undefined): boolean {
   return typeof value === 'string' && /^\d+$/.test(value) && value !== '0';
 }
 
-/** `key` is the field in which the value lies, also through lists. */
+/** `key` is the field that holds the value, or the list that contains it. */
 function normalised(value: JsonValue, key: string, options: NormaliseOptions): JsonValue {
   const { placeholders } = options;
   if (typeof value === 'string') return fieldRules.get(key)?.(value, options) ?? placeholders.text(value);
@@ -77,7 +74,7 @@ function isAllocatedPort(port: number, key: string, placeholders: Placeholders):
   );
 }
 
-/** A server lists the writers of an object by time. */
+/** The server sorts an object's managers by time. */
 function writerOf(entry: JsonValue): string {
   if (!isJsonObject(entry)) return '';
   return ['operation', 'manager', 'subresource', 'apiVersion'].map((key) => String(entry[key] ?? '')).join('|');
@@ -87,7 +84,7 @@ export function compareTexts(a: string, b: string): number {
   return a.localeCompare(b);
 }
 
-/** What a text in a field of this name becomes; undefined for the same as everywhere. */
+/** Normalizes strings by field name. Undefined selects the default rule. */
 const fieldRules = new Map<string, (text: string, options: NormaliseOptions) => JsonValue | undefined>([
   ['resourceVersion', (text, { placeholders }) => (isVersion(text) ? placeholders.numbered('rv', text) : undefined)],
   ['continue', (text) => (text.length > continueLengthMin ? '<continue>' : undefined)],
@@ -112,7 +109,7 @@ function allocatedAddress(text: string, { placeholders }: NormaliseOptions): str
   return /^[\d.]+$|:/.test(text) && !placeholders.isSent(text) ? '<ip>' : undefined;
 }
 
-/** A service account's token is compared by its claims, and its times by how long it is valid. */
+/** A service account token is compared by its claims, and by its lifetime instead of its timestamps. */
 function claimsOf(jwt: string, options: NormaliseOptions): JsonValue {
   let claims: unknown;
   try {
@@ -136,7 +133,7 @@ function timelessClaim(key: string, claim: JsonValue | undefined): JsonValue | u
     : claim;
 }
 
-/** A Table without the descriptions of its columns, whose words are the server's own. */
+/** Removes the column descriptions of a Table, whose wording differs between servers. */
 function normalisedTable(table: JsonObject, options: NormaliseOptions): JsonObject {
   const columns = jsonObjects(table['columnDefinitions']);
   const { columnDefinitions: _columns, rows: _rows, ...rest } = table;

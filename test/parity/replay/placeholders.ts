@@ -4,11 +4,11 @@ import type { Variables } from './variables.ts';
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
 const microTime = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z/g;
 const time = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)/g;
-/** The letters of generated names. */
+/** The alphabet of generated names. */
 export const nameLetter = '[bcdfghjklmnpqrstvwxz2456789]';
-/** A server cuts a longer prefix off here, so that name and suffix have 63 letters. */
+/** The server truncates a longer prefix, so that the generated name has 63 characters. */
 const prefixLengthMax = 58;
-/** A shorter number is no resourceVersion that a scenario sends, but occurs in it by chance. */
+/** A shorter number could occur in a scenario by coincidence. */
 const sentVersionLengthMin = 4;
 
 export function escapeRegExp(text: string): string {
@@ -16,15 +16,15 @@ export function escapeRegExp(text: string): string {
 }
 
 /**
- * Replaces values that differ from run to run, such as times, uids and generated names, by placeholders. The same is
- * done when an answer is recorded and when it is compared. What the scenario itself sends is never replaced.
+ * Replaces values that differ between runs, such as times, UIDs and generated names, with placeholders. It runs both
+ * when recording and when comparing. Values that the scenario sends are never replaced.
  */
 export class Placeholders {
   readonly #variables: Variables;
-  /** The recording as text, without the expected answers. */
+  /** The recording as text, without the expected responses. */
   readonly #sentText: string;
   readonly #prefixes: readonly string[];
-  /** Placeholders of values that were random in an answer, and may occur in messages later. */
+  /** The placeholders of random values in earlier responses, which may occur in later messages. */
   readonly #learned = new Map<string, string>();
   readonly #numbers = { uid: new Map<string, number>(), rv: new Map<string, number>() };
 
@@ -59,7 +59,7 @@ export class Placeholders {
     this.#learned.set(value, placeholder);
   }
 
-  /** Learns the random names, hashes and addresses of all objects in an answer. */
+  /** Learns the random names, hashes and addresses of all objects in a response. */
   learnFrom(value: JsonValue | undefined): void {
     if (Array.isArray(value)) for (const element of value as readonly JsonValue[]) this.learnFrom(element);
     if (!isJsonObject(value)) return;

@@ -1,15 +1,15 @@
 import type { JsonObject, JsonValue } from '../../../pkg/base/json.ts';
 
-/** A request, or a watch that is opened like one. Names in `${}` stand for variables: see variables.ts. */
+/** A request or a watch. `${name}` refers to a variable: see variables.ts. */
 interface Asked {
   readonly path: string;
   /** A user of the server, `anonymous`, or `token:` and a token; admin if absent. */
   readonly as?: string;
   /** Null removes a header that is sent otherwise. */
   readonly headers?: Readonly<Record<string, string | null>>;
-  /** Variables for later steps, by the pointer to their value in the answer. */
+  /** Variables for later steps, each with the JSON pointer to its value in the response. */
   readonly capture?: Readonly<Record<string, string>>;
-  /** Pointers to what is not compared. */
+  /** JSON pointers that are not compared. */
   readonly ignore?: readonly string[];
 }
 
@@ -28,7 +28,7 @@ export interface RequestStep extends Asked {
   readonly id?: string;
   readonly method: string;
   readonly body?: JsonValue;
-  /** Sent as it is, for bodies that are no JSON. */
+  /** Sent verbatim, for bodies that are not JSON. */
   readonly bodyText?: string;
   readonly timeoutMs?: number;
   readonly wait?: Wait;
@@ -38,7 +38,7 @@ export interface RequestStep extends Asked {
   /** Pointers to lists without an order. */
   readonly unordered?: readonly string[];
   readonly compareHeaders?: readonly string[];
-  /** A regular expression for an answer that is no JSON. */
+  /** A regular expression for a response that is not JSON. */
   readonly textPattern?: string;
   readonly unchecked?: boolean;
   readonly expect?: Answer;
@@ -74,7 +74,7 @@ export interface Pause {
 
 export type Step = RequestStep | WatchStep | Pause;
 
-/** What is compared of an answer, normalised. */
+/** The compared parts of a response, normalized. */
 export interface Answer {
   readonly status?: number;
   /** The condition of `wait` did not hold in time. */
@@ -91,10 +91,10 @@ export interface Answer {
   readonly ignore?: readonly string[];
 }
 
-/** When a recording is replayed: alone, or after all others. */
+/** The scheduling constraints of a recording. */
 export interface Turn {
   readonly serial?: boolean;
-  /** For what changes the API itself: quota and garbage collection pause then. */
+  /** Runs after all others, because changing the API pauses the quota controller and the garbage collector. */
   readonly late?: boolean;
 }
 
@@ -111,7 +111,7 @@ export interface Scenario extends Turn {
   readonly steps: readonly Step[];
 }
 
-/** What a command printed. */
+/** The output of a command. */
 export interface Output {
   readonly code: number | string;
   readonly stdout: string;
@@ -147,11 +147,11 @@ export interface Transcript extends Turn {
   readonly files?: Readonly<Record<string, string>>;
   readonly commands: readonly (Command | Pause)[];
   readonly cleanup?: readonly (readonly string[])[];
-  /** Names of objects behind which the output has generated suffixes. */
+  /** Object names that are followed by generated suffixes in the output. */
   readonly generated?: readonly string[];
 }
 
-/** What kubectl answers to one manifest; `names` are the objects that it created. */
+/** kubectl's result for one manifest. `names` lists the objects that it created. */
 export interface Verdict {
   readonly dryRun?: Output;
   readonly apply?: Output;

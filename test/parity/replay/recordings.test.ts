@@ -19,7 +19,7 @@ test('the recordings of the repository are read', () => {
   expect(Object.keys(verdicts).length).toBeGreaterThan(50);
 });
 
-test('written recordings replace those of the same name, in a packed folder and in one with plain files', () => {
+test('new recordings replace those of the same name, in packed and in plain directories', () => {
   const write = (...scenarios: readonly Scenario[]) =>
     writeRecordings(folder, { scenarios, transcripts: [], verdicts: {} });
   const areas = () => readRecordings([folder]).scenarios.map(({ name, area }) => `${name} ${area}`);
@@ -35,7 +35,7 @@ test('written recordings replace those of the same name, in a packed folder and 
   expect(readFileSync(path.join(folder, 'scenarios/a.json'), 'utf8')).toMatch(/^{\n "name": "a",\n/);
 });
 
-test('a folder without recordings is an error', () => {
+test('a directory without recordings is an error', () => {
   expect(() => readRecordings([folder])).toThrow(`there are no recordings in ${folder}`);
 });
 
@@ -46,7 +46,7 @@ test('recordings are chosen by patterns', () => {
   ]);
 });
 
-test('a scenario is recorded when all its steps have answers', () => {
+test('a scenario is recorded only if all its steps have responses', () => {
   const inner = { method: 'POST', path: '/b' };
   const watched = { watch: { path: '/a' }, steps: [inner, { sleepMs: 1 }] };
   const whole = { ...scenario('a'), steps: [watched] };

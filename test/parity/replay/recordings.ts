@@ -11,8 +11,8 @@ export interface Recordings {
 }
 
 /**
- * Reads folders that hold `scenarios/*.json`, `kubectl/*.json` and `course-verdicts.json`, or the same packed, as
- * test/recorded/conversations has them. Throws when a folder holds none of them.
+ * Reads directories with `scenarios/*.json`, `kubectl/*.json` and `course-verdicts.json`, plain or packed as in
+ * test/recorded/conversations. Throws if a directory has none of them.
  */
 export function readRecordings(folders: readonly string[]): Recordings {
   const all = folders.map((folder) => {
@@ -72,7 +72,7 @@ export function isChosen(name: string, patterns: string | undefined): boolean {
   );
 }
 
-/** Returns the scenario with these answers as the expected ones; undefined when a step has none. */
+/** Returns the scenario with these responses as the expected ones, or undefined if a step has none. */
 export function recordScenario(scenario: Scenario, answers: ReadonlyMap<Step, Answer>): Scenario | undefined {
   let complete = true;
   const withAnswer = (step: Step): Step => {
@@ -106,8 +106,8 @@ export function recordTranscript(
 }
 
 /**
- * Writes recordings into a folder, where they replace those of the same name: as plain files if it has such, else
- * packed.
+ * Writes recordings to a directory, replacing those of the same name. It writes plain files if the directory has any,
+ * and packed ones otherwise.
  */
 export function writeRecordings(folder: string, { scenarios, transcripts, verdicts }: Recordings): void {
   mkdirSync(folder, { recursive: true });
@@ -130,7 +130,7 @@ function writeKind(folder: string, kind: Kind, recordings: readonly { readonly n
     return;
   }
   const old = packedIn<{ readonly name: string }>(folder, kind);
-  // Of the same name the last counts, in the place of the first.
+  // The last recording of a name wins, and takes the position of the first.
   const byName = new Map([...old, ...recordings].map((recording) => [recording.name, JSON.stringify(recording)]));
   writeFileSync(`${files}.jsonl.gz`, gzipSync([...byName.values()].map((line) => `${line}\n`).join('')));
 }

@@ -18,7 +18,7 @@ export interface ReplayOptions {
   readonly usersFile: string;
   readonly kubectl: string | undefined;
   readonly kubeconfig: string | undefined;
-  /** Folder with the manifests of the course. */
+  /** The directory with the course's manifests. */
   readonly manifests: string | undefined;
   readonly workDir: string;
   readonly clock: Clock;
@@ -27,13 +27,13 @@ export interface ReplayOptions {
 
 export interface Replayed {
   readonly replays: readonly ReplayResult[];
-  /** The same recordings with the answers of this run, but for those that ended early. */
+  /** The recordings with the responses of this run, except for those that ended early. */
   readonly answered: Recordings;
 }
 
 /**
- * Replays HTTP scenarios, kubectl transcripts and the verdicts on the course's manifests. What cannot be replayed here
- * is skipped, with a message.
+ * Replays the HTTP scenarios, kubectl transcripts and course manifests. Skips, with a message, those that cannot run
+ * here.
  */
 export async function runReplays(options: ReplayOptions, print: Print): Promise<Replayed> {
   const { recordings, only } = options;

@@ -23,7 +23,7 @@ test('serial recordings run alone, late ones last, and the results keep the orde
   expect(answered).toEqual(['late', 'alone', 'a', 'b']);
 });
 
-test('a recording that differs is not played again', async () => {
+test('a recording that differs is not retried', async () => {
   const played: string[] = [];
   const printed: string[] = [];
   const { replay } = await playRound(

@@ -3,7 +3,7 @@ import type { ReplayResult, ScenarioResult } from './results.ts';
 
 export type Print = (line: string) => void;
 
-/** `answered` is the recording with the answers of this time; undefined if some are missing. */
+/** `answered` is the recording with the responses of this run, or undefined if some are missing. */
 export interface Played<T> {
   readonly result: ScenarioResult;
   readonly answered: T | undefined;
@@ -15,10 +15,10 @@ export interface Round<T> {
   readonly answered: readonly T[];
 }
 
-/** Number of concurrent scenarios. They spend most of their time waiting, above all when something is missing. */
+/** The number of concurrent scenarios. They spend most of their time waiting. */
 const concurrency = 8;
 
-/** Plays each recording once. One that depends on a controller's timing must wait for it, or be marked `serial`. */
+/** Replays each recording once. One that depends on a controller's timing must wait for it, or be marked `serial`. */
 export async function playRound<Item extends Turn & { readonly name: string }, T>(
   mode: string,
   items: readonly Item[],
@@ -36,7 +36,7 @@ export async function playRound<Item extends Turn & { readonly name: string }, T
   };
 }
 
-/** Plays those that need no turn of their own at the same time, then the serial ones, then the late ones. */
+/** Runs the concurrent recordings, then the serial ones, then the late ones. */
 async function inTurn<Item extends Turn>(
   items: readonly Item[],
   atOnce: number,

@@ -19,7 +19,7 @@ const clock = new SystemClock();
 const classesShown = 25;
 const linesShown = 100;
 
-/** An empty variable is none, so that a Makefile may pass it on. */
+/** An empty variable counts as unset, so that the Makefile can always pass it. */
 const variable = (name: string): string | undefined => process.env[name] || undefined;
 const words = (name: string): readonly string[] => (variable(name) ?? '').split(/\s+/).filter((word) => word !== '');
 
@@ -122,7 +122,7 @@ function summary(replays: readonly ReplayResult[]): number {
   return process.argv.includes('--gate') && unexpected.length + obsolete.length > 0 ? 1 : 0;
 }
 
-/** Returns 1 if the answers of a recording are incomplete. */
+/** Returns 1 if a recording has missing responses. */
 function record(folder: string, { replays, answered }: Replayed): number {
   writeRecordings(folder, answered);
   const all = replays.flatMap(({ results }) => results).length;

@@ -16,20 +16,20 @@ export interface KubectlTarget {
   /** Such as "1.36". */
   readonly version: string;
   readonly kubeconfig: string;
-  /** For directories of single runs, which are removed. */
+  /** The parent of the temporary directories of single runs. */
   readonly workDir: string;
   readonly clock: Clock;
   readonly random: Random;
 }
 
 const pollMs = 100;
-/** How often objects are looked for that controllers create in a new namespace. */
+/** The number of polls for objects that controllers create in a new namespace. */
 const looksMax = { serviceAccount: 40, rootCertificate: 20 };
 const repeat = { everyMs: 250, timeoutMs: 15_000 };
 
 /** One transcript in a directory and a namespace of its own. */
 export class TranscriptRun {
-  /** What the commands printed, for a new recording. */
+  /** The commands' output, for a new recording. */
   readonly answers = new Map<Command, Output>();
   readonly #transcript: Transcript;
   readonly #target: KubectlTarget;
@@ -97,7 +97,7 @@ export class TranscriptRun {
     const { code, stderr } = await this.#kubectl.run(['create', 'namespace', this.#namespace]);
     if (code !== 0) throw new Error(`cannot create the namespace: ${stderr}`);
     await this.#kubectl.run(['config', 'set-context', '--current', `--namespace=${this.#namespace}`]);
-    // Without controllers nobody else creates it, and no pod could be created.
+    // Without controllers, the default service account is missing and no pod could be created.
     if (!(await this.#appears(['get', 'serviceaccount', 'default'], looksMax.serviceAccount)))
       await this.#kubectl.run(['create', 'serviceaccount', 'default']);
     await this.#appears(['get', 'configmap', 'kube-root-ca.crt'], looksMax.rootCertificate);
@@ -149,7 +149,7 @@ export class TranscriptRun {
       normaliseOutput(text.split('\n').slice(0, maxLines).join('\n'), this.#options);
     const stripped = (text: string): string =>
       strip.reduce((rest, pattern) => rest.replace(new RegExp(pattern, 'gm'), '<stripped>'), text);
-    // Also for output that is not compared: it may tell hashes that occur later.
+    // Also normalizes output that is not compared, to learn hashes that occur later.
     const lines = normalised(stdout).split('\n');
     const logs = normalised(stderr);
     if (noOutput === true) return { code, stdout: '', stderr: '' };

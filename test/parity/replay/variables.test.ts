@@ -5,14 +5,14 @@ const variables = new Map([
   ['rv', '7'],
 ]);
 
-test('variables are replaced in texts, in keys and as numbers', () => {
+test('variables are replaced in strings, in keys and as numbers', () => {
   expect(fillText('/namespaces/${ns}/pods?x=${repeat:ab:3}', variables)).toBe('/namespaces/o-x/pods?x=ababab');
   expect(fillValue({ '${ns}': ['${num:rv}', '${rv}', null, true] }, variables)).toEqual({
     'o-x': [7, '7', null, true],
   });
 });
 
-test('a variable without a value is an error, as text and as number', () => {
+test('an unset variable is an error, as a string and as a number', () => {
   expect(() => fillText('${uid}', variables)).toThrow('variable ${uid} was never captured');
   expect(() => fillValue('${num:uid}', variables)).toThrow('variable ${uid} was never captured');
 });

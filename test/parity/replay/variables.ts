@@ -1,6 +1,6 @@
 import type { JsonValue } from '../../../pkg/base/json.ts';
 
-/** `ns` and `rand` always exist; steps capture others from answers. */
+/** `ns` and `rand` always exist. Steps capture other variables from responses. */
 export type Variables = ReadonlyMap<string, string>;
 
 /**
@@ -17,7 +17,7 @@ export function fillText(text: string, variables: Variables): string {
     });
 }
 
-/** Replaces variables in all texts and keys. A text that is only `${num:name}` becomes a number. */
+/** Replaces variables in all strings and keys. A string that consists of `${num:name}` becomes a number. */
 export function fillValue(value: JsonValue, variables: Variables): JsonValue {
   if (typeof value === 'string') {
     const [, number] = /^\$\{num:(\w+)\}$/.exec(value) ?? [];

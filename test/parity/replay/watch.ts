@@ -13,7 +13,7 @@ export class WatchReader {
   readonly #clock: Clock;
   #closed = false;
   #text = '';
-  /** Length of the text whose events are read. */
+  /** The length of the text that has been parsed. */
   #read = 0;
   readonly #events: JsonObject[] = [];
 
@@ -35,12 +35,12 @@ export class WatchReader {
     return this.#closed;
   }
 
-  /** The whole answer, for one that is no watch. */
+  /** The whole body, for a response that is not a watch. */
   get text(): string {
     return this.#text;
   }
 
-  /** Without the bookmarks that a server sends now and then. */
+  /** The events, without periodic bookmarks. */
   get events(): readonly JsonObject[] {
     return this.#events;
   }

@@ -13,7 +13,7 @@ export interface Bug {
   readonly seedsMax: number;
   /** The faults that reveal it; absent for those that the seed draws. */
   readonly faults?: readonly FaultKind[];
-  /** It shows when a snapshot is restored again and again. */
+  /** The bug appears only when a snapshot is restored repeatedly. */
   readonly restores?: true;
   install(): InstalledBug;
 }

@@ -84,7 +84,7 @@ export const diskBugs: readonly Bug[] = [
     install: () =>
       tamper({
         files: (files) => {
-          // Without its log, the member sees nothing of what else could tell that it has run.
+          // Hides the log and every other sign that the member has run before.
           const { list, exists, read } = files;
           const isEmpty = list('/data/member/wal').length === 0;
           const isHidden = (path: string): boolean => isEmpty && !/^\/data\/member\/(wal|snap)/.test(path);

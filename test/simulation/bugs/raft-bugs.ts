@@ -176,7 +176,7 @@ export const raftBugs: readonly Bug[] = [
     faults: ['fallBehind'],
     install: () =>
       tamper({
-        // The member does not notice that Raft has gone on to the snapshot.
+        // The member does not notice that Raft has moved on to the snapshot.
         server: ({ node }) => Object.defineProperty(node.raft, 'appliedIndex', { value: 0 }),
       }),
   },

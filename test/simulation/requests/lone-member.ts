@@ -9,7 +9,7 @@ import type { World } from '../world.ts';
 const url = 'http://m1.sim:2380';
 const answerMaxMs = 20_000;
 
-/** A cluster of one member, and a replica that knows of each request only what is in the log. */
+/** A single-member cluster, and a replica that sees only the log. */
 export class LoneMember {
   readonly #world: World;
   readonly #member: SimMember;
@@ -59,7 +59,7 @@ export class LoneMember {
   get state(): string {
     return stateOf(this.process.server);
   }
-  /** Runs the member until `isDone`. Throws Violation when it ends by itself. */
+  /** Runs the member until `isDone`. Throws Violation if it exits. */
   until(isDone: () => boolean, what: string): void {
     const latestMs = this.#world.now + answerMaxMs;
     while (!isDone()) {
@@ -100,7 +100,7 @@ export class LoneMember {
   }
 }
 
-/** The replicated state as text, one thing a line. */
+/** Returns the replicated state as text, one item per line. */
 function stateOf(server: EtcdServer): string {
   const { mark, store, leases, auth, ...rest } = server.captureState();
   const lines = Object.entries({ conf: mark.conf, ...rest, ...auth }).map(

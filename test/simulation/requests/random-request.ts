@@ -8,7 +8,7 @@ export type RandomRequest =
   | { readonly by: 'grpc'; readonly method: string; readonly bytes: Buffer }
   | { readonly by: 'http'; readonly path: string; readonly bytes: Buffer };
 
-/** Methods that change something, by the paths of the gateway, and how often each is drawn. */
+/** The mutating methods by gateway path, with their weights. */
 const weights: readonly (readonly [path: string, weight: number])[] = [
   ['/v3/kv/put', 8],
   ['/v3/kv/txn', 16],
@@ -54,10 +54,10 @@ const numbers = [
   ...['-9223372036854775808', '18446744073709551615', '9223372036854775808'],
 ];
 const depthMax = 6;
-/** Transactions inside one another in a request that consists of little else. */
+/** The maximum depth of nested transactions. */
 const deepMax = 120;
 
-/** Draws requests that are mostly valid in form: texts and numbers of every sort, at every place. */
+/** Generates requests that are mostly well-formed, with unusual strings and numbers in every field. */
 export class RandomRequests {
   readonly #random: Random;
   constructor(random: Random) {
@@ -141,7 +141,7 @@ export class RandomRequests {
   }
 }
 
-/** A field of the wire format with a message in it. */
+/** Encodes a length-delimited protobuf field. */
 function lengthDelimited(id: number, message: Buffer): Buffer {
   return Buffer.from(
     protobuf.Writer.create()

@@ -17,7 +17,7 @@ describe('random requests of clients', () => {
       answered += result.answered;
       done += result.done;
     }
-    // Guards against requests that are all refused.
+    // Guards against a run in which all requests are rejected.
     expect(done).toBeGreaterThan(answered / 5);
   });
 

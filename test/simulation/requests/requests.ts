@@ -4,22 +4,22 @@ import { firstDifference } from '../observer.ts';
 import { LoneMember } from './lone-member.ts';
 import { RandomRequests, type RandomRequest } from './random-request.ts';
 
-/** Requests to one member; then it starts again with its disk. */
+/** The number of requests before the member restarts. */
 const requestsPerSeed = 60;
 /** After this time the client gives up, because locks and elections may wait for another one. */
 const patienceMs = 300;
-/** gRPC's code of an error that the product does not know. */
+/** The gRPC code for an unexpected error. */
 const internal = 13;
 
 export interface RequestsResult {
   readonly answered: number;
   /** Requests that the member has carried out. */
   readonly done: number;
-  /** The violated rule and the request; undefined when all is well. */
+  /** The violated rule and the request, or undefined on success. */
   readonly failure: string | undefined;
 }
 
-/** Makes a user with all rights, and one with some, and enables auth. */
+/** Creates a root user and a restricted user, and enables auth. */
 const users: readonly (readonly [path: string, body: string])[] = [
   ['/v3/auth/role/add', '{"name":"root"}'],
   ['/v3/auth/role/add', '{"name":"r"}'],

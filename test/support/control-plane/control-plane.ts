@@ -30,21 +30,21 @@ export interface ControlPlaneOptions {
     readonly controllerManager: number;
     readonly scheduler: number;
   };
-  /** The bundle with all programs. */
+  /** The bundle with all components. */
   readonly bundle: string;
-  /** Another etcd program, for comparison; undefined for ours. */
+  /** Another etcd binary, for comparison. Undefined selects Coxswain's. */
   readonly etcdProgram: string | undefined;
   /** Additional flags for kube-apiserver. */
   readonly apiserverFlags: readonly string[];
-  /** Another kube-apiserver program, for comparison. */
+  /** Another kube-apiserver binary, for comparison. */
   readonly apiserverProgram?: string;
-  /** Other programs in place of these, such as Kubernetes' own. They elect a leader. */
+  /** Other binaries for these components, such as upstream's. They run with leader election. */
   readonly programs?: Readonly<Partial<Record<'kube-controller-manager' | 'kube-scheduler', string>>>;
   /** Starts only etcd and kube-apiserver, without controllers and scheduler. */
   readonly apiOnly?: boolean;
   /** Runs kube-apiserver, kube-controller-manager and kube-scheduler in one process. */
   readonly oneProcess?: boolean;
-  /** Called when etcd is ready and before kube-apiserver starts, to prepare the content of the store. */
+  /** Called to fill etcd before kube-apiserver starts. */
   readonly prepareStore?: () => Promise<void>;
   readonly clock: Clock;
 }
@@ -103,7 +103,7 @@ export class ControlPlane {
     this.#startClient('kube-scheduler', this.#schedulerFlags());
   }
 
-  /** Returns the process id of a program; throws when it was not started. */
+  /** Returns a component's process ID. Throws if it was not started. */
   pid(name: string): number {
     const pid = this.#running.find((one) => one.name === name)?.child.pid;
     if (pid === undefined) throw new StartError(`${name} is not running`);

@@ -31,7 +31,7 @@ export interface Credentials {
   readonly schedulerKubeconfig: string;
 }
 
-/** Both ways: some tests move the clock by days. */
+/** Applies in both directions, because some tests move the clock by days. */
 const validMs = 30 * 24 * 3_600_000;
 
 export async function writeCredentials(dir: string, server: string, nowMs: number): Promise<Credentials> {

@@ -6,7 +6,7 @@ function killAll(): void {
   for (const child of children) child.kill('SIGKILL');
 }
 
-/** Kills the child when this process ends, by a signal too: it would otherwise run on, and keep its port. */
+/** Kills the child when this process exits, even on a signal. Otherwise it would keep its port. */
 export function endWithParent<T extends ChildProcess>(child: T): T {
   if (children.size === 0 && process.listeners('exit').every((listener) => listener !== killAll)) {
     process.on('exit', killAll);

@@ -5,8 +5,8 @@ const root = path.resolve(__dirname, '../../..');
 const script = readFileSync(process.env['BENCH_LAUNCHER'] ?? path.join(root, 'deploy/images/coxswain.sh'), 'utf8');
 
 /**
- * Returns the command that starts one of our programs in the same way as the image, but from another bundle: tests and
- * benchmarks then use the same V8 flags and environment variables as users.
+ * Returns the command that starts a component as its image does, but from another bundle. Tests and benchmarks then use
+ * the same V8 flags and environment variables as users.
  */
 export function launch(bundle: string, name: string, flags: readonly string[]): readonly string[] {
   const text = script.replace(/\/\S+\/coxswain\.cjs/g, bundle).replace(/\bnode(?= )/g, process.execPath);

@@ -34,7 +34,7 @@ class Client {
   constructor(port: number, { ca, cert, key }: { readonly ca: string; readonly cert: string; readonly key: string }) {
     this.#session = connect(`https://127.0.0.1:${port}`, { ca, cert, key });
   }
-  /** Resolves at the end of the response. Rejects when the server refuses. */
+  /** Resolves at the end of the response. Rejects on an error status. */
   ask(method: string, path: string, body?: string, type = 'application/json'): Promise<void> {
     return new Promise((resolve, reject) => {
       const stream = this.#session.request({ ':method': method, ':path': path, 'content-type': type });
@@ -68,7 +68,7 @@ class Client {
 
 interface OpenServer {
   readonly client: Client;
-  /** On a connection of its own: the server lets no more than a hundred requests share one. */
+  /** Uses its own connection, because the server allows 100 streams per connection. */
   readonly writer: Client;
   readonly close: () => Promise<void>;
 }
@@ -134,7 +134,7 @@ export const apiServerWatchers: Scene = {
     const maps = '/api/v1/namespaces/default/configmaps';
     await client.ask('POST', maps, '{"metadata":{"name":"map"}}');
     const audience = new Audience(size);
-    // A watch begins with the object as it is.
+    // A watch starts with the current state of the object.
     const begun = audience.told();
     for (let i = 0; i < size; i++) await client.watch(`${maps}?watch=1&resourceVersion=0`, audience.heard);
     await begun;

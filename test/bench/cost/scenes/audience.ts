@@ -1,4 +1,4 @@
-/** Watchers that are all told the same. */
+/** A group of watchers that receive the same events. */
 export class Audience {
   readonly #size: number;
   #missing = 0;
@@ -6,11 +6,11 @@ export class Audience {
   constructor(size: number) {
     this.#size = size;
   }
-  /** Called for each event that one of them gets. */
+  /** Called for each event that any watcher receives. */
   readonly heard = (): void => {
     if (--this.#missing === 0) this.#complete();
   };
-  /** Resolves when each of them has got one event from now on. */
+  /** Resolves when every watcher has received one more event. */
   told(): Promise<void> {
     this.#missing = this.#size;
     return new Promise((resolve) => (this.#complete = resolve));

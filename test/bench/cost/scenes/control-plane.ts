@@ -14,7 +14,7 @@ export const scheduler: Scene = {
       rig.pod(`new-${n}`, 0, '100m');
       return rig.until('the pod has a node', () => rig.get(`new-${n}`)?.spec.nodeName !== undefined);
     };
-    // With 300 nodes it looks at 143, with 3,000 at 780.
+    // The scheduler evaluates 143 of 300 nodes, and 780 of 3,000.
     return { close: () => rig.end(), works: [{ name: 'place a pod', growthMax: 5.5, once: place }] };
   },
 };

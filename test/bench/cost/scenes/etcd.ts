@@ -5,7 +5,7 @@ import type { EtcdClient } from '../../../../pkg/etcd/client/etcd-client.ts';
 import type { OpenScene, Scene } from '../scene.ts';
 import { Audience } from './audience.ts';
 
-/** A member without others, with its real disk and ports. */
+/** Starts a single member with a real disk and real ports. */
 async function openMember(): Promise<{ readonly client: EtcdClient; readonly close: () => Promise<void> }> {
   const { SystemClock } = await import('../../../../pkg/base/clock.ts');
   const { silentLogger } = await import('../../../../pkg/base/log.ts');
@@ -26,7 +26,7 @@ async function openMember(): Promise<{ readonly client: EtcdClient; readonly clo
     'listen-peer-urls': peerUrl,
     'initial-advertise-peer-urls': peerUrl,
     'initial-cluster': `default=${peerUrl}`,
-    // Heartbeats cost a little, too.
+    // Keeps heartbeats out of the measurement.
     'heartbeat-interval': '1000',
     'election-timeout': '5000',
   };
@@ -86,7 +86,7 @@ export const etcdWatchers: Scene = {
       await put(client, '/watched');
       await told;
     };
-    // A watch begins with the events since the first revision.
+    // The watch starts with the events since the first revision.
     const begun = audience.told();
     await put(client, '/watched');
     for (let i = 0; i < size; i++)

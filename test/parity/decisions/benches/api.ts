@@ -29,7 +29,7 @@ function decoded(served: ServedResource, object: JsonObject): JsonObject {
   return { ...served.schema.decode(parsedValue(object)).object, apiVersion: served.apiVersion, kind: served.kind };
 }
 
-/** The steps of a creation without admission and allocation, from the body to the stored object. */
+/** Runs the create path from the body to the stored object, without admission and allocation. */
 function created(served: ServedResource, sent: JsonObject): JsonObject {
   const object = setDefaults(served, decoded(served, sent));
   const stored = served.storedSchema.canonical(served.behavior.prepareForCreate?.(object) ?? object);
@@ -45,7 +45,7 @@ function updated(served: ServedResource, sent: JsonObject, before: JsonObject): 
   return stored;
 }
 
-/** The first line of each message: what follows is a comparison of the whole spec. */
+/** Returns the first line of each message. The rest is a diff of the whole spec. */
 function causeTexts(causes: readonly Cause[] = []): readonly string[] {
   return sorted(causes.map(({ field, message }) => `${field}: ${message}`.split('\n')[0]));
 }
@@ -65,7 +65,7 @@ function writeParts(served: ServedResource, write: () => JsonObject, out: Answer
   return {
     undecodable: [undecodable, out.undecodable !== undefined],
     causes: [causeTexts(causes), causeTexts(out.causes)],
-    // Upstream sets the defaults again when it reads the object from its store.
+    // Upstream applies defaults again when it reads the object from etcd.
     object: [object, out.object].map((one) => one && setDefaults(served, one)) as [unknown, unknown],
   };
 }

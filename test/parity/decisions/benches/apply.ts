@@ -54,9 +54,9 @@ function outcomeOf(target: WriterTarget, write: Write, current: JsonObject | und
   }
 }
 
-/** Managers without the times and versions of their writes. */
+/** Formats managers without timestamps and API versions. */
 function managerTexts(managers: readonly JsonObject[]): readonly string[] {
-  // The leaves of their fields are empty maps, which a comparison would drop.
+  // The leaves of field sets are empty maps, which `canonical` would drop.
   return managers.map(({ manager, operation, fields }) => `${manager} ${operation} ${fieldsText(fields)}`).sort();
 }
 

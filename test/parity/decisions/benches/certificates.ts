@@ -31,7 +31,7 @@ const goPurposes: Readonly<Record<string, number>> = {
   '1.3.6.1.5.5.7.3.3': 3,
 };
 
-/** The rules of the signer and the certificate are asked separately: a refused request would get none. */
+/** The signer's rules and the certificate are checked separately, because a rejected request gets no certificate. */
 export const judges: Bench['judges'] = {
   certificate: judge(({ request, now, signingDuration, caNotAfter, ...asked }: Question, out: Answer): Parts => {
     const none = { commonName: '', organizations: [], dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };

@@ -49,7 +49,7 @@ function text(ms: number | undefined): string | null {
   return ms === undefined ? null : new Date(ms).toISOString().replace('.000Z', 'Z');
 }
 
-/** The next times, or why the schedule is refused. */
+/** Returns the next run times, or the reason why the schedule is invalid. */
 function nextTimes({ schedule: written, timeZone, after }: NextQuestion): object {
   try {
     const schedule = parseSchedule(written, timeZone ?? undefined);
@@ -88,12 +88,12 @@ export const judges: Bench['judges'] = {
         error: [null, out.error],
       };
     } catch (err) {
-      // Without a time to come, the controller does not ask for the next look.
+      // Without a next run time, the controller does not requeue.
       return { error: [errorMessage(err), out.error] };
     }
   }),
   'cron.turn': judge(async ({ cronJob, jobs, now, createIsForbidden }: TurnQuestion, out: TurnAnswer) => {
-    // Of two jobs with one name, which cannot be, upstream's cache kept the later one.
+    // For two Jobs with the same name, which a real cluster cannot have, upstream's cache kept the later one.
     const known = new Map((jobs ?? []).map((job) => [job.metadata.name, job]));
     const play = await new ControllerPlay(
       {
@@ -109,7 +109,7 @@ export const judges: Bench['judges'] = {
     ).start(cronJobController);
     await play.stop();
     const written = (play.updated as readonly CronJob[]).at(-1);
-    // The request's path and the server set the rest.
+    // The other fields come from the request path and the server.
     const sent = ({ metadata: { name, labels, annotations, ownerReferences }, spec }: Job): object => ({
       metadata: { name, labels, annotations, ownerReferences },
       spec,
@@ -120,7 +120,7 @@ export const judges: Bench['judges'] = {
       deleted: [sorted(play.deleted), sorted(out.deleted ?? [])],
       events: [play.events, out.events],
       error: [error, out.error],
-      // After an error the queue decides.
+      // After an error, the work queue chooses the delay.
       'next look': [error === undefined ? play.clock.waits[0] : null, out.requeueAfterMs],
       status: [written?.status ?? cronJob.status, out.status ?? cronJob.status],
     };

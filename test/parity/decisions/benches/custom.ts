@@ -9,7 +9,7 @@ import { valueErrors } from '../../../../pkg/api/structural/validate-value.ts';
 import { sorted } from '../compare.ts';
 import { judge, type Bench } from '../judge.ts';
 
-/** The definition that the recording's schemas stand in. */
+/** Wraps a recorded schema in a CRD. */
 function definitionWith(schema: JsonObject): JsonObject {
   return {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -27,7 +27,7 @@ function definitionWith(schema: JsonObject): JsonObject {
 const texts = (errors: readonly Pick<FieldError, 'field' | 'message'>[] | null = []): readonly string[] =>
   sorted((errors ?? []).map(({ field, message }) => `${field}: ${message}`));
 
-/** Null, absent and empty differ in these objects, which `canonical` does not see. */
+/** Unlike `canonical`, this distinguishes null, absent and empty. */
 function exactText(value: JsonValue): string {
   return JSON.stringify(value, (_, member: unknown) =>
     typeof member === 'object' && member !== null && !Array.isArray(member)

@@ -28,7 +28,7 @@ interface Answer {
   readonly status?: DaemonSetStatus;
 }
 
-/** Of several that may change next, upstream takes any: those that it took come first. */
+/** Upstream picks any of several candidates, so its picks are sorted first. */
 function viewOf({ now, nodes, pods, ...view }: Question, out: Answer): DaemonView {
   const first = (names: readonly string[] | null, object: Node | Pod): number =>
     Number(names?.includes(object.metadata.name ?? '') !== true);
@@ -56,7 +56,7 @@ export const judges: Bench['judges'] = {
   'daemon.pod': judge(
     ({ set, node, hash }: { readonly set: DaemonSet; readonly node: string; readonly hash: string }, out: Pod) => {
       const { metadata, spec } = daemonPod(set, node, hash);
-      // The recorded template gets its owner, and a name, when the pod is created.
+      // The recorded template gets its owner and name when the pod is created.
       const { ownerReferences: _, generateName: _name, namespace: _namespace, ...described } = metadata;
       return {
         metadata: [described, out.metadata],
@@ -67,7 +67,7 @@ export const judges: Bench['judges'] = {
   'daemon.place': judge((question: Question, out: Answer) => {
     const view = viewOf(question, out);
     const { create, remove, finished } = placementPlan(view);
-    // The controller's back-off takes one failed pod of a node at a time.
+    // The controller's back-off handles one failed pod per node at a time.
     const held = finished.filter(
       (pod, index) =>
         isFailed(pod) &&

@@ -16,7 +16,7 @@ import { withoutTimes, withoutZeros } from '../loosened.ts';
 
 interface Question {
   readonly deployment: Deployment;
-  /** The last one is the new one. */
+  /** The last one is the new ReplicaSet. */
   readonly replicaSets: readonly ReplicaSet[];
 }
 
@@ -27,7 +27,7 @@ interface Answer {
   readonly status: DeploymentStatus;
 }
 
-/** Writes the steps as the controller does. */
+/** Applies the planned steps as the controller does. */
 async function write(deployment: Deployment, steps: readonly Resize[]): Promise<Pick<Answer, 'scaled' | 'events'>> {
   const scaled: Record<string, Answer['scaled'][string]> = {};
   const events: EventText[] = [];

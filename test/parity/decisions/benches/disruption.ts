@@ -13,7 +13,7 @@ interface Question {
   readonly deployments: readonly object[] | null;
   readonly statefulSets: readonly object[] | null;
   readonly replicationControllers: readonly object[] | null;
-  /** Replicas by name, of a custom resource with the subresource scale. */
+  /** The replicas of custom resources with a scale subresource, by name. */
   readonly scalesOfRollouts: Readonly<Record<string, unknown>> | null;
 }
 
@@ -23,7 +23,7 @@ interface Answer {
   readonly recheckMs: number | null;
 }
 
-/** What upstream's fake discovery knew: a custom resource with a scale, and a kind without one. */
+/** Upstream's fake discovery listed one custom resource with a scale subresource and one without. */
 const served: Readonly<Record<string, readonly object[]>> = {
   '/apis/example.com/v1': [
     { name: 'rollouts', kind: 'Rollout' },
@@ -66,7 +66,7 @@ export const judges: Bench['judges'] = {
     return {
       status: [comparable(written?.status ?? budget.status), comparable(out.status ?? budget.status)],
       events: [sorted(play.events), sorted(out.events ?? [])],
-      // A millisecond later: an eviction is overdue after its last moment.
+      // Adds a millisecond, because an eviction expires after its deadline.
       recheck: [play.clock.waits.map((ms) => ms - 1), out.recheckMs === null ? [] : [out.recheckMs]],
       errors: [play.errors, []],
     };

@@ -29,7 +29,7 @@ const shapeOf = ({ metadata, addressType, ports, endpoints }: EndpointSlice): un
 
 const endpointsOf = ({ endpoints }: EndpointSlice): readonly Endpoint[] => endpoints ?? [];
 
-/** Upstream goes through maps: which endpoint lies in which slice is arbitrary. */
+/** Upstream iterates over maps, so the assignment of endpoints to slices is arbitrary. */
 const allEndpoints = (slices: readonly EndpointSlice[]): readonly string[] =>
   sorted(
     slices.flatMap((slice) =>
@@ -37,13 +37,13 @@ const allEndpoints = (slices: readonly EndpointSlice[]): readonly string[] =>
     ),
   );
 
-/** Which endpoint of a zone serves another zone is arbitrary, too. */
+/** The choice of the endpoint that serves another zone is also arbitrary. */
 const allHints = (slices: readonly EndpointSlice[]): readonly string[] =>
   sorted(slices.flatMap((slice) => endpointsOf(slice).map(({ zone, hints }) => [slice.addressType, zone, hints])));
 
 export const judges: Bench['judges'] = {
   endpointslices: judge(async (asked: Question, { slices, events, error }: Answer) => {
-    // The recorded function is told what triggered it; ours finds the Service's creation.
+    // Upstream's function takes the trigger time as an argument. Ours derives it from the Service's creation time.
     const metadata = { ...asked.service.metadata, creationTimestamp: now };
     const service = { ...asked.service, apiVersion: 'v1', kind: 'Service', metadata };
     const play = new ControllerPlay({ objects: { services: [service], pods: asked.pods, nodes: asked.nodes } }, now);

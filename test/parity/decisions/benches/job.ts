@@ -36,14 +36,14 @@ interface LifeAnswer {
   readonly removeFinalizer: readonly string[];
   readonly events: readonly object[];
   readonly requeueAfterMs: number | null;
-  /** The last one that was written, if any. */
+  /** The last status written, if any. */
   readonly status: JobStatus | null;
 }
 
 const nameOf = ({ metadata }: Pod): string => metadata.name ?? '';
 const unique = (names: readonly string[]): readonly string[] => sorted([...new Set(names)]);
 
-/** The pods as they are once the plan is carried out, without the new ones. */
+/** Returns the existing pods after the plan is applied. */
 function podsAfter(pods: readonly Pod[], plan: JobPlan, nowMs: number): readonly Pod[] {
   const released = [...plan.remove, ...plan.release];
   const deleted = [...plan.remove, ...plan.end];
@@ -67,15 +67,15 @@ function judgeLife({ steps }: { readonly steps: readonly LifeStep[] }, out: read
   let streak = noFailures;
   for (const [at, { job, pods, now }] of steps.entries()) {
     const answer = out[at];
-    // The controller does no more for a job that has ended.
+    // The controller does nothing more for a finished Job.
     if (answer === undefined || isJobFinished(job)) break;
-    // Of pods with equal rank any may go: those that upstream deleted come first.
+    // Any pod of equal rank may be deleted, so upstream's picks are sorted first.
     const deleted = (pod: Pod): number => Number(answer.delete?.includes(nameOf(pod)) ?? false);
     const all = [...(pods ?? [])].sort((a, b) => deleted(b) - deleted(a));
     const nowMs = Date.parse(now);
     const plan = planJob(job, all, nowMs, streak);
     streak = plan.streak;
-    // Upstream counts pods and writes the status again within a turn; here the changed pods start the next one.
+    // Upstream recounts the pods within one sync. Here the changed pods trigger the next sync.
     const next = planJob({ ...job, status: plan.status }, podsAfter(all, plan, nowMs), nowMs, streak);
     const annotations = plan.create.map((index) =>
       index === undefined ? {} : { [indexAnnotation]: String(index), ...plan.annotations.get(index) },
@@ -88,7 +88,7 @@ function judgeLife({ steps }: { readonly steps: readonly LifeStep[] }, out: read
       unique(answer.removeFinalizer ?? []),
     );
     compare('events', [...plan.events, ...next.events], answer.events ?? []);
-    // Upstream's deadline also wakes a job that ends already.
+    // Upstream also requeues a Job at its deadline when it is already finishing.
     const ends = next.status.conditions?.some(({ type }) => type === 'SuccessCriteriaMet' || type === 'FailureTarget');
     if (ends !== true) compare('next look', plan.requeueAfterMs, answer.requeueAfterMs);
     const { active = 0, ...status } = next.status;

@@ -140,7 +140,7 @@ export const judges: Bench['judges'] = {
       resourceError: [amount.error, out.resourceError],
     };
   }),
-  // The other form, `short`, is kubectl's alone.
+  // Only kubectl uses the `short` format.
   duration: judge(({ ms = 0 }: { ms?: number }, out: { human: string }) => ({ human: [humanDuration(ms), out.human] })),
   logs: judge(async (input: LogIn, out: { error: string | null; stdout: string; stderr: string }): Promise<Parts> => {
     const text = await readParts(input).catch((error: unknown) => ({ error: (error as Error).message }));

@@ -41,7 +41,7 @@ export const judges: Bench['judges'] = {
       out: { waitsSeconds: readonly number[] },
     ) => {
       const maxMs = maxContainerRestartPeriodSeconds * 1000;
-      // The recorded back-off has its library's reset; the kubelet sets its own.
+      // The recording uses the library's default reset time. The kubelet sets its own.
       const backoff = new CrashBackoff(Math.min(crashBackoffFirstMs, maxMs), maxMs, 2 * maxMs);
       let nowMs = 0;
       const waits = runsForSeconds.map((seconds) => {
@@ -60,7 +60,7 @@ export const judges: Bench['judges'] = {
     const uses = images.map(useOf);
     const maximumAgeMs = maximumAgeSeconds === 0 ? Infinity : maximumAgeSeconds * 1000;
     const old = outdatedImages(uses, nowMs, maximumAgeMs, 0).map(({ image }) => image.id);
-    // Of images with equal times any may go first.
+    // Images with equal times may be removed in any order.
     const placeOf = ({ image }: ImageUse): number => (out.forSpace?.indexOf(image.id) ?? -1) >>> 0;
     const left = uses
       .filter(({ image }) => out.tooOld?.includes(image.id) !== true)

@@ -15,7 +15,7 @@ import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { ControllerPlay } from '../controller-play.ts';
 import { judge, type Bench, type Parts } from '../judge.ts';
 
-/** What the three metrics APIs serve. */
+/** The responses of the three metrics APIs. */
 interface Metrics {
   readonly pods?: readonly object[];
   readonly custom?: readonly object[];
@@ -49,7 +49,7 @@ interface TurnQuestion {
   readonly metrics: Metrics;
   readonly pods: readonly Pod[] | null;
   readonly scale: Scale;
-  /** Selectors of others in the namespace. */
+  /** The selectors of other autoscalers in the namespace. */
   readonly otherAutoscalers: readonly string[] | null;
   readonly now: string;
 }
@@ -73,7 +73,7 @@ function serve(metrics: Metrics, path: string): object {
     return { preferredVersion: { groupVersion: 'custom.metrics.k8s.io/v1beta2' } };
   if (path.startsWith('/apis/custom.metrics.k8s.io/') && path.includes('/pods/*/'))
     return { items: metrics.custom ?? [] };
-  // The recorder's client answered a question about one object with the first item it had.
+  // The fake client of the recording returned its first item for any single-object query.
   if (path.startsWith('/apis/custom.metrics.k8s.io/') && metrics.custom?.length)
     return { items: metrics.custom.slice(0, 1) };
   if (path.startsWith('/apis/external.metrics.k8s.io/')) return { items: metrics.external ?? [] };
@@ -82,14 +82,14 @@ function serve(metrics: Metrics, path: string): object {
   throw new ClientError('notFound', 'the server could not find the metric', { status: 404, reason: 'NotFound' });
 }
 
-/** Upstream's pods come in any order, and an error names the first: so that one comes first. */
+/** Upstream iterates over pods in any order and names the first in an error, so that pod is sorted first. */
 function inOrderOf(answer: unknown, pods: readonly Pod[] | null): readonly Pod[] {
   const text = JSON.stringify(answer);
   const place = ({ metadata }: Pod): number => Number(!text.includes(`Pod ${metadata.name ?? ''}"`));
   return [...(pods ?? [])].sort((a, b) => place(a) - place(b));
 }
 
-/** Autoscalers that share pods are told of in any order. */
+/** Autoscalers that share pods are reported in any order. */
 function sharersSorted(value: unknown): unknown {
   return JSON.parse(JSON.stringify(value ?? null).replaceAll('[x/web x/other]', '[x/other x/web]'));
 }
@@ -137,7 +137,7 @@ function judgeLimit(
   out: readonly { readonly replicas: number; readonly conditions: readonly object[] }[],
 ): Parts {
   const [first] = steps;
-  // The first number that a new autoscaler sees counts as proposed.
+  // A new autoscaler treats the first replica count that it sees as a recommendation.
   const found = { replicas: first?.current ?? 0, atMs: Date.parse(first?.now ?? '') };
   let history: ScalingHistory = { proposals: [found], changes: [] };
   const ours = steps.map(({ now, current, proposed }) => {
@@ -171,7 +171,7 @@ async function judgeTurn(asked: TurnQuestion, out: TurnAnswer): Promise<Parts> {
   for (const selector of asked.otherAutoscalers ?? []) podAutoscaler.selectors.set('x/other', selector);
   await podAutoscaler.sync(typed(asked.autoscaler), signal);
   const [written] = play.updated as readonly HorizontalPodAutoscaler[];
-  // Its error is only logged: the next turn comes in any case.
+  // The error is only logged, because the next sync runs anyway.
   return {
     scaledTo: [scaled[0], out.scaledTo],
     events: [play.events, sharersSorted(out.events)],

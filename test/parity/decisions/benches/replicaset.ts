@@ -12,7 +12,7 @@ interface Deletion {
 
 const nameOf = ({ metadata }: Pod): string => metadata.name ?? '';
 
-/** Pods of equal rank may go in any order: ours keeps the one that they come in, so they come in upstream's. */
+/** Pods of equal rank may be deleted in any order. Our sort is stable, so the input uses upstream's order. */
 function inOrderOf(names: readonly string[], pods: readonly Pod[]): readonly Pod[] {
   const place = (pod: Pod): number => (names.includes(nameOf(pod)) ? names.indexOf(nameOf(pod)) : names.length);
   return [...pods].sort((a, b) => place(a) - place(b));

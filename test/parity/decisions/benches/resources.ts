@@ -61,7 +61,7 @@ interface ThresholdsOut {
   readonly thresholds?: readonly { readonly reclaim: string | null }[];
 }
 
-/** Shares are told as numbers: "0.50%" is 0.5%. */
+/** Normalizes percentages, such as "0.50%" to "0.5%". */
 function amountText(text: string): string {
   return text.endsWith('%') ? `${Number(text.slice(0, -1))}%` : canonicalQuantity(text);
 }
@@ -77,7 +77,7 @@ function eachFirst(fields: ThresholdFields): readonly ThresholdFields[] {
   );
 }
 
-/** Sorts pods that follow each other with equal priority and without a measured usage: any of them may come first. */
+/** Sorts adjacent pods with equal priority and no measured usage, whose order is arbitrary. */
 function settleTies(
   order: readonly string[],
   resource: StarvedResource,
@@ -152,7 +152,7 @@ export const judges: Bench['judges'] = {
   'eviction.thresholds': judge(({ available, capacity, ...fields }: ThresholdsIn, out: ThresholdsOut) => {
     const ours = attempt(() => parseThresholds(fields));
     if (ours.error !== undefined || out.error !== undefined) {
-      // Of several faults upstream names any one. Ours also names the field, and the signals that there are.
+      // Upstream reports any one of several errors. Ours also names the field and the valid signals.
       const faults = eachFirst(fields).map((one) => attempt(() => parseThresholds(one)).error ?? 'none');
       return { error: [faults.some((fault) => fault.includes(`: ${out.error}`)) ? out.error : faults, out.error] };
     }

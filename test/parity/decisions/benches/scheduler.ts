@@ -41,9 +41,9 @@ interface Reasons {
 }
 
 interface Answer {
-  /** Before any node was looked at. */
+  /** Set if the pod was rejected before any node was filtered. */
   readonly refused?: Reasons;
-  /** A text for nodes that upstream need not look at, because the pod names others. */
+  /** Includes a reason for nodes that upstream skips because the pod names other nodes. */
   readonly refusals?: Readonly<Record<string, Reasons | string>>;
   readonly scores?: Readonly<Record<string, Readonly<Record<string, number>>>>;
   readonly victims?: Readonly<Record<string, { readonly victims: readonly string[]; readonly violations: number }>>;
@@ -92,10 +92,10 @@ function refusalParts(refusals: ReadonlyMap<number, NodeRejection>, { nodes }: S
   return { refusals: [Object.fromEntries(ours), out.refusals] };
 }
 
-/** The same points for all nodes decide nothing: the lowest ones become 0. */
+/** Subtracts the lowest score, because a constant offset does not affect the result. */
 function scoreParts({ nodes, points }: Scores, upstream: NonNullable<Answer['scores']>): Parts {
   const names = new Set([...points.keys(), ...Object.values(upstream).flatMap(Object.keys)]);
-  // The sum of the others, in which constants would count.
+  // The total would include those offsets.
   names.delete('total');
   const level = (values: readonly number[]): readonly number[] => values.map((value) => value - Math.min(...values));
   return Object.fromEntries(

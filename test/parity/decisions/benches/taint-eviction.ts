@@ -23,15 +23,15 @@ export const judges: Bench['judges'] = {
     for (const [index, { now, taints }] of steps.entries()) {
       const nowMs = Date.parse(now);
       const dueMs = evictionMs(pod, taints, waitingMs, nowMs);
-      // As in the controller: an eviction that is not kept is cancelled.
+      // As in the controller, an eviction that is no longer needed is canceled.
       const events = waitingMs !== undefined && dueMs !== waitingMs ? [cancelling] : [];
       const evictAt = dueMs === undefined ? null : dueMs <= nowMs ? 'now' : new Date(dueMs).toISOString();
       const answer = out[index];
       ours.push([evictAt?.replace('.000Z', 'Z') ?? null, ...events]);
-      // Upstream's function evicts a pod from a node without taints, but its callers never ask it about one.
+      // Upstream's function evicts a pod from an untainted node, but its callers never pass one.
       const at = taints.length === 0 ? null : (answer?.evictAt ?? null);
       upstream.push([at, ...(answer?.events ?? []).map(({ message }) => message)]);
-      // The pod is gone, or the function would remember that eviction.
+      // Forgets the eviction, because the pod is gone.
       if (evictAt === 'now' || taints.length === 0) break;
       waitingMs = dueMs;
     }

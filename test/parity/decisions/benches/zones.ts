@@ -20,7 +20,7 @@ export const judges: Bench['judges'] = {
   'zone.state': judge(
     ({ ready, notReady }: { ready: number; notReady: number }, out: { state: string; evictionsPerSecond: number }) => {
       const zone = [...nodes(ready, 'True', 'a'), ...nodes(notReady, 'False', 'a')];
-      // The zone beside it is well: when all zones are down, nothing is evicted.
+      // Keeps another zone healthy, because nothing is evicted when all zones are down.
       const [perSecond] = evictionRates([...zone, ...nodes(1, 'True', 'b')], rates).values();
       return {
         state: [states[zoneState(zone, unhealthyShare)], out.state],

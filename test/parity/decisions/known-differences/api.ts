@@ -1,6 +1,6 @@
 import type { Recording } from '../judge.ts';
 
-/** Whether a list or map was sent that has no members. */
+/** Reports whether the input has an empty list or map. */
 const hasEmpty = ({ in: input }: Recording): boolean => /:(?:\[\]|\{\})/.test(JSON.stringify(input));
 
 const kinds = ['jobs', 'services'];

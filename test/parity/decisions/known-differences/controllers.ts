@@ -13,7 +13,7 @@ interface JobLife {
   }[];
 }
 
-/** The steps in which a job waits for its back-off while other pods of it run. */
+/** Selects the steps in which a Job is in back-off while other pods of it run. */
 function waitsBesidePods({ in: input, out }: Recording): boolean {
   const { steps } = input as JobLife['in'];
   return (out as JobLife['out']).some(
@@ -22,14 +22,14 @@ function waitsBesidePods({ in: input, out }: Recording): boolean {
   );
 }
 
-/** Numbers that upstream computes from values beyond the range of its integers, or by dividing by no replicas. */
+/** Matches the numbers that upstream produces on integer overflow or division by zero. */
 const overflown = /-2147483648|-9223372036854775808m|9223372036854775807m/;
 
 interface TurnInput {
   readonly metrics?: Readonly<Record<'custom' | 'external', readonly { readonly value: string }[] | undefined>>;
 }
 
-/** Whether a metric asks for more replicas than upstream's integers count. */
+/** Reports whether a metric requires more replicas than an int32 holds. */
 function overflows({ in: input, out }: Recording): boolean {
   const { custom = [], external = [] } = (input as TurnInput).metrics ?? {};
   return (

@@ -3,7 +3,7 @@ import type { Node } from '../../../../pkg/generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
 import type { Recording } from '../judge.ts';
 
-/** How much more traffic than its fair part an endpoint may get. */
+/** The share by which an endpoint's traffic may exceed its fair share. */
 const overloadMax = 0.2;
 
 /** The zones that upstream's hints name, once for each endpoint, by address type. */
