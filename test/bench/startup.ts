@@ -49,7 +49,7 @@ function cluster(command: string): void {
 const cgroups = new CgroupTree({ logger: silentLogger });
 
 /** Returns the CPU seconds of the whole cluster, from its cgroup. */
-async function labCpuSeconds(): Promise<number> {
+async function clusterCpuSeconds(): Promise<number> {
   const name = readFileSync(path.join(repository, '.coxswain/lab/cgroup'), 'utf8').trim();
   return (await cgroups.usage(`/${name}`)).cpuNs / 1e9;
 }
@@ -115,7 +115,7 @@ async function main(): Promise<void> {
     (answer) => answer.stdout.includes('Welcome to nginx!'),
   );
   rows.push({ what: 'app answers by its name', seconds: since() });
-  const cpuSeconds = await labCpuSeconds();
+  const cpuSeconds = await clusterCpuSeconds();
   write('\n');
   for (const { what, seconds } of rows) write(`${what.padEnd(32)} ${seconds.toFixed(2)} s\n`);
   write(`${'CPU until the app ran'.padEnd(32)} ${cpuSeconds.toFixed(2)} s\n`);
@@ -123,9 +123,9 @@ async function main(): Promise<void> {
   write('\nidle for a minute and a half ...\n\n');
   // Waits until compilation and garbage collection after start-up have finished.
   await delay(60_000);
-  const cpuBefore = await labCpuSeconds();
+  const cpuBefore = await clusterCpuSeconds();
   await delay(30_000);
-  const idleShare = ((await labCpuSeconds()) - cpuBefore) / 30;
+  const idleShare = ((await clusterCpuSeconds()) - cpuBefore) / 30;
   const columns = (name: string, ...numbers: readonly (string | number)[]): void => {
     const cells = numbers.map((cell) => (typeof cell === 'string' ? cell : cell.toFixed(1)).padStart(8));
     write(`${name.padEnd(36)} ${cells.join(' ')}\n`);

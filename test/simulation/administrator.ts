@@ -1,5 +1,5 @@
 import { Caller, administrator } from './caller.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import type { Life } from './world.ts';
 
 /** Encodes the bytes of a request or a response. */
@@ -34,7 +34,7 @@ const firstSteps: readonly Step[] = [
  */
 export class Administrator {
   readonly #caller: Caller;
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   #steps = [...firstSteps];
   #changes = 0;
   /** Set once auth is enabled. */
@@ -45,7 +45,7 @@ export class Administrator {
   /** Passwords before this one are not valid any more; `password` may not be valid yet. */
   oldestPassword = 0;
   password = 0;
-  constructor(cluster: Surroundings, number: number) {
+  constructor(cluster: ClientEnvironment, number: number) {
     this.#cluster = cluster;
     this.#caller = new Caller(cluster, number);
     this.#later(100);

@@ -1,8 +1,8 @@
 import type { RpcMember } from '../../pkg/etcd/rpc/member.ts';
 import { answer, type UnaryRpc } from '../../pkg/etcd/rpc/unary.ts';
-import type { Answered, CallerHeaders, Way } from './client-side.ts';
+import type { Answered, CallerHeaders, Way } from './client-listeners.ts';
 import type { Process } from './member.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import { Life } from './world.ts';
 
 export type Answer<T> =
@@ -36,9 +36,9 @@ const uncancelled = { signal: new AbortController().signal };
 export class Caller {
   readonly number: number;
   readonly life: Life;
-  readonly cluster: Surroundings;
+  readonly cluster: ClientEnvironment;
   member: number;
-  constructor(cluster: Surroundings, number: number) {
+  constructor(cluster: ClientEnvironment, number: number) {
     this.cluster = cluster;
     this.number = number;
     this.life = new Life(number, 1);

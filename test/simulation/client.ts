@@ -16,7 +16,7 @@ import { txn } from '../../pkg/etcd/rpc/kv-txn.ts';
 import type { UnaryRpc } from '../../pkg/etcd/rpc/unary.ts';
 import { Caller } from './caller.ts';
 import type { ClientChecks } from './client-checks.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import type { HistoryEntry, Operation, Outcome, Step, Value } from './linearizability.ts';
 import { textOf } from './model.ts';
 import type { Life } from './world.ts';
@@ -28,7 +28,7 @@ const keysPerGroup = 3;
 /** A client that reads and writes keys and records every call in the history. */
 export class KvClient {
   readonly #caller: Caller;
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   readonly #checks: ClientChecks;
   readonly #history: HistoryEntry[] = [];
   /** A pending write, which may still take effect. */
@@ -36,7 +36,7 @@ export class KvClient {
   #values = 0;
   answered = 0;
   readonly #onlyReads: boolean;
-  constructor(cluster: Surroundings, number: number, onlyReads: boolean) {
+  constructor(cluster: ClientEnvironment, number: number, onlyReads: boolean) {
     this.#cluster = cluster;
     this.#caller = new Caller(cluster, number);
     this.#checks = cluster.checks;

@@ -15,7 +15,7 @@ import { Model } from './model.ts';
 import { Network } from './network.ts';
 import { ClusterObserver } from './observer.ts';
 import { Safety } from './safety.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import { Watcher } from './watcher.ts';
 import type { Life, World } from './world.ts';
 
@@ -41,7 +41,7 @@ const token = 'simulation';
 const burstWrites = 70;
 
 /** The members, their clients and the checks. */
-export class Cluster implements Surroundings {
+export class Cluster implements ClientEnvironment {
   readonly world: World;
   readonly network: Network;
   readonly model = new Model(leaseTtlMin);

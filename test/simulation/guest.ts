@@ -1,8 +1,8 @@
 import { Caller } from './caller.ts';
 import { base64, secretKey, secretLease, secretValue, type Administrator } from './administrator.ts';
-import type { Answered, CallerHeaders, Way } from './client-side.ts';
+import type { Answered, CallerHeaders, Way } from './client-listeners.ts';
 import { clockDrift, tokenTtlMs, type Process } from './member.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import type { Life } from './world.ts';
 
 type Request = readonly [path: string, request: object];
@@ -51,12 +51,12 @@ interface Session {
  */
 export class Guest {
   readonly #caller: Caller;
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   readonly #administrator: Administrator;
   #session: Session | undefined;
   served = 0;
   refused = 0;
-  constructor(cluster: Surroundings, number: number, admin: Administrator) {
+  constructor(cluster: ClientEnvironment, number: number, admin: Administrator) {
     this.#cluster = cluster;
     this.#caller = new Caller(cluster, number);
     this.#administrator = admin;

@@ -3,16 +3,16 @@ import { keepAlive } from '../../pkg/etcd/rpc/lease-keep-alive.ts';
 import { leaseRevoke } from '../../pkg/etcd/rpc/lease-revoke.ts';
 import { put } from '../../pkg/etcd/rpc/kv-put.ts';
 import { administrator, Caller } from './caller.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import { leaseTtlMin } from './member.ts';
 import type { Life } from './world.ts';
 
 /** Repeatedly grants a lease, attaches keys to it, renews it for a while, and then revokes it or lets it expire. */
 export class LeaseClient {
   readonly #caller: Caller;
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   #keys = 0;
-  constructor(cluster: Surroundings, number: number) {
+  constructor(cluster: ClientEnvironment, number: number) {
     this.#cluster = cluster;
     this.#caller = new Caller(cluster, number);
     this.#later(100, 2000, () => this.#grant());

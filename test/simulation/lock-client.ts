@@ -1,7 +1,7 @@
 import { administrator, Caller } from './caller.ts';
-import type { Answered, Way } from './client-side.ts';
+import type { Answered, Way } from './client-listeners.ts';
 import { clockDrift, leaseTtlMin } from './member.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import type { Life, World } from './world.ts';
 
 /** How long a client waits for its turn. */
@@ -37,11 +37,11 @@ type Kind = 'lock' | 'election';
 /** Repeatedly waits for a lock or an election with a lease of its own, owns it for a while, and gives it up or dies. */
 export class LockClient {
   readonly #caller: Caller;
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   readonly #checks: LockChecks;
   /** With auth the gateway would need a token. */
   readonly #ways: readonly Way[];
-  constructor(cluster: Surroundings, number: number, checks: LockChecks, ways: readonly Way[]) {
+  constructor(cluster: ClientEnvironment, number: number, checks: LockChecks, ways: readonly Way[]) {
     this.#cluster = cluster;
     this.#caller = new Caller(cluster, number);
     this.#checks = checks;

@@ -25,7 +25,7 @@ import { SnapshotDirectory } from '../../pkg/etcd/snapshot/snapshot-directory.ts
 import type { FileSystem } from '../../pkg/etcd/wal/file-system.ts';
 import { WalError } from '../../pkg/etcd/wal/errors.ts';
 import { walExists } from '../../pkg/etcd/wal/wal.ts';
-import { ClientListeners } from './client-side.ts';
+import { ClientListeners } from './client-listeners.ts';
 import { SimSockets } from './directory-sockets.ts';
 import { SimDisk } from './disk.ts';
 import { leaseStream } from './lease-stream.ts';

@@ -7,7 +7,7 @@ import type {
   RequestOp,
   TxnRequest,
 } from '../../pkg/generated/grpc/etcd.ts';
-import { RightsModel } from './rights-model.ts';
+import { PermissionsModel } from './permissions-model.ts';
 
 /** One key at one revision, as etcd's documentation defines it. `version` 0 is a deletion. */
 export interface ModelVersion {
@@ -58,7 +58,7 @@ export class Model {
   readonly #ttlMin: number;
   compactRevision = -1;
   readonly #full = new Set<string>();
-  readonly #rights = new RightsModel((lease) => this.leases.get(lease)?.keys ?? []);
+  readonly #rights = new PermissionsModel((lease) => this.leases.get(lease)?.keys ?? []);
   constructor(ttlMin: number) {
     this.#ttlMin = ttlMin;
   }

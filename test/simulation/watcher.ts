@@ -3,13 +3,13 @@ import { decodeWatchResponse } from '../../pkg/etcd/rpc/watch-encoding.ts';
 import { WatchStream, type ResponsesSent } from '../../pkg/etcd/rpc/watch-stream.ts';
 import type { WritableMessage } from '../../pkg/transport/grpc/message-reader.ts';
 import { administrator } from './caller.ts';
-import type { Surroundings } from './surroundings.ts';
+import type { ClientEnvironment } from './environment.ts';
 import type { Process } from './member.ts';
 import { WatchChecks, type WatchedRange } from './watch-checks.ts';
 import { Life } from './world.ts';
 
 interface ConnectionOptions {
-  readonly cluster: Pick<Surroundings, 'world' | 'network'>;
+  readonly cluster: Pick<ClientEnvironment, 'world' | 'network'>;
   readonly client: Life;
   readonly member: number;
   readonly server: Process;
@@ -142,14 +142,14 @@ export class Connection {
 
 /** A client that watches one range for the whole run, and reconnects whenever it loses its connection. */
 export class Watcher {
-  readonly #cluster: Surroundings;
+  readonly #cluster: ClientEnvironment;
   readonly #range: WatchedRange;
   readonly life: Life;
   readonly checks: WatchChecks;
   readonly #paceMs: number;
   #connection: Connection | undefined;
   resumes = 0;
-  constructor(cluster: Surroundings, number: number, range: WatchedRange) {
+  constructor(cluster: ClientEnvironment, number: number, range: WatchedRange) {
     this.#cluster = cluster;
     this.#range = range;
     this.life = new Life(number, 1);

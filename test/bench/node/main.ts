@@ -3,7 +3,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isClusterUp, kubeconfig, repository } from '../../e2e/cluster/cluster.ts';
 import { BenchPods } from './pods.ts';
-import { kubeletUse, machineCpuMs, machineRoot, type ProcessUse } from './processes.ts';
+import { kubeletUse, nodeCpuMs, nodeRoot, type ProcessUse } from './processes.ts';
 import { RuntimeCopies } from './runtime-copies.ts';
 
 /**
@@ -31,9 +31,9 @@ interface Cost {
 }
 
 async function costOf(work: () => Promise<number | void>): Promise<Cost> {
-  const [startMs, startCpuMs] = [performance.now(), machineCpuMs(node)];
+  const [startMs, startCpuMs] = [performance.now(), nodeCpuMs(node)];
   const ms = (await work()) ?? performance.now() - startMs;
-  return { ms, cpuMs: machineCpuMs(node) - startCpuMs };
+  return { ms, cpuMs: nodeCpuMs(node) - startCpuMs };
 }
 
 function quantile(values: readonly number[], part: number): number {
@@ -103,7 +103,7 @@ async function main(): Promise<void> {
     await measureRest('  no pods of ours', use);
     await pods.create('original');
     await pods.start('original');
-    const endpoint = path.join(machineRoot(node), 'run/containerd/containerd.sock');
+    const endpoint = path.join(nodeRoot(node), 'run/containerd/containerd.sock');
     const copies = await RuntimeCopies.of(endpoint, pods.get('original')?.metadata.uid ?? '');
     const columns = ['kubelet', 'runtime', 'more', 'ratio'].map((name) => name.padStart(10)).join('');
     write(`\n${'a pod starts'.padEnd(44)}${columns}\n`);

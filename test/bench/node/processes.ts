@@ -6,12 +6,12 @@ const lab = path.join(stateDirectory, 'lab');
 const read = (...parts: readonly string[]): string => readFileSync(path.join(...parts), 'utf8').trim();
 
 /** Returns the path through which this process can reach a node's root directory. */
-export function machineRoot(name: string): string {
+export function nodeRoot(name: string): string {
   return `/proc/${read(lab, 'pid')}/root/proc/${read(lab, 'nodes', name, 'pid')}/root`;
 }
 
 /** Returns the CPU time of a node, from its cgroup. */
-export function machineCpuMs(name: string): number {
+export function nodeCpuMs(name: string): number {
   return Number(read('/sys/fs/cgroup/cpuacct', read(lab, 'cgroup'), name, 'cpuacct.usage')) / 1e6;
 }
 
@@ -22,7 +22,7 @@ export interface ProcessUse {
 
 /** Returns a function that reads the resource usage of the node's kubelet. */
 export function kubeletUse(name: string): () => ProcessUse {
-  const proc = path.join(machineRoot(name), 'proc');
+  const proc = path.join(nodeRoot(name), 'proc');
   const pid = readdirSync(proc).find((entry) => /^\d+$/.test(entry) && isKubelet(path.join(proc, entry)));
   if (pid === undefined) throw new Error(`no kubelet runs on ${name}`);
   return () => {

@@ -20,7 +20,7 @@ import {
   ways,
   type ProxyPlace,
   type Way,
-} from './programs.ts';
+} from './processes.ts';
 import { backendPorts, makeNode, makeServices, moveBackends } from './services.ts';
 
 /**

@@ -16,7 +16,7 @@ import { writeCredentials, type Credentials } from '../../support/control-plane/
 import { endWithParent } from '../../support/control-plane/end-with-parent.ts';
 import { launch } from '../../support/control-plane/launcher.ts';
 import { etcdMetrics, stableMetrics, type MetricFact } from './metric-facts.ts';
-import { inOrder, MetricsPage } from './metrics-page.ts';
+import { inOrder, Scrape } from './scrape.ts';
 import { at, itemsOf } from './read-field.ts';
 import { bundle, clock } from './server.ts';
 import { WireClient } from './wire-client.ts';
@@ -37,7 +37,7 @@ async function judge(
   for (;;) {
     const found: Record<string, readonly (MetricFact | string)[]> = {};
     for (const [name, all] of Object.entries(facts)) {
-      const page = new MetricsPage(await read(name));
+      const page = new Scrape(await read(name));
       found[name] = all.map((fact) => page.fact(fact));
       for (const fact of all) if (fact.name in unmoved || page.sum(fact) > 0) still.delete(`${name} ${fact.name}`);
     }
@@ -188,13 +188,13 @@ describe('the control plane', () => {
           return ask(program, page);
         },
       );
-      const page = new MetricsPage(await ask('kube-apiserver', '/metrics'));
+      const page = new Scrape(await ask('kube-apiserver', '/metrics'));
       const deprecated = { name: 'apiserver_requested_deprecated_apis', type: 'gauge' } as const;
       expect(page.sum(deprecated, { resource: 'endpoints', version: 'v1' })).toBe(1);
       expect(page.sum({ name: 'apiserver_storage_objects', type: 'gauge' }, { resource: 'nodes' })).toBe(2);
       const total = { name: 'apiserver_request_total', type: 'counter' } as const;
       expect(page.sum(total, { verb: 'POST', resource: 'nodes', scope: 'resource', code: '201' })).toBe(2);
-      const ends = new MetricsPage(await ask('kube-controller-manager', '/metrics'));
+      const ends = new Scrape(await ask('kube-controller-manager', '/metrics'));
       const finished = { name: 'job_controller_jobs_finished_total', type: 'counter' } as const;
       expect(ends.sum(finished, { result: 'succeeded', reason: 'CompletionsReached' })).toBe(1);
     } finally {

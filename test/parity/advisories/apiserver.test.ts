@@ -1,5 +1,5 @@
 import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { type Answer, type Ask, asker } from './ask.ts';
+import { type Answer, type Ask, asker } from './raw-client.ts';
 
 // All tests share one server and use separate objects.
 let controlPlane: ControlPlane;

@@ -8,7 +8,7 @@ import { recordedFacts } from '../../../pkg/base/testing/recorded.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials, type Credentials } from '../../support/control-plane/credentials.ts';
 import { bodyOf, operationsOf, urlOf, verdictOf, type Operation, type PathFacts } from './operations.ts';
-import { coveragePage, type Probed } from './page.ts';
+import { coverageReport, type Probed } from './report.ts';
 
 /** Writes pkg/apiserver/COVERAGE.md. With --check, it fails if that file is out of date. */
 
@@ -99,7 +99,7 @@ async function main(): Promise<number> {
     await controlPlane.start();
     const facts = recordedFacts<PathFacts>('paths');
     const probed = await probeAll(api, credentials, operationsOf(facts));
-    const text = coveragePage(probed, facts.version);
+    const text = coverageReport(probed, facts.version);
     say(`${probed.filter(({ verdict }) => verdict.served).length} of ${probed.length} operations are served`);
     if (!process.argv.includes('--check')) writeFileSync(page, text);
     else if (!existsSync(page) || readFileSync(page, 'utf8') !== text) {

@@ -1,4 +1,4 @@
-import type { Resource } from './questions.ts';
+import type { Resource } from './requests.ts';
 
 export type Read = (path: string) => Promise<unknown>;
 

@@ -4,7 +4,7 @@ import type { X509Certificate } from 'node:crypto';
 import { Cancellation } from '../../../pkg/base/signals.ts';
 import type { HttpRequest, HttpResponse } from '../../../pkg/apiserver/contracts/http.ts';
 import type { ApiServer } from '../../../pkg/apiserver/server.ts';
-import type { Sent } from './questions.ts';
+import type { Sent } from './requests.ts';
 
 export interface Reply {
   readonly status: number;

@@ -1,4 +1,4 @@
-import { forms, type Form, type FormName, type Place } from './questions.ts';
+import { forms, type Form, type FormName, type Place } from './requests.ts';
 
 interface Difference {
   readonly reason: string;

@@ -1,4 +1,4 @@
-import type { Form, Place, Resource } from './questions.ts';
+import type { Form, Place, Resource } from './requests.ts';
 import type { Verdict } from './verdict.ts';
 
 /**

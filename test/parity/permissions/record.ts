@@ -8,10 +8,10 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
-import { collect, writeAnswers } from './answers.ts';
+import { collect, writeAnswers } from './verdict-table.ts';
 import { discover } from './discovery.ts';
 import type { Reply } from './in-process.ts';
-import { placesFor, sentFor, type Sent } from './questions.ts';
+import { placesFor, sentFor, type Sent } from './requests.ts';
 import { askers, setup, tokenFile, tokenOf } from './users.ts';
 import { verdictOf } from './verdict.ts';
 

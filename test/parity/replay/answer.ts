@@ -1,7 +1,7 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import { parsed, type Reply, type ReplyHead } from './api-connection.ts';
 import { valueAt, without, withSorted } from './json-pointer.ts';
-import { compareTexts, normaliseBody, normaliseObject, withAnyVersion, type NormaliseOptions } from './normalise.ts';
+import { compareTexts, normalizeBody, normalizeObject, withAnyVersion, type NormaliseOptions } from './normalize.ts';
 import type { Answer, RequestStep, Watch } from './recording.ts';
 
 export interface AnswerOptions extends NormaliseOptions {
@@ -34,7 +34,7 @@ function headOf({ status, contentType, warnings }: ReplyHead, { placeholders }: 
 }
 
 function bodyOf({ unordered, only, ignore = [] }: RequestStep, body: JsonValue, options: AnswerOptions): JsonValue {
-  const whole = withSorted(normaliseBody(body, options), unordered);
+  const whole = withSorted(normalizeBody(body, options), unordered);
   const part = only && Object.fromEntries(only.map((pointer) => [pointer, valueAt(whole, pointer) ?? null]));
   return without(part ?? whole, [...options.ignore, ...ignore]);
 }
@@ -50,7 +50,7 @@ export function refusalOf(head: ReplyHead, text: string, options: AnswerOptions)
   const body = parsed(line);
   return {
     ...headOf(head, options),
-    ...(body === undefined ? { text: options.placeholders.text(line) } : { body: normaliseBody(body, options) }),
+    ...(body === undefined ? { text: options.placeholders.text(line) } : { body: normalizeBody(body, options) }),
   };
 }
 
@@ -63,7 +63,7 @@ export function eventsAnswer(
   options: AnswerOptions,
 ): Answer {
   const ignore = [...options.ignore, ...(watch.ignore ?? [])].map((pointer) => `/object${pointer}`);
-  const events = received.map((event) => without(normaliseObject(withoutStoreVersion(event), options), ignore));
+  const events = received.map((event) => without(normalizeObject(withoutStoreVersion(event), options), ignore));
   return {
     ...headOf(head, options),
     ...(watch.untilClose === true && { closed }),

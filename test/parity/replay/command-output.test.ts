@@ -1,8 +1,8 @@
-import { normaliseOutput } from './command-output.ts';
+import { normalizeOutput } from './command-output.ts';
 import { Placeholders } from './placeholders.ts';
 
 function normalised(printed: string, sent: unknown = {}): string {
-  return normaliseOutput(printed, {
+  return normalizeOutput(printed, {
     placeholders: new Placeholders(sent, new Map([['ns', 'o-x']])),
     generated: ['web'],
     places: new Map([['/tmp/here', '${dir}']]),

@@ -19,7 +19,7 @@ const labelHashes = [
 ];
 
 /** Returns a command's output, with placeholders for values that differ between runs. */
-export function normaliseOutput(printed: string, options: OutputOptions): string {
+export function normalizeOutput(printed: string, options: OutputOptions): string {
   const { placeholders } = options;
   for (const [, hash = ''] of labelHashes.flatMap((label) => [...printed.matchAll(label)]))
     placeholders.learn(hash, '<hash>');
@@ -34,7 +34,7 @@ export function normaliseOutput(printed: string, options: OutputOptions): string
   return text
     .replace(/<uid:\d+>/g, '<uid>')
     .split('\n')
-    .map((line) => normaliseLine(line, placeholders))
+    .map((line) => normalizeLine(line, placeholders))
     .join('\n');
 }
 
@@ -61,7 +61,7 @@ function withoutAddresses(text: string, placeholders: Placeholders): string {
 }
 
 /** Column widths depend on random names, so runs of spaces are reduced to two. */
-function normaliseLine(line: string, placeholders: Placeholders): string {
+function normalizeLine(line: string, placeholders: Placeholders): string {
   const [indentation = ''] = /^ */.exec(line) ?? [];
   const columns = line
     .slice(indentation.length)

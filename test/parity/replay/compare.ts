@@ -1,6 +1,6 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../pkg/base/json.ts';
 import { without } from './json-pointer.ts';
-import { compareTexts, isAge } from './normalise.ts';
+import { compareTexts, isAge } from './normalize.ts';
 import type { Answer } from './recording.ts';
 import type { Difference } from './results.ts';
 

@@ -1,6 +1,6 @@
 import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { normaliseOutput } from './command-output.ts';
+import { normalizeOutput } from './command-output.ts';
 import { Kubectl, ofVersion } from './kubectl.ts';
 import { Placeholders } from './placeholders.ts';
 import type { ByVersion, Output, Verdict } from './recording.ts';
@@ -36,7 +36,7 @@ export async function verdictOn({ name, folder }: Manifest, target: KubectlTarge
   };
   const run = async (...args: readonly string[]): Promise<Output> => {
     const { code, stdout, stderr } = await kubectl.run(args);
-    return { code, stdout: normaliseOutput(stdout, options), stderr: normaliseOutput(stderr, options) };
+    return { code, stdout: normalizeOutput(stdout, options), stderr: normalizeOutput(stderr, options) };
   };
   const dryRun = await run('apply', '--dry-run=server', '-f', name);
   const apply = await run('apply', '-f', name);

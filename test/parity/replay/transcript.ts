@@ -3,7 +3,7 @@ import path from 'node:path';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { randomName, type Random } from '../../../pkg/base/random.ts';
-import { normaliseOutput, type OutputOptions } from './command-output.ts';
+import { normalizeOutput, type OutputOptions } from './command-output.ts';
 import { suffixLength } from './conversation.ts';
 import { Kubectl, ofVersion } from './kubectl.ts';
 import { Placeholders } from './placeholders.ts';
@@ -146,7 +146,7 @@ export class TranscriptRun {
 
   #normalised({ maxLines, noOutput, sortLines, strip = [] }: Command, { code, stdout, stderr }: Output): Output {
     const normalised = (text: string): string =>
-      normaliseOutput(text.split('\n').slice(0, maxLines).join('\n'), this.#options);
+      normalizeOutput(text.split('\n').slice(0, maxLines).join('\n'), this.#options);
     const stripped = (text: string): string =>
       strip.reduce((rest, pattern) => rest.replace(new RegExp(pattern, 'gm'), '<stripped>'), text);
     // Also normalizes output that is not compared, to learn hashes that occur later.

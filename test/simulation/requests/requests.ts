@@ -1,7 +1,7 @@
-import type { HttpAnswer } from '../client-side.ts';
+import type { HttpAnswer } from '../client-listeners.ts';
 import { Violation, World } from '../world.ts';
 import { firstDifference } from '../observer.ts';
-import { LoneMember } from './lone-member.ts';
+import { SingleMember } from './single-member.ts';
 import { RandomRequests, type RandomRequest } from './random-request.ts';
 
 /** The number of requests before the member restarts. */
@@ -47,7 +47,7 @@ export function runRequests(seed: number): RequestsResult {
     failure,
   });
   try {
-    const member = new LoneMember(world);
+    const member = new SingleMember(world);
     const requests = new RandomRequests(world.random);
     member.start();
     const token = world.chance(0.5) ? enableAuth(world, member) : undefined;
@@ -68,14 +68,14 @@ export function runRequests(seed: number): RequestsResult {
   return result();
 }
 
-function enableAuth(world: World, member: LoneMember): string {
+function enableAuth(world: World, member: SingleMember): string {
   const answers = users.map(([path, body]) => send(world, member, { by: 'http', path, bytes: Buffer.from(body) }));
   return (JSON.parse((answers.at(-1) as HttpAnswer).body) as { readonly token: string }).token;
 }
 
 type Answer = { readonly code: number } & ({ readonly body: string } | { readonly details: string });
 
-function send(world: World, member: LoneMember, request: RandomRequest, known?: string): Answer {
+function send(world: World, member: SingleMember, request: RandomRequest, known?: string): Answer {
   const { life } = member.process;
   const clients = member.process.clients();
   const commonName = world.pick([undefined, 'root', 'root', 'bob']);

@@ -5,7 +5,7 @@ import { missedTimes, nextSyncMs } from '../../../../pkg/controller/cronjob/miss
 import { nextTime, parseSchedule } from '../../../../pkg/controller/cronjob/schedule.ts';
 import type { CronJob, Job } from '../../../../pkg/generated/types/batch-v1.ts';
 import { sorted } from '../compare.ts';
-import { ControllerPlay } from '../controller-play.ts';
+import { ControllerHarness } from '../controller-harness.ts';
 import { judge, type Bench } from '../judge.ts';
 
 interface NextQuestion {
@@ -95,7 +95,7 @@ export const judges: Bench['judges'] = {
   'cron.turn': judge(async ({ cronJob, jobs, now, createIsForbidden }: TurnQuestion, out: TurnAnswer) => {
     // For two Jobs with the same name, which a real cluster cannot have, upstream's cache kept the later one.
     const known = new Map((jobs ?? []).map((job) => [job.metadata.name, job]));
-    const play = await new ControllerPlay(
+    const play = await new ControllerHarness(
       {
         objects: {
           cronjobs: [{ ...cronJob, apiVersion: 'batch/v1', kind: 'CronJob' }],

@@ -1,7 +1,7 @@
 import { disruptionController } from '../../../../pkg/controller/disruption/disruption-controller.ts';
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../../../pkg/generated/types/policy-v1.ts';
 import { sorted } from '../compare.ts';
-import { ControllerPlay, notFound } from '../controller-play.ts';
+import { ControllerHarness, notFound } from '../controller-harness.ts';
 import { judge, type Bench } from '../judge.ts';
 import { withoutTimes } from '../loosened.ts';
 
@@ -42,7 +42,7 @@ function comparable(status: PodDisruptionBudgetStatus | undefined): object {
 export const judges: Bench['judges'] = {
   'pdb.status': judge(async (asked: Question, out: Answer) => {
     const { budget, now } = asked;
-    const play = await new ControllerPlay(
+    const play = await new ControllerHarness(
       {
         objects: {
           poddisruptionbudgets: typed('policy/v1', 'PodDisruptionBudget', [budget]),

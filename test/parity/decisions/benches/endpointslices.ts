@@ -2,7 +2,7 @@ import { endpointSliceController } from '../../../../pkg/controller/endpointslic
 import type { Node, Pod, Service } from '../../../../pkg/generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
 import { sorted } from '../compare.ts';
-import { ControllerPlay } from '../controller-play.ts';
+import { ControllerHarness } from '../controller-harness.ts';
 import { judge, type Bench } from '../judge.ts';
 
 interface Question {
@@ -46,7 +46,7 @@ export const judges: Bench['judges'] = {
     // Upstream's function takes the trigger time as an argument. Ours derives it from the Service's creation time.
     const metadata = { ...asked.service.metadata, creationTimestamp: now };
     const service = { ...asked.service, apiVersion: 'v1', kind: 'Service', metadata };
-    const play = new ControllerPlay({ objects: { services: [service], pods: asked.pods, nodes: asked.nodes } }, now);
+    const play = new ControllerHarness({ objects: { services: [service], pods: asked.pods, nodes: asked.nodes } }, now);
     await play.start(endpointSliceController(asked.maxEndpointsPerSlice));
     await play.stop();
     const [ours, upstreams] = [play.created as unknown as readonly EndpointSlice[], slices ?? []];

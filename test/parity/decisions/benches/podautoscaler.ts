@@ -12,7 +12,7 @@ import { toleranceOf } from '../../../../pkg/controller/podautoscaler/tolerance.
 import type { Scale } from '../../../../pkg/generated/types/autoscaling-v1.ts';
 import type { HorizontalPodAutoscaler, MetricSpec } from '../../../../pkg/generated/types/autoscaling-v2.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
-import { ControllerPlay } from '../controller-play.ts';
+import { ControllerHarness } from '../controller-harness.ts';
 import { judge, type Bench, type Parts } from '../judge.ts';
 
 /** The responses of the three metrics APIs. */
@@ -156,7 +156,7 @@ function judgeLimit(
 
 async function judgeTurn(asked: TurnQuestion, out: TurnAnswer): Promise<Parts> {
   const scaled: number[] = [];
-  const play = new ControllerPlay(
+  const play = new ControllerHarness(
     {
       objects: { pods: inOrderOf(out, asked.pods) },
       raw: (method, path, body) => {
@@ -193,7 +193,7 @@ async function judgeLoop({ autoscaler, steps }: LoopQuestion, out: readonly numb
   });
   let step = first;
   let replicas = 0;
-  const play = new ControllerPlay(
+  const play = new ControllerHarness(
     {
       objects: {
         get pods() {

@@ -10,7 +10,7 @@ const url = 'http://m1.sim:2380';
 const answerMaxMs = 20_000;
 
 /** A single-member cluster, and a replica that sees only the log. */
-export class LoneMember {
+export class SingleMember {
   readonly #world: World;
   readonly #member: SimMember;
   #replica: EtcdServer | undefined;

@@ -16,7 +16,7 @@ interface Grant {
  * An independent model of etcd's documented permissions, built from the committed log. It supports only the auth
  * requests that the simulated clients make.
  */
-export class RightsModel {
+export class PermissionsModel {
   #enabled = false;
   #revision = 1;
   readonly #users = new Map<string, Set<string>>();

@@ -6,7 +6,7 @@ import type { Network } from './network.ts';
 import type { Life, World } from './world.ts';
 
 /** The parts of the simulation that clients use: the cluster, and the checks of their results. */
-export interface Surroundings {
+export interface ClientEnvironment {
   readonly world: World;
   readonly network: Network;
   readonly model: Model;

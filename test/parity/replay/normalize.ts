@@ -15,14 +15,14 @@ const ipv4 = /\b\d+\.\d+\.\d+\.\d+\b/g;
 const nodePortRange = { lowest: 30_000, highest: 32_767 };
 
 /** Returns an object with placeholders for values that differ between runs. */
-export function normaliseObject(object: JsonValue, options: NormaliseOptions): JsonValue {
+export function normalizeObject(object: JsonValue, options: NormaliseOptions): JsonValue {
   options.placeholders.learnFrom(object);
   return normalised(object, '', options);
 }
 
 /** Normalizes a whole response, which may be a list. */
-export function normaliseBody(body: JsonValue, options: NormaliseOptions): JsonValue {
-  return normaliseObject(isList(body) ? withAnyVersion(body) : body, options);
+export function normalizeBody(body: JsonValue, options: NormaliseOptions): JsonValue {
+  return normalizeObject(isList(body) ? withAnyVersion(body) : body, options);
 }
 
 function isList(body: JsonValue): body is JsonObject {

@@ -12,7 +12,7 @@ import { buildApiServer, type ApiServer } from '../../../pkg/apiserver/server.ts
 import { MemoryStorage } from '../../../pkg/apiserver/storage/memory-storage.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { askInProcess, type Reply } from './in-process.ts';
-import type { Sent } from './questions.ts';
+import type { Sent } from './requests.ts';
 import { setup, tokenFile, tokenOf, type Asker } from './users.ts';
 
 const hourMs = 3_600_000;
@@ -20,7 +20,7 @@ const readyWithinMs = 60_000;
 const root = { authorization: `Bearer ${tokenOf('root')}`, 'content-type': 'application/json' };
 
 /** Coxswain's API server with in-memory storage and the users of `users.ts`. It is called in process. */
-export class OwnServer {
+export class TestServer {
   readonly #clock = new SystemClock();
   readonly #stop = new AbortController();
   #server!: ApiServer;

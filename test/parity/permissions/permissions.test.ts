@@ -1,15 +1,15 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { collect, readAnswers, type Answers } from './answers.ts';
+import { collect, readAnswers, type Answers } from './verdict-table.ts';
 import { discover } from './discovery.ts';
 import { knownDifference } from './known-differences.ts';
 import { expectedFor, type World } from './model.ts';
-import { OwnServer } from './own-server.ts';
-import { formNames, forms, isAsked, placesFor, sentFor, type FormName, type Place } from './questions.ts';
+import { TestServer } from './test-server.ts';
+import { formNames, forms, isAsked, placesFor, sentFor, type FormName, type Place } from './requests.ts';
 import { askers, identityOf } from './users.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
 
-const server = new OwnServer();
+const server = new TestServer();
 let world: World;
 let places: readonly Place[];
 let answers: Answers;

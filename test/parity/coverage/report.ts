@@ -12,7 +12,7 @@ interface Row {
 }
 
 /** Renders the coverage report: a table of versions, then the served and missing methods of each path. */
-export function coveragePage(probed: readonly Probed[], version: string): string {
+export function coverageReport(probed: readonly Probed[], version: string): string {
   const versions = groupBy(probed, ({ operation }) => groupVersionOf(operation.path));
   const lines = [
     '# What of the Kubernetes API is served',

@@ -1,5 +1,5 @@
 import type { JsonValue } from '../../../pkg/base/json.ts';
-import { normaliseBody } from './normalise.ts';
+import { normalizeBody } from './normalize.ts';
 import { Placeholders } from './placeholders.ts';
 
 const uid = (digit: string) => `${digit.repeat(8)}-0000-4000-8000-000000000000`;
@@ -9,7 +9,7 @@ function normalised(body: JsonValue, { sent = {}, managedFields = false } = {}):
     ['rand', 'q7x2'],
     ['ns', 'o-q7x2'],
   ]);
-  return normaliseBody(body, { placeholders: new Placeholders(sent, variables), managedFields });
+  return normalizeBody(body, { placeholders: new Placeholders(sent, variables), managedFields });
 }
 
 describe('normalization', () => {

@@ -1,4 +1,4 @@
-import { formNames, isAsked, type FormName, type Place } from './questions.ts';
+import { formNames, isAsked, type FormName, type Place } from './requests.ts';
 import { askers } from './users.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -7,7 +7,7 @@ interface Sample {
 }
 
 /** A scrape in the Prometheus text format. */
-export class MetricsPage {
+export class Scrape {
   readonly #types: ReadonlyMap<string, string>;
   readonly #samples: readonly Sample[];
   constructor(text: string) {
@@ -48,5 +48,5 @@ export class MetricsPage {
   }
 }
 
-/** Normalizes a fact for comparison with `MetricsPage.fact`. */
+/** Normalizes a fact for comparison with `Scrape.fact`. */
 export const inOrder = (fact: MetricFact): MetricFact => ({ ...fact, labels: [...fact.labels].sort() });

@@ -38,7 +38,7 @@ class WatchedClock extends VirtualClock {
  * Runs a controller against in-memory objects and records its writes without applying them. Unlike `ControllerRig` it
  * needs no server, so a sync takes less than a millisecond.
  */
-export class ControllerPlay {
+export class ControllerHarness {
   readonly clock: WatchedClock;
   readonly created: object[] = [];
   readonly deleted: string[] = [];
