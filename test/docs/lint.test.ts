@@ -146,12 +146,12 @@ test('Make targets, Make variables and Jest paths exist', () => {
 
 test('each error that the troubleshooting guide quotes occurs in the source', () => {
   const quoted = [...read('docs/troubleshooting.md').matchAll(/^### `(.*)`$/gm)].map(([, message = '']) => message);
-  const sources = files.filter((file) => /^(pkg|cmd)\/.*\.ts$/.test(file) && !isTest(file)).map(read);
+  const sources = files.filter((file) => /^(pkg|cmd|deploy)\/.*\.(ts|sh)$/.test(file) && !isTest(file)).map(read);
   expect(quoted.length).toBeGreaterThan(10);
   const outdated = quoted.filter((message) => {
     const literals = message.split(/<\w+>/).map((literal) => literal.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
-    // Each placeholder stands for one interpolation in a template literal.
-    const pattern = new RegExp(literals.join('\\$\\{[^}]+\\}'));
+    // Each placeholder stands for one interpolation in a template literal or a shell string.
+    const pattern = new RegExp(literals.join('\\$(\\{[^}]+\\}|\\w+)'));
     return !sources.some((source) => pattern.test(source));
   });
   expect(outdated).toEqual([]);
