@@ -1,6 +1,6 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
-import { gitVersion } from '../../pkg/apiserver/site/version.ts';
+import { gitVersion } from '../../pkg/apiserver/routes/version.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';

@@ -16,7 +16,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   ],
   [
     'AuthorizePodWebsocketUpgradeCreatePermission',
-    'pkg/apiserver/rights.test.ts',
+    'pkg/apiserver/permissions.test.ts',
     'need the verb create, also when a WebSocket asks',
   ],
   [
@@ -31,7 +31,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   ],
   [
     'DRAResourceClaimGranularStatusAuthorization',
-    'pkg/apiserver/admission/claim-status-rights.test.ts',
+    'pkg/apiserver/admission/claim-status-authorization.test.ts',
     'who allocates devices needs the right to bind claims',
   ],
   [

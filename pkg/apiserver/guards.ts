@@ -10,7 +10,7 @@ import { flowMetrics } from './flow-control/flow-metrics.ts';
 import { originCheck } from './request/cors.ts';
 import { storageResource } from './contracts/stored-resources.ts';
 import type { ServerContext } from './request/server-context.ts';
-import type { SitePage } from './site/site.ts';
+import type { SitePage } from './routes/routes.ts';
 
 const minuteMs = 60_000;
 

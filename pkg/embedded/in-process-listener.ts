@@ -1,6 +1,6 @@
 import type { ApiServer } from '../apiserver/server.ts';
 import type { HttpRequest } from '../apiserver/contracts/http.ts';
-import { refusePath } from '../apiserver/request/refuse-path.ts';
+import { refusePath } from '../apiserver/request/reject-path.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';

@@ -3,8 +3,8 @@
  * to the list: pass the dependency as an argument.
  */
 export const nodeOnlyFiles: readonly string[] = [
-  'pkg/apiserver/answers/gzip-stream.ts',
-  'pkg/apiserver/answers/write-response.ts',
+  'pkg/apiserver/responses/gzip-stream.ts',
+  'pkg/apiserver/responses/write-response.ts',
   'pkg/apiserver/audit/node-disk.ts',
   'pkg/apiserver/audit/rotating-file.ts',
   'pkg/apiserver/authentication/bearer.ts',

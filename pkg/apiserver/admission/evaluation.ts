@@ -21,7 +21,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { User } from '../contracts/user.ts';
 import type { ReviewedRequest, ReviewedResource } from './reviewed-request.ts';
-import { isHeavy, pause, type Workload } from '../answers/slices.ts';
+import { isHeavy, pause, type Workload } from '../responses/slices.ts';
 
 const authorizerChecksMax = 64;
 

@@ -1,10 +1,10 @@
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import type { WatchedFiles } from '../files/watched-files.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
-import type { SitePage } from '../site/site.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { SitePage } from '../routes/routes.ts';
 import { Aggregator } from './aggregator.ts';
-import { aggregatedPages, remoteGroup } from './pages.ts';
+import { aggregatedPages, remoteGroup } from './endpoints.ts';
 import { proxyTo } from './proxy.ts';
 import { RemoteServers, type ProxyIdentity } from './remote-server.ts';
 

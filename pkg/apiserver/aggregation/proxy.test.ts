@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { VirtualClock } from '../../base/clock.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { Cancellation } from '../../base/signals.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
 import { storedAt } from '../contracts/stored-resources.ts';

@@ -9,7 +9,7 @@ import { loadSigningKey } from '../tokens/key-set.ts';
 import { TokenIssuer } from '../tokens/token-issuer.ts';
 import { TokenRequestResource } from '../tokens/token-request.ts';
 import { authenticate } from '../request/authenticate.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import type { ServerContext } from '../request/server-context.ts';
 import { buildAuthentication, type AuthenticationConfig } from './authentication.ts';
 import { put, startMs, testDeps, user, type TestDeps } from './testdata/deps.ts';

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { headerValue } from '../contracts/header-lines.ts';
 import { authenticate } from '../request/authenticate.ts';
 import type { ServerContext } from '../request/server-context.ts';

@@ -6,7 +6,7 @@ import { aborted } from '../../base/signals.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import type { ReadyCheck } from '../contracts/handlers.ts';
 import * as cluster from './cluster-objects.ts';
-import { EndpointsKeeper } from './endpoints-keeper.ts';
+import { EndpointsKeeper } from './endpoints-reconciler.ts';
 import { ensureObject, ensureObjects, keepExisting, secondsText } from '../objects/object-writer.ts';
 import { initialObjects, type InitialObjects, type InitialObjectsConfig } from './initial-objects.ts';
 import { reconcileData } from './reconcile.ts';

@@ -6,7 +6,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { compileRules } from '../../api/structural/rule-set.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
-import { markDefinition } from '../objects/mark-definition.ts';
+import { markDefinition } from '../objects/mark-crd-terminating.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
 import type { Storage, StorageResource } from '../storage/storage.ts';

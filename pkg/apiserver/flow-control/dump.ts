@@ -1,5 +1,5 @@
 import type { RequestInfo } from '../contracts/request-info.ts';
-import type { SitePage } from '../site/site.ts';
+import type { SitePage } from '../routes/routes.ts';
 import type { FlowController, PriorityLevel } from './flow-controller.ts';
 import type { QueuedRequest } from './queue-set.ts';
 

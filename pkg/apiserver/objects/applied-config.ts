@@ -3,9 +3,9 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import type { FieldValidation } from './request-options.ts';
 import { yamlErrorText } from './decode.ts';
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 import { parseYaml } from './parse-body.ts';
-import type { Workload } from '../answers/slices.ts';
+import type { Workload } from '../responses/slices.ts';
 
 export interface AppliedConfig {
   readonly object: JsonObject;

@@ -2,7 +2,7 @@ import { builtInSchema } from '../resources/kind-schema.ts';
 import type { FieldValidation } from './request-options.ts';
 import { Patch } from './apply-patch.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from './applied-config.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { runSliced } from '../../base/work.ts';
 
 const expected = { group: '', version: 'v1', kind: 'ConfigMap', schema: builtInSchema('io.k8s.api.core.v1.ConfigMap') };

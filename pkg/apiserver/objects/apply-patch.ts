@@ -24,10 +24,10 @@ import { tooLarge } from './read-body.ts';
 import type { FieldValidation } from './request-options.ts';
 import { isRetired, shareKind } from '../resources/retired-kinds.ts';
 import { type ExpectedKind, foreignKind, kindMismatch, withKind } from './decode.ts';
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 import type { Sliced } from '../../base/work.ts';
 import { checkSize } from './check-size.ts';
-import { isHeavy } from '../answers/slices.ts';
+import { isHeavy } from '../responses/slices.ts';
 
 export type PatchType = 'json' | 'merge' | 'strategic' | 'apply';
 

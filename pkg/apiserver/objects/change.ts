@@ -3,7 +3,7 @@ import { at } from '../../api/behavior.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { admit, validationForm, mutate, runValidation, validateChanged, warningsOf } from './write-steps.ts';
-import { warn } from '../answers/exchange.ts';
+import { warn } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
 import {
@@ -18,7 +18,7 @@ import {
   withoutVersion,
   type Written,
 } from './creation.ts';
-import { authorizeCreation } from './second-check.ts';
+import { authorizeCreation } from './extra-authorization.ts';
 import type { Reservation } from './kind-hooks.ts';
 import { carryMeta, finalizersOf, metaText, setMeta } from '../contracts/object-meta.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
@@ -34,7 +34,7 @@ import { withoutRepeatedOwners } from './repeated-owners.ts';
 import type { WriteOptions } from './request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { setChangedTimes } from './timestamps.ts';
-import { inSlices, isHeavy, pause } from '../answers/slices.ts';
+import { inSlices, isHeavy, pause } from '../responses/slices.ts';
 import type { Sliced } from '../../base/work.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { FieldError } from '../../api/behavior.ts';
 import { DecodeError } from '../../api/decode/errors.ts';
 import { metadataOf, splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { bodyFormat } from '../answers/negotiate.ts';
+import { bodyFormat } from '../responses/negotiate.ts';
 import { readRequestBody } from './read-body.ts';
 import { badRequest, invalidObject, unsupportedMediaType } from '../contracts/api-error.ts';
 import type { KindSchema } from '../resources/kind-schema.ts';
@@ -10,12 +10,12 @@ import { shareKind } from '../resources/retired-kinds.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
 import { isRegistered } from '../resources/type-names.ts';
 import type { FieldValidation } from './request-options.ts';
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 import { bodyPreview, parseText, type ParsedBody } from './parse-body.ts';
 import { decodeProtobuf, looksLikeProtobuf } from './protobuf-body.ts';
 import type { Target } from './target.ts';
 import { setDefaults } from './write-steps.ts';
-import { inSlice } from '../answers/slices.ts';
+import { inSlice } from '../responses/slices.ts';
 import { checkSize } from './check-size.ts';
 
 /** The kind that a request body must have, and how it is decoded. */

@@ -3,17 +3,17 @@ import { DecodeError } from '../../api/decode/errors.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { bodyFormat } from '../answers/negotiate.ts';
+import { bodyFormat } from '../responses/negotiate.ts';
 import { readRequestBody } from './read-body.ts';
 import { readingFault } from './decode.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { parseText } from './parse-body.ts';
 import { decodeProtobuf } from './protobuf-body.ts';
 import { badRequest, invalidOptions, unsupportedMediaType } from '../contracts/api-error.ts';
 import { secondsOf } from '../contracts/object-meta.ts';
 import { dryRunErrors, queryInt } from './request-options.ts';
 import { isRegistered, metaTypePrefix } from '../resources/type-names.ts';
-import { inSlice } from '../answers/slices.ts';
+import { inSlice } from '../responses/slices.ts';
 
 export type Propagation = 'Background' | 'Foreground' | 'Orphan';
 

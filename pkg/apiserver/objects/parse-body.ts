@@ -4,10 +4,10 @@ import { objectLimits } from '../../api/object-size.ts';
 import { YamlError } from '../../api/yaml/errors.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { spend, type Sliced } from '../../base/work.ts';
-import { inSlice, inSlices, type Workload } from '../answers/slices.ts';
+import { inSlice, inSlices, type Workload } from '../responses/slices.ts';
 import { checkSize } from './check-size.ts';
 import { bodyBytesMax } from './read-body.ts';
-import type { WireFormat } from '../answers/negotiate.ts';
+import type { WireFormat } from '../responses/negotiate.ts';
 import { sortKeysDeep } from '../../api/structural/custom-object.ts';
 
 /** A parsed body whose kind has not been checked yet. */

@@ -1,5 +1,5 @@
 import { ApiError } from '../contracts/api-error.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 
 /** The limit of upstream; etcd accepts about half of it. Larger bodies get 413. */
 export const bodyBytesMax = 3 * 1024 * 1024;

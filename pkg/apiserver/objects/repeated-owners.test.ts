@@ -1,4 +1,4 @@
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { withoutRepeatedOwners } from './repeated-owners.ts';
 
 const owner = { apiVersion: 'v1', kind: 'ConfigMap', name: 'o', uid: 'u1' };

@@ -1,7 +1,7 @@
 import { metadataOf } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 import { setMeta } from '../contracts/object-meta.ts';
 
 /**

@@ -1,11 +1,11 @@
 import type { AdmissionAttributes, AdmissionOperation } from '../contracts/admission-plugin.ts';
-import type { Representation } from '../answers/negotiate.ts';
+import type { Representation } from '../responses/negotiate.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { ObjectContext } from './object-context.ts';
 import type { ObjectKey, StorageResource } from '../storage/storage.ts';
 import { must } from '../../base/assert.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 
 /** A routed request for a resource: its kind, path, and response format. */
 export interface Target {

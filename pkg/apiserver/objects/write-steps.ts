@@ -3,14 +3,14 @@ import type { ObjectContext } from './object-context.ts';
 import type { AdmissionAttributes, MutationRounds } from '../contracts/admission-plugin.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { checksMetadata, newMetaErrors, partMetaErrors, repeatedMetaErrors } from './validate-meta.ts';
-import { beginStep, endStep, pluginPassed, type RunningStep } from './admission-times.ts';
+import { beginStep, endStep, pluginPassed, type RunningStep } from './admission-metrics.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import { invalidObject } from '../contracts/api-error.ts';
 import { WorkLimitError, type Sliced } from '../../base/work.ts';
-import { inSlice, inSlices, type Workload } from '../answers/slices.ts';
+import { inSlice, inSlices, type Workload } from '../responses/slices.ts';
 import { fieldErrorsMax, noteErrors } from '../../api/field-errors.ts';
 
 /** Sets the defaults of the kind; decoding has set those of the schema. */

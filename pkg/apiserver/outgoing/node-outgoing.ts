@@ -19,7 +19,7 @@ import type {
   TlsIdentity,
   Upgraded,
 } from '../contracts/outgoing.ts';
-import { systemAuthorities } from './system-authorities.ts';
+import { systemAuthorities } from './system-cas.ts';
 
 const idleMs = 90_000;
 /** The default of Node.js, 16 KiB, is too little for the cookies and policies of some proxied pages. */

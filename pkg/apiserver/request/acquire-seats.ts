@@ -2,8 +2,8 @@ import { mastersGroup } from '../contracts/user.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { ServerContext } from './server-context.ts';
 import { isLongRunning } from '../contracts/request-info.ts';
-import { onResponseStart } from '../answers/response-start.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import { onResponseStart } from '../responses/response-start.ts';
+import type { Exchange } from '../responses/exchange.ts';
 
 const nothing = (): void => undefined;
 

@@ -5,9 +5,9 @@ import { statusOf } from '../contracts/status.ts';
 import { toServed } from '../resources/conversion.ts';
 import type { ServerContext } from './server-context.ts';
 import { StorageError } from '../storage/storage.ts';
-import { onResponseStart } from '../answers/response-start.ts';
+import { onResponseStart } from '../responses/response-start.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import { isLongRunning } from '../contracts/request-info.ts';
 
 const auditIdLengthMax = 64;

@@ -1,6 +1,6 @@
 import { withoutToken } from '../authentication/bearer.ts';
 import type { ServerContext } from './server-context.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 
 /** Sets the authenticated user of the request. Throws 401 for an invalid credential. */
 export async function authenticate(exchange: Exchange, server: ServerContext): Promise<void> {

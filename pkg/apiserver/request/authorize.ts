@@ -1,7 +1,7 @@
 import { forbiddenError } from '../contracts/forbidden-error.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import type { ServerContext } from './server-context.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 
 /** Throws 403 unless an authorizer allows the request, and 500 when none did and one of them failed. */

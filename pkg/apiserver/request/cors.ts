@@ -1,4 +1,4 @@
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 
 /** Tells whether pages of an origin may call the API; built from --cors-allowed-origins. */
 export type OriginCheck = (origin: string) => boolean;

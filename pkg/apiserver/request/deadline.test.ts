@@ -1,4 +1,4 @@
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { allowedMs } from './deadline.ts';
 
 describe('the time limit of a request', () => {

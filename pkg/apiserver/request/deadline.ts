@@ -1,7 +1,7 @@
 import { durationFault, parseGoDuration } from '../../api/codec/time.ts';
 import { ApiError, badRequest } from '../contracts/api-error.ts';
 import type { ServerContext } from './server-context.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { isLongRunning } from '../contracts/request-info.ts';
 
 /**

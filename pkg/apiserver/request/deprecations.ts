@@ -1,4 +1,4 @@
-import { warn, type Exchange } from '../answers/exchange.ts';
+import { warn, type Exchange } from '../responses/exchange.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 
 export function warnIfDeprecated(exchange: Exchange, { deprecation }: ServedResource): void {

@@ -1,4 +1,4 @@
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import type { User } from '../contracts/user.ts';
 import { impersonate } from './impersonate.ts';
 import type { ServerContext } from './server-context.ts';

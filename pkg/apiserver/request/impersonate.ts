@@ -3,7 +3,7 @@ import { badRequest } from '../contracts/api-error.ts';
 import { headerLines, headersWithPrefix } from '../contracts/header-lines.ts';
 import type { ServerContext } from './server-context.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 
 /** Returns undefined when no header asks for another identity. Its name is empty when the headers name no user. */
 function wantedUser(rawHeaders: readonly string[]): User | undefined {

@@ -21,7 +21,7 @@ import { ResponseBufferLimit } from '../../transport/http2/response-buffer-limit
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
 import type { Incoming } from './incoming.ts';
-import { refusePath } from './refuse-path.ts';
+import { refusePath } from './reject-path.ts';
 import { NamedCertificates, type NamedCertificate } from './tls-options.ts';
 
 const clock = new SystemClock();

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { unauthenticatedUser, type Exchange } from '../answers/exchange.ts';
+import { unauthenticatedUser, type Exchange } from '../responses/exchange.ts';
 import { isLongRunning, parseRequestInfo } from '../contracts/request-info.ts';
 import type { Incoming } from './incoming.ts';
 

@@ -1,19 +1,19 @@
 import { jsonText } from '../../base/json-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { ApiError } from '../contracts/api-error.ts';
-import { type Representation, mediaTypes, negotiate } from '../answers/negotiate.ts';
+import { type Representation, mediaTypes, negotiate } from '../responses/negotiate.ts';
 import { apiErrorOf, statusOf } from '../contracts/status.ts';
 import type { ServerContext } from './server-context.ts';
 import { audit, auditAnswer, auditEnd, auditId, auditRefusal, auditRefusedCredential } from './audit.ts';
 import { authorize } from './authorize.ts';
 import { allowOrigin } from './cors.ts';
 import { withinDeadline } from './deadline.ts';
-import { encode, encodedObject, writeResponse } from '../answers/encode.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import { encode, encodedObject, writeResponse } from '../responses/encode.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import { authenticate } from './authenticate.ts';
 import { impersonate } from './impersonate.ts';
 import { acquireSeats } from './acquire-seats.ts';
-import { beginStages, endStages, noteWrites } from './note-writes.ts';
+import { beginStages, endStages, noteWrites } from './record-writes.ts';
 import { route } from './route.ts';
 import { servePublic } from './public-handler.ts';
 

@@ -1,5 +1,5 @@
-import type { Exchange } from '../answers/exchange.ts';
-import { writeBody, type BodyAnswer } from '../answers/write-response.ts';
+import type { Exchange } from '../responses/exchange.ts';
+import { writeBody, type BodyAnswer } from '../responses/write-response.ts';
 
 interface PublicRequest {
   readonly method: string;

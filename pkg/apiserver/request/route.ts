@@ -8,9 +8,9 @@ import {
   unknownResource,
 } from '../contracts/api-error.ts';
 import { warnIfDeprecated } from './deprecations.ts';
-import { negotiate } from '../answers/negotiate.ts';
+import { negotiate } from '../responses/negotiate.ts';
 import type { ServerContext } from './server-context.ts';
-import { Site } from '../site/site.ts';
+import { Site } from '../routes/routes.ts';
 import { findSubresource } from '../subresources/subresources.ts';
 import { connect } from '../verbs/connect.ts';
 import { create } from '../verbs/create.ts';
@@ -22,7 +22,7 @@ import { patch } from '../verbs/patch.ts';
 import { update } from '../verbs/update.ts';
 import { createVirtual } from '../verbs/create-virtual.ts';
 import { watch } from '../verbs/watch.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 
 type Verb = (target: Target) => Promise<Answer>;

@@ -11,7 +11,7 @@ import type { ObjectContext } from '../objects/object-context.ts';
 import type { InFlight } from './in-flight.ts';
 import type { OriginCheck } from './cors.ts';
 import type { Journal } from '../steps/journal.ts';
-import type { Site } from '../site/site.ts';
+import type { Site } from '../routes/routes.ts';
 import type { PublicHandler } from './public-handler.ts';
 
 /** The parts of the server that the stages of a request use; tests replace them one by one. */

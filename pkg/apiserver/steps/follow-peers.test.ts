@@ -4,7 +4,7 @@ import type { OutgoingRequest } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { functionOutgoing, type FunctionAnswer } from '../outgoing/function-outgoing.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
-import { askPeers } from './ask-peers.ts';
+import { askPeers } from './query-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import { Peers } from './peers.ts';
 

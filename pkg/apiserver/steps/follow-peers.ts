@@ -3,7 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
-import { askedStep, peerName } from './ask-peers.ts';
+import { askedStep, peerName } from './query-peers.ts';
 import type { Journal } from './journal.ts';
 import type { Peers, Question } from './peers.ts';
 

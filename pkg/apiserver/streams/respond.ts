@@ -1,4 +1,4 @@
-import { writeChunk } from '../answers/write-response.ts';
+import { writeChunk } from '../responses/write-response.ts';
 import { ApiError, badRequest, internalError } from '../contracts/api-error.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import type { ReceivedHeaders } from '../contracts/outgoing.ts';

@@ -6,7 +6,7 @@ import { must } from '../../base/assert.ts';
 import { ApiError, badRequest, notFound, plainError } from '../contracts/api-error.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';

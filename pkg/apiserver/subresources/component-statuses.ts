@@ -5,7 +5,7 @@ import { notFound } from '../contracts/api-error.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
 import { readSelection } from '../objects/selection.ts';
 import type { Target } from '../objects/target.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Stored } from '../storage/storage.ts';
 
 /** The other control plane components are probed on this machine only, as upstream does. */

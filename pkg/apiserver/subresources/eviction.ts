@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { must } from '../../base/assert.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from '../objects/target.ts';
 import { checkPreconditions, deleteObject } from '../objects/deletion.ts';
 import { checkedDeleteOptions, type DeleteOptions } from '../objects/delete-options.ts';

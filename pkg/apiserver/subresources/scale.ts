@@ -8,7 +8,7 @@ import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
 import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { changeObject } from '../objects/change.ts';
 import { checkName, checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';

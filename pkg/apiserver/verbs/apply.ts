@@ -1,6 +1,6 @@
 import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { changeObject, type ChangeRules } from '../objects/change.ts';
 import { applyConfig } from '../objects/managed-fields.ts';
@@ -8,8 +8,8 @@ import { checkName, checkNamespace, metaText } from '../contracts/object-meta.ts
 import { conflict } from '../contracts/api-error.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { writtenAnswer } from './written-answer.ts';
-import { inSlices } from '../answers/slices.ts';
+import { writtenAnswer } from './write-result.ts';
+import { inSlices } from '../responses/slices.ts';
 
 /** Handles PATCH as a server-side apply. Creates a missing object, but not through a subresource. */
 export async function apply(target: Target, options: WriteOptions, rules?: ChangeRules): Promise<Answer> {

@@ -1,8 +1,8 @@
 import type { ConnectHandler } from '../contracts/handlers.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import { admit } from '../objects/write-steps.ts';
-import { authorizeStream } from '../objects/second-check.ts';
-import { warn, type Answer } from '../answers/exchange.ts';
+import { authorizeStream } from '../objects/extra-authorization.ts';
+import { warn, type Answer } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { connectOptions } from '../streams/connect-options.ts';
 

@@ -4,15 +4,15 @@ import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import { decodeBody } from '../objects/decode.ts';
-import { warn, type Answer } from '../answers/exchange.ts';
+import { warn, type Answer } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { withManagedFields } from '../objects/managed-fields.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
-import { partialMetadata } from '../answers/table.ts';
+import { partialMetadata } from '../responses/table.ts';
 import { must } from '../../base/assert.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
-import { inSlices } from '../answers/slices.ts';
+import { inSlices } from '../responses/slices.ts';
 
 /** Handles POST to a resource that computes a response and stores nothing. */
 export async function createVirtual(target: Target, handler: VirtualResource): Promise<Answer> {

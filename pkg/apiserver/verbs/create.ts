@@ -1,12 +1,12 @@
 import { withExpected } from '../objects/decode.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { toStored } from '../resources/conversion.ts';
 import { createObject } from '../objects/creation.ts';
 import { checkNamespace, metaText } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { badRequest } from '../contracts/api-error.ts';
-import { writtenAnswer } from './written-answer.ts';
+import { writtenAnswer } from './write-result.ts';
 
 /** Handles POST to a collection. */
 export async function create(target: Target): Promise<Answer> {

@@ -1,4 +1,4 @@
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { metaText } from '../contracts/object-meta.ts';

@@ -1,5 +1,5 @@
 import { forbiddenRequest, resourceName } from '../contracts/api-error.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { toServed } from '../resources/conversion.ts';
 import { readDeleteOptions } from '../objects/delete-options.ts';

@@ -1,4 +1,4 @@
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { parseVersion } from '../objects/list-options.ts';
 import { notFound } from '../contracts/api-error.ts';

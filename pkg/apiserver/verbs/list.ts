@@ -1,5 +1,5 @@
 import { ApiError, badRequest } from '../contracts/api-error.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import { storageOf, type Target } from '../objects/target.ts';
 import {
   decodeContinue,

@@ -1,11 +1,11 @@
 import { withExpected } from '../objects/decode.ts';
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { changeObject } from '../objects/change.ts';
 import { toStored } from '../resources/conversion.ts';
 import { checkName, checkNamespace } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
-import { writtenAnswer } from './written-answer.ts';
+import { writtenAnswer } from './write-result.ts';
 
 /** Handles PUT of an object. */
 export async function update(target: Target): Promise<Answer> {

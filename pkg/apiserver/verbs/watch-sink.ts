@@ -1,8 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { must } from '../../base/assert.ts';
-import { mediaTypes } from '../answers/negotiate.ts';
-import { writeChunk, writeHead } from '../answers/write-response.ts';
-import { headOf } from '../answers/encode.ts';
+import { mediaTypes } from '../responses/negotiate.ts';
+import { writeChunk, writeHead } from '../responses/write-response.ts';
+import { headOf } from '../responses/encode.ts';
 import type { Target } from '../objects/target.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import { JoinedWrites } from './joined-writes.ts';

@@ -1,11 +1,11 @@
-import { folderProvisioner, isFolderVolume } from '../../api/claim-folders.ts';
+import { folderProvisioner, isFolderVolume } from '../../api/claim-directories.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import {
   type FolderPlace,
   isSnapshotFolderName,
   parseSnapshotHandle,
   snapshotHandle,
-} from '../../api/folder-copies.ts';
+} from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';

@@ -1,4 +1,4 @@
-import { copyAnnotation } from '../../api/folder-copies.ts';
+import { copyAnnotation } from '../../api/directory-copies.ts';
 import { nodes, persistentVolumeClaims } from '../../client/resources.ts';
 import { copiedAtMs, seedBoundClaim, seedSnapshot, seedSnapshotClass, withSnapshots } from '../testing/snapshot-rig.ts';
 import type { ControllerRig } from '../testing/rig.ts';

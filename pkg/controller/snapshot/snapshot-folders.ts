@@ -1,5 +1,5 @@
-import { folderProvisioner } from '../../api/claim-folders.ts';
-import { parseSnapshotHandle } from '../../api/folder-copies.ts';
+import { folderProvisioner } from '../../api/claim-directories.ts';
+import { parseSnapshotHandle } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { type FolderSource, sizeOf, SourceError } from '../volume/folder-sources.ts';
 import { pointsTo, snapshotGroup, volumeSnapshotContents, volumeSnapshots } from './types.ts';

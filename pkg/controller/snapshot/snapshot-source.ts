@@ -1,4 +1,4 @@
-import { folderProvisioner, isFolderVolume } from '../../api/claim-folders.ts';
+import { folderProvisioner, isFolderVolume } from '../../api/claim-directories.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Persisted } from '../../client/resource.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';

@@ -1,5 +1,5 @@
-import { folderProvisioner, provisionedBy, removalAnnotation, removalsOf } from '../../api/claim-folders.ts';
-import { copiesOf, copyAnnotation, copyText } from '../../api/folder-copies.ts';
+import { folderProvisioner, provisionedBy, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
+import { copiesOf, copyAnnotation, copyText } from '../../api/directory-copies.ts';
 import type { Resource } from '../../client/resource.ts';
 import {
   customResourceDefinitions,

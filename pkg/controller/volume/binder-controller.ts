@@ -1,5 +1,5 @@
 import type { Runnable } from '../../base/lifecycle.ts';
-import { folderProvisioner, provisionedBy } from '../../api/claim-folders.ts';
+import { folderProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { defaultClass, storageClassMarkers } from '../../api/default-class.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import {

@@ -1,4 +1,4 @@
-import { folderProvisioner, provisionedBy } from '../../api/claim-folders.ts';
+import { folderProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { compareQuantities } from '../../api/quantity.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';

@@ -1,4 +1,4 @@
-import { folderProvisioner, removalAnnotation } from '../../api/claim-folders.ts';
+import { folderProvisioner, removalAnnotation } from '../../api/claim-directories.ts';
 import { bindCompleted, selectedNodeAnnotation } from '../../api/volumes.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';

@@ -4,7 +4,7 @@ import {
   folderVolumeName,
   isFolderVolume,
   isFolderVolumeName,
-} from '../../api/claim-folders.ts';
+} from '../../api/claim-directories.ts';
 import { compareQuantities } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { bindCompleted, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';

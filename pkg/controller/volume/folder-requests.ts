@@ -1,5 +1,5 @@
-import { type Removal, removalAnnotation, removalsOf } from '../../api/claim-folders.ts';
-import { copiesOf, copyAnnotation, copyText, type FolderCopy } from '../../api/folder-copies.ts';
+import { type Removal, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
+import { copiesOf, copyAnnotation, copyText, type FolderCopy } from '../../api/directory-copies.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';

@@ -1,5 +1,5 @@
-import { isFolderVolume } from '../../api/claim-folders.ts';
-import type { FolderPlace } from '../../api/folder-copies.ts';
+import { isFolderVolume } from '../../api/claim-directories.ts';
+import type { FolderPlace } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';

@@ -4,7 +4,7 @@ import {
   folderProvisioner,
   folderVolumeName,
   provisionedBy,
-} from '../../api/claim-folders.ts';
+} from '../../api/claim-directories.ts';
 import { classOf } from '../../api/volumes.ts';
 import type { NewObject } from '../../client/resource.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';

@@ -1,4 +1,4 @@
-import { copyAnnotation } from '../../api/folder-copies.ts';
+import { copyAnnotation } from '../../api/directory-copies.ts';
 import { selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';

@@ -1,4 +1,4 @@
-import { removalAnnotation, removalsOf } from '../../api/claim-folders.ts';
+import { removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
 import { sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';

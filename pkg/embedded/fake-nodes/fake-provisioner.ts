@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-folders.ts';
+import { folderProvisioner } from '../../api/claim-directories.ts';
 import { classOf } from '../../api/volumes.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';

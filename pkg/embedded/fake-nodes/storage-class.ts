@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-folders.ts';
+import { folderProvisioner } from '../../api/claim-directories.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import type { AdmissionPlugin } from '../../apiserver/contracts/admission-plugin.ts';
 import { storedAt } from '../../apiserver/contracts/stored-resources.ts';

@@ -1,7 +1,7 @@
-import type { Answer, Exchange } from '../../apiserver/answers/exchange.ts';
+import type { Answer, Exchange } from '../../apiserver/responses/exchange.ts';
 import { ApiError, methodNotAllowed } from '../../apiserver/contracts/api-error.ts';
 import { programPath } from '../../apiserver/contracts/request-info.ts';
-import type { SitePage } from '../../apiserver/site/site.ts';
+import type { SitePage } from '../../apiserver/routes/routes.ts';
 import { faultRoutes } from './fault-routes.ts';
 import { readFields } from './fields.ts';
 import { nodeRoutes } from './node-routes.ts';

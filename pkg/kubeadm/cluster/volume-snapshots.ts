@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-folders.ts';
+import { folderProvisioner } from '../../api/claim-directories.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { serviceAccountRbac } from './service-account-rbac.ts';
 

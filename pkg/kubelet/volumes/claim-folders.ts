@@ -7,8 +7,14 @@ import {
   removalAnnotation,
   removalsOf,
   removalText,
-} from '../../api/claim-folders.ts';
-import { copiesOf, copyAnnotation, type CopyState, copyText, isSnapshotFolderName } from '../../api/folder-copies.ts';
+} from '../../api/claim-directories.ts';
+import {
+  copiesOf,
+  copyAnnotation,
+  type CopyState,
+  copyText,
+  isSnapshotFolderName,
+} from '../../api/directory-copies.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { removeTree } from '../../base/file-tree.ts';
 import type { Logger } from '../../base/log.ts';

@@ -1,6 +1,6 @@
 import { mkdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { isFolderVolume } from '../../api/claim-folders.ts';
+import { isFolderVolume } from '../../api/claim-directories.ts';
 import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type {

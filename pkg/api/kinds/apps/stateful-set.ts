@@ -17,7 +17,7 @@ import { claimSpecWarnings } from '../core/volume-warnings.ts';
 import { validateAnnotations, validateLabels } from '../../meta/validate.ts';
 import { forbidden, invalid, invalidAll, nonNegative, optionalOneOf, required } from '../../field-errors.ts';
 import { checkDns1123Label } from '../../names.ts';
-import { withoutDisabled } from '../../off-by-default.ts';
+import { withoutDisabled } from '../../disabled-fields.ts';
 import { mapItems, setAbsent, strategy, mapMember } from '../../strategy.ts';
 import { countErrors, isZeroCount, notOver100Percent } from './counts.ts';
 import { statusCountErrors } from './status-counts.ts';

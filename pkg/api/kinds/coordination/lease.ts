@@ -2,7 +2,7 @@ import type { Lease } from '../../../generated/types/coordination-v1.ts';
 import { behaviorFor, type FieldError } from '../../behavior.ts';
 import { stringAt, tableOf } from '../../columns.ts';
 import { forbidden, nonNegative, positive } from '../../field-errors.ts';
-import { withoutDisabled } from '../../off-by-default.ts';
+import { withoutDisabled } from '../../disabled-fields.ts';
 import { strategyErrors } from './election-strategy.ts';
 
 const validate = (object: Lease): readonly FieldError[] => {

@@ -6,7 +6,7 @@ import { templateMetaErrors } from '../core/claim-validation.ts';
 import { isExtendedResource } from '../core/resource-names.ts';
 import { invalid } from '../../field-errors.ts';
 import { ageOf } from '../../meta/time.ts';
-import { withoutDisabled } from '../../off-by-default.ts';
+import { withoutDisabled } from '../../disabled-fields.ts';
 import { mapItems, setAbsent, strategy, withMembers, mapMember } from '../../strategy.ts';
 import { structValue } from '../../struct-text.ts';
 import { configurationErrors, listErrors, listMax, objectsOf } from './checks.ts';

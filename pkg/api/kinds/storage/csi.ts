@@ -19,7 +19,7 @@ import { driverErrors } from '../core/driver-name.ts';
 import { nodeSelectorWarnings } from '../core/node-label-warnings.ts';
 import { inlineVolumeErrors } from '../core/persistent-volume.ts';
 import { checkDns1123Subdomain, checkQualifiedName } from '../../names.ts';
-import { withoutDisabled } from '../../off-by-default.ts';
+import { withoutDisabled } from '../../disabled-fields.ts';
 import { isNegativeQuantity } from '../../quantity.ts';
 import { validateLabelSelector } from '../../selectors/validate-selector.ts';
 import { setAbsent, generationOf, specChanged, strategy, withMetadata, mapMember } from '../../strategy.ts';

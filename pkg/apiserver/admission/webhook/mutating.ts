@@ -13,7 +13,7 @@ import { Reinvocation } from '../reinvocation.ts';
 import { callWebhook, matchWebhook } from './call-webhook.ts';
 import type { ConfiguredWebhook } from './configured-webhook.ts';
 import { callFailure } from './webhook-errors.ts';
-import { webhookTimes } from './webhook-times.ts';
+import { webhookTimes } from './webhook-metrics.ts';
 import type { ReviewAnswer } from './review.ts';
 import type { WebhookPluginDeps } from './validating.ts';
 import { sameJson } from '../../../base/same-json.ts';

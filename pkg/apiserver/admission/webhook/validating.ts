@@ -7,7 +7,7 @@ import { awaitReady, isNeeded } from '../readiness.ts';
 import { ReviewedRequest, type ReviewedRequestDeps } from '../reviewed-request.ts';
 import { callWebhook, matchWebhook, type WebhookCallDeps } from './call-webhook.ts';
 import type { ConfiguredWebhook } from './configured-webhook.ts';
-import { webhookTimes } from './webhook-times.ts';
+import { webhookTimes } from './webhook-metrics.ts';
 
 export interface WebhookPluginDeps extends WebhookCallDeps, ReviewedRequestDeps {
   readonly clock: Clock;

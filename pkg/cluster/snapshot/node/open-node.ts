@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { claimFoldersRoot } from '../../../api/claim-folders.ts';
+import { claimFoldersRoot } from '../../../api/claim-directories.ts';
 import { savedAtFile } from '../../../base/restored-node.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { extractTar } from '../../../base/extract-tar.ts';

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import path from 'node:path';
-import { claimFoldersRoot } from '../../../api/claim-folders.ts';
+import { claimFoldersRoot } from '../../../api/claim-directories.ts';
 import { walkTree } from '../../../base/file-tree.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../../generated/types/core-v1.ts';

@@ -4,8 +4,8 @@ import {
   provisionedBy,
   removalAnnotation,
   removalsOf,
-} from '../../../api/claim-folders.ts';
-import { copiesOf, copyAnnotation, copyText } from '../../../api/folder-copies.ts';
+} from '../../../api/claim-directories.ts';
+import { copiesOf, copyAnnotation, copyText } from '../../../api/directory-copies.ts';
 import { claimFinalizer } from '../../../api/devices/resource-claims.ts';
 import { keyOf } from '../../../client/resource.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Registry } from '../../base/registry.ts';
-import type { SitePage } from './site.ts';
+import type { SitePage } from './routes.ts';
 
 export const metricsType = 'text/plain; version=0.0.4; charset=utf-8; escaping=underscores';
 

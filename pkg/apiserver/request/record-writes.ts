@@ -1,7 +1,7 @@
 import { StageTimes } from '../../base/stage-times.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
-import { NotedStorage } from '../steps/noted-storage.ts';
+import { NotedStorage } from '../steps/recording-storage.ts';
 import type { ServerContext } from './server-context.ts';
 import { copyString } from '../../base/copy-string.ts';
 

@@ -2,9 +2,9 @@ import type { ReadyCheck } from '../contracts/handlers.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { HealthMetrics } from '../../base/health-metrics.ts';
 import type { Logger } from '../../base/log.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import { metricsType } from './metrics.ts';
-import type { SitePage } from './site.ts';
+import type { SitePage } from './routes.ts';
 
 export type HealthPath = 'healthz' | 'livez' | 'readyz';
 

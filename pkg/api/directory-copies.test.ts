@@ -5,7 +5,7 @@ import {
   type FolderCopy,
   parseSnapshotHandle,
   snapshotHandle,
-} from './folder-copies.ts';
+} from './directory-copies.ts';
 
 test.each<FolderCopy>([
   { source: 'pvc-1', state: { kind: 'requested' } },

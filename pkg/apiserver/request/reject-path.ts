@@ -1,4 +1,4 @@
-import { writeHead } from '../answers/write-response.ts';
+import { writeHead } from '../responses/write-response.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import { pathError } from '../contracts/request-info.ts';
 

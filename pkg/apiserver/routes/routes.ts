@@ -1,6 +1,6 @@
 import { withoutTrailingSlashes } from '../../api/text.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 
 /** A path of the server that is not a resource. */
 export interface SitePage {

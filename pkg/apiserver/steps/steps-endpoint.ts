@@ -1,13 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
 import type { TraceEvent } from '../../base/step.ts';
-import { warn, type Answer, type Exchange } from '../answers/exchange.ts';
+import { warn, type Answer, type Exchange } from '../responses/exchange.ts';
 import { badRequest, methodNotAllowed } from '../contracts/api-error.ts';
 import { queryBool } from '../contracts/request-info.ts';
-import type { SitePage as Page } from '../site/site.ts';
+import type { SitePage as Page } from '../routes/routes.ts';
 import { readBody } from '../objects/read-body.ts';
 import { readSteps } from './read-steps.ts';
 import { openSink } from '../verbs/watch-sink.ts';
-import { askedStep, askPeers, inOrder } from './ask-peers.ts';
+import { askedStep, askPeers, inOrder } from './query-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import type { Journal } from './journal.ts';
 import { newsLine, Outbox } from './outbox.ts';

@@ -6,7 +6,7 @@ import {
   type Instrument,
 } from '../../base/instruments.ts';
 import type { Registry } from '../../base/registry.ts';
-import type { Exchange } from '../answers/exchange.ts';
+import type { Exchange } from '../responses/exchange.ts';
 import { isLongRunning, type RequestInfo } from '../contracts/request-info.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 

@@ -3,13 +3,13 @@ import { must } from '../../base/assert.ts';
 import { httpDateAfter } from '../../base/http-date.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { parseAccept } from '../answers/negotiate.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import { parseAccept } from '../responses/negotiate.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';
 import { customBytesMax, dropOldest } from './document-limit.ts';
-import type { SitePage } from './site.ts';
-import { heavyLoad, pause } from '../answers/slices.ts';
+import type { SitePage } from './routes.ts';
+import { heavyLoad, pause } from '../responses/slices.ts';
 
 const protobufTypes: ReadonlySet<string> = new Set([
   'application/com.github.proto-openapi.spec.v2@v1.0+protobuf',

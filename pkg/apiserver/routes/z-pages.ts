@@ -2,9 +2,9 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { ApiError } from '../contracts/api-error.ts';
-import { parseAccept } from '../answers/negotiate.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
-import type { SitePage } from './site.ts';
+import { parseAccept } from '../responses/negotiate.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { SitePage } from './routes.ts';
 
 /** The data of the debug pages /statusz and /flagz. */
 export interface ZPagesOptions {

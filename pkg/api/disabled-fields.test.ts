@@ -1,7 +1,7 @@
 /** Fields of features that are off by default: dropped from new objects, kept in objects that already use them. */
 import type { JsonObject } from '../base/json.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
-import { withoutDisabled } from './off-by-default.ts';
+import { withoutDisabled } from './disabled-fields.ts';
 
 const slice = (device: JsonObject): JsonObject => ({ spec: { devices: [{ name: 'a' }, { name: 'b', ...device }] } });
 

@@ -1,6 +1,6 @@
 import type { EtcdClusterStatus } from '../../base/raft-state.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
-import type { SitePage } from './site.ts';
+import type { SitePage } from './routes.ts';
 
 /**
  * GET /debug/raft: the members of the store as each of them sees itself. Read-only, and for whom RBAC allows the path. One

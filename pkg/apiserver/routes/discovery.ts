@@ -3,12 +3,12 @@ import { withoutTrailingSlashes } from '../../api/text.ts';
 import type { GroupRow, SubresourceRow } from '../../generated/schema-types.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { mediaTypes, negotiate, parseAccept, type Representation } from '../answers/negotiate.ts';
-import type { Answer, Exchange } from '../answers/exchange.ts';
+import { mediaTypes, negotiate, parseAccept, type Representation } from '../responses/negotiate.ts';
+import type { Answer, Exchange } from '../responses/exchange.ts';
 import { methodNotAllowed, unknownResource } from '../contracts/api-error.ts';
 import type { ResourceTable, ServedResource } from '../resources/served-resource.ts';
 import { groupVersion } from '../contracts/stored-resources.ts';
-import type { SitePage } from './site.ts';
+import type { SitePage } from './routes.ts';
 
 /** The address ADDRESS:PORT that discovery gives to clients. */
 export type ServerAddress = string;

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { SitePage } from './site.ts';
+import type { SitePage } from './routes.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
 
 /** The Kubernetes version whose API this server implements. */

@@ -1,4 +1,4 @@
-import type { Answer } from '../answers/exchange.ts';
+import type { Answer } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { toServed } from '../resources/conversion.ts';
 import type { Written } from '../objects/creation.ts';

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { readAuthorities } from './system-authorities.ts';
+import { readAuthorities } from './system-cas.ts';
 
 test('the first file with certificates counts', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'authorities-'));

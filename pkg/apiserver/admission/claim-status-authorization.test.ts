@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
-import { claimStatusRights } from './claim-status-rights.ts';
+import { claimStatusRights } from './claim-status-authorization.ts';
 
 const onNode = (name: string): JsonObject => ({
   nodeSelector: {

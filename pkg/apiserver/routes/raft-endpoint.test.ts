@@ -1,5 +1,5 @@
-import type { Exchange } from '../answers/exchange.ts';
-import { raftPage } from './raft-page.ts';
+import type { Exchange } from '../responses/exchange.ts';
+import { raftPage } from './raft-endpoint.ts';
 
 test('the members of the store can be read, and nothing else be done', async () => {
   const view = { at: 5, members: [{ id: '1', name: 'm-k8s', isLearner: false }] };
