@@ -17,7 +17,7 @@ import { buildHttpsServer } from '../../pkg/apiserver/https-server.ts';
 import { nodeOutgoing } from '../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { gitVersion } from '../../pkg/apiserver/routes/version.ts';
 import type { ConfiguredEncryption, EncryptionDeps } from '../../pkg/apiserver/storage/encryption/encryption.ts';
-import { raftPage } from '../../pkg/apiserver/routes/raft-endpoint.ts';
+import { raftEndpoint } from '../../pkg/apiserver/routes/raft-endpoint.ts';
 import { openStorage } from '../../pkg/apiserver/storage/open-storage.ts';
 import { loadDashboardFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { StoreMembers } from '../../pkg/etcd/client/store-members.ts';
@@ -189,7 +189,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     try {
       const server = await buildHttpsServer(config, {
         storage,
-        pages: [raftPage(() => members.look())],
+        pages: [raftEndpoint(() => members.look())],
         clock,
         logger,
         random,

@@ -1,5 +1,5 @@
 /** Parses the schedules of CronJobs. The error messages are those of upstream's parser, robfig/cron. */
-import { durationFault, parseGoDuration } from './codec/time.ts';
+import { durationProblem, parseGoDuration } from './codec/time.ts';
 
 const descriptors: Readonly<Record<string, string>> = {
   '@yearly': '0 0 1 1 *',
@@ -104,7 +104,7 @@ export function isTimeZone(name: string): boolean {
 /** Rounds down to whole seconds, and to at least one. */
 function periodOf(spec: string): number {
   const text = spec.slice('@every '.length);
-  const fault = durationFault(text);
+  const fault = durationProblem(text);
   if (fault !== undefined) throw new ScheduleError(`failed to parse duration ${spec}: ${fault}`);
   return Math.max(1, Math.floor(parseGoDuration(text) / 1e9)) * 1000;
 }

@@ -7,7 +7,7 @@ import { isJsonNumber, isJsonObject } from '../base/json.ts';
 export type FileShape =
   'string' | 'boolean' | 'integer' | 'any' | readonly [FileShape] | { readonly [field: string]: FileShape };
 
-export interface ShapeFault {
+export interface ShapeProblem {
   /** For example `rules[0].resources[1]`. */
   readonly path: string;
   readonly message: string;
@@ -17,13 +17,13 @@ export interface ShapeFault {
  * Returns the first field whose value has another type than `shape` declares. A null field counts as absent, as in Go.
  * Readers call this first: a value that they skipped silently would leave a rule that matches more than it says.
  */
-export function shapeFault(
+export function shapeProblem(
   value: unknown,
   shape: FileShape,
   unknownFields: 'reject' | 'ignore',
   path = '',
-): ShapeFault | undefined {
-  const wrong = (wanted: string): ShapeFault => ({ path, message: `must be ${wanted}, not ${typeName(value)}` });
+): ShapeProblem | undefined {
+  const wrong = (wanted: string): ShapeProblem => ({ path, message: `must be ${wanted}, not ${typeName(value)}` });
   if (shape === 'any') return undefined;
   if (shape === 'integer')
     return Number.isInteger(value) || typeof value === 'bigint' ? undefined : wrong('an integer');
@@ -31,7 +31,7 @@ export function shapeFault(
   if (Array.isArray(shape)) {
     if (!Array.isArray(value)) return wrong('a list');
     const [item] = shape as readonly [FileShape];
-    return value.map((one, i) => shapeFault(one, item, unknownFields, `${path}[${i}]`)).find(Boolean);
+    return value.map((one, i) => shapeProblem(one, item, unknownFields, `${path}[${i}]`)).find(Boolean);
   }
   if (!isJsonObject(value)) return wrong('an object');
   const fields = shape as Readonly<Record<string, FileShape>>;
@@ -40,7 +40,7 @@ export function shapeFault(
     const below = path === '' ? name : `${path}.${name}`;
     if (own === undefined && unknownFields === 'reject')
       return { path: below, message: `unknown field; known are ${Object.keys(fields).join(', ')}` };
-    const fault = own === undefined || member === null ? undefined : shapeFault(member, own, unknownFields, below);
+    const fault = own === undefined || member === null ? undefined : shapeProblem(member, own, unknownFields, below);
     if (fault !== undefined) return fault;
   }
   return undefined;

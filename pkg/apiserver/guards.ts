@@ -4,13 +4,13 @@ import type { Registry } from '../base/registry.ts';
 import type { Auditor } from './audit/audit.ts';
 import type { ServerDeps } from './contracts/server-deps.ts';
 import type { ApiServerConfig } from './config.ts';
-import { dumpPages } from './flow-control/dump.ts';
+import { dumpEndpoints } from './flow-control/dump.ts';
 import { FlowController } from './flow-control/flow-controller.ts';
 import { flowMetrics } from './flow-control/flow-metrics.ts';
 import { originCheck } from './request/cors.ts';
 import { storageResource } from './contracts/stored-resources.ts';
 import type { ServerContext } from './request/server-context.ts';
-import type { SitePage } from './routes/routes.ts';
+import type { RouteHandler } from './routes/routes.ts';
 
 const minuteMs = 60_000;
 
@@ -20,7 +20,7 @@ export interface Guards {
     ServerContext,
     'auditor' | 'flows' | 'countRejected' | 'origins' | 'transportSecurity' | 'requestTimeoutMs'
   >;
-  readonly pages: readonly SitePage[];
+  readonly pages: readonly RouteHandler[];
   /** Start before the listener and stop after it. */
   readonly services: readonly Runnable[];
   /** Resolves when the flow schemas and priority levels have been read from the store. */
@@ -56,7 +56,7 @@ export async function buildGuards(
         ? {}
         : { transportSecurity: (serving.transportSecurity ?? []).join('; ') }),
     },
-    pages: flows === undefined ? [] : dumpPages(flows),
+    pages: flows === undefined ? [] : dumpEndpoints(flows),
     services: [...(auditor === undefined ? [] : [auditor]), ...(flows === undefined ? [] : [...flows.mirrors, flows])],
     waitForSync: async () => {
       await Promise.all((flows?.mirrors ?? []).map((mirror) => mirror.waitForSync()));

@@ -27,7 +27,7 @@ export async function buildHttpsServer(config: ApiServerConfig, deps: ApiServerD
 /** Creates the listener of a server. Its certificates are reloaded when their files change. */
 export async function buildListener(
   config: ApiServerConfig,
-  { clientAuthorities: authentication, watched, answer }: ApiServer,
+  { clientCas: authentication, watched, answer }: ApiServer,
   deps: Pick<ApiServerDeps, 'clock' | 'logger' | 'random' | 'readText'>,
 ): Promise<Listener> {
   const { serving = {} } = config;
@@ -48,7 +48,7 @@ export async function buildListener(
     ...(config.keepsProcess === undefined ? {} : { keepsProcess: config.keepsProcess }),
     tls: config.tls,
     ...(config.tlsAtFirstClient === undefined ? {} : { tlsAtFirstClient: config.tlsAtFirstClient }),
-    clientAuthorities: authentication.clientAuthorities,
+    clientCas: authentication.clientCas,
     named: current.named,
     ...(serving.limits === undefined ? {} : { limits: serving.limits }),
     ...(serving.goawayChance === undefined ? {} : { goawayChance: serving.goawayChance }),
@@ -57,9 +57,8 @@ export async function buildListener(
     drainMs: serving.requestTimeoutMs ?? 60_000,
   };
   const listener = new Listener(options, answer, deps);
-  const apply = (): void =>
-    listener.useCertificates({ ...current, clientAuthorities: authentication.clientAuthorities });
-  authentication.onAuthoritiesChange(apply);
+  const apply = (): void => listener.useCertificates({ ...current, clientCas: authentication.clientCas });
+  authentication.onCasChange(apply);
   if (serving.certFile !== undefined && serving.keyFile !== undefined) {
     await watched.add([serving.certFile, serving.keyFile], ([cert = '', key = '']) => {
       const before = current.tls;

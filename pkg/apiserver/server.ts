@@ -7,9 +7,9 @@ import type { Registry } from '../base/registry.ts';
 import { buildAggregation } from './aggregation/aggregation.ts';
 import { readAdmissionConfig } from './admission/admission-config.ts';
 import { buildAdmission } from './admission/admission.ts';
-import { claimStatusRights } from './admission/claim-status-authorization.ts';
+import { claimStatusAuthorization } from './admission/claim-status-authorization.ts';
 import { buildDynamicAdmission, type DynamicAdmission } from './admission/dynamic.ts';
-import { ParamRights } from './admission/policy/param-authorization.ts';
+import { ParamAuthorization } from './admission/policy/param-authorization.ts';
 import { buildAuthentication, type Authentication } from './authentication/authentication.ts';
 import type { Outgoing } from './contracts/outgoing.ts';
 import type { ServerDeps } from './contracts/server-deps.ts';
@@ -45,19 +45,19 @@ import { certificateRequestHooks } from './objects/certificate-request-hooks.ts'
 import { deviceClaimHooks } from './objects/device-claim-hooks.ts';
 import type { KindHooks } from './objects/kind-hooks.ts';
 import { ServiceHooks } from './services/service-hooks.ts';
-import { discoveryPages } from './routes/discovery.ts';
-import { healthPages } from './routes/health.ts';
-import { metricsPage } from './routes/metrics.ts';
-import { openApiPages } from './routes/open-api.ts';
+import { discoveryEndpoints } from './routes/discovery.ts';
+import { healthEndpoints } from './routes/health.ts';
+import { metricsEndpoint } from './routes/metrics.ts';
+import { openApiEndpoints } from './routes/open-api.ts';
 import { RequestMetrics } from './routes/request-metrics.ts';
 import { healthChecks } from './routes/post-start-hooks.ts';
-import { Site, type SitePage } from './routes/routes.ts';
-import { gitVersion, versionObject, versionPage } from './routes/version.ts';
+import { Routes, type RouteHandler } from './routes/routes.ts';
+import { gitVersion, versionObject, versionEndpoint } from './routes/version.ts';
 import { zPages } from './routes/z-pages.ts';
 import { Journal } from './steps/journal.ts';
-import { NotedStorage } from './steps/recording-storage.ts';
+import { RecordingStorage } from './steps/recording-storage.ts';
 import { Peers } from './steps/peers.ts';
-import { stepsPage, wantedPage } from './steps/steps-endpoint.ts';
+import { stepsEndpoint, wantedPage } from './steps/steps-endpoint.ts';
 import type { Storage } from './storage/storage.ts';
 import { storageMetrics } from './storage/storage-metrics.ts';
 import { hostCheck } from './streams/host-check.ts';
@@ -86,7 +86,7 @@ export interface ApiServerDeps {
   /** More of /healthz, /livez and /readyz: checks that need no etcd. */
   readonly extraChecks?: readonly ReadyCheck[];
   /** Paths that only the program that runs this server can answer. */
-  readonly pages?: readonly SitePage[];
+  readonly pages?: readonly RouteHandler[];
 }
 
 /**
@@ -103,7 +103,7 @@ export interface ApiServer {
   /** Where parts of the same process note their steps. */
   readonly journal: Journal;
   /** What a TLS handshake names to clients. */
-  readonly clientAuthorities: Pick<Authentication, 'clientAuthorities' | 'onAuthoritiesChange'>;
+  readonly clientCas: Pick<Authentication, 'clientAuthorities' | 'onAuthoritiesChange'>;
   /** Reloads files as long as the services run. */
   readonly watched: WatchedFiles;
   /** Requests that are being worked on; watches and streams are not counted. */
@@ -116,7 +116,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
   const journal = new Journal(clock);
   const versioned = new VersionedStorage(deps.storage);
   // What the server writes for itself; a request has its own author.
-  const storage = new NotedStorage(versioned, (write) => journal.wrote({ ...write, ...serverItself }));
+  const storage = new RecordingStorage(versioned, (write) => journal.wrote({ ...write, ...serverItself }));
   const watched = new WatchedFiles(deps.readText, deps);
   const parts: ServerDeps & { readonly watched: WatchedFiles } = {
     storage,
@@ -177,7 +177,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     'certificates.k8s.io/certificatesigningrequests': certificateRequestHooks,
     'resource.k8s.io/resourceclaims': {
       ...deviceClaimHooks(storage, 'ResourceClaim', 'spec', 'devices', 'requests'),
-      ...claimStatusRights(authorization.authorizer),
+      ...claimStatusAuthorization(authorization.authorizer),
     },
     'resource.k8s.io/resourceclaimtemplates': deviceClaimHooks(
       storage,
@@ -249,7 +249,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
         },
         {
           ...authorization,
-          paramRights: new ParamRights({ storage, table, authorizer: authorization.authorizer }),
+          paramAuthorization: new ParamAuthorization({ storage, table, authorizer: authorization.authorizer }),
           dynamic: dynamic.plugins,
         },
         parts,
@@ -267,14 +267,14 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
       { ...parts, checkHost: hostCheck((host) => outgoing.lookup(host)) },
     ),
     hooks: (group, resource) => hooks[`${group}/${resource}`],
-    site: new Site(
+    site: new Routes(
       aggregation.pages([
-        ...discoveryPages(table, `${config.advertiseAddress}:${config.port}`),
-        ...openApiPages(table),
-        versionPage(versionObject(config.build)),
-        ...healthPages(health.checks, logger),
-        metricsPage(deps.registry),
-        stepsPage({ journal, peers, clock }),
+        ...discoveryEndpoints(table, `${config.advertiseAddress}:${config.port}`),
+        ...openApiEndpoints(table),
+        versionEndpoint(versionObject(config.build)),
+        ...healthEndpoints(health.checks, logger),
+        metricsEndpoint(deps.registry),
+        stepsEndpoint({ journal, peers, clock }),
         wantedPage(journal),
         ...(deps.pages ?? []),
         ...guards.pages,
@@ -308,7 +308,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     ],
     answer: (incoming) => answer(incoming, context, metrics),
     journal,
-    clientAuthorities: authentication,
+    clientCas: authentication,
     watched,
     inFlight: () => inFlight.counts.reads + inFlight.counts.writes,
   };
@@ -342,7 +342,7 @@ async function answer(incoming: Incoming, context: ServerContext, metrics: Reque
   }
 }
 
-function documentPage({ path, contentType, headers, body }: DocumentHandler): SitePage {
+function documentPage({ path, contentType, headers, body }: DocumentHandler): RouteHandler {
   return { path, answer: async () => ({ kind: 'bytes', status: 200, contentType, headers, body: await body() }) };
 }
 

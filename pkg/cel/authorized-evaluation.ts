@@ -1,20 +1,20 @@
 import {
-  type AuthorizationAnswer,
+  type AuthorizationDecision,
   type AuthorizationHost,
-  type AuthorizationQuestion,
+  type AuthorizationCheck,
   PendingAuthorization,
 } from './library/authorizer.ts';
 import type { EvaluateOptions, EvaluationOutcome, Program } from './program.ts';
 import type { CelValue } from './values.ts';
 
 /** The most authorization checks of one evaluation; the cost limit allows fewer. */
-export const questionsMax = 64;
+export const checksMax = 64;
 
 export interface AuthorizedEvaluation {
   readonly program: Program;
   /** Returns the variables of the expression; pass `host` to `authorizerValue` and `requestResourceValue`. */
   readonly bindings: (host: AuthorizationHost) => Readonly<Record<string, CelValue>>;
-  readonly authorize: (question: AuthorizationQuestion) => Promise<AuthorizationAnswer>;
+  readonly authorize: (question: AuthorizationCheck) => Promise<AuthorizationDecision>;
   readonly options?: EvaluateOptions;
 }
 
@@ -28,15 +28,15 @@ export async function evaluateAuthorized({
   authorize,
   options,
 }: AuthorizedEvaluation): Promise<EvaluationOutcome> {
-  const answers = new Map<string, AuthorizationAnswer>();
+  const answers = new Map<string, AuthorizationDecision>();
   const bound = bindings((question) => answers.get(JSON.stringify(question)));
   for (;;) {
     try {
       return program.tryEvaluate(bound, options);
     } catch (thrown) {
       if (!(thrown instanceof PendingAuthorization)) throw thrown;
-      if (answers.size >= questionsMax)
-        return { kind: 'error', code: 'runtime', message: `more than ${questionsMax} authorization checks`, cost: 0 };
+      if (answers.size >= checksMax)
+        return { kind: 'error', code: 'runtime', message: `more than ${checksMax} authorization checks`, cost: 0 };
       answers.set(JSON.stringify(thrown.question), await authorize(thrown.question));
     }
   }

@@ -6,7 +6,7 @@ import { keysOf } from './values.ts';
 import { spend } from '../../base/work.ts';
 
 /** Returns undefined when the configuration is valid, else every error, one to a line when there are several. */
-export function appliedFault(shape: Shape, object: JsonObject): string | undefined {
+export function appliedProblem(shape: Shape, object: JsonObject): string | undefined {
   const faults: string[] = [];
   check(faults, '', shape, object);
   for (const fault of faults) spend(20 + fault.length / 4);
@@ -22,7 +22,7 @@ function check(faults: string[], path: string, open: Shape, value: JsonValue): v
     if (!isJsonObject(value)) report(`expected map, got &{${goText(value)}}`);
     else checkMembers(faults, path, shape.map, value);
   } else if (shape.scalar !== undefined) {
-    const fault = scalarFault(shape.scalar, value);
+    const fault = scalarProblem(shape.scalar, value);
     if (fault !== undefined) report(fault);
   } else if (shape.list !== undefined) {
     if (!Array.isArray(value)) report(`expected list, got &{${goText(value)}}`);
@@ -30,7 +30,7 @@ function check(faults: string[], path: string, open: Shape, value: JsonValue): v
   }
 }
 
-function scalarFault(scalar: ScalarShape, value: JsonValue): string | undefined {
+function scalarProblem(scalar: ScalarShape, value: JsonValue): string | undefined {
   switch (scalar) {
     case 'string':
       return typeof value === 'string'

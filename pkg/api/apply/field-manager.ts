@@ -10,7 +10,7 @@
  */
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { metadataOf, splitApiVersion } from '../meta/accessors.ts';
-import { appliedFault } from './check-applied.ts';
+import { appliedProblem } from './check-applied.ts';
 import { conflictError, pathsOfConflicts, withoutAllowed } from './conflicts.ts';
 import { ApplyError } from './errors.ts';
 import { difference, isEmpty } from './field-set.ts';
@@ -162,7 +162,7 @@ function checkApplied({ kind, apiVersion, shape }: WriteScope, applied: JsonObje
   const { managedFields, namespace, name } = metadataOf(applied);
   if (managedFields !== undefined && managedFields !== null)
     throw new ApplyError('badRequest', 'metadata.managedFields must be nil');
-  const fault = appliedFault(shape, applied);
+  const fault = appliedProblem(shape, applied);
   if (fault === undefined) return;
   const where = `${typeof namespace === 'string' ? namespace : ''}/${typeof name === 'string' ? name : ''}; ${described}`;
   throw new ApplyError('internal', `failed to create typed patch object (${where}): ${fault}`);

@@ -8,7 +8,7 @@ import { annotationsBytesMax } from '../meta/validate.ts';
 import { metadataOf } from '../meta/accessors.ts';
 import { readJson } from '../decode/json-text.ts';
 import { byteLength } from '../text.ts';
-import { appliedFault } from './check-applied.ts';
+import { appliedProblem } from './check-applied.ts';
 import { compareObjects } from './compare.ts';
 import { difference, noFields, type FieldSet } from './field-set.ts';
 import { fieldsOfObject } from './owned-fields.ts';
@@ -36,7 +36,7 @@ export function fieldsOfLastApplied(shape: Shape, live: JsonObject, apiVersion: 
   } catch {
     return noFields;
   }
-  if (!isJsonObject(last) || last['apiVersion'] !== apiVersion || appliedFault(shape, last) !== undefined)
+  if (!isJsonObject(last) || last['apiVersion'] !== apiVersion || appliedProblem(shape, last) !== undefined)
     return noFields;
   const { modified, added, removed } = compareObjects(shape, last, live);
   return difference(difference(difference(fieldsOfObject(shape, last), modified), added), removed);

@@ -41,7 +41,7 @@ export function formatWireTime(time: WireTime, micro: boolean): string {
 }
 
 /** Returns Go's error message for a text that is no duration; undefined when it is one. */
-export function durationFault(text: string): string | undefined {
+export function durationProblem(text: string): string | undefined {
   const read = readDuration(text);
   if (typeof read === 'bigint') return undefined;
   const what = read.kind === 'unknown unit' ? `unknown unit ${quoteAsGo(read.unit)} in duration` : read.kind;

@@ -4,7 +4,7 @@ import { DecodeError, TooLargeError } from './errors.ts';
 import { JsonReader } from './json-reader.ts';
 import { RawNumber } from './raw-number.ts';
 import { isMetered, spend } from '../../base/work.ts';
-import { noSize, objectLimits, sizeFault, type ObjectSize } from '../object-size.ts';
+import { noSize, objectLimits, sizeProblem, type ObjectSize } from '../object-size.ts';
 import { mapOfKeys } from '../map-of.ts';
 
 export const depthMax = objectLimits.depthMax;
@@ -59,7 +59,7 @@ interface Scan extends ObjectSize {
 /** Measures a text before it is parsed. Throws TooLargeError beyond `objectLimits`, and DecodeError if it is too deep. */
 export function checkJsonLimits(text: string): Scan {
   const found = scan(text, objectLimits.valuesMax);
-  const fault = sizeFault(found);
+  const fault = sizeProblem(found);
   if (fault !== undefined) throw new TooLargeError(`the body has ${fault}`);
   spend(2 * found.values);
   return found;

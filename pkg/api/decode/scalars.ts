@@ -151,7 +151,7 @@ export function readBase64(text: string): string {
     if (character === '\n' || character === '\r') continue;
     if (inQuantum === 0) quantumStart = index;
     if (character === '=') {
-      const fault = paddingFault(text, index, inQuantum);
+      const fault = paddingProblem(text, index, inQuantum);
       if (fault !== undefined) throw base64Error(fault);
       return Buffer.from(text, 'base64').toString('base64');
     }
@@ -162,7 +162,7 @@ export function readBase64(text: string): string {
   return Buffer.from(text, 'base64').toString('base64');
 }
 
-function paddingFault(text: string, index: number, inQuantum: number): number | undefined {
+function paddingProblem(text: string, index: number, inQuantum: number): number | undefined {
   if (inQuantum < 2) return index;
   let next = index + 1;
   const skip = (): void => {

@@ -124,7 +124,7 @@ function fault(field: string, value: string, messages: readonly string[]): reado
 }
 
 /** Returns the first error of a label key; `field` is the path shown in the message. */
-export function keyFault(field: string, key: string): string | undefined {
+export function keyProblem(field: string, key: string): string | undefined {
   return fault(field, key, checkLabelKey(key))[0];
 }
 

@@ -1,5 +1,11 @@
 import { compareUtf8 } from '../../base/bytes.ts';
-import { type LabelOperator, type Requirement, SelectorError, checkedRequirement, keyFault } from './label-selector.ts';
+import {
+  type LabelOperator,
+  type Requirement,
+  SelectorError,
+  checkedRequirement,
+  keyProblem,
+} from './label-selector.ts';
 
 /**
  * Parses the text form of a label selector, as in ?labelSelector= and kubectl -l:
@@ -99,7 +105,7 @@ class SelectorParser {
     }
     const key = this.asIdentifier(this.next());
     if (key.kind !== 'identifier') throw new SelectorError('syntax', `found '${key.text}', expected: identifier`);
-    const fault = keyFault('<nil>', key.text);
+    const fault = keyProblem('<nil>', key.text);
     if (fault !== undefined) throw new SelectorError('requirement', fault);
     const following = this.peek().kind;
     if (absent || following === 'end' || following === ',')

@@ -22,7 +22,7 @@ const unknownFieldsMax = 1000;
 const metaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 
 /** Invalid metadata, apiVersion or kind of an embedded resource, with the path. */
-class EmbeddedFault extends DecodeError {
+class EmbeddedProblem extends DecodeError {
   readonly fault: FieldError;
   constructor(code: DecodeErrorCode, fault: FieldError) {
     super(code, formatFieldError(fault));
@@ -36,7 +36,7 @@ export function unreadableMetadata(value: JsonValue, schema: StructuralSchema, p
     withMetadata(value, schema, path, []);
     return undefined;
   } catch (err) {
-    if (err instanceof EmbeddedFault) return err.fault;
+    if (err instanceof EmbeddedProblem) return err.fault;
     if (err instanceof DecodeError)
       return invalid('metadata', isJsonObject(value) ? value['metadata'] : value, err.message);
     throw err;
@@ -101,7 +101,7 @@ function withMetadata(
     const below = path === '' ? key : `${path}.${key}`;
     if (schema.embeddedResource && key === 'metadata') return readMetadata(member, below, unknown);
     if (schema.embeddedResource && (key === 'apiVersion' || key === 'kind') && typeof member !== 'string')
-      throw new EmbeddedFault('type', invalid(below, member, 'must be a string'));
+      throw new EmbeddedProblem('type', invalid(below, member, 'must be a string'));
     return withMetadata(member, schema.properties.get(key) ?? elementSchema(schema), below, unknown);
   });
 }
@@ -125,7 +125,7 @@ function typedMetadata(value: JsonValue, path: string): Decoded {
     throw new DecodeError('type', `json: cannot unmarshal ${jsonKind(value)} into Go value of type v1.ObjectMeta`);
   } catch (err) {
     if (path === 'metadata' || !(err instanceof DecodeError)) throw err;
-    throw new EmbeddedFault(err.code, invalid(path, sortKeysDeep(value), err.message));
+    throw new EmbeddedProblem(err.code, invalid(path, sortKeysDeep(value), err.message));
   }
 }
 

@@ -4,16 +4,16 @@
 import { isJsonNumber, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { formatDouble } from '../../cel/value/text.ts';
 
-export interface NumberFaults {
+export interface NumberProblems {
   /**
    * Errors for numbers that the type and format cannot represent: the value, or a limit of the schema. They have no
    * field.
    */
   readonly capacity: readonly string[];
-  readonly limits: readonly LimitFault[];
+  readonly limits: readonly LimitProblem[];
 }
 
-interface LimitFault {
+interface LimitProblem {
   readonly text: string;
   /** What is wrong: the number, or its limit. */
   readonly value: number | bigint;
@@ -24,10 +24,15 @@ const int64Limit = 2 ** 63;
 /** The relative difference below which upstream treats a double as a whole number. */
 const wholeEpsilon = 1e-9;
 
-export function numberFaults(schema: JsonObject, format: string, value: number | bigint, name: string): NumberFaults {
+export function numberProblems(
+  schema: JsonObject,
+  format: string,
+  value: number | bigint,
+  name: string,
+): NumberProblems {
   const type = typeof schema['type'] === 'string' ? schema['type'] : '';
   const capacity: string[] = [];
-  const limits: LimitFault[] = [];
+  const limits: LimitProblem[] = [];
   const fits = (number: number | bigint, what: string): boolean => {
     if (fitsType(number, type, format)) return true;
     capacity.push(

@@ -68,8 +68,8 @@ function errorsOfRule(rule: CompiledRule, path: string, scope: RuleScope, often:
     errors.push(forbidden(`${path}.rule`, costText('estimated rule cost', cost, ruleCostMax)));
   scope.tally.add(`${path}.rule`, cost);
   if (rule.fault !== undefined) errors.push(invalid(`${path}.rule`, shownRule(rule.source), rule.fault));
-  if (rule.messageFault !== undefined)
-    errors.push(invalid(`${path}.messageExpression`, shownRule(rule.source), rule.messageFault));
+  if (rule.messageProblem !== undefined)
+    errors.push(invalid(`${path}.messageExpression`, shownRule(rule.source), rule.messageProblem));
   if (rule.messageProgram !== undefined) {
     const messageCost = rule.messageProgram.estimateCost().max;
     if (messageCost > ruleCostMax && !scope.unchanged)

@@ -23,7 +23,7 @@ export interface CompiledRule {
   /** The compilation error, when there is no program. */
   readonly fault: string | undefined;
   readonly messageProgram: Program | undefined;
-  readonly messageFault: string | undefined;
+  readonly messageProblem: string | undefined;
   readonly usesOldSelf: boolean;
 }
 
@@ -121,7 +121,7 @@ function compileRule(source: JsonObject, type: CelType): CompiledRule {
     program: made.program,
     fault: made.fault,
     messageProgram: text.program,
-    messageFault: text.fault,
+    messageProblem: text.fault,
     usesOldSelf: made.program?.usesVariable('oldSelf') === true,
   };
 }

@@ -9,7 +9,7 @@ import { jsonText } from '../../base/json-text.ts';
 import type { FieldError } from '../behavior.ts';
 import { countedError, invalid, notSupported, required, tooLong, tooMany } from '../field-errors.ts';
 import { hasFormat, isFormatKnown } from './formats.ts';
-import { numberFaults } from './number-limits.ts';
+import { numberProblems } from './number-limits.ts';
 import { membersOf, textOrEmpty, textsOf } from './schema.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { spend } from '../../base/work.ts';
@@ -212,7 +212,7 @@ class ValueCheck {
 
   #number(schema: JsonObject, value: number | bigint, name: string): Outcome {
     const format = isFormatKnown(schema) ? textOrEmpty(schema['format']) : '';
-    const { capacity, limits } = numberFaults(schema, format, value, name);
+    const { capacity, limits } = numberProblems(schema, format, value, name);
     const errors = [
       ...capacity.map(
         (text): FieldError => ({

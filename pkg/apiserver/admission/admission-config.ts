@@ -6,7 +6,7 @@ import type { LimitedResource } from './limited-resources.ts';
 import type { LevelsByMode, PodSecurityLevel } from './pod-security-policy.ts';
 import type { TolerationRestriction } from './pod-tolerations.ts';
 import { textsOf } from '../../api/structural/schema.ts';
-import { configShapeFault } from './config-shapes.ts';
+import { configShapeProblem } from './config-shapes.ts';
 
 /** The contents of --admission-control-config-file by plug-in. Absent: the defaults of the plug-in. */
 export interface AdmissionSettings {
@@ -92,7 +92,7 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
 }
 
 function checkShape(plugin: string, value: JsonObject): void {
-  const fault = configShapeFault(plugin, value);
+  const fault = configShapeProblem(plugin, value);
   if (fault !== undefined) fail(plugin, fault);
 }
 

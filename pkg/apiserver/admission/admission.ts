@@ -97,7 +97,7 @@ export function buildAdmission(
   parts: {
     readonly authorizer: Authorizer;
     readonly escalationGuard?: AdmissionPlugin;
-    readonly paramRights?: AdmissionPlugin;
+    readonly paramAuthorization?: AdmissionPlugin;
     readonly dynamic?: readonly AdmissionPlugin[];
   },
   deps: ServerDeps,
@@ -113,7 +113,7 @@ export function buildAdmission(
   if (missing.length > 0) deps.logger.info({ missing }, 'default admission plugins that this server does not have');
   const plugins = wanted.flatMap((name) => built.get(name) ?? []);
   return [
-    ...(parts.paramRights === undefined ? [] : [parts.paramRights]),
+    ...(parts.paramAuthorization === undefined ? [] : [parts.paramAuthorization]),
     ...plugins,
     ...(parts.escalationGuard === undefined ? [] : [parts.escalationGuard]),
   ];

@@ -1,5 +1,5 @@
 import type { AdmissionPlugin } from '../contracts/admission-plugin.ts';
-import { refuse } from './plugin.ts';
+import { forbid } from './plugin.ts';
 
 /** Admits every request. */
 export const alwaysAdmit: AdmissionPlugin = { name: 'AlwaysAdmit', handles: () => false };
@@ -8,8 +8,8 @@ export const alwaysAdmit: AdmissionPlugin = { name: 'AlwaysAdmit', handles: () =
 export const alwaysDeny: AdmissionPlugin = {
   name: 'AlwaysDeny',
   handles: () => true,
-  mutate: (attributes) => Promise.reject(refuse(attributes, 'admission control is denying all modifications')),
-  validate: (attributes) => Promise.reject(refuse(attributes, 'admission control is denying all modifications')),
+  mutate: (attributes) => Promise.reject(forbid(attributes, 'admission control is denying all modifications')),
+  validate: (attributes) => Promise.reject(forbid(attributes, 'admission control is denying all modifications')),
 };
 
 /**

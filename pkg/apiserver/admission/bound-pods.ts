@@ -7,7 +7,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
-import { forResource, podOf, refuse } from './plugin.ts';
+import { forResource, podOf, forbid } from './plugin.ts';
 import { sameTyped } from '../../base/same-json.ts';
 import { textsOf } from '../../api/structural/schema.ts';
 import { withMetadata } from '../../api/strategy.ts';
@@ -47,10 +47,10 @@ export function podResizeValidator(deps: Deps): AdmissionPlugin {
       if (about === undefined) return;
       const { pod, nodeName } = about;
       const node = await nodeNamed(deps, nodeName);
-      if (node === undefined) throw refuse(attributes, `node "${nodeName}" not found`);
+      if (node === undefined) throw forbid(attributes, `node "${nodeName}" not found`);
       const system = at(node, 'metadata', 'labels', 'kubernetes.io/os');
       if (typeof system === 'string' && system !== 'linux')
-        throw refuse(attributes, `pod resize is only supported on linux nodes, node "${nodeName}" is "${system}"`, [
+        throw forbid(attributes, `pod resize is only supported on linux nodes, node "${nodeName}" is "${system}"`, [
           { reason: 'UnsupportedPlatform' },
         ]);
       const requests = podRequests(pod);
@@ -67,7 +67,7 @@ export function podResizeValidator(deps: Deps): AdmissionPlugin {
           : []),
       ];
       if (short.length > 0)
-        throw refuse(attributes, `node didn't have enough allocatable resources: ${short.join('; ')}`, [
+        throw forbid(attributes, `node didn't have enough allocatable resources: ${short.join('; ')}`, [
           { reason: 'NodeCapacity' },
         ]);
     },
@@ -106,11 +106,11 @@ export function nodeDeclaredFeatureValidator(deps: Deps): AdmissionPlugin {
           : updateFeatures.filter((feature) => feature.needed(about.old, about.pod)).map(({ name }) => name);
       if (about === undefined || needed.length === 0) return;
       const node = await nodeNamed(deps, about.nodeName);
-      if (node === undefined) throw refuse(attributes, `node "${about.nodeName}" not found`);
+      if (node === undefined) throw forbid(attributes, `node "${about.nodeName}" not found`);
       const declared = textsOf(at(node, 'status', 'declaredFeatures'));
       const missing = needed.filter((name) => !declared.includes(name));
       if (missing.length > 0)
-        throw refuse(
+        throw forbid(
           attributes,
           `pod update requires features ${missing.join(', ')} which are not available on node "${about.nodeName}"`,
         );

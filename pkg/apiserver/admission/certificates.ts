@@ -4,7 +4,7 @@ import { tryParseSigningRequest } from '../../pki/signing-requests.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import { type User, mastersGroup } from '../contracts/user.ts';
-import { forResource, refuse } from './plugin.ts';
+import { forResource, forbid } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 const group = 'certificates.k8s.io';
@@ -62,7 +62,7 @@ export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPl
       validate: async (attributes) => {
         const signer = signerOf(attributes);
         if (!(await mayUseSigner(authorizer, attributes.user, 'approve', signer)))
-          throw refuse(attributes, `user not permitted to approve requests with signerName "${signer}"`);
+          throw forbid(attributes, `user not permitted to approve requests with signerName "${signer}"`);
       },
     },
     {
@@ -78,7 +78,7 @@ export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPl
           return;
         const signer = signerOf(attributes);
         if (!(await mayUseSigner(authorizer, attributes.user, 'sign', signer)))
-          throw refuse(attributes, `user not permitted to sign requests with signerName "${signer}"`);
+          throw forbid(attributes, `user not permitted to sign requests with signerName "${signer}"`);
       },
     },
     {
@@ -93,7 +93,7 @@ export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPl
         )
           return;
         if (!(await mayUseSigner(authorizer, attributes.user, 'attest', signer)))
-          throw refuse(attributes, `user not permitted to attest for signerName "${signer}"`);
+          throw forbid(attributes, `user not permitted to attest for signerName "${signer}"`);
       },
     },
     {
@@ -105,7 +105,7 @@ export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPl
           Buffer.from(String(at(attributes.object, 'spec', 'request') ?? ''), 'base64').toString(),
         );
         if (request?.organizations.includes(mastersGroup) === true)
-          throw refuse(attributes, `use of ${clientSigner} signer with ${mastersGroup} group is not allowed`);
+          throw forbid(attributes, `use of ${clientSigner} signer with ${mastersGroup} group is not allowed`);
       },
     },
   ];

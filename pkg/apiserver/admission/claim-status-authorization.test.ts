@@ -1,7 +1,7 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
-import { claimStatusRights } from './claim-status-authorization.ts';
+import { claimStatusAuthorization } from './claim-status-authorization.ts';
 
 const onNode = (name: string): JsonObject => ({
   nodeSelector: {
@@ -25,7 +25,7 @@ async function refusal(rights: readonly string[], status: JsonObject, old: JsonO
   };
   const target = { group: 'resource.k8s.io', version: 'v1', resource: 'resourceclaims', namespace: 'ns', name: 'c' };
   const request = { user, verb: 'update', resourceRequest: true, path: '', subresource: 'status', ...target };
-  return claimStatusRights(authorizer)
+  return claimStatusAuthorization(authorizer)
     .checkStatus(claim(status), claim(old), request)
     .then(
       () => undefined,

@@ -19,7 +19,7 @@ const serviceAccounts = 'system:serviceaccount:';
  * driver's name. A driver on the claim's own node may have the weaker `associated-node:VERB`, others need
  * `arbitrary-node:VERB`.
  */
-export function claimStatusRights(authorizer: Authorizer): Required<Pick<KindHooks, 'checkStatus'>> {
+export function claimStatusAuthorization(authorizer: Authorizer): Required<Pick<KindHooks, 'checkStatus'>> {
   /** Returns undefined if one of the requests is allowed, otherwise why the first one is not. */
   const refusal = async (requests: readonly RequestAttributes[]): Promise<string | undefined> => {
     let first: string | undefined;
@@ -32,7 +32,7 @@ export function claimStatusRights(authorizer: Authorizer): Required<Pick<KindHoo
     return first;
   };
 
-  const bindingFaults = async (
+  const bindingProblems = async (
     object: JsonObject,
     old: JsonObject,
     request: RequestAttributes,
@@ -46,7 +46,7 @@ export function claimStatusRights(authorizer: Authorizer): Required<Pick<KindHoo
       : [forbidden('status.allocation', `changing status.allocation or status.reservedFor ${needed}: ${why}`)];
   };
 
-  const deviceFaults = async (
+  const deviceProblems = async (
     object: JsonObject,
     old: JsonObject,
     request: RequestAttributes,
@@ -66,7 +66,10 @@ export function claimStatusRights(authorizer: Authorizer): Required<Pick<KindHoo
 
   return {
     checkStatus: async (object, old, request) => {
-      const faults = [...(await bindingFaults(object, old, request)), ...(await deviceFaults(object, old, request))];
+      const faults = [
+        ...(await bindingProblems(object, old, request)),
+        ...(await deviceProblems(object, old, request)),
+      ];
       if (faults.length > 0) throw invalidObject('resource.k8s.io', 'ResourceClaim', metaText(object, 'name'), faults);
     },
   };

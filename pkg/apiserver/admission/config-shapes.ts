@@ -1,4 +1,4 @@
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 const head = { kind: 'string', apiVersion: 'string' } as const;
 const tolerations: FileShape = [
@@ -45,8 +45,8 @@ const strict: ReadonlySet<string> = new Set([
 ]);
 
 /** Returns `field: cause` for the first field of the wrong type. */
-export function configShapeFault(name: string, value: unknown): string | undefined {
+export function configShapeProblem(name: string, value: unknown): string | undefined {
   const shape = Object.hasOwn(shapes, name) ? shapes[name] : undefined;
-  const fault = shapeFault(value, shape ?? 'any', strict.has(name) ? 'reject' : 'ignore');
+  const fault = shapeProblem(value, shape ?? 'any', strict.has(name) ? 'reject' : 'ignore');
   return fault === undefined ? undefined : `${fault.path}: ${fault.message}`;
 }

@@ -10,8 +10,8 @@ import {
   authorizerValue,
   PendingAuthorization,
   requestResourceValue,
-  type AuthorizationAnswer,
-  type AuthorizationQuestion,
+  type AuthorizationDecision,
+  type AuthorizationCheck,
 } from '../../cel/library/authorizer.ts';
 import type { EvaluationOutcome, Program } from '../../cel/program.ts';
 import { lazyObject } from '../../cel/schema/lazy-object.ts';
@@ -47,25 +47,25 @@ export interface EvaluationInput {
   readonly variables?: CompiledVariables;
   /** Provide `namespaceObject`, the namespace of the object. Match conditions do not have it. */
   readonly withNamespace?: true;
-  readonly answers: Answers;
+  readonly answers: Decisions;
 }
 
 /** Caches the authorizer's answers during one request, so that each question is asked once. */
-export class Answers {
+export class Decisions {
   /** What the expressions of the request have spent. */
   readonly load: Workload = {};
-  readonly #known = new Map<string, AuthorizationAnswer>();
+  readonly #known = new Map<string, AuthorizationDecision>();
   readonly #authorizer: Authorizer;
   readonly #user: User;
   constructor(authorizer: Authorizer, user: User) {
     this.#authorizer = authorizer;
     this.#user = user;
   }
-  get(question: AuthorizationQuestion): AuthorizationAnswer | undefined {
+  get(question: AuthorizationCheck): AuthorizationDecision | undefined {
     return this.#known.get(JSON.stringify(question));
   }
   /** Returns undefined when the limit of questions per request is reached. */
-  async ask(question: AuthorizationQuestion): Promise<AuthorizationAnswer | undefined> {
+  async ask(question: AuthorizationCheck): Promise<AuthorizationDecision | undefined> {
     if (this.#known.size >= authorizerChecksMax) return undefined;
     const { verb, path = '', resource, serviceAccount } = question;
     const {
@@ -110,10 +110,10 @@ function accountUser({ namespace, name }: { readonly namespace: string; readonly
  * once.
  */
 export class Evaluation {
-  readonly #answers: Answers;
+  readonly #answers: Decisions;
   readonly #bindings: Record<string, CelValue>;
   #variableCost = 0;
-  private constructor(answers: Answers, bindings: Record<string, CelValue>) {
+  private constructor(answers: Decisions, bindings: Record<string, CelValue>) {
     this.#answers = answers;
     this.#bindings = bindings;
   }
@@ -126,7 +126,7 @@ export class Evaluation {
     const namespaced =
       withNamespace === true && attributes.namespace !== '' && !(own.group === '' && own.resource === 'namespaces');
     const namespace = namespaced ? await subject.namespace(attributes.namespace) : undefined;
-    const host = (question: AuthorizationQuestion): AuthorizationAnswer | undefined => answers.get(question);
+    const host = (question: AuthorizationCheck): AuthorizationDecision | undefined => answers.get(question);
     const bindings: Record<string, CelValue> = {
       object: toCel(object ?? null),
       oldObject: toCel(oldObject ?? null),

@@ -6,7 +6,7 @@ import type { Container, LimitRange, LimitRangeItem } from '../../generated/type
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { aggregateTexts, forResource, objectOf, podOf, refuse, type MutateAttributes } from './plugin.ts';
+import { aggregateTexts, forResource, objectOf, podOf, forbid, type MutateAttributes } from './plugin.ts';
 
 const annotation = 'kubernetes.io/limit-ranger';
 const noResources: ResourceList = {};
@@ -42,8 +42,10 @@ export class LimitRanger implements AdmissionPlugin {
     if (attributes.object === undefined || isBeingDeleted(attributes)) return;
     for (const range of await this.#ranges(attributes.namespace)) {
       const faults =
-        attributes.resource === 'pods' ? podFaults(attributes.object, range) : claimFaults(attributes.object, range);
-      if (faults.length > 0) throw refuse(attributes, aggregateTexts(faults));
+        attributes.resource === 'pods'
+          ? podProblems(attributes.object, range)
+          : claimProblems(attributes.object, range);
+      if (faults.length > 0) throw forbid(attributes, aggregateTexts(faults));
     }
   }
 
@@ -98,20 +100,20 @@ function withDefaults(object: JsonObject, range: LimitRange): JsonObject {
   });
 }
 
-function podFaults(object: JsonObject, range: LimitRange): readonly string[] {
+function podProblems(object: JsonObject, range: LimitRange): readonly string[] {
   const pod = podOf(object);
   return (range.spec?.limits ?? []).flatMap((item) => {
     if (item.type === 'Container') {
       return [...(pod.spec.containers ?? []), ...(pod.spec.initContainers ?? [])].flatMap((container) =>
-        itemFaults(item, quantities(container.resources?.requests), quantities(container.resources?.limits)),
+        itemProblems(item, quantities(container.resources?.requests), quantities(container.resources?.limits)),
       );
     }
     if (item.type !== 'Pod') return [];
-    return itemFaults(item, podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true }));
+    return itemProblems(item, podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true }));
   });
 }
 
-function claimFaults(object: JsonObject, range: LimitRange): readonly string[] {
+function claimProblems(object: JsonObject, range: LimitRange): readonly string[] {
   const requests = quantities(at(object, 'spec', 'resources', 'requests'));
   return (range.spec?.limits ?? [])
     .filter((item) => item.type === 'PersistentVolumeClaim')
@@ -121,7 +123,7 @@ function claimFaults(object: JsonObject, range: LimitRange): readonly string[] {
     ]);
 }
 
-function itemFaults(item: LimitRangeItem, requests: ResourceList, limits: ResourceList): readonly string[] {
+function itemProblems(item: LimitRangeItem, requests: ResourceList, limits: ResourceList): readonly string[] {
   return [
     ...sorted(item.min).flatMap(([name, bound]) => below(item, name, bound, requests, limits)),
     ...sorted(item.max).flatMap(([name, bound]) => above(item, name, bound, requests, limits)),

@@ -3,7 +3,7 @@ import { isZeroQuantity } from '../../api/quantity.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ResourceQuota, ScopedResourceSelectorRequirement } from '../../generated/types/core-v1.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
-import { refuse } from './plugin.ts';
+import { forbid } from './plugin.ts';
 
 /** A resource that a namespace may use only if a quota covers it. */
 export interface LimitedResource {
@@ -48,7 +48,7 @@ export function checkLimited(
     ),
   ];
   const uncovered = names.filter((name) => !applying.some(({ hard }) => hard.includes(name))).sort();
-  if (uncovered.length > 0) throw refuse(attributes, `insufficient quota to consume: ${uncovered.join(',')}`);
+  if (uncovered.length > 0) throw forbid(attributes, `insufficient quota to consume: ${uncovered.join(',')}`);
   const scopes = own.flatMap(({ matchScopes }) =>
     matchScopes.filter((scope) => matches(group, resource, object, scope)),
   );
@@ -57,5 +57,5 @@ export function checkLimited(
   const text = open
     .map(({ scopeName, operator, values }) => `{${scopeName} ${operator} [${(values ?? []).join(' ')}]}`)
     .join(' ');
-  throw refuse(attributes, `insufficient quota to match these scopes: [${text}]`);
+  throw forbid(attributes, `insufficient quota to match these scopes: [${text}]`);
 }

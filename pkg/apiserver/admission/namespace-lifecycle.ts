@@ -4,7 +4,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admissio
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { notFound, resourceName } from '../contracts/api-error.ts';
-import { refuse, type MutateAttributes } from './plugin.ts';
+import { forbid, type MutateAttributes } from './plugin.ts';
 
 const protectedNamespaces = ['default', 'kube-system', 'kube-public'];
 
@@ -27,7 +27,7 @@ export class NamespaceLifecycle implements AdmissionPlugin {
     const phase = await this.#phase(namespace, operation === 'CREATE');
     if (phase === undefined) throw notFound(resourceName('', 'namespaces'), namespace);
     if (operation === 'CREATE' && phase === 'Terminating') {
-      throw refuse(
+      throw forbid(
         attributes,
         `unable to create new content in namespace ${namespace} because it is being terminated`,
         [
@@ -44,7 +44,7 @@ export class NamespaceLifecycle implements AdmissionPlugin {
 
   validate(attributes: AdmissionAttributes): Promise<void> {
     if (attributes.operation === 'DELETE' && isNamespace(attributes) && protectedNamespaces.includes(attributes.name)) {
-      return Promise.reject(refuse(attributes, 'this namespace may not be deleted'));
+      return Promise.reject(forbid(attributes, 'this namespace may not be deleted'));
     }
     return Promise.resolve();
   }

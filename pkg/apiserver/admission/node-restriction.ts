@@ -9,8 +9,8 @@ import { notFound, resourceName } from '../contracts/api-error.ts';
 import { kubeletNodeOf, nodeUserPrefix } from '../contracts/user.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import { apiReference } from '../../api/api-references.ts';
-import { audienceFault } from './node-token-audience.ts';
-import { nameFor, refuse, type MutateAttributes } from './plugin.ts';
+import { audienceProblem } from './node-token-audience.ts';
+import { nameFor, forbid, type MutateAttributes } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 const leaseNamespace = 'kube-node-lease';
@@ -69,19 +69,19 @@ export class NodeRestriction implements AdmissionPlugin {
   async #check(attributes: AdmissionAttributes): Promise<void> {
     const node = kubeletNodeOf(attributes.user);
     if (node === undefined) return;
-    if (node.name === '') throw refuse(attributes, `could not determine node from user "${attributes.user.name}"`);
+    if (node.name === '') throw forbid(attributes, `could not determine node from user "${attributes.user.name}"`);
     const fault = await this.#fault(node.name, attributes);
-    if (fault !== undefined) throw refuse(attributes, fault);
+    if (fault !== undefined) throw forbid(attributes, fault);
   }
 
   async #fault(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
     switch (attributes.resource) {
       case 'nodes':
-        return nodeFault(node, attributes);
+        return nodeProblem(node, attributes);
       case 'pods':
         return this.#podFault(node, attributes);
       case 'leases':
-        return leaseFault(node, attributes);
+        return leaseProblem(node, attributes);
       case 'csinodes':
         return nameFor(attributes) === node
           ? undefined
@@ -89,11 +89,11 @@ export class NodeRestriction implements AdmissionPlugin {
       case 'serviceaccounts':
         return attributes.subresource === 'token' ? this.#tokenFault(node, attributes) : undefined;
       case 'resourceslices':
-        return sliceFault(node, attributes);
+        return sliceProblem(node, attributes);
       case 'persistentvolumeclaims':
-        return claimFault(node, attributes);
+        return claimProblem(node, attributes);
       case 'certificatesigningrequests':
-        return signingFault(node, attributes);
+        return signingProblem(node, attributes);
       case 'podcertificaterequests':
         return 'PodCertificateRequest feature gate is disabled';
       default:
@@ -171,7 +171,7 @@ export class NodeRestriction implements AdmissionPlugin {
       return `the UID in the bound object reference (${String(reference['uid'])}) does not match the UID in record. The object might have been deleted and then recreated`;
     if (at(pod.object, 'spec', 'nodeName') !== node)
       return 'node requested token bound to a pod scheduled on a different node';
-    return audienceFault(attributes, pod.object, this.#authorizer, this.#deps);
+    return audienceProblem(attributes, pod.object, this.#authorizer, this.#deps);
   }
 
   async #pod({ namespace, name }: AdmissionAttributes): Promise<JsonObject | undefined> {
@@ -179,7 +179,7 @@ export class NodeRestriction implements AdmissionPlugin {
   }
 }
 
-function nodeFault(node: string, attributes: AdmissionAttributes): string | undefined {
+function nodeProblem(node: string, attributes: AdmissionAttributes): string | undefined {
   const { operation, object, oldObject } = attributes;
   const name = nameFor(attributes);
   if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
@@ -226,7 +226,7 @@ function isRestricted(key: string): boolean {
   return under('kubernetes.io') || under('k8s.io');
 }
 
-function leaseFault(node: string, attributes: AdmissionAttributes): string | undefined {
+function leaseProblem(node: string, attributes: AdmissionAttributes): string | undefined {
   if (attributes.namespace !== leaseNamespace)
     return `can only access leases in the "${leaseNamespace}" system namespace`;
   return nameFor(attributes) === node
@@ -234,7 +234,7 @@ function leaseFault(node: string, attributes: AdmissionAttributes): string | und
     : 'can only access node lease with the same name as the requesting node';
 }
 
-function sliceFault(node: string, { operation, object, oldObject }: AdmissionAttributes): string | undefined {
+function sliceProblem(node: string, { operation, object, oldObject }: AdmissionAttributes): string | undefined {
   if (operation === 'CREATE' && at(object, 'spec', 'nodeName') !== node)
     return 'can only create ResourceSlice with the same NodeName as the requesting node';
   if (operation === 'DELETE' && oldObject !== undefined && at(oldObject, 'spec', 'nodeName') !== node)
@@ -243,7 +243,7 @@ function sliceFault(node: string, { operation, object, oldObject }: AdmissionAtt
 }
 
 /** A node may only update the file system size of a claim, in its status. */
-function claimFault(
+function claimProblem(
   node: string,
   { operation, subresource, object, oldObject }: AdmissionAttributes,
 ): string | undefined {
@@ -272,7 +272,7 @@ function claimFault(
 }
 
 /** A node may only request certificates in its own name. */
-async function signingFault(node: string, { operation, object }: AdmissionAttributes): Promise<string | undefined> {
+async function signingProblem(node: string, { operation, object }: AdmissionAttributes): Promise<string | undefined> {
   if (
     operation !== 'CREATE' ||
     !['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet'].includes(

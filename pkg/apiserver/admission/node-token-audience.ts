@@ -12,7 +12,7 @@ type Deps = Pick<ServerDeps, 'storage'>;
  * A node gets tokens for the audiences that the volumes of the pod name (a projected token, or the CSI driver of a
  * volume), and for those that it has an explicit permission for. Returns the reason for a rejection, or undefined.
  */
-export async function audienceFault(
+export async function audienceProblem(
   attributes: AdmissionAttributes,
   pod: JsonObject,
   authorizer: Authorizer,

@@ -6,7 +6,7 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import type { Authorizer, Decision } from '../contracts/authorizer.ts';
-import { refuse } from './plugin.ts';
+import { forbid } from './plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 interface Owned {
@@ -60,7 +60,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
       name,
     });
     if (own.allowed !== true)
-      throw refuse(attributes, `cannot set an ownerRef on a resource you can't delete: ${reasonOf(own)}`);
+      throw forbid(attributes, `cannot set an ownerRef on a resource you can't delete: ${reasonOf(own)}`);
     const blocked = new Map(before.toReversed().map(({ uid, blockOwnerDeletion }) => [uid, blockOwnerDeletion]));
     const blocking = next.filter((ref) => ref.blockOwnerDeletion === true && blocked.get(ref.uid) !== true);
     for (const { apiVersion, kind, name: owner } of blocking) {
@@ -69,7 +69,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
         slash < 0 ? ['', apiVersion] : [apiVersion.slice(0, slash), apiVersion.slice(slash + 1)];
       const found = await this.#resourceOf(ownerGroup, kind);
       if (found === undefined)
-        throw refuse(
+        throw forbid(
           attributes,
           `cannot set blockOwnerDeletion in this case because cannot find RESTMapping for APIVersion ${apiVersion} Kind ${kind}: no matches for kind "${kind}" in version "${apiVersion}"`,
         );
@@ -84,7 +84,7 @@ export class OwnerReferencesPermissionEnforcement implements AdmissionPlugin {
         name: owner,
       });
       if (decision.allowed !== true)
-        throw refuse(
+        throw forbid(
           attributes,
           `cannot set blockOwnerDeletion if an ownerReference refers to a resource you can't set finalizers on: ${reasonOf(decision)}`,
         );

@@ -17,7 +17,7 @@ export function nameFor({ name, object }: Pick<AdmissionAttributes, 'name' | 'ob
 }
 
 /** Returns a 403: RESOURCE "NAME" is forbidden: why. */
-export function refuse(
+export function forbid(
   attributes: AdmissionAttributes,
   why: string,
   causes?: readonly { readonly [key: string]: string }[],

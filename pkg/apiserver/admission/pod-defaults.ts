@@ -4,7 +4,7 @@ import { withSpec } from '../../api/strategy.ts';
 import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { Container, Node, Toleration } from '../../generated/types/core-v1.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
-import { aggregateTexts, forResource, objectOf, podOf, refuse } from './plugin.ts';
+import { aggregateTexts, forResource, objectOf, podOf, forbid } from './plugin.ts';
 import { isListed, searched } from '../../api/list-search.ts';
 
 export interface TolerationDefaults {
@@ -94,7 +94,7 @@ export const alwaysPullImages: AdmissionPlugin = {
       : [];
     return faults.length === 0
       ? Promise.resolve()
-      : Promise.reject(refuse(attributes, aggregateTexts(faults.map(({ field, message }) => `${field}: ${message}`))));
+      : Promise.reject(forbid(attributes, aggregateTexts(faults.map(({ field, message }) => `${field}: ${message}`))));
   },
 };
 

@@ -6,7 +6,7 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { invalidObject } from '../contracts/api-error.ts';
 import type { PodSecuritySettings } from './admission-config.ts';
-import { aggregateTexts, nameFor, podOf, refuse } from './plugin.ts';
+import { aggregateTexts, nameFor, podOf, forbid } from './plugin.ts';
 import {
   evaluatePod,
   isStricter,
@@ -96,7 +96,7 @@ export class PodSecurity implements AdmissionPlugin {
       );
     const violations = enforced ? evaluatePod(pod, enforce) : [];
     if (violations.length > 0)
-      throw refuse(attributes, `violates PodSecurity "${policyText(enforce)}": ${violationsText(violations)}`);
+      throw forbid(attributes, `violates PodSecurity "${policyText(enforce)}": ${violationsText(violations)}`);
     const warned = evaluatePod(pod, warn);
     if (warned.length > 0)
       attributes.warn(`would violate PodSecurity "${policyText(warn)}": ${violationsText(warned)}`);
@@ -122,7 +122,7 @@ export class PodSecurity implements AdmissionPlugin {
         ? levelsOfLabels(labelsOf(attributes.oldObject), this.#settings?.defaults)
         : undefined;
     // Labels that were already invalid do not block unrelated changes.
-    if (errors.length > 0 && !sameJson(errors as never, (before?.errors ?? []) as never))
+    if (errors.length > 0 && !sameJson(errors, (before?.errors ?? [])))
       throw invalidObject('', 'Namespace', nameFor(attributes), errors);
     if (before !== undefined && !isStricter(policy.enforce, before.policy.enforce)) return;
     if (this.#settings?.exemptions.namespaces.includes(nameFor(attributes)) === true)
@@ -133,13 +133,13 @@ export class PodSecurity implements AdmissionPlugin {
   #warnOfExemption(attributes: AdmissionAttributes, object: JsonObject, policy: LevelsByMode): void {
     const labels = labelsOf(object);
     const modes = (['enforce', 'audit', 'warn'] as const).filter((mode) => policy[mode].level !== 'privileged');
-    if (modes.length === 0 || sameJson(policy as never, levelsOfLabels({}, this.#settings?.defaults).policy as never))
+    if (modes.length === 0 || sameJson(policy, levelsOfLabels({}, this.#settings?.defaults).policy))
       return;
-    const said = modes
+    const labeled = modes
       .filter((mode) => [mode, `${mode}-version`].some((label) => labels[`${keyPrefix}${label}`] !== undefined))
       .map((mode) => `${mode}=${policyText(policy[mode])}`);
     attributes.warn(
-      `namespace "${nameFor(attributes)}" is exempt from Pod Security, and the policy (${said.join(', ')}) will be ignored`,
+      `namespace "${nameFor(attributes)}" is exempt from Pod Security, and the policy (${labeled.join(', ')}) will be ignored`,
     );
   }
 
@@ -152,13 +152,14 @@ export class PodSecurity implements AdmissionPlugin {
     const { items } = await this.#deps.storage.list(storedAt('', 'pods'), { namespace: name, match: 'any' });
     const pods = items.map(({ object }) => object).filter((object) => !this.#exemptRuntime(podOf(object)));
     const owners = new Set<string>();
-    const repeats = new Set(
-      pods.filter((pod) => {
-        const owner = ownerUid(pod);
-        return owner !== undefined && (owners.has(owner) || !owners.add(owner));
-      }),
-    );
-    const checked = [...pods.filter((pod) => !repeats.has(pod)), ...repeats].slice(0, existingPodsMax);
+    const firsts: JsonObject[] = [];
+    const repeats: JsonObject[] = [];
+    for (const pod of pods) {
+      const owner = ownerUid(pod);
+      (owner !== undefined && owners.has(owner) ? repeats : firsts).push(pod);
+      if (owner !== undefined) owners.add(owner);
+    }
+    const checked = [...firsts, ...repeats].slice(0, existingPodsMax);
     const byReasons = new Map<string, string[]>();
     for (const pod of checked) {
       const reasons = evaluatePod(podOf(pod), enforce)

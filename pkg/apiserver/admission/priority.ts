@@ -4,7 +4,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { forResource, nameFor, podOf, refuse, type MutateAttributes } from './plugin.ts';
+import { forResource, nameFor, podOf, forbid, type MutateAttributes } from './plugin.ts';
 
 const group = 'scheduling.k8s.io';
 
@@ -49,16 +49,16 @@ export class PriorityPlugin implements AdmissionPlugin {
         ? await this.#defaultClass()
         : await this.#namedClass(spec.priorityClassName as string);
     if (resolved === undefined)
-      throw refuse(attributes, `no PriorityClass with name ${spec.priorityClassName ?? ''} was found`);
+      throw forbid(attributes, `no PriorityClass with name ${spec.priorityClassName ?? ''} was found`);
     const { name, value, preemptionPolicy } = resolved;
     if (spec.priority !== undefined && spec.priority !== value) {
-      throw refuse(
+      throw forbid(
         attributes,
         `the integer value of priority (${spec.priority}) must not be provided in pod spec; priority admission controller computed ${value} from the given PriorityClass name`,
       );
     }
     if (spec.preemptionPolicy !== undefined && spec.preemptionPolicy !== preemptionPolicy) {
-      throw refuse(
+      throw forbid(
         attributes,
         `the string value of PreemptionPolicy (${spec.preemptionPolicy}) must not be provided in pod spec; priority admission controller computed ${preemptionPolicy} from the given PriorityClass name`,
       );
@@ -99,7 +99,7 @@ export class PriorityPlugin implements AdmissionPlugin {
     if (attributes.resource !== 'priorityclasses' || attributes.object?.['globalDefault'] !== true) return;
     const present = await this.#markedDefault();
     if (present === undefined || (attributes.operation === 'UPDATE' && present.name === nameFor(attributes))) return;
-    throw refuse(attributes, `PriorityClass ${present.name} is already marked as default. Only one default can exist`);
+    throw forbid(attributes, `PriorityClass ${present.name} is already marked as default. Only one default can exist`);
   }
 }
 

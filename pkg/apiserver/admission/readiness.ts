@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { AdmissionAttributes } from '../contracts/admission-plugin.ts';
-import { refuse } from './plugin.ts';
+import { forbid } from './plugin.ts';
 
 const waitMsMax = 10_000;
 
@@ -25,7 +25,7 @@ export async function awaitReady(
       resolve();
     });
   });
-  if (late) throw refuse(attributes, 'not yet ready to handle request');
+  if (late) throw forbid(attributes, 'not yet ready to handle request');
 }
 
 const configurations: ReadonlySet<string> = new Set([

@@ -2,11 +2,11 @@ import type { JsonObject } from '../../base/json.ts';
 import type { MutationRounds } from '../contracts/admission-plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
-interface Notes {
+interface ReinvocationState {
   /** Those with reinvocationPolicy IfNeeded that have run since the object last changed. */
-  readonly ran: Set<string>;
+  readonly invoked: Set<string>;
   /** Those that ran before a change, and must run again. */
-  readonly due: Set<string>;
+  readonly pending: Set<string>;
   /** The object as the plug-in left it in the first round. */
   output: JsonObject | undefined;
 }
@@ -18,23 +18,23 @@ interface Notes {
  */
 export class Reinvocation {
   readonly #rounds: MutationRounds | undefined;
-  readonly #notes: Notes;
-  private constructor(rounds: MutationRounds | undefined, notes: Notes) {
+  readonly #state: ReinvocationState;
+  private constructor(rounds: MutationRounds | undefined, state: ReinvocationState) {
     this.#rounds = rounds;
-    this.#notes = notes;
+    this.#state = state;
   }
 
   static of(plugin: string, rounds: MutationRounds | undefined, object: JsonObject | undefined): Reinvocation {
-    const known = rounds?.state.get(plugin) as Notes | undefined;
-    const notes = known ?? { ran: new Set(), due: new Set(), output: undefined };
-    rounds?.state.set(plugin, notes);
-    const made = new Reinvocation(rounds, notes);
-    if (rounds?.round === 1 && known !== undefined && !sameJson(known.output, object)) made.#requireAll();
-    return made;
+    const known = rounds?.state.get(plugin) as ReinvocationState | undefined;
+    const state = known ?? { invoked: new Set(), pending: new Set(), output: undefined };
+    rounds?.state.set(plugin, state);
+    const reinvocation = new Reinvocation(rounds, state);
+    if (rounds?.round === 1 && known !== undefined && !sameJson(known.output, object)) reinvocation.#requireAll();
+    return reinvocation;
   }
 
   mayRun(id: string): boolean {
-    return this.#rounds?.round !== 1 || this.#notes.due.has(id);
+    return this.#rounds?.round !== 1 || this.#state.pending.has(id);
   }
 
   /** Records that the current webhook or policy has changed the object. */
@@ -43,16 +43,16 @@ export class Reinvocation {
     if (this.#rounds?.round === 0) this.#rounds.reinvoke = true;
   }
 
-  ran(id: string): void {
-    this.#notes.ran.add(id);
+  markInvoked(id: string): void {
+    this.#state.invoked.add(id);
   }
 
-  leave(object: JsonObject | undefined): void {
-    this.#notes.output = object;
+  setOutput(object: JsonObject | undefined): void {
+    this.#state.output = object;
   }
 
   #requireAll(): void {
-    for (const id of this.#notes.ran) this.#notes.due.add(id);
-    this.#notes.ran.clear();
+    for (const id of this.#state.invoked) this.#state.pending.add(id);
+    this.#state.invoked.clear();
   }
 }

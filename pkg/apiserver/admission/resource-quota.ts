@@ -17,7 +17,7 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storageResource, storedAt } from '../contracts/stored-resources.ts';
 import type { ObjectKey } from '../storage/storage.ts';
 import { checkLimited, type LimitedResource } from './limited-resources.ts';
-import { podOf, refuse } from './plugin.ts';
+import { podOf, forbid } from './plugin.ts';
 
 const chargedOnUpdate = ['services', 'persistentvolumeclaims', 'pods', 'pods/resize'];
 
@@ -173,7 +173,7 @@ function checkRequiredResources(attributes: AdmissionAttributes, quota: JsonObje
   if (resource !== 'pods' || group !== '' || operation !== 'CREATE' || object === undefined) return;
   const missing = missingResources(podOf(object), names);
   if (missing !== undefined)
-    throw refuse(attributes, `failed quota: ${String(at(quota, 'metadata', 'name'))}: ${missing}`);
+    throw forbid(attributes, `failed quota: ${String(at(quota, 'metadata', 'name'))}: ${missing}`);
 }
 
 class QuotaNotFound extends Error {}
@@ -227,7 +227,7 @@ function checkRoom(attributes: AdmissionAttributes, quota: JsonObject, requested
       .sort()
       .map((name) => `${name}=${list[name] ?? '0'}`)
       .join(',');
-  throw refuse(
+  throw forbid(
     attributes,
     `exceeded quota: ${String(at(quota, 'metadata', 'name'))}, requested: ${text(requested)}, used: ${text(used)}, limited: ${text(hard)}`,
   );

@@ -4,7 +4,7 @@ import type { RuntimeClass } from '../../generated/types/node-v1.ts';
 import type { AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { forResource, podOf, refuse } from './plugin.ts';
+import { forResource, podOf, forbid } from './plugin.ts';
 import { mergeTolerations } from './pod-tolerations.ts';
 
 /** Copies the overhead, node selector and tolerations of the RuntimeClass to the pod. */
@@ -24,27 +24,27 @@ export function runtimeClassPlugin({ storage }: Pick<ServerDeps, 'storage'>): Ad
       const name = spec.runtimeClassName ?? '';
       if (name === '') {
         if (Object.keys(spec.overhead ?? {}).length > 0)
-          throw refuse(
+          throw forbid(
             attributes,
             'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead',
           );
         return attributes.object;
       }
       const found = await find(name);
-      if (found === undefined) throw refuse(attributes, `pod rejected: RuntimeClass "${name}" not found`);
+      if (found === undefined) throw forbid(attributes, `pod rejected: RuntimeClass "${name}" not found`);
       const changes: Record<string, unknown> = {};
       const fixed = found.overhead?.podFixed as Readonly<Record<string, string>> | undefined;
       if (fixed !== undefined) {
         if (spec.overhead !== undefined && !sameQuantities(spec.overhead as Readonly<Record<string, string>>, fixed))
-          throw refuse(attributes, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
+          throw forbid(attributes, "pod rejected: Pod's Overhead doesn't match RuntimeClass's defined Overhead");
         changes['overhead'] = fixed;
       } else if (Object.keys(spec.overhead ?? {}).length > 0) {
-        throw refuse(attributes, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
+        throw forbid(attributes, 'pod rejected: Pod Overhead set without corresponding RuntimeClass defined Overhead');
       }
       for (const [key, value] of Object.entries(found.scheduling?.nodeSelector ?? {}).sort()) {
         const own = spec.nodeSelector?.[key];
         if (own !== undefined && own !== value)
-          throw refuse(
+          throw forbid(
             attributes,
             `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`,
           );

@@ -8,7 +8,7 @@ import { type ServerDeps } from '../contracts/server-deps.ts';
 import { plainError } from '../contracts/api-error.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { podReferences } from '../../api/pod-references.ts';
-import { forResource, objectOf, podOf, refuse, type MutateAttributes } from './plugin.ts';
+import { forResource, objectOf, podOf, forbid, type MutateAttributes } from './plugin.ts';
 
 const defaultAccount = 'default';
 const volumePrefix = 'kube-api-access-';
@@ -59,32 +59,32 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     const pod = podOf(attributes.object ?? {});
     if (attributes.operation === 'CREATE' && isMirror(pod)) {
-      const fault = mirrorFault(attributes.object ?? {});
-      if (fault !== undefined) throw refuse(attributes, fault);
+      const fault = mirrorProblem(attributes.object ?? {});
+      if (fault !== undefined) throw forbid(attributes, fault);
       return;
     }
     const { serviceAccountName = '' } = pod.spec;
     if (serviceAccountName === '')
-      throw refuse(
+      throw forbid(
         attributes,
         `no service account specified for pod ${attributes.namespace}/${pod.metadata.name ?? ''}`,
       );
     const account = await this.#account(attributes, serviceAccountName);
     if (!parseBool(account.metadata.annotations?.[enforceAnnotation])) return;
     if (attributes.operation === 'CREATE') {
-      const fault = secretFault(pod.spec, account);
-      if (fault !== undefined) throw refuse(attributes, fault);
+      const fault = secretProblem(pod.spec, account);
+      if (fault !== undefined) throw forbid(attributes, fault);
       return;
     }
     // Upstream refuses these with status 500 and the bare reason.
-    const fault = environmentFault('ephemeral container', pod.spec.ephemeralContainers, account);
+    const fault = environmentProblem('ephemeral container', pod.spec.ephemeralContainers, account);
     if (fault !== undefined) throw plainError(fault);
   }
 
   async #account(attributes: AdmissionAttributes, name: string): Promise<ServiceAccount> {
     const account = await this.#find(attributes.namespace, name);
     if (account === undefined)
-      throw refuse(
+      throw forbid(
         attributes,
         `error looking up service account ${attributes.namespace}/${name}: serviceaccount "${name}" not found`,
       );
@@ -150,7 +150,7 @@ const isMirror = (pod: Pod): boolean => pod.metadata.annotations?.[mirrorAnnotat
 const parseBool = (text: string | undefined): boolean => /^(?:1|t|T|TRUE|true|True)$/.test(text ?? '');
 
 /** A mirror pod may not refer to API objects that its static pod cannot use. */
-function mirrorFault(pod: JsonObject): string | undefined {
+function mirrorProblem(pod: JsonObject): string | undefined {
   const kinds = new Set(podReferences(pod).map(([kind]) => kind));
   if (kinds.has('serviceaccount')) return 'a mirror pod may not reference service accounts';
   if (kinds.has('secret')) return 'a mirror pod may not reference secrets';
@@ -171,7 +171,7 @@ type SecretUser = Pick<Container, 'name' | 'env' | 'envFrom'>;
 const reason = (account: ServiceAccount): string =>
   `is not allowed because service account ${account.metadata.name ?? ''} does not reference that`;
 
-function secretFault(spec: Pod['spec'], account: ServiceAccount): string | undefined {
+function secretProblem(spec: Pod['spec'], account: ServiceAccount): string | undefined {
   const allowed = new Set((account.secrets ?? []).map((secret) => secret.name));
   for (const volume of spec.volumes ?? []) {
     const secret = volume.secret?.secretName;
@@ -179,8 +179,8 @@ function secretFault(spec: Pod['spec'], account: ServiceAccount): string | undef
       return `volume with secret.secretName="${secret}" ${reason(account)} secret`;
   }
   const inContainers =
-    environmentFault('init container', spec.initContainers, account) ??
-    environmentFault('container', spec.containers, account);
+    environmentProblem('init container', spec.initContainers, account) ??
+    environmentProblem('container', spec.containers, account);
   if (inContainers !== undefined) return inContainers;
   const pullAllowed = new Set((account.imagePullSecrets ?? []).map((secret) => secret.name));
   const pulls = spec.imagePullSecrets ?? [];
@@ -190,7 +190,7 @@ function secretFault(spec: Pod['spec'], account: ServiceAccount): string | undef
     : `imagePullSecrets[${index}].name="${pulls[index]?.name ?? ''}" ${reason(account)} imagePullSecret`;
 }
 
-function environmentFault(
+function environmentProblem(
   kind: string,
   containers: readonly SecretUser[] | undefined,
   account: ServiceAccount,

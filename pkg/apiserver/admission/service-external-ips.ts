@@ -1,6 +1,6 @@
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { AdmissionPlugin } from '../contracts/admission-plugin.ts';
-import { forResource, refuse } from './plugin.ts';
+import { forResource, forbid } from './plugin.ts';
 import { isListed } from '../../api/list-search.ts';
 
 /** Rejects new external IPs of Services: a user who can set them could intercept traffic to other addresses. */
@@ -11,6 +11,6 @@ export const denyServiceExternalIps: AdmissionPlugin = {
     const addresses = (object: unknown): readonly string[] => (object as Service | undefined)?.spec.externalIPs ?? [];
     const before = addresses(attributes.oldObject);
     if (addresses(attributes.object).every((address) => isListed(before, address))) return Promise.resolve();
-    return Promise.reject(refuse(attributes, 'Use of external IPs is denied by admission control'));
+    return Promise.reject(forbid(attributes, 'Use of external IPs is denied by admission control'));
   },
 };

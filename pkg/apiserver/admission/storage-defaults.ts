@@ -5,7 +5,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { forResource, refuse } from './plugin.ts';
+import { forResource, forbid } from './plugin.ts';
 import { textsOf } from '../../api/structural/schema.ts';
 import { withMetadata, withSpec } from '../../api/strategy.ts';
 
@@ -86,7 +86,7 @@ export function persistentVolumeClaimResize({ storage }: Deps): AdmissionPlugin 
       const { object, oldObject } = attributes;
       if (compareQuantities(size(object), size(oldObject)) <= 0) return;
       if (at(oldObject, 'status', 'phase') !== 'Bound')
-        throw refuse(attributes, 'Only bound persistent volume claims can be expanded');
+        throw forbid(attributes, 'Only bound persistent volume claims can be expanded');
       const name =
         at(object, 'spec', 'storageClassName') ??
         at(object, 'metadata', 'annotations', 'volume.beta.kubernetes.io/storage-class');
@@ -95,7 +95,7 @@ export function persistentVolumeClaimResize({ storage }: Deps): AdmissionPlugin 
           ? await storage.get(storedAt('storage.k8s.io', 'storageclasses'), { namespace: '', name }, { match: 'any' })
           : undefined;
       if (stored?.object['allowVolumeExpansion'] === true) return;
-      throw refuse(
+      throw forbid(
         attributes,
         'only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize',
       );

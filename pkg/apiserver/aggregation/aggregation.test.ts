@@ -3,7 +3,7 @@ import { connect as connectTls } from 'node:tls';
 import type { AddressInfo } from 'node:net';
 import type { JsonObject } from '../../base/json.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { HttpsPeer, type PeerAnswer, type PeerRequest } from '../testdata/https-peer.ts';
+import { HttpsPeer, type PeerResponse, type PeerRequest } from '../testdata/https-peer.ts';
 import { TestServer, type Reply } from '../testdata/api-server.ts';
 import { discoveryResources, mergeDiscoveryList, mergeGroupList } from './merge.ts';
 import { compareVersions } from '../../api/compare-versions.ts';
@@ -29,7 +29,7 @@ const resources = {
 let peer: HttpsPeer;
 let server: TestServer;
 
-function remote({ url, method, body }: PeerRequest): PeerAnswer {
+function remote({ url, method, body }: PeerRequest): PeerResponse {
   if (url === '/apis/metrics.example.com/v1') return { body: resources };
   if (url === '/openapi/v3')
     return {

@@ -1,10 +1,10 @@
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import type { WatchedFiles } from '../files/watched-files.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
-import type { SitePage } from '../routes/routes.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
+import type { RouteHandler } from '../routes/routes.ts';
 import { Aggregator } from './aggregator.ts';
-import { aggregatedPages, remoteGroup } from './endpoints.ts';
+import { aggregatedEndpoints, remoteGroup } from './endpoints.ts';
 import { proxyTo } from './proxy.ts';
 import { RemoteServers, type ProxyIdentity } from './remote-server.ts';
 
@@ -21,9 +21,9 @@ export interface Aggregation {
   /** Also for requests to other API servers of the same cluster. */
   readonly identity: () => ProxyIdentity | undefined;
   /** Returns the pages of discovery and OpenAPI, extended with those of other servers. */
-  pages(own: readonly SitePage[]): readonly SitePage[];
+  pages(own: readonly RouteHandler[]): readonly RouteHandler[];
   /** Returns undefined when this server handles the request itself, as it would without aggregation (`own`). */
-  route(exchange: Exchange, own: () => Promise<Answer>): Promise<Answer | undefined>;
+  route(exchange: Exchange, own: () => Promise<ApiResponse>): Promise<ApiResponse | undefined>;
 }
 
 export async function buildAggregation(
@@ -46,7 +46,7 @@ export async function buildAggregation(
   return {
     services: [aggregator.mirror, aggregator],
     identity: () => identity,
-    pages: (own) => aggregatedPages(own, aggregator, deps),
+    pages: (own) => aggregatedEndpoints(own, aggregator, deps),
     route: (exchange, own) => {
       if (!aggregator.hasRemote) return Promise.resolve(undefined);
       const found = registrationFor(exchange, aggregator);

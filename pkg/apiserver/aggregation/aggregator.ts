@@ -16,7 +16,7 @@ import {
   type Availability,
   type Registration,
 } from './api-service.ts';
-import { aggregatorUser, checkAvailability, noteAvailability } from './availability.ts';
+import { aggregatorUser, checkAvailability, recordAvailability } from './availability.ts';
 import type { RemoteVersion } from './merge.ts';
 import { remoteHeaders, type RemoteServers } from './remote-server.ts';
 
@@ -166,7 +166,7 @@ export class Aggregator implements Runnable {
     if (registration === undefined) return;
     // Thirty versions are local at each start. To look at one calls nobody.
     if (registration.service === undefined && registration.markedLocal) {
-      noteAvailability(registration, localAvailability);
+      recordAvailability(registration, localAvailability);
       return;
     }
     const link = linkSignal(this.#stop.signal);

@@ -2,7 +2,7 @@ import { at } from '../../api/behavior.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { TestServer } from '../testdata/api-server.ts';
-import { HttpsPeer, type PeerAnswer } from '../testdata/https-peer.ts';
+import { HttpsPeer, type PeerResponse } from '../testdata/https-peer.ts';
 
 const services = '/apis/apiregistration.k8s.io/v1/apiservices';
 const name = 'v1.far.example.com';
@@ -88,7 +88,7 @@ test('a request has the same id in the audit logs of both servers', async () => 
 });
 
 test('an answer for an older registration of the same name does not count', async () => {
-  let answer = (_: PeerAnswer): void => undefined;
+  let answer = (_: PeerResponse): void => undefined;
   peer.answer = () =>
     new Promise((resolve) => {
       answer = resolve;

@@ -42,12 +42,12 @@ export async function checkAvailability(
   signal: AbortSignal,
 ): Promise<Availability> {
   const found = await check(registration, servers, deps, signal);
-  noteAvailability(registration, found);
+  recordAvailability(registration, found);
   return found;
 }
 
 /** Keeps the metrics. */
-export function noteAvailability(registration: Registration, found: Availability): void {
+export function recordAvailability(registration: Registration, found: Availability): void {
   if (found.status !== 'True') unavailableTotal.add([registration.name, found.reason]);
   unavailable.set([registration.name], found.status === 'True' ? 0 : 1);
 }
@@ -129,7 +129,7 @@ async function checkEndpoints(
 }
 
 /** Go's messages about certificates, by Node's codes. */
-const certificateFaults: Readonly<Record<string, string>> = {
+const certificateProblems: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'certificate has expired or is not yet valid',
   DEPTH_ZERO_SELF_SIGNED_CERT: 'certificate signed by unknown authority',
   SELF_SIGNED_CERT_IN_CHAIN: 'certificate signed by unknown authority',
@@ -137,8 +137,8 @@ const certificateFaults: Readonly<Record<string, string>> = {
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: 'certificate signed by unknown authority',
 };
 
-function faultText(place: ReadyEndpoint, err: Error): string {
-  const fault = 'code' in err ? certificateFaults[String(err.code)] : undefined;
+function problemText(place: ReadyEndpoint, err: Error): string {
+  const fault = 'code' in err ? certificateProblems[String(err.code)] : undefined;
   return fault === undefined ? dialText(place, err) : `tls: failed to verify certificate: x509: ${fault}`;
 }
 
@@ -162,7 +162,7 @@ async function checkDiscovery(registration: Registration, servers: RemoteServers
       throw new Error(`failing or missing response from ${url}: ${err.message}`);
     if (signal.aborted) throw new Error(`timed out waiting for ${url}`);
     throw new Error(
-      `failing or missing response from ${url}: Get ${JSON.stringify(url)}: ${faultText(place, err as Error)}`,
+      `failing or missing response from ${url}: Get ${JSON.stringify(url)}: ${problemText(place, err as Error)}`,
     );
   }
 }

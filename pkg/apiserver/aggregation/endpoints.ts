@@ -4,9 +4,9 @@ import type { Clock } from '../../base/clock.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { negotiate } from '../responses/negotiate.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { Logger } from '../../base/log.ts';
-import type { SitePage } from '../routes/routes.ts';
+import type { RouteHandler } from '../routes/routes.ts';
 import type { Aggregator } from './aggregator.ts';
 import type { Registration } from './api-service.ts';
 import { mergeDiscoveryList, mergedGroup, mergeGroupList, mergeOpenApiIndex, mergeSwagger } from './merge.ts';
@@ -15,9 +15,9 @@ import { DocumentCache } from './document-cache.ts';
 /** Replaces the body of a page, with a matching ETag. */
 function withTag(
   exchange: Exchange,
-  answer: Extract<Answer, { readonly kind: 'bytes' }>,
+  answer: Extract<ApiResponse, { readonly kind: 'bytes' }>,
   body: Buffer | string,
-): Answer {
+): ApiResponse {
   const etag = `"${sha512Hex(body.toString('latin1' as never))}"`;
   const known = exchange.headers['if-none-match'] === etag;
   return { ...answer, status: known ? 304 : 200, body: known ? '' : body, headers: { ...answer.headers, etag } };
@@ -29,7 +29,7 @@ function asJson(exchange: Exchange): Exchange {
   return { ...exchange, headers: { ...headers, accept: 'application/json' } };
 }
 
-function parsed(answer: Answer | undefined): JsonObject | undefined {
+function parsed(answer: ApiResponse | undefined): JsonObject | undefined {
   if (answer?.kind === 'object') return answer.object;
   if (answer?.kind !== 'bytes' || answer.body.length === 0) return undefined;
   const value: unknown = JSON.parse(answer.body.toString());
@@ -37,13 +37,13 @@ function parsed(answer: Answer | undefined): JsonObject | undefined {
 }
 
 /** Wraps the pages of discovery and OpenAPI to include other servers. Without other servers the pages are unchanged. */
-export function aggregatedPages(
-  pages: readonly SitePage[],
+export function aggregatedEndpoints(
+  pages: readonly RouteHandler[],
   aggregator: Aggregator,
   deps: { readonly logger: Logger; readonly clock: Clock },
-): readonly SitePage[] {
+): readonly RouteHandler[] {
   const documents = new RemoteDocuments(aggregator, deps);
-  const wrap: Readonly<Record<string, (page: SitePage, exchange: Exchange) => Promise<Answer | undefined>>> = {
+  const wrap: Readonly<Record<string, (page: RouteHandler, exchange: Exchange) => Promise<ApiResponse | undefined>>> = {
     '/apis': groupsPage(aggregator),
     '/openapi/v2': (page, exchange) => documents.swagger(page, exchange),
     '/openapi/v3': (page, exchange) => documents.index(page, exchange),
@@ -59,7 +59,9 @@ export function aggregatedPages(
   });
 }
 
-function groupsPage(aggregator: Aggregator): (page: SitePage, exchange: Exchange) => Promise<Answer | undefined> {
+function groupsPage(
+  aggregator: Aggregator,
+): (page: RouteHandler, exchange: Exchange) => Promise<ApiResponse | undefined> {
   return async (page, exchange) => {
     const { 'if-none-match': _, ...headers } = exchange.headers;
     const answer = await page.answer({ ...exchange, headers });
@@ -78,8 +80,8 @@ function groupsPage(aggregator: Aggregator): (page: SitePage, exchange: Exchange
 export async function remoteGroup(
   exchange: Exchange,
   aggregator: Aggregator,
-  own: () => Promise<Answer>,
-): Promise<Answer | undefined> {
+  own: () => Promise<ApiResponse>,
+): Promise<ApiResponse | undefined> {
   const [, prefix, group, ...more] = withoutTrailingSlashes(exchange.info.path).split('/');
   if (prefix !== 'apis' || group === undefined || more.length > 0) return undefined;
   const remote = aggregator.remoteVersions.filter((one) => one.group === group);
@@ -111,7 +113,7 @@ class RemoteDocuments {
       .filter(({ available }) => available);
   }
 
-  async swagger(page: SitePage, exchange: Exchange): Promise<Answer | undefined> {
+  async swagger(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {
     const others = await Promise.all(
       this.#remote.map(async (registration) => ({
         registration,
@@ -131,7 +133,7 @@ class RemoteDocuments {
     return withTag(exchange, { ...answer, contentType: protobufType }, encodeOpenApiV2(merged));
   }
 
-  async index(page: SitePage, exchange: Exchange): Promise<Answer | undefined> {
+  async index(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {
     const answer = await page.answer(exchange);
     const own = parsed(answer);
     if (answer?.kind !== 'bytes' || own === undefined) return answer;

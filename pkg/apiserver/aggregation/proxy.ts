@@ -2,8 +2,8 @@ import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { linkSignal } from '../../base/signals.ts';
 import { ApiError } from '../contracts/api-error.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
-import type { OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
+import type { OutgoingResponse } from '../contracts/outgoing.ts';
 import { writeHead } from '../responses/write-response.ts';
 import { dialText } from '../streams/kubelet-transport.ts';
 import { copyBody, endToEndHeaders } from '../streams/respond.ts';
@@ -48,7 +48,7 @@ export async function proxyTo(
   registration: Registration,
   exchange: Exchange,
   { servers, clock }: ProxyDeps,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const { service } = registration;
   if (service === undefined || !registration.available) throw unavailable('service unavailable');
   const place = await servers.locate(service).catch((err: unknown) => {
@@ -144,6 +144,6 @@ async function pass(
 /**
  * Following a redirect would send the client, with its credentials, to any address that the registered server chooses.
  */
-function isRedirect({ status, headers }: OutgoingAnswer): boolean {
+function isRedirect({ status, headers }: OutgoingResponse): boolean {
   return status >= 300 && status < 400 && headers.location !== undefined;
 }

@@ -3,7 +3,7 @@ import { jsonObjects, type JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { headerValue } from '../contracts/header-lines.ts';
-import type { KeptConnections, Outgoing, OutgoingAnswer, OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
+import type { KeptConnections, Outgoing, OutgoingResponse, OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
 import type { User } from '../contracts/user.ts';
 import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -65,7 +65,7 @@ export class RemoteServers {
   }
 
   /** The server certificate is verified as the registration says. */
-  send(registration: Registration, place: ReadyEndpoint, request: RemoteRequest): Promise<OutgoingAnswer> {
+  send(registration: Registration, place: ReadyEndpoint, request: RemoteRequest): Promise<OutgoingResponse> {
     return this.#connections.send(this.#request(registration, place, request));
   }
 
@@ -73,7 +73,7 @@ export class RemoteServers {
     registration: Registration,
     place: ReadyEndpoint,
     request: RemoteRequest,
-  ): Promise<OutgoingAnswer | Upgraded> {
+  ): Promise<OutgoingResponse | Upgraded> {
     return this.#connections.upgrade(this.#request(registration, place, request));
   }
 

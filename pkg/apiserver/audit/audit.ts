@@ -5,7 +5,7 @@ import type { Logger } from '../../base/log.ts';
 import { aborted } from '../../base/signals.ts';
 import { backoffMs, type BackoffOptions } from '../../base/backoff.ts';
 import type { Outgoing } from '../contracts/outgoing.ts';
-import { JsonClient, type JsonAnswer } from '../outgoing/json-client.ts';
+import { JsonClient, type JsonResponse } from '../outgoing/json-client.ts';
 import { OutgoingError, readDestination } from '../outgoing/kubeconfig.ts';
 import { BatchSink, BlockingSink, type AuditMode, type BatchOptions, type Send } from './batch.ts';
 import { legacyLine, eventBytes, truncated, type AuditEvent, type AuditSink, type TruncateOptions } from './event.ts';
@@ -101,7 +101,7 @@ async function webhookSink(options: NonNullable<AuditConfig['webhook']>, deps: A
     async (events) => {
       const body = { kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {}, items: events };
       for (let attempt = 1; ; attempt++) {
-        const fault = await faultOf(client.call('POST', { body }, { timeoutMs: webhookTimeoutMs }));
+        const fault = await problemOf(client.call('POST', { body }, { timeoutMs: webhookTimeoutMs }));
         if (fault === undefined) return;
         if (attempt === webhookAttemptsMax) throw fault;
         await sleep(deps.clock, backoffMs(policy, attempt));
@@ -112,7 +112,7 @@ async function webhookSink(options: NonNullable<AuditConfig['webhook']>, deps: A
 }
 
 /** Any failure may pass. A webhook may answer without a body, with another status than 200, or with no JSON. */
-async function faultOf(call: Promise<JsonAnswer>): Promise<Error | undefined> {
+async function problemOf(call: Promise<JsonResponse>): Promise<Error | undefined> {
   try {
     const { status } = await call;
     return status >= 200 && status <= 206 ? undefined : new Error(`the audit webhook returned ${status}`);

@@ -1,7 +1,7 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 export type AuditLevel = 'None' | 'Metadata' | 'Request' | 'RequestResponse';
 /**
@@ -111,7 +111,7 @@ function urlMatches(pattern: string, path: string): boolean {
 export function readPolicy(parsed: unknown, warn: (text: string) => void = () => undefined): AuditPolicy {
   if (!isJsonObject(parsed) || parsed['kind'] !== 'Policy' || parsed['apiVersion'] !== 'audit.k8s.io/v1')
     throw bad('kind', 'the file must hold a Policy of audit.k8s.io/v1');
-  const fault = shapeFault(parsed, policyShape, 'ignore');
+  const fault = shapeProblem(parsed, policyShape, 'ignore');
   if (fault !== undefined) throw bad(fault.path, fault.message);
   const known = (object: JsonObject, path: string, fields: readonly string[]): void => {
     for (const field of Object.keys(object))

@@ -1,7 +1,7 @@
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { ClaimExpression, ClaimMappings, ClaimSource, ValidationRule } from './claim-mappings.ts';
 import type { OidcIssuer } from './oidc.ts';
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 type Use = 'string' | 'strings' | 'bool';
 
@@ -86,7 +86,7 @@ export function readAuthenticationFile(parsed: unknown, compile: CompileExpressi
   ) {
     throw bad('kind', 'the file must hold an AuthenticationConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeFault(parsed, fileShape, 'reject');
+  const fault = shapeProblem(parsed, fileShape, 'reject');
   if (fault !== undefined) throw bad(fault.path, fault.message);
   const rows = jsonObjects(parsed['jwt']);
   if (rows.length > issuersMax) throw bad('jwt', `Too many: ${rows.length}: must have at most ${issuersMax} items`);

@@ -47,9 +47,9 @@ export interface Authentication {
   readonly audiences: readonly string[];
   readonly serviceAccountKeys: readonly VerificationKey[];
   /** PEM of the certificate authorities that the TLS handshake names to clients. */
-  readonly clientAuthorities: readonly string[];
+  readonly clientCas: readonly string[];
   /** Calls `listener` when the authorities have changed. */
-  onAuthoritiesChange(listener: () => void): void;
+  onCasChange(listener: () => void): void;
 }
 
 export interface AuthenticationDeps extends ServerDeps {
@@ -99,10 +99,10 @@ export async function buildAuthentication(
     tokens,
     audiences,
     serviceAccountKeys,
-    get clientAuthorities() {
+    get clientCas() {
       return authorities.pems;
     },
-    onAuthoritiesChange: (listener) => authorities.onChange(listener),
+    onCasChange: (listener) => authorities.onChange(listener),
   };
 }
 

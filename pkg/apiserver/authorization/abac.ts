@@ -2,7 +2,7 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import type { Authorizer, Decision } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { type User, authenticatedGroup } from '../contracts/user.ts';
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 interface Policy {
   readonly user: string;
@@ -46,7 +46,7 @@ export function parsePolicies(file: string, text: string): readonly Policy[] {
 
 function readPolicy(line: unknown): Policy {
   if (!isJsonObject(line)) throw new Error('not an object');
-  const fault = shapeFault(line, lineShape, 'ignore');
+  const fault = shapeProblem(line, lineShape, 'ignore');
   if (fault !== undefined) throw new Error(`${fault.path}: ${fault.message}`);
   const version = line['apiVersion'];
   if (version === undefined && line['kind'] === undefined) return unversioned(line);

@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { RequestCondition, WebhookOptions } from './webhook.ts';
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 /** One authorizer of the chain; they are tried in order. */
 export type AuthorizerRow =
@@ -65,7 +65,7 @@ export function readAuthorizationFile(parsed: unknown, compile: CompileCondition
   ) {
     throw bad('kind', 'the file must hold an AuthorizationConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeFault(parsed, fileShape, 'reject');
+  const fault = shapeProblem(parsed, fileShape, 'reject');
   if (fault !== undefined) throw bad(fault.path, fault.message);
   const list = parsed['authorizers'];
   if (!Array.isArray(list) || list.length === 0)

@@ -1,6 +1,6 @@
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import { WatchedFiles } from '../files/watched-files.ts';
-import { HttpsPeer, type PeerAnswer } from '../testdata/https-peer.ts';
+import { HttpsPeer, type PeerResponse } from '../testdata/https-peer.ts';
 import { testDeps, user, type TestDeps } from '../authentication/testdata/deps.ts';
 import { buildAuthorization, type AuthorizationConfig } from './authorization.ts';
 import { readAuthorizationFile } from './authorization-file.ts';
@@ -116,7 +116,7 @@ describe('the webhook', () => {
   afterAll(() => peer.stop());
   beforeEach(() => {
     peer.requests.length = 0;
-    peer.answer = ({ body }): PeerAnswer => {
+    peer.answer = ({ body }): PeerResponse => {
       const { user: name } = (body as { readonly spec: { readonly user: string } }).spec;
       if (name === 'broken') return { status: 400, body: {} };
       if (name === 'both') return { body: { status: { allowed: true, denied: true, reason: 'unsure' } } };

@@ -6,7 +6,7 @@ import { aborted } from '../../base/signals.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import type { ReadyCheck } from '../contracts/handlers.ts';
 import * as cluster from './cluster-objects.ts';
-import { EndpointsKeeper } from './endpoints-reconciler.ts';
+import { EndpointsReconciler } from './endpoints-reconciler.ts';
 import { ensureObject, ensureObjects, keepExisting, secondsText } from '../objects/object-writer.ts';
 import { initialObjects, type InitialObjects, type InitialObjectsConfig } from './initial-objects.ts';
 import { reconcileData } from './reconcile.ts';
@@ -71,7 +71,7 @@ export async function runBootstrap(
 async function bootstrapNetwork(config: BootstrapConfig, deps: ServerDeps, now: string): Promise<void> {
   await ensureObject(deps, 'networking.k8s.io', 'servicecidrs', cluster.serviceCidr(config, now), keepExisting);
   await ensureObject(deps, 'networking.k8s.io', 'ipaddresses', cluster.apiServiceAddress(config), keepExisting);
-  await new EndpointsKeeper(config, deps).sync();
+  await new EndpointsReconciler(config, deps).sync();
 }
 
 async function bootstrapConfigMaps(config: BootstrapConfig, deps: ServerDeps, now: string): Promise<void> {
@@ -103,7 +103,7 @@ export function buildBootstrap(config: BootstrapConfig, deps: ServerDeps): Boots
     },
   };
   return {
-    services: [once, new EndpointsKeeper(config, deps), new IdentityLease(config, deps)],
+    services: [once, new EndpointsReconciler(config, deps), new IdentityLease(config, deps)],
     readyChecks: phases.map((phase) => ({
       name: `poststarthook/${phase}`,
       check: () => (done.has(phase) ? undefined : 'not finished'),

@@ -35,7 +35,7 @@ const masterLeases: StorageResource = {
  * Keeps the Service `kubernetes`, its Endpoints and its EndpointSlice up to date with the running API servers. Each
  * server renews its own lease and writes the addresses of all leases. At shutdown a server removes its address.
  */
-export class EndpointsKeeper implements Runnable {
+export class EndpointsReconciler implements Runnable {
   readonly name = 'endpoints of the API servers';
   readonly #config: ClusterObjectsConfig;
   readonly #deps: ServerDeps;

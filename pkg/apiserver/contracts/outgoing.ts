@@ -35,7 +35,7 @@ export interface ReceivedHeaders {
   readonly location?: string | undefined;
 }
 
-export interface OutgoingAnswer {
+export interface OutgoingResponse {
   readonly status: number;
   readonly statusText: string;
   readonly headers: ReceivedHeaders;
@@ -56,9 +56,9 @@ export interface Upgraded {
 
 /** Both reject when there is no answer, with the error of the connection and its `code`, such as ECONNREFUSED. */
 export interface Sender {
-  send(request: OutgoingRequest): Promise<OutgoingAnswer>;
+  send(request: OutgoingRequest): Promise<OutgoingResponse>;
   /** Sends a request for another protocol, always on a connection of its own. A server may refuse with a usual answer. */
-  upgrade(request: OutgoingRequest): Promise<OutgoingAnswer | Upgraded>;
+  upgrade(request: OutgoingRequest): Promise<OutgoingResponse | Upgraded>;
 }
 
 /** A sender whose connections stay open for the next request to the same server with the same identity. */

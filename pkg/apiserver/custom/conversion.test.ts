@@ -16,7 +16,7 @@ interface Thing {
   readonly spec?: { readonly color?: string; readonly colour?: string; readonly count?: number };
 }
 
-type Answer = (review: Review) => object;
+type ApiResponse = (review: Review) => object;
 
 const group = 'convert.example.com';
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -24,7 +24,7 @@ const v1 = `/apis/${group}/v1/namespaces/n/things`;
 const v2 = `/apis/${group}/v2/namespaces/n/things`;
 
 /** v1 has spec.color, v2 spec.colour. */
-const rename: Answer = ({ apiVersion, request }) => ({
+const rename: ApiResponse = ({ apiVersion, request }) => ({
   kind: 'ConversionReview',
   apiVersion,
   response: {
@@ -45,7 +45,7 @@ const rename: Answer = ({ apiVersion, request }) => ({
 
 let server: LiveServer;
 let webhook: Server;
-let answer: Answer = rename;
+let answer: ApiResponse = rename;
 const calls: { readonly count: number; readonly to: string; readonly version: string }[] = [];
 
 beforeAll(async () => {
@@ -190,7 +190,7 @@ test('objects written in one version can be read in the other, and are stored in
 
 test('an invalid response is reported with its cause', async () => {
   await server.ask('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
-  const failing = async (next: Answer, name: string): Promise<unknown> => {
+  const failing = async (next: ApiResponse, name: string): Promise<unknown> => {
     await server.ask('POST', v1, { body: thing(name, 'v1', { color: 'red' }) });
     answer = next;
     const reply = await server.ask('GET', `${v2}/${name}`);

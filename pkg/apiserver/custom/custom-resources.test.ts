@@ -256,12 +256,12 @@ test('a patch has the version of its path, and a type that custom kinds support'
   await server.ask('POST', things, { body: thing(group, 'x') });
   const patch = async (body: object, headers = merge): Promise<unknown> =>
     messageOf(await server.ask('PATCH', `${things}/x`, { body, headers }));
-  const versionFault = `Invalid value: "${group}/v1beta1": must be ${group}/v1`;
+  const versionProblem = `Invalid value: "${group}/v1beta1": must be ${group}/v1`;
   expect(await patch({ apiVersion: `${group}/v1beta1` })).toBe(
-    `Thing.${group} "x" is invalid: apiVersion: ${versionFault}`,
+    `Thing.${group} "x" is invalid: apiVersion: ${versionProblem}`,
   );
   expect(await patch({ apiVersion: `${group}/v1beta1`, kind: 'Other' })).toBe(
-    `Other.${group} "x" is invalid: [kind: Invalid value: "Other": must be Thing, apiVersion: ${versionFault}]`,
+    `Other.${group} "x" is invalid: [kind: Invalid value: "Other": must be Thing, apiVersion: ${versionProblem}]`,
   );
   expect(await patch({ apiVersion: null })).toBe(
     "Internal error occurred: Object 'apiVersion' is missing in 'unstructured object has no version'",

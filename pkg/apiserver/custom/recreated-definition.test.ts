@@ -6,7 +6,7 @@ import { SystemClock } from '../../base/clock.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { compileRules } from '../../api/structural/rule-set.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
-import { markDefinition } from '../objects/mark-crd-terminating.ts';
+import { markCrdTerminating } from '../objects/mark-crd-terminating.ts';
 import { ResourceTable } from '../resources/served-resource.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
 import type { Storage, StorageResource } from '../storage/storage.ts';
@@ -87,7 +87,7 @@ test('a server that still cleans up after a definition leaves the next one of th
   };
   await create('first');
   await store.update(definitions, key, (now) =>
-    markDefinition(must(now, 'the definition exists').object, '2030-01-01T00:00:00Z'),
+    markCrdTerminating(must(now, 'the definition exists').object, '2030-01-01T00:00:00Z'),
   );
   await until(async () => (await store.get(definitions, key)) === undefined);
   await create('second');

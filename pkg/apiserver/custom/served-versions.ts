@@ -23,7 +23,7 @@ export interface ServingParts {
 }
 
 /** State that can change while the served resources stay the same. */
-export interface ServingLife {
+export interface ServingLifecycle {
   readonly retired: AbortSignal;
   readonly terminating: () => boolean;
 }
@@ -60,7 +60,7 @@ export function isServed(definition: Definition): boolean {
 export function servedVersions(
   definition: Definition,
   parts: ServingParts,
-  life: ServingLife,
+  life: ServingLifecycle,
 ): readonly ServedResource[] {
   const raw = rawResource(definition);
   const schemas = new Map(definition.versions.map((version) => [version.name, structuralOf(version.schema)]));
@@ -89,7 +89,7 @@ function serve(
   schema: StructuralSchema,
   storage: StorageResource,
   storedVersion: string,
-  { rules, retired, terminating }: ServingLife & { readonly rules: ValidationRules | undefined },
+  { rules, retired, terminating }: ServingLifecycle & { readonly rules: ValidationRules | undefined },
 ): ServedResource {
   const { group, accepted, namespaced } = definition;
   const row = rowOf(definition, version, storedVersion);

@@ -29,7 +29,7 @@ export interface DelegatedAccessConfig extends TrustedCallersConfig {
   readonly alwaysAllowedPaths: readonly string[];
 }
 
-export interface AccessRefusal {
+export interface AccessDenial {
   readonly status: number;
   readonly contentType: string;
   readonly body: string;
@@ -73,7 +73,7 @@ export class DelegatedAccess implements Runnable {
   /** Returns the answer for a request that is refused, and undefined for one that is allowed. */
   async refusal(
     request: Pick<IncomingMessage, 'method' | 'url' | 'rawHeaders' | 'socket'>,
-  ): Promise<AccessRefusal | undefined> {
+  ): Promise<AccessDenial | undefined> {
     const certificate = peerCertificate(request.socket as Partial<TLSSocket>);
     return this.check(request.method ?? 'GET', request.url ?? '/', {
       rawHeaders: request.rawHeaders,
@@ -81,7 +81,7 @@ export class DelegatedAccess implements Runnable {
     });
   }
 
-  async check(method: string, url: string, credentials: RequestCredentials): Promise<AccessRefusal | undefined> {
+  async check(method: string, url: string, credentials: RequestCredentials): Promise<AccessDenial | undefined> {
     try {
       const user = await this.#authenticator.authenticate(credentials, this.#deps.clock.nowMs());
       if (user === undefined) throw new Error('the authenticator knows anonymous users');

@@ -71,11 +71,11 @@ async function serve(
   options: Pick<ListenerOptions, 'tls' | 'tlsAtFirstClient'>,
   use: (listener: Listener, name: () => Promise<string>) => Promise<void>,
 ): Promise<void> {
-  const listener = new Listener(
-    { address: '127.0.0.1', port: 0, clientAuthorities: [], ...options },
-    () => Promise.resolve(),
-    { clock: new SystemClock(), logger: silentLogger, random: new SystemRandom() },
-  );
+  const listener = new Listener({ address: '127.0.0.1', port: 0, clientCas: [], ...options }, () => Promise.resolve(), {
+    clock: new SystemClock(),
+    logger: silentLogger,
+    random: new SystemRandom(),
+  });
   const stop = new AbortController();
   const running = listener.run(stop.signal);
   const port = await listener.listening();
@@ -101,10 +101,10 @@ test.each([false, true])(
     const [first, second] = tls;
     await serve({ tls: first, tlsAtFirstClient }, async (listener, name) => {
       expect(await name()).toBe('CN=first');
-      listener.useCertificates({ tls: second, named: [], clientAuthorities: [authority.certPem] });
+      listener.useCertificates({ tls: second, named: [], clientCas: [authority.certPem] });
       expect(await name()).toBe('CN=second');
       const mixed = { cert: first.cert, key: second.key };
-      expect(() => listener.useCertificates({ tls: mixed, named: [], clientAuthorities: [] })).toThrow();
+      expect(() => listener.useCertificates({ tls: mixed, named: [], clientCas: [] })).toThrow();
       expect(await name()).toBe('CN=second');
     });
   },
@@ -114,7 +114,7 @@ test('a certificate that is read with the first client, and does not match its k
   const { tls } = await makeCertificates();
   await serve({ tls: { cert: tls[0].cert, key: tls[1].key }, tlsAtFirstClient: true }, async (listener, name) => {
     await expect(name()).rejects.toThrow();
-    listener.useCertificates({ tls: tls[1], named: [], clientAuthorities: [] });
+    listener.useCertificates({ tls: tls[1], named: [], clientCas: [] });
     expect(await name()).toBe('CN=second');
   });
 });
@@ -122,7 +122,7 @@ test('a certificate that is read with the first client, and does not match its k
 test('certificates that change before the first client are the ones that it sees', async () => {
   const { tls } = await makeCertificates();
   await serve({ tls: tls[0], tlsAtFirstClient: true }, async (listener, name) => {
-    listener.useCertificates({ tls: tls[1], named: [], clientAuthorities: [] });
+    listener.useCertificates({ tls: tls[1], named: [], clientCas: [] });
     expect(await name()).toBe('CN=second');
   });
 });

@@ -1,5 +1,5 @@
 import type { RequestInfo } from '../contracts/request-info.ts';
-import type { SitePage } from '../routes/routes.ts';
+import type { RouteHandler } from '../routes/routes.ts';
 import type { FlowController, PriorityLevel } from './flow-controller.ts';
 import type { QueuedRequest } from './queue-set.ts';
 
@@ -9,8 +9,8 @@ const base = '/debug/api_priority_and_fairness';
  * Returns the three debug pages with levels, queues and waiting requests, as comma-separated columns padded for
  * reading.
  */
-export function dumpPages(flows: FlowController): readonly SitePage[] {
-  const page = (name: string, rows: (query: URLSearchParams) => readonly (readonly string[])[]): SitePage => ({
+export function dumpEndpoints(flows: FlowController): readonly RouteHandler[] {
+  const page = (name: string, rows: (query: URLSearchParams) => readonly (readonly string[])[]): RouteHandler => ({
     path: `${base}/${name}`,
     listed: false,
     answer: ({ info }) =>

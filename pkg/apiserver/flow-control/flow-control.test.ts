@@ -8,7 +8,7 @@ import { parseRequestInfo } from '../contracts/request-info.ts';
 import { flowSchemas, priorityLevels } from '../bootstrap/flow-control.ts';
 import { allocateSeats } from './allocation.ts';
 import { noDemand } from './demand.ts';
-import { dumpPages } from './dump.ts';
+import { dumpEndpoints } from './dump.ts';
 import { seatsOf } from './estimate.ts';
 import { FlowController, type Admission } from './flow-controller.ts';
 import { shuffleShard } from './shuffle-sharding.ts';
@@ -348,7 +348,7 @@ describe('the controller', () => {
     deps.clock.advance(10_000);
     expect(flows.levels.find(({ spec }) => spec.name === 'catch-all')?.set.limit).toBeGreaterThan(limit);
     const text = async (name: string): Promise<string> => {
-      const answer = await dumpPages(flows)
+      const answer = await dumpEndpoints(flows)
         .find(({ path }) => path.endsWith(name))
         ?.answer({ info: parseRequestInfo('GET', `/debug/x?includeRequestDetails=1`) } as never);
       return (answer as { readonly body: string }).body;

@@ -42,7 +42,7 @@ export interface RunningStep {
   lastMs: number;
 }
 
-export function beginStep(
+export function startStep(
   clock: RunningStep['clock'],
   step: AdmissionStep,
   operation: AdmissionOperation,

@@ -1,11 +1,11 @@
 import { TooLargeError } from '../../api/decode/errors.ts';
-import { sizeFault, sizeOfObject } from '../../api/object-size.ts';
+import { sizeProblem, sizeOfObject } from '../../api/object-size.ts';
 import { spend } from '../../base/work.ts';
 
 /** Returns which of `objectLimits` an object exceeds. One that was stored beyond them can be changed if it does not grow. */
 export function exceededLimit(object: unknown, old?: unknown): string | undefined {
   const size = sizeOfObject(object);
-  const fault = sizeFault(size) === undefined ? undefined : sizeFault(size, sizeOfObject(old));
+  const fault = sizeProblem(size) === undefined ? undefined : sizeProblem(size, sizeOfObject(old));
   if (fault === undefined) spend(size.values + size.text / 16);
   return fault;
 }

@@ -63,14 +63,14 @@ export async function decodeBody(
 }
 
 function unrecognized(expected: ExpectedKind, message: string, json: boolean, body: Buffer): string {
-  return `the object provided is unrecognized (must be of type ${expected.kind}): ${readingFault(message, json)} (${bodyPreview(body)})`;
+  return `the object provided is unrecognized (must be of type ${expected.kind}): ${readingProblem(message, json)} (${bodyPreview(body)})`;
 }
 
 /**
  * Returns the message for a body that cannot be parsed. Syntax errors name the parser in JSON only; type errors in kind
  * and apiVersion name it in both formats.
  */
-export function readingFault(message: string, json: boolean): string {
+export function readingProblem(message: string, json: boolean): string {
   return !looksLikeProtobuf(message) && (json || message.startsWith('json: '))
     ? `couldn't get version/kind; json parse error: ${message}`
     : message;

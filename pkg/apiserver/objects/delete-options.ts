@@ -5,7 +5,7 @@ import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { bodyFormat } from '../responses/negotiate.ts';
 import { readRequestBody } from './read-body.ts';
-import { readingFault } from './decode.ts';
+import { readingProblem } from './decode.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { parseText } from './parse-body.ts';
 import { decodeProtobuf } from './protobuf-body.ts';
@@ -47,7 +47,7 @@ async function fromBody(exchange: Exchange): Promise<JsonObject | undefined> {
     return object;
   } catch (err) {
     if (!(err instanceof DecodeError)) throw err;
-    throw badRequest(reading ? readingFault(err.message, format === 'json') : err.message);
+    throw badRequest(reading ? readingProblem(err.message, format === 'json') : err.message);
   }
 }
 

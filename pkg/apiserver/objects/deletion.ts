@@ -7,7 +7,7 @@ import { admit } from './write-steps.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
 import { StorageError, type Stored } from '../storage/storage.ts';
 import type { DeleteOptions } from './delete-options.ts';
-import { markDefinition } from './mark-crd-terminating.ts';
+import { markCrdTerminating } from './mark-crd-terminating.ts';
 import { finalizersOf, metaText, secondsOf, setMeta } from '../contracts/object-meta.ts';
 import { conflict, notFound } from '../contracts/api-error.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
@@ -268,7 +268,7 @@ function planDefinition(
   if (typeof metadataOf(object)['deletionTimestamp'] === 'string')
     return { object: withFinalizers(object, finalizers), remove: finalizers.length === 0 };
   if (options.dryRun) return { object, remove: false };
-  return { object: markDefinition(object, formatTime(nowMs)), remove: false };
+  return { object: markCrdTerminating(object, formatTime(nowMs)), remove: false };
 }
 
 export function isNamespace(served: ServedResource): boolean {

@@ -89,7 +89,7 @@ function watchErrors({ match, initialEvents, continueToken }: ListQuery): readon
 /** Parses the resourceVersion of a list or get; undefined when absent. Throws 400. */
 export function parseVersion(text: string): number | undefined {
   if (text === '') return undefined;
-  const fault = versionFault(text);
+  const fault = versionProblem(text);
   if (fault !== undefined) throw badRequest(`invalid resource version: ${fault}`);
   return Number(text);
 }
@@ -97,7 +97,7 @@ export function parseVersion(text: string): number | undefined {
 /** Parses the resourceVersion of a watch. Throws a 500 without a reason, as upstream does. */
 export function parseWatchVersion(text: string): number | undefined {
   if (text === '') return undefined;
-  const fault = versionFault(text);
+  const fault = versionProblem(text);
   if (fault !== undefined) throw plainError(fault);
   return Number(text);
 }
@@ -105,7 +105,7 @@ export function parseWatchVersion(text: string): number | undefined {
 /** Resource versions are unsigned 64-bit numbers. */
 const versionMax = 2n ** 64n - 1n;
 
-function versionFault(text: string): string | undefined {
+function versionProblem(text: string): string | undefined {
   const fault = !/^\d+$/.test(text) ? 'invalid syntax' : BigInt(text) > versionMax ? 'value out of range' : undefined;
   return fault === undefined
     ? undefined
@@ -155,7 +155,7 @@ export function decodeContinue(token: string, namespaced: boolean, namespace: st
 }
 
 /** Returns the message of Go's JSON parser for a token that is not JSON. */
-function jsonFault(token: string): string {
+function jsonProblem(token: string): string {
   const first = Buffer.from(token, 'base64url').find((byte) => byte > 0x20);
   if (first === undefined) return 'unexpected end of JSON input';
   const shown = first < 0x7f ? String.fromCharCode(first) : `\\u00${first.toString(16)}`;
@@ -183,6 +183,6 @@ function parseToken(token: string): { readonly v: string; readonly rv: number; r
       start: typeof start === 'string' ? start : '',
     };
   } catch {
-    throw badRequest(`invalid continue token: continue key is not valid: ${jsonFault(token)}`);
+    throw badRequest(`invalid continue token: continue key is not valid: ${jsonProblem(token)}`);
   }
 }

@@ -3,7 +3,7 @@ import { finalizersOf, setMeta } from '../contracts/object-meta.ts';
 import { cleanupFinalizer, withCondition } from '../../api/kinds/apiextensions/definition.ts';
 
 /** Marks a CustomResourceDefinition as deleted. Its finalizer keeps it until its custom objects are gone. */
-export function markDefinition(object: JsonObject, now: string): JsonObject {
+export function markCrdTerminating(object: JsonObject, now: string): JsonObject {
   const finalizers = finalizersOf(object);
   const held = setMeta(object, {
     deletionTimestamp: now,

@@ -3,7 +3,7 @@ import type { ObjectContext } from './object-context.ts';
 import type { AdmissionAttributes, MutationRounds } from '../contracts/admission-plugin.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { checksMetadata, newMetaErrors, partMetaErrors, repeatedMetaErrors } from './validate-meta.ts';
-import { beginStep, endStep, pluginPassed, type RunningStep } from './admission-metrics.ts';
+import { startStep, endStep, pluginPassed, type RunningStep } from './admission-metrics.ts';
 import type { FieldError } from '../../api/behavior.ts';
 import { withoutNulls } from '../../api/without-nulls.ts';
 import { toServed } from '../resources/conversion.ts';
@@ -28,7 +28,7 @@ export async function mutate(
   object: JsonObject,
 ): Promise<JsonObject> {
   const rounds: MutationRounds = { round: 0, reinvoke: false, state: new Map() };
-  const running = beginStep(server.clock, 'admit', attributes.operation);
+  const running = startStep(server.clock, 'admit', attributes.operation);
   let made = await once(server, { ...attributes, rounds }, object, running);
   if (rounds.reinvoke) made = await once(server, { ...attributes, rounds: { ...rounds, round: 1 } }, made, running);
   endStep(running);
@@ -156,7 +156,7 @@ function refuse(served: ServedResource, object: JsonObject, errors: readonly Fie
 
 /** Runs validating admission on the object as it would be stored. A plug-in throws to reject it. */
 export async function admit(server: ObjectContext, attributes: AdmissionAttributes): Promise<void> {
-  const running = beginStep(server.clock, 'validate', attributes.operation);
+  const running = startStep(server.clock, 'validate', attributes.operation);
   for (const plugin of server.admission) {
     if (plugin.validate === undefined || !plugin.handles(attributes.operation, attributes)) continue;
     try {

@@ -1,7 +1,7 @@
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
-import type { Outgoing, OutgoingAnswer, OutgoingRequest, Sender, Upgraded } from '../contracts/outgoing.ts';
+import type { Outgoing, OutgoingResponse, OutgoingRequest, Sender, Upgraded } from '../contracts/outgoing.ts';
 
-export interface FunctionAnswer {
+export interface FunctionResponse {
   /** Default: 200. */
   readonly status?: number;
   /** Names in lower case. */
@@ -14,9 +14,9 @@ export interface FunctionAnswer {
  * by host, port and path. What it throws is the error of the connection. Names have no addresses.
  */
 export function functionOutgoing(
-  serve: (request: OutgoingRequest) => FunctionAnswer | Upgraded | Promise<FunctionAnswer | Upgraded>,
+  serve: (request: OutgoingRequest) => FunctionResponse | Upgraded | Promise<FunctionResponse | Upgraded>,
 ): Outgoing {
-  const ask = async (request: OutgoingRequest): Promise<OutgoingAnswer | Upgraded> => {
+  const ask = async (request: OutgoingRequest): Promise<OutgoingResponse | Upgraded> => {
     const link = linkSignal(request.signal);
     let isRead = false;
     try {
@@ -33,7 +33,7 @@ export function functionOutgoing(
     send: async (request) => {
       const answer = await ask(request);
       if ('kind' in answer) throw new Error(`${request.path}: an answer for another protocol, which was not asked for`);
-      return answer as OutgoingAnswer;
+      return answer as OutgoingResponse;
     },
   };
   return {
@@ -43,7 +43,7 @@ export function functionOutgoing(
   };
 }
 
-function answerOf({ status = 200, headers = {}, body = '' }: FunctionAnswer, link: LinkedSignal): OutgoingAnswer {
+function answerOf({ status = 200, headers = {}, body = '' }: FunctionResponse, link: LinkedSignal): OutgoingResponse {
   return {
     status,
     statusText: '',

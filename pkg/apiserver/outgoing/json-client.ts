@@ -4,7 +4,7 @@ import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { linkSignal } from '../../base/signals.ts';
-import type { KeptConnections, Outgoing, OutgoingAnswer, ReceivedHeaders } from '../contracts/outgoing.ts';
+import type { KeptConnections, Outgoing, OutgoingResponse, ReceivedHeaders } from '../contracts/outgoing.ts';
 import { OutgoingError, type Destination } from './kubeconfig.ts';
 import { wholeBody } from './whole-body.ts';
 import { cleanPath } from './clean-path.ts';
@@ -14,14 +14,14 @@ export interface JsonCallOptions {
   readonly signal?: AbortSignal;
 }
 
-export interface JsonAnswer {
+export interface JsonResponse {
   readonly status: number;
   readonly headers: ReceivedHeaders;
   readonly body: unknown;
 }
 
 /** Larger responses are rejected: no call of this server needs more. */
-const answerBytesMax = 8 * 1024 * 1024;
+const responseBytesMax = 8 * 1024 * 1024;
 const connectionsMax = 64;
 
 export interface JsonClientDeps {
@@ -58,7 +58,7 @@ export class JsonClient {
       headers,
     }: { readonly path?: string; readonly body?: unknown; readonly headers?: Readonly<Record<string, string>> },
     { timeoutMs, signal }: JsonCallOptions,
-  ): Promise<JsonAnswer> {
+  ): Promise<JsonResponse> {
     const link = linkSignal(signal);
     const timer = this.#clock.after(timeoutMs, () => link.abort(new Error(`no response within ${timeoutMs} ms`)));
     try {
@@ -73,8 +73,8 @@ export class JsonClient {
       );
       const text = await wholeBody(
         answer,
-        answerBytesMax,
-        () => new OutgoingError('badAnswer', `the response is longer than ${answerBytesMax} bytes`),
+        responseBytesMax,
+        () => new OutgoingError('badAnswer', `the response is longer than ${responseBytesMax} bytes`),
       );
       return { status: answer.status, headers: answer.headers, body: parsed(text) };
     } catch (cause) {
@@ -131,7 +131,7 @@ export class JsonClient {
     body: string | undefined,
     headers: Readonly<Record<string, string>>,
     signal: AbortSignal,
-  ): Promise<OutgoingAnswer> {
+  ): Promise<OutgoingResponse> {
     const { hostname, port, protocol } = this.#url;
     const isPlain = protocol === 'http:';
     return this.#connections.send({

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { withoutSourceExcerpt } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { TlsIdentity } from '../contracts/outgoing.ts';
-import { shapeFault, type FileShape } from '../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 /** The server of an outgoing call, and the credentials for it. PEM fields contain the text itself. */
 export interface Destination extends TlsIdentity {
@@ -81,7 +81,7 @@ async function parseConfig(file: string, readText: TextReader): Promise<JsonObje
     });
   }
   if (!isJsonObject(config)) throw new OutgoingError('badConfig', `${file} is not a kubeconfig`);
-  const fault = shapeFault(config, fileShape, 'ignore');
+  const fault = shapeProblem(config, fileShape, 'ignore');
   if (fault !== undefined) throw new OutgoingError('badConfig', `${file}: ${fault.path}: ${fault.message}`);
   return config;
 }

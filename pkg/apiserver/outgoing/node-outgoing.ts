@@ -13,13 +13,13 @@ import { verifyingAgent } from '../../pki/verify-peer.ts';
 import type {
   KeptConnections,
   Outgoing,
-  OutgoingAnswer,
+  OutgoingResponse,
   OutgoingRequest,
   Sender,
   TlsIdentity,
   Upgraded,
 } from '../contracts/outgoing.ts';
-import { systemAuthorities } from './system-cas.ts';
+import { systemCas } from './system-cas.ts';
 
 const idleMs = 90_000;
 /** The default of Node.js, 16 KiB, is too little for the cookies and policies of some proxied pages. */
@@ -54,7 +54,7 @@ function keepAlive(perServerMax = Infinity): KeptConnections {
 function senderOn(agents: Agents | undefined): Sender {
   return {
     send: (request) =>
-      new Promise<OutgoingAnswer>((resolve, reject) => {
+      new Promise<OutgoingResponse>((resolve, reject) => {
         const sent = begin(request, agents);
         sent.once('response', (message) => resolve(answerOf(message)));
         sent.on('error', reject);
@@ -66,7 +66,7 @@ function senderOn(agents: Agents | undefined): Sender {
         sendBody(request.body, sent);
       }),
     upgrade: (request) =>
-      new Promise<OutgoingAnswer | Upgraded>((resolve, reject) => {
+      new Promise<OutgoingResponse | Upgraded>((resolve, reject) => {
         const sent = begin(request, undefined);
         sent.once('upgrade', ({ rawHeaders }, socket, head) => resolve({ kind: 'upgraded', socket, head, rawHeaders }));
         sent.once('response', (message) => resolve(answerOf(message)));
@@ -99,7 +99,7 @@ function tlsOptions(
   host: string,
   { clientCert, clientKey, serverName, insecure, ...trusted }: TlsIdentity,
 ): RequestOptions {
-  const ca = trusted.ca ?? (insecure === true ? undefined : systemAuthorities());
+  const ca = trusted.ca ?? (insecure === true ? undefined : systemCas());
   const name = serverName ?? host;
   return {
     rejectUnauthorized: insecure !== true,
@@ -123,7 +123,7 @@ function sendBody(body: OutgoingRequest['body'], sent: ClientRequest): void {
   source.pipe(sent);
 }
 
-function answerOf(message: IncomingMessage): OutgoingAnswer {
+function answerOf(message: IncomingMessage): OutgoingResponse {
   return {
     status: message.statusCode ?? 0,
     statusText: message.statusMessage ?? '',

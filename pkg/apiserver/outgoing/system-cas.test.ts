@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { readAuthorities } from './system-cas.ts';
+import { readCas } from './system-cas.ts';
 
 test('the first file with certificates counts', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'authorities-'));
@@ -11,7 +11,7 @@ test('the first file with certificates counts', () => {
   };
   const pem = '-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n';
   const missing = path.join(directory, 'missing');
-  expect(readAuthorities([missing, file('empty', ''), file('company', pem), file('later', 'x')])).toBe(pem);
-  expect(readAuthorities([missing])).toBeUndefined();
+  expect(readCas([missing, file('empty', ''), file('company', pem), file('later', 'x')])).toBe(pem);
+  expect(readCas([missing])).toBeUndefined();
   rmSync(directory, { recursive: true });
 });

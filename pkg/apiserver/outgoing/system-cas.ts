@@ -11,7 +11,7 @@ const bundles: readonly string[] = [
 ];
 
 /** Returns the first bundle that has certificates; undefined when no file has any. */
-export function readAuthorities(files: readonly string[]): string | undefined {
+export function readCas(files: readonly string[]): string | undefined {
   for (const file of files) {
     try {
       const text = readFileSync(file, 'utf8');
@@ -29,7 +29,7 @@ let found: { readonly pem: string | undefined } | undefined;
  * Returns the authorities that this machine trusts, among them those that a company has added. Node has a list of its
  * own, which counts only where the machine has none. They are read once, as Go does.
  */
-export function systemAuthorities(): string | undefined {
-  found ??= { pem: readAuthorities(bundles) };
+export function systemCas(): string | undefined {
+  found ??= { pem: readCas(bundles) };
   return found.pem;
 }

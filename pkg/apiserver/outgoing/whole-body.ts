@@ -1,8 +1,8 @@
-import type { OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { OutgoingResponse } from '../contracts/outgoing.ts';
 
 /** Reads a body to its end. One that is longer than `bytesMax` is given up, with the error that `tooLong` makes. */
 export async function wholeBody(
-  { body, cancel }: OutgoingAnswer,
+  { body, cancel }: OutgoingResponse,
   bytesMax: number,
   tooLong: () => Error,
 ): Promise<string> {
@@ -20,7 +20,7 @@ export async function wholeBody(
 }
 
 /** Reads what nobody wants, so that the next request can have the connection. Never rejects. */
-export async function readToEnd({ body }: OutgoingAnswer): Promise<void> {
+export async function readToEnd({ body }: OutgoingResponse): Promise<void> {
   try {
     for await (const _ of body);
   } catch {

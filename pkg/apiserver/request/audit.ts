@@ -7,7 +7,7 @@ import type { ServerContext } from './server-context.ts';
 import { StorageError } from '../storage/storage.ts';
 import { onResponseStart } from '../responses/response-start.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { isLongRunning } from '../contracts/request-info.ts';
 
 const auditIdLengthMax = 64;
@@ -37,7 +37,7 @@ export async function audit(exchange: Exchange, server: ServerContext): Promise<
 }
 
 /** Records a request whose credential was rejected: it has no user, and one event. */
-export async function auditRefusedCredential(exchange: Exchange, server: ServerContext, err: ApiError): Promise<void> {
+export async function auditRejectedCredential(exchange: Exchange, server: ServerContext, err: ApiError): Promise<void> {
   const record = begin(exchange, server);
   record?.status(statusOf(err));
   await record?.started(err.status);
@@ -56,7 +56,7 @@ function begin(exchange: Exchange, server: ServerContext): AuditRecord | undefin
 }
 
 /** Adds the response body to the record, where the policy asks for bodies. */
-export function auditAnswer(exchange: Exchange, answer: Answer): void {
+export function auditResponse(exchange: Exchange, answer: ApiResponse): void {
   const record = exchange.audit;
   if (record === undefined) return;
   if (answer.kind === 'object' && answer.object['kind'] === 'Status') record.status(answer.object);
@@ -66,7 +66,7 @@ export function auditAnswer(exchange: Exchange, answer: Answer): void {
   }
 }
 
-function answeredObject(answer: Answer): JsonObject | undefined {
+function answeredObject(answer: ApiResponse): JsonObject | undefined {
   switch (answer.kind) {
     case 'object':
       return answer.object;
@@ -87,7 +87,7 @@ function answeredObject(answer: Answer): JsonObject | undefined {
   }
 }
 
-export function auditRefusal(exchange: Exchange, err: ApiError): void {
+export function auditRejection(exchange: Exchange, err: ApiError): void {
   exchange.audit?.status(statusOf(err));
 }
 

@@ -1,4 +1,4 @@
-import { durationFault, parseGoDuration } from '../../api/codec/time.ts';
+import { durationProblem, parseGoDuration } from '../../api/codec/time.ts';
 import { ApiError, badRequest } from '../contracts/api-error.ts';
 import type { ServerContext } from './server-context.ts';
 import type { Exchange } from '../responses/exchange.ts';
@@ -14,7 +14,7 @@ export function allowedMs({ info, upgrade }: Exchange, requestTimeoutMs: number)
   const most = requestTimeoutMs === 0 ? undefined : requestTimeoutMs;
   const given = info.query.get('timeout');
   if (given === null || given === '') return most;
-  const fault = durationFault(given);
+  const fault = durationProblem(given);
   if (fault !== undefined) throw badRequest(`invalid timeout specified in the request URL - ${fault}`);
   const ms = parseGoDuration(given) / 1e6;
   return ms <= 0 || (most !== undefined && ms > most) ? most : ms;

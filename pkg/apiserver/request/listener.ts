@@ -21,7 +21,7 @@ import { ResponseBufferLimit } from '../../transport/http2/response-buffer-limit
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
 import type { Incoming } from './incoming.ts';
-import { refusePath } from './reject-path.ts';
+import { rejectPath } from './reject-path.ts';
 import { NamedCertificates, type NamedCertificate } from './tls-options.ts';
 
 const clock = new SystemClock();
@@ -59,7 +59,7 @@ export interface ListenerOptions {
    * PEM of the certificate authorities that the handshake names to clients. A client certificate is requested, never
    * required: the authenticator verifies it.
    */
-  readonly clientAuthorities: readonly string[];
+  readonly clientCas: readonly string[];
   readonly limits?: TlsLimits;
   /** --tls-sni-cert-key */
   readonly named?: readonly NamedCertificate[];
@@ -80,7 +80,7 @@ export interface ListenerOptions {
 export interface ServingCertificates {
   readonly tls: { readonly cert: string; readonly key: string };
   readonly named: readonly NamedCertificate[];
-  readonly clientAuthorities: readonly string[];
+  readonly clientCas: readonly string[];
 }
 
 /** The limit of upstream: a long selector is part of the path. */
@@ -138,20 +138,20 @@ export class Listener implements Runnable {
       this.#resolveListening = resolve;
     });
     setMaxListeners(0, this.#stopping.signal);
-    this.#named.replace(options.named ?? [], { ...options.limits, authorities: options.clientAuthorities });
+    this.#named.replace(options.named ?? [], { ...options.limits, authorities: options.clientCas });
   }
 
   /** New connections use these; open connections keep theirs. Throws when key and certificate do not match. */
   useCertificates(certificates: ServingCertificates): void {
-    const { named, clientAuthorities } = certificates;
-    this.#named.replace(named, { ...this.#options.limits, authorities: clientAuthorities });
+    const { named, clientCas } = certificates;
+    this.#named.replace(named, { ...this.#options.limits, authorities: clientCas });
     if (this.#unread === undefined) this.#server?.setSecureContext(this.#secureOptions(certificates));
     else this.#unread = certificates;
   }
 
-  #secureOptions({ tls, clientAuthorities }: Omit<ServingCertificates, 'named'>): SecureContextOptions {
+  #secureOptions({ tls, clientCas }: Omit<ServingCertificates, 'named'>): SecureContextOptions {
     const { limits } = this.#options;
-    return { cert: tls.cert, key: tls.key, ca: [...clientAuthorities], minVersion: 'TLSv1.2', ...limits };
+    return { cert: tls.cert, key: tls.key, ca: [...clientCas], minVersion: 'TLSv1.2', ...limits };
   }
 
   /** Resolves to the port once it is bound. */
@@ -290,7 +290,7 @@ export class Listener implements Runnable {
 
   /** Resolves when the answer is given; the client may not have taken it. */
   #take(request: HttpRequest & Readable, response: HttpResponse, socket: object): Promise<void> | undefined {
-    if (refusePath(request.url, response)) return undefined;
+    if (rejectPath(request.url, response)) return undefined;
     const { cancellation, close } = this.#opened();
     response.on('close', close);
     response.on('error', () => undefined);

@@ -4,16 +4,16 @@ import { ApiError } from '../contracts/api-error.ts';
 import { type Representation, mediaTypes, negotiate } from '../responses/negotiate.ts';
 import { apiErrorOf, statusOf } from '../contracts/status.ts';
 import type { ServerContext } from './server-context.ts';
-import { audit, auditAnswer, auditEnd, auditId, auditRefusal, auditRefusedCredential } from './audit.ts';
+import { audit, auditResponse, auditEnd, auditId, auditRejection, auditRejectedCredential } from './audit.ts';
 import { authorize } from './authorize.ts';
 import { allowOrigin } from './cors.ts';
 import { withinDeadline } from './deadline.ts';
 import { encode, encodedObject, writeResponse } from '../responses/encode.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { authenticate } from './authenticate.ts';
 import { impersonate } from './impersonate.ts';
 import { acquireSeats } from './acquire-seats.ts';
-import { beginStages, endStages, noteWrites } from './record-writes.ts';
+import { startStages, endStages, recordWrites } from './record-writes.ts';
 import { route } from './route.ts';
 import { servePublic } from './public-handler.ts';
 
@@ -24,7 +24,7 @@ import { servePublic } from './public-handler.ts';
 export async function serve(exchange: Exchange, server: ServerContext): Promise<void> {
   const seats = new Seats();
   let thrown: unknown;
-  beginStages(exchange, server);
+  startStages(exchange, server);
   try {
     if (server.transportSecurity !== undefined)
       exchange.responseHeaders['strict-transport-security'] = server.transportSecurity;
@@ -61,13 +61,13 @@ async function stages(exchange: Exchange, server: ServerContext, seats: Seats): 
         authorize: () => authorize(exchange, server),
         handle: (storage) => handle(exchange, storage === server.storage ? server : { ...server, storage }),
       }));
-  auditAnswer(exchange, answer);
+  auditResponse(exchange, answer);
   await encode(exchange, server.clock, answer);
 }
 
-async function handle(exchange: Exchange, server: ServerContext): Promise<Answer> {
+async function handle(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
   exchange.stages?.mark('authorization');
-  const own = (): Promise<Answer> => route(exchange, noteWrites(exchange, server));
+  const own = (): Promise<ApiResponse> => route(exchange, recordWrites(exchange, server));
   return (await server.aggregation?.route(exchange, own)) ?? (await own());
 }
 
@@ -93,7 +93,7 @@ async function identified(exchange: Exchange, server: ServerContext): Promise<vo
   try {
     await authenticate(exchange, server);
   } catch (err) {
-    await auditRefusedCredential(exchange, server, apiErrorOf(err));
+    await auditRejectedCredential(exchange, server, apiErrorOf(err));
     throw err;
   }
 }
@@ -101,7 +101,7 @@ async function identified(exchange: Exchange, server: ServerContext): Promise<vo
 /** Writes the error as a Status. When the response has already started, the connection is closed instead. */
 async function refuse(exchange: Exchange, server: ServerContext, thrown: unknown): Promise<void> {
   const err = apiErrorOf(thrown);
-  auditRefusal(exchange, err);
+  auditRejection(exchange, err);
   if (err.status >= 500 && !exchange.cancellation.aborted) {
     const cause = thrown instanceof ApiError ? thrown.cause : thrown;
     server.logger.warn(
@@ -117,7 +117,7 @@ async function refuse(exchange: Exchange, server: ServerContext, thrown: unknown
     );
   }
   if (exchange.upgrade !== undefined) {
-    refuseUpgrade(exchange, err);
+    rejectUpgrade(exchange, err);
     return;
   }
   const { response } = exchange;
@@ -153,7 +153,7 @@ function representationOf(exchange: Exchange): Representation {
   }
 }
 
-function refuseUpgrade({ upgrade, auditId }: Exchange, err: ApiError): void {
+function rejectUpgrade({ upgrade, auditId }: Exchange, err: ApiError): void {
   const body = `${jsonText(statusOf(err))}\n`;
   upgrade?.socket.end(
     [

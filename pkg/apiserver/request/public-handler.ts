@@ -1,5 +1,5 @@
 import type { Exchange } from '../responses/exchange.ts';
-import { writeBody, type BodyAnswer } from '../responses/write-response.ts';
+import { writeBody, type BodyResponse } from '../responses/write-response.ts';
 
 interface PublicRequest {
   readonly method: string;
@@ -14,7 +14,7 @@ interface PublicRequest {
  */
 export interface PublicHandler {
   /** Resolves to undefined for paths that it does not own. */
-  serve(request: PublicRequest): Promise<Pick<BodyAnswer, 'status' | 'headers' | 'body'> | undefined>;
+  serve(request: PublicRequest): Promise<Pick<BodyResponse, 'status' | 'headers' | 'body'> | undefined>;
 }
 
 /** Returns true if the handler responded to the request. */

@@ -1,7 +1,7 @@
 import { StageTimes } from '../../base/stage-times.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
-import { NotedStorage } from '../steps/recording-storage.ts';
+import { RecordingStorage } from '../steps/recording-storage.ts';
 import type { ServerContext } from './server-context.ts';
 import { copyString } from '../../base/copy-string.ts';
 
@@ -10,18 +10,18 @@ const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 const silent: ReadonlySet<string> = new Set(['leases', 'events']);
 
 /** Longer than any valid namespace and name. Rejected requests are noted too, and their texts can have any length. */
-export const notedTextLengthMax = 512;
-const short = (text: string): string => copyString(text, notedTextLengthMax);
+export const recordedTextLengthMax = 512;
+const short = (text: string): string => copyString(text, recordedTextLengthMax);
 
 const isWrite = ({ resourceRequest, verb }: RequestInfo): boolean => resourceRequest && !reads.has(verb);
 
 /** The server as one request sees it: whatever it writes is noted with its user. */
-export function noteWrites(exchange: Exchange, server: ServerContext): ServerContext {
+export function recordWrites(exchange: Exchange, server: ServerContext): ServerContext {
   const { info, headers, user, stages } = exchange;
   if (!isWrite(info)) return server;
   const [agent = ''] = (headers['user-agent'] ?? '').split('/', 1);
   const { journal } = server;
-  const storage = new NotedStorage(server.storage, ({ revision, verb, object }) => {
+  const storage = new RecordingStorage(server.storage, ({ revision, verb, object }) => {
     stages?.mark('etcd', String(revision));
     if (stages !== undefined) exchange.wrote = [...(exchange.wrote ?? []), { revision, object }];
     journal.wrote({ revision, user: short(user.name), agent: short(agent), verb, object: short(object) });
@@ -30,7 +30,7 @@ export function noteWrites(exchange: Exchange, server: ServerContext): ServerCon
 }
 
 /** Takes the times of a request's stages, if it may write and a page follows the cluster. */
-export function beginStages(exchange: Exchange, { journal, clock }: ServerContext): void {
+export function startStages(exchange: Exchange, { journal, clock }: ServerContext): void {
   if (journal.wanted && isWrite(exchange.info) && !silent.has(exchange.info.resource))
     exchange.stages = new StageTimes(clock);
 }

@@ -3,7 +3,7 @@ import type { HttpResponse } from '../contracts/http.ts';
 import { pathError } from '../contracts/request-info.ts';
 
 /** Answers a request whose path cannot be read, before it reaches the pipeline. Returns whether it did. */
-export function refusePath(path: string | undefined, response: HttpResponse): boolean {
+export function rejectPath(path: string | undefined, response: HttpResponse): boolean {
   const unreadable = pathError(path ?? '');
   if (unreadable === undefined) return false;
   writeHead(response, unreadable.status, { 'content-type': 'text/plain; charset=utf-8' });

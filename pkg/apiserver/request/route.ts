@@ -10,7 +10,7 @@ import {
 import { warnIfDeprecated } from './deprecations.ts';
 import { negotiate } from '../responses/negotiate.ts';
 import type { ServerContext } from './server-context.ts';
-import { Site } from '../routes/routes.ts';
+import { Routes } from '../routes/routes.ts';
 import { findSubresource } from '../subresources/subresources.ts';
 import { connect } from '../verbs/connect.ts';
 import { create } from '../verbs/create.ts';
@@ -22,10 +22,10 @@ import { patch } from '../verbs/patch.ts';
 import { update } from '../verbs/update.ts';
 import { createVirtual } from '../verbs/create-virtual.ts';
 import { watch } from '../verbs/watch.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 
-type Verb = (target: Target) => Promise<Answer>;
+type Verb = (target: Target) => Promise<ApiResponse>;
 
 const verbs: Readonly<Record<string, Verb>> = {
   get,
@@ -47,7 +47,7 @@ const emptySegment = /\/\/[^/]/;
 const rootless = /^\/(?:\/|apis\/\/)/;
 
 /** Finds the handler of the request and runs it. Throws 404, 405 and 406. */
-export async function route(exchange: Exchange, server: ServerContext): Promise<Answer> {
+export async function route(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
   const { info } = exchange;
   if (!info.resourceRequest) return server.site.answer(exchange);
   const served = server.table.find(info.group, info.version, info.resource);
@@ -73,9 +73,9 @@ export async function route(exchange: Exchange, server: ServerContext): Promise<
 }
 
 /** A request for an upgrade gets errors only as a Status. */
-function absentPage({ upgrade }: Exchange): Answer {
+function absentPage({ upgrade }: Exchange): ApiResponse {
   if (upgrade !== undefined) throw unknownResource();
-  return Site.notFound;
+  return Routes.notFound;
 }
 
 /**

@@ -11,7 +11,7 @@ import type { ObjectContext } from '../objects/object-context.ts';
 import type { InFlight } from './in-flight.ts';
 import type { OriginCheck } from './cors.ts';
 import type { Journal } from '../steps/journal.ts';
-import type { Site } from '../routes/routes.ts';
+import type { Routes } from '../routes/routes.ts';
 import type { PublicHandler } from './public-handler.ts';
 
 /** The parts of the server that the stages of a request use; tests replace them one by one. */
@@ -29,7 +29,7 @@ export interface ServerContext extends ObjectContext {
   readonly countRejected?: (level: string, schema: string, refusal: RejectionReason) => void;
   readonly inFlight: InFlight;
   /** Serves everything that is not a resource: discovery, OpenAPI, health, metrics, version. */
-  readonly site: Site;
+  readonly site: Routes;
   readonly publicHandler?: PublicHandler | undefined;
   readonly intercept?: RequestInterceptor | undefined;
   readonly logger: Logger;

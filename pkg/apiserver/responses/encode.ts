@@ -15,20 +15,20 @@ import {
   protobufListSlices,
 } from './list-bytes.ts';
 import { mediaTypes, type Representation } from './negotiate.ts';
-import { writeBody, writeSlices, type BodyAnswer } from './write-response.ts';
+import { writeBody, writeSlices, type BodyResponse } from './write-response.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import type { Clock } from '../../base/clock.ts';
 import { must } from '../../base/assert.ts';
-import type { Answer, Exchange, ListResponse } from './exchange.ts';
+import type { ApiResponse, Exchange, ListResponse } from './exchange.ts';
 import { warningLines } from './warning-lines.ts';
 import { inSlices, isHeavy, pause } from './slices.ts';
 
 const caching = { 'cache-control': 'no-cache, private' };
 
 /** Encodes the answer in the negotiated format and writes it. Throws only while nothing has been written. */
-export async function encode(exchange: Exchange, clock: Clock, answer: Answer): Promise<void> {
+export async function encode(exchange: Exchange, clock: Clock, answer: ApiResponse): Promise<void> {
   if (isHeavy(exchange) && answer.kind !== 'done') await pause(exchange);
   switch (answer.kind) {
     case 'done':
@@ -220,7 +220,7 @@ export function headOf(
   status: number,
   contentType: string,
   headers: Readonly<Record<string, string>> = {},
-): Omit<BodyAnswer, 'body'> {
+): Omit<BodyResponse, 'body'> {
   return {
     status,
     headers: {

@@ -57,7 +57,7 @@ export function warn({ warnings }: Exchange, text: string): void {
 }
 
 /** The result of a verb; the encode stage turns it into bytes. */
-export type Answer =
+export type ApiResponse =
   /** Any object, in the requested version. */
   | {
       readonly kind: 'object';

@@ -36,7 +36,7 @@ export function writeChunk(response: HttpResponse, chunk: Buffer): Promise<void>
   });
 }
 
-export interface BodyAnswer {
+export interface BodyResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
   readonly body: Buffer | string;
@@ -45,7 +45,7 @@ export interface BodyAnswer {
   readonly headOnly?: boolean;
 }
 
-export async function writeBody(response: HttpResponse, answer: BodyAnswer): Promise<void> {
+export async function writeBody(response: HttpResponse, answer: BodyResponse): Promise<void> {
   const bytes = typeof answer.body === 'string' ? Buffer.from(answer.body) : answer.body;
   const zip = bytes.length >= gzipBytesMin && acceptsGzip(answer.acceptEncoding);
   const body = zip ? await gzipAsync(bytes, { level: 1 }) : bytes;
@@ -69,7 +69,7 @@ export async function writeBody(response: HttpResponse, answer: BodyAnswer): Pro
  */
 export async function writeSlices(
   response: HttpResponse,
-  answer: Omit<BodyAnswer, 'body'>,
+  answer: Omit<BodyResponse, 'body'>,
   slices: Iterable<Buffer>,
 ): Promise<void> {
   const iterator = slices[Symbol.iterator]();

@@ -140,7 +140,7 @@ export function attributesFrom(spec: JsonObject, user: User): RequestAttributes 
 }
 
 /** Returns the errors of selectors that could not be parsed. They are ignored in the decision. */
-export function selectorFaults(spec: JsonObject): readonly string[] {
+export function selectorProblems(spec: JsonObject): readonly string[] {
   return ['fieldSelector', 'labelSelector'].flatMap((field) => {
     const selector = at(spec, 'resourceAttributes', field);
     if (!isJsonObject(selector)) return [];

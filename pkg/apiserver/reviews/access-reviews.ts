@@ -4,7 +4,7 @@ import type { HandlerRequest, VirtualResource } from '../contracts/handlers.ts';
 import type { Authorizer } from '../contracts/authorizer.ts';
 import type { User } from '../contracts/user.ts';
 import { badRequest } from '../contracts/api-error.ts';
-import { attributesFrom, checkReview, selectorFaults, subjectOf } from './access-attributes.ts';
+import { attributesFrom, checkReview, selectorProblems, subjectOf } from './access-attributes.ts';
 
 type ReviewRequest = HandlerRequest & { readonly body: JsonObject };
 
@@ -14,7 +14,7 @@ const group = 'authorization.k8s.io';
 export function accessReviews(authorizer: Authorizer): readonly VirtualResource[] {
   const answer = async (body: JsonObject, user: User, namespace?: string): Promise<JsonObject> => {
     const { allowed, reason, error } = await authorizer.authorize(attributesFrom(specOf(body), user));
-    const faults = [...(error === undefined ? [] : [error]), ...selectorFaults(specOf(body))];
+    const faults = [...(error === undefined ? [] : [error]), ...selectorProblems(specOf(body))];
     const metadata = isJsonObject(body['metadata']) ? body['metadata'] : {};
     return {
       kind: body['kind'],

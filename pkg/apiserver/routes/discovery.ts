@@ -4,16 +4,16 @@ import type { GroupRow, SubresourceRow } from '../../generated/schema-types.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { mediaTypes, negotiate, parseAccept, type Representation } from '../responses/negotiate.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { methodNotAllowed, unknownResource } from '../contracts/api-error.ts';
 import type { ResourceTable, ServedResource } from '../resources/served-resource.ts';
 import { groupVersion } from '../contracts/stored-resources.ts';
-import type { SitePage } from './routes.ts';
+import type { RouteHandler } from './routes.ts';
 
 /** The address ADDRESS:PORT that discovery gives to clients. */
 export type ServerAddress = string;
 
-function answerObject(exchange: Exchange, object: JsonObject): Answer {
+function answerObject(exchange: Exchange, object: JsonObject): ApiResponse {
   const representation: Representation = negotiate(
     exchange.headers.accept,
     exchange.headers['user-agent'] ?? '',
@@ -143,7 +143,7 @@ function wantsAggregated(accept: string): boolean {
  * Serves /api and /apis in the requested form. The aggregated form is encoded once per revision of the table and has an
  * ETag.
  */
-class DiscoveryRoot implements SitePage {
+class DiscoveryRoot implements RouteHandler {
   readonly path: string;
   readonly #plain: () => JsonObject;
   readonly #make: () => JsonObject;
@@ -156,7 +156,7 @@ class DiscoveryRoot implements SitePage {
     this.#make = make;
   }
 
-  answer(exchange: Exchange): Promise<Answer> {
+  answer(exchange: Exchange): Promise<ApiResponse> {
     if (this.path === '/api') onlyGet(exchange);
     if (!wantsAggregated(exchange.headers.accept ?? '')) return Promise.resolve(answerObject(exchange, this.#plain()));
     const { revision } = this.#table;
@@ -182,7 +182,7 @@ class DiscoveryRoot implements SitePage {
   }
 }
 
-export function discoveryPages(table: ResourceTable, address: ServerAddress): readonly SitePage[] {
+export function discoveryEndpoints(table: ResourceTable, address: ServerAddress): readonly RouteHandler[] {
   const versions: JsonObject = {
     kind: 'APIVersions',
     versions: ['v1'],
@@ -190,7 +190,7 @@ export function discoveryPages(table: ResourceTable, address: ServerAddress): re
   };
   const named = (): readonly GroupRow[] => servedGroups(table).filter(({ group }) => group !== '');
   const own = named().filter(({ group }) => table.hasGroup(group));
-  const page = (path: string, object: () => JsonObject): SitePage => ({
+  const page = (path: string, object: () => JsonObject): RouteHandler => ({
     path,
     answer: (exchange) => {
       onlyGet(exchange);
@@ -228,7 +228,7 @@ export function discoveryPages(table: ResourceTable, address: ServerAddress): re
 }
 
 /** Serves /apis/GROUP and /apis/GROUP/VERSION of groups that only have custom resources. */
-class CustomGroupPages implements SitePage {
+class CustomGroupPages implements RouteHandler {
   readonly path = '/apis/*';
   readonly listed = false;
   readonly #table: ResourceTable;
@@ -241,7 +241,7 @@ class CustomGroupPages implements SitePage {
       ...versions.map((version) => `/apis/${group}/${version}`),
     ]);
   }
-  answer(exchange: Exchange): Promise<Answer | undefined> {
+  answer(exchange: Exchange): Promise<ApiResponse | undefined> {
     const [, , name, version, ...more] = withoutTrailingSlashes(exchange.info.path).split('/');
     const group = this.#table.customGroups.find((candidate) => candidate.group === name);
     if (group === undefined || more.length > 0 || (version !== undefined && !group.versions.includes(version)))
@@ -258,6 +258,6 @@ class CustomGroupPages implements SitePage {
 }
 
 /** Returns a page with a 404 Status for versions that are not served in a served group. */
-function unknownBelow(path: string): SitePage {
+function unknownBelow(path: string): RouteHandler {
   return { path: `${path}/*`, listed: false, answer: () => Promise.reject(unknownResource()) };
 }

@@ -2,9 +2,9 @@ import type { ReadyCheck } from '../contracts/handlers.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { HealthMetrics } from '../../base/health-metrics.ts';
 import type { Logger } from '../../base/log.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { metricsType } from './metrics.ts';
-import type { SitePage } from './routes.ts';
+import type { RouteHandler } from './routes.ts';
 
 export type HealthPath = 'healthz' | 'livez' | 'readyz';
 
@@ -21,7 +21,7 @@ const noSniff = { 'x-content-type-options': 'nosniff' };
  * Serves /healthz, /livez and /readyz: `ok`, or one line per check when one fails. ?verbose always lists the checks,
  * ?exclude=NAME skips one, and /livez/NAME runs a single one.
  */
-export function healthPages(checks: HealthChecks, logger: Logger): readonly SitePage[] {
+export function healthEndpoints(checks: HealthChecks, logger: Logger): readonly RouteHandler[] {
   const counts = new HealthMetrics();
   const counted = (type: HealthPath): readonly ReadyCheck[] =>
     checks[type].map(({ name, check }) => ({
@@ -32,11 +32,11 @@ export function healthPages(checks: HealthChecks, logger: Logger): readonly Site
         return cause;
       },
     }));
-  const pages = (['healthz', 'livez', 'readyz'] as const).flatMap((path): readonly SitePage[] => {
+  const pages = (['healthz', 'livez', 'readyz'] as const).flatMap((path): readonly RouteHandler[] => {
     const own = counted(path);
     return [
       { path: `/${path}`, answer: (exchange: Exchange) => all(path, own, exchange, logger) },
-      ...own.map((check): SitePage => ({ path: `/${path}/${check.name}`, answer: () => one(check) })),
+      ...own.map((check): RouteHandler => ({ path: `/${path}/${check.name}`, answer: () => one(check) })),
     ];
   });
   return [
@@ -56,7 +56,7 @@ async function causeOf(check: ReadyCheck): Promise<string | undefined> {
   }
 }
 
-async function one(check: ReadyCheck): Promise<Answer> {
+async function one(check: ReadyCheck): Promise<ApiResponse> {
   const cause = await causeOf(check);
   if (cause === undefined) return { kind: 'bytes', status: 200, contentType: text, body: 'ok' };
   return { kind: 'bytes', status: 500, contentType: text, headers: noSniff, body: `internal server error: ${cause}\n` };
@@ -67,7 +67,7 @@ async function all(
   checks: readonly ReadyCheck[],
   exchange: Exchange,
   logger: Logger,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const { query } = exchange.info;
   const excluded = new Set(query.getAll('exclude'));
   const results = await Promise.all(

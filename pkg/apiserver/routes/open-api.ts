@@ -4,11 +4,11 @@ import { httpDateAfter } from '../../base/http-date.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseAccept } from '../responses/negotiate.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';
 import { customBytesMax, dropOldest } from './document-limit.ts';
-import type { SitePage } from './routes.ts';
+import type { RouteHandler } from './routes.ts';
 import { heavyLoad, pause } from '../responses/slices.ts';
 
 const protobufTypes: ReadonlySet<string> = new Set([
@@ -44,7 +44,7 @@ function documentOf(body: Buffer): Document {
   return { body, etag: `"${sha512Hex(body)}"` };
 }
 
-function answerDocument(exchange: Exchange, { body, etag }: Document, contentType: string): Answer {
+function answerDocument(exchange: Exchange, { body, etag }: Document, contentType: string): ApiResponse {
   const forEver = { 'cache-control': 'public, immutable', expires: httpDateAfter(yearMs) };
   const headers = { etag, vary: 'Accept', ...(exchange.info.query.has('hash') ? forEver : {}) };
   const known = exchange.headers['if-none-match'] === etag;
@@ -60,7 +60,7 @@ function wantedType(exchange: Exchange, offered: ReadonlySet<string>): string | 
 }
 
 /** These pages respond to errors with an empty body. */
-function emptyBody(status: number, headers: Readonly<Record<string, string>> = {}): Answer {
+function emptyBody(status: number, headers: Readonly<Record<string, string>> = {}): ApiResponse {
   return { kind: 'bytes', status, contentType: '', body: '', headers };
 }
 
@@ -102,7 +102,7 @@ function documentCache(table: ResourceTable) {
  * Serves /openapi/v2 and /openapi/v3. The documents are large, so each is built on the first request and its bytes are
  * cached; the builder is loaded on demand.
  */
-export function openApiPages(table: ResourceTable): readonly SitePage[] {
+export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] {
   const { refresh, keep } = documentCache(table);
   return [
     {
@@ -163,7 +163,7 @@ export function openApiPages(table: ResourceTable): readonly SitePage[] {
         refresh();
         const isBinary = protobufV3Types.has(wanted);
         const encode = isBinary ? (await import('../../api/openapi/openapi-v3-protobuf.ts')).encodeOpenApiV3 : json;
-        const answer = async (key: string, build: Parameters<typeof keep>[1]): Promise<Answer> =>
+        const answer = async (key: string, build: Parameters<typeof keep>[1]): Promise<ApiResponse> =>
           answerDocument(
             exchange,
             await keep(isBinary ? `${key} protobuf` : key, build, encode),

@@ -1,9 +1,9 @@
 import type { Exchange } from '../responses/exchange.ts';
-import { raftPage } from './raft-endpoint.ts';
+import { raftEndpoint } from './raft-endpoint.ts';
 
 test('the members of the store can be read, and nothing else be done', async () => {
   const view = { at: 5, members: [{ id: '1', name: 'm-k8s', isLearner: false }] };
-  const page = raftPage(() => Promise.resolve(view));
+  const page = raftEndpoint(() => Promise.resolve(view));
   const ask = (method: string) => page.answer({ info: { method } } as Exchange);
   expect(await ask('GET')).toMatchObject({ status: 200, contentType: 'application/json', body: JSON.stringify(view) });
   await expect(ask('POST')).rejects.toThrow('does not allow this method');

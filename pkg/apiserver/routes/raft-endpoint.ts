@@ -1,12 +1,12 @@
 import type { EtcdClusterStatus } from '../../base/raft-state.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
-import type { SitePage } from './routes.ts';
+import type { RouteHandler } from './routes.ts';
 
 /**
  * GET /debug/raft: the members of the store as each of them sees itself. Read-only, and for whom RBAC allows the path. One
  * answer is a few kilobytes: a page that follows asks again.
  */
-export function raftPage(look: () => Promise<EtcdClusterStatus>): SitePage {
+export function raftEndpoint(look: () => Promise<EtcdClusterStatus>): RouteHandler {
   return {
     path: '/debug/raft',
     listed: false,

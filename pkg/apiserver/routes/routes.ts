@@ -1,9 +1,9 @@
 import { withoutTrailingSlashes } from '../../api/text.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 
 /** A path of the server that is not a resource. */
-export interface SitePage {
+export interface RouteHandler {
   /** /version; a star at the end includes everything below: /openapi/v3/*. */
   readonly path: string;
   /** Include the path in the list at the root; default true. */
@@ -13,10 +13,10 @@ export interface SitePage {
   /** Returns further paths for the list at the root that exist at the moment. */
   also?(): readonly string[];
   /** Returns undefined when the page does not exist after all. */
-  answer(exchange: Exchange): Promise<Answer | undefined>;
+  answer(exchange: Exchange): Promise<ApiResponse | undefined>;
 }
 
-const notFound: Answer = {
+const notFound: ApiResponse = {
   kind: 'bytes',
   status: 404,
   contentType: 'text/plain; charset=utf-8',
@@ -29,17 +29,17 @@ const literalPaths = /^\/(?:healthz|livez|readyz|metrics|openapi)\b/;
 const roots: ReadonlySet<string> = new Set(['/', '/index.html']);
 
 /** All pages by path. The root page lists them. */
-export class Site {
-  readonly #pages = new Map<string, SitePage>();
-  readonly #below: SitePage[] = [];
-  constructor(pages: readonly SitePage[]) {
+export class Routes {
+  readonly #pages = new Map<string, RouteHandler>();
+  readonly #below: RouteHandler[] = [];
+  constructor(pages: readonly RouteHandler[]) {
     for (const page of pages) {
       if (page.path.endsWith('/*')) this.#below.push(page);
       else this.#pages.set(page.path, page);
     }
   }
 
-  async answer(exchange: Exchange): Promise<Answer> {
+  async answer(exchange: Exchange): Promise<ApiResponse> {
     const asked = exchange.info.path;
     if (roots.has(asked) && exchange.upgrade === undefined) return this.#root();
     const path = literalPaths.test(asked) ? asked : withoutTrailingSlashes(asked);
@@ -55,7 +55,7 @@ export class Site {
     return [...fixed, ...dynamic, '/apis/'].sort();
   }
 
-  #root(): Answer {
+  #root(): ApiResponse {
     return {
       kind: 'bytes',
       status: 200,

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { SitePage } from './routes.ts';
+import type { RouteHandler } from './routes.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
 
 /** The Kubernetes version whose API this server implements. */
@@ -28,7 +28,7 @@ export function versionObject(build: {
   };
 }
 
-export function versionPage(object: JsonObject): SitePage {
+export function versionEndpoint(object: JsonObject): RouteHandler {
   const body = JSON.stringify(object, undefined, 2);
   return {
     path: '/version',

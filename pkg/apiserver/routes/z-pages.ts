@@ -3,8 +3,8 @@ import type { Clock } from '../../base/clock.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { parseAccept } from '../responses/negotiate.ts';
-import type { Answer, Exchange } from '../responses/exchange.ts';
-import type { SitePage } from './routes.ts';
+import type { ApiResponse, Exchange } from '../responses/exchange.ts';
+import type { RouteHandler } from './routes.ts';
 
 /** The data of the debug pages /statusz and /flagz. */
 export interface ZPagesOptions {
@@ -28,7 +28,7 @@ const versions: ReadonlySet<string> = new Set(['v1beta1', 'v1alpha1']);
  * Serves /statusz (version and uptime) and /flagz (flags), as plain text, or as an object when the client asks for its
  * group, version and kind.
  */
-export function zPages(options: ZPagesOptions): readonly SitePage[] {
+export function zPages(options: ZPagesOptions): readonly RouteHandler[] {
   const startMs = options.clock.nowMs();
   const { version, runtime, flags } = options;
   const [, emulated = ''] = /^(\d+\.\d+)/.exec(version) ?? [];
@@ -71,11 +71,11 @@ export function zPages(options: ZPagesOptions): readonly SitePage[] {
   ];
 }
 
-function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => readonly string[]): SitePage {
+function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => readonly string[]): RouteHandler {
   const path = `/${kind.toLowerCase()}`;
   return {
     path,
-    answer: (exchange): Promise<Answer> => {
+    answer: (exchange): Promise<ApiResponse> => {
       const asked = wanted(exchange, kind);
       if (asked === undefined)
         return Promise.resolve({

@@ -12,8 +12,8 @@ import {
   type AddressAllocator,
   type ServiceName,
 } from './address-allocator.ts';
-import type { AddressFault, AllocationMetrics } from './allocation-metrics.ts';
-import type { Fault, RepairEvents } from './repair-events.ts';
+import type { AddressProblem, AllocationMetrics } from './allocation-metrics.ts';
+import type { RepairProblem, RepairEvents } from './repair-events.ts';
 import { asService, clusterIps } from './service-shape.ts';
 
 /** An address without a service is kept this long: its service may not have been stored yet. */
@@ -92,7 +92,7 @@ export class AddressRepair {
       return;
     }
     const shown = `[${family}]: ${address}`;
-    const fault = (reason: string, note: string): Fault => ({ reason, action: 'ClusterIPAllocation', note });
+    const fault = (reason: string, note: string): RepairProblem => ({ reason, action: 'ClusterIPAllocation', note });
     if (!(await allocator.networks.covers(address))) {
       await this.#report(
         service,
@@ -145,7 +145,7 @@ export class AddressRepair {
     }
   }
 
-  async #report(service: JsonObject, kind: AddressFault, fault: Fault): Promise<void> {
+  async #report(service: JsonObject, kind: AddressProblem, fault: RepairProblem): Promise<void> {
     this.#parts.metrics.addressRepaired(kind);
     await this.#parts.events.warn(component, service, fault);
   }

@@ -11,13 +11,13 @@ export interface AllocationMetrics {
   portTaken(scope: AllocationScope): void;
   portFailed(scope: AllocationScope): void;
   portCounts(allocated: number, available: number): void;
-  addressRepaired(kind: AddressFault): void;
-  portRepaired(kind: PortFault): void;
+  addressRepaired(kind: AddressProblem): void;
+  portRepaired(kind: PortProblem): void;
   repairFailed(): void;
 }
 
-export type AddressFault = 'invalid' | 'outOfRange' | 'repair' | 'duplicate' | 'leak' | 'unknown';
-export type PortFault = 'outOfRange' | 'repair' | 'duplicate' | 'leak' | 'full';
+export type AddressProblem = 'invalid' | 'outOfRange' | 'repair' | 'duplicate' | 'leak' | 'unknown';
+export type PortProblem = 'outOfRange' | 'repair' | 'duplicate' | 'leak' | 'full';
 
 const nothing = (): void => undefined;
 
@@ -72,12 +72,12 @@ export function allocationMetrics(registry: Registry): AllocationMetrics {
     [],
     'gauge',
   );
-  const addressFaults = new Counter(
+  const addressProblems = new Counter(
     'apiserver_clusterip_repair_ip_errors_total',
     'Inconsistent cluster IP allocations by kind of error.',
     ['type'],
   );
-  const portFaults = new Counter(
+  const portProblems = new Counter(
     'apiserver_nodeport_repair_port_errors_total',
     'Inconsistent node port allocations by kind of error.',
     ['type'],
@@ -95,8 +95,8 @@ export function allocationMetrics(registry: Registry): AllocationMetrics {
     portsFailed,
     portsAllocated,
     portsAvailable,
-    addressFaults,
-    portFaults,
+    addressProblems,
+    portProblems,
     failures,
   );
   return {
@@ -121,10 +121,10 @@ export function allocationMetrics(registry: Registry): AllocationMetrics {
       portsAvailable.set([], free);
     },
     addressRepaired: (type) => {
-      addressFaults.add([type]);
+      addressProblems.add([type]);
     },
     portRepaired: (type) => {
-      portFaults.add([type]);
+      portProblems.add([type]);
     },
     repairFailed: () => {
       failures.add();

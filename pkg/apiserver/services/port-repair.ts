@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { AllocationMetrics, PortFault } from './allocation-metrics.ts';
+import type { AllocationMetrics, PortProblem } from './allocation-metrics.ts';
 import type { PortAllocator } from './port-allocator.ts';
 import type { RepairEvents } from './repair-events.ts';
 import { asService, nodePortsOf } from './service-shape.ts';
@@ -61,7 +61,7 @@ export class PortRepair {
     metrics.portCounts(taken, last - first + 1 - taken);
   }
 
-  async #report(service: JsonObject, kind: PortFault, reason: string, note: string): Promise<void> {
+  async #report(service: JsonObject, kind: PortProblem, reason: string, note: string): Promise<void> {
     this.#parts.metrics.portRepaired(kind);
     await this.#parts.events.warn(component, service, { reason, action: 'PortAllocation', note });
   }

@@ -13,7 +13,7 @@ import type { Storage } from '../storage/storage.ts';
 const rememberedMax = 2000;
 const ttlSeconds = 3600;
 
-export interface Fault {
+export interface RepairProblem {
   readonly reason: string;
   readonly action: string;
   readonly note: string;
@@ -37,7 +37,7 @@ export class RepairEvents {
     this.#parts = parts;
   }
 
-  async warn(component: string, service: JsonObject, { reason, action, note }: Fault): Promise<void> {
+  async warn(component: string, service: JsonObject, { reason, action, note }: RepairProblem): Promise<void> {
     const { storage, clock, random, logger } = this.#parts;
     const { namespace, name, uid, resourceVersion } = metadataOf(service) as Readonly<Record<string, string>>;
     const key = `${namespace ?? ''}/${name ?? ''} ${reason} ${note}`;

@@ -159,7 +159,7 @@ export class ServiceHooks implements KindHooks {
           message: `Invalid value: ${ports[clash]?.nodePort ?? 0}: provided port is already allocated`,
         },
       ]);
-    if (old !== undefined) refuseDuplicates(spec);
+    if (old !== undefined) rejectDuplicates(spec);
     // On creation, ports with the same number share a node port; on update each gets its own.
     const groupOf = (port: ServicePort, index: number): string =>
       old === undefined ? `number ${port.port}` : `place ${index}`;
@@ -250,7 +250,7 @@ function addressRefused(object: JsonObject, given: readonly string[], address: s
 }
 
 /** Rejects an update that gives one node port to two ports of one protocol. Upstream's error names no field. */
-function refuseDuplicates(spec: ServiceSpec): void {
+function rejectDuplicates(spec: ServiceSpec): void {
   if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') return;
   const seen = new Set<string>();
   for (const { protocol = 'TCP', nodePort = 0 } of spec.ports ?? []) {

@@ -2,9 +2,9 @@ import { VirtualClock } from '../../base/clock.ts';
 import type { TraceEvent } from '../../base/step.ts';
 import type { OutgoingRequest } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { functionOutgoing, type FunctionAnswer } from '../outgoing/function-outgoing.ts';
+import { functionOutgoing, type FunctionResponse } from '../outgoing/function-outgoing.ts';
 import { MemoryStorage } from '../storage/memory-storage.ts';
-import { askPeers } from './query-peers.ts';
+import { queryPeers } from './query-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import { Peers } from './peers.ts';
 
@@ -13,7 +13,7 @@ const write = (revision: number): string =>
   `${JSON.stringify({ write: { revision, at: 0, user: 'a', agent: 'b', verb: 'create', object: `x/y/${revision}` } })}\n`;
 
 /** A server with one peer, which is a function. */
-async function cluster(serve: (request: OutgoingRequest) => FunctionAnswer | Promise<FunctionAnswer>) {
+async function cluster(serve: (request: OutgoingRequest) => FunctionResponse | Promise<FunctionResponse>) {
   const clock = new VirtualClock();
   const storage = new MemoryStorage({ clock });
   const put = (group: string, resource: string, namespace: string, name: string, more: object): Promise<unknown> =>
@@ -46,13 +46,13 @@ test.each([
   ['half a line', { body: `${write(5)}{"write` }, 'its answer ended within a line'],
 ])('what a peer lacks is told: %s', async (_name, answer, says) => {
   const { peers, clock } = await cluster(() => answer);
-  const { outcomes } = await askPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
+  const { outcomes } = await queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   expect(outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 0, says }]);
 });
 
 test('a peer that hangs holds nobody up for more than two seconds', async () => {
   const { peers, clock } = await cluster(() => new Promise(() => undefined));
-  const asked = askPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
+  const asked = queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   await settle();
   clock.advance(2_000);
   expect((await asked).outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 2000, says: 'no answer within 2000 ms' }]);

@@ -3,9 +3,9 @@ import { errorMessage } from '../../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
 import type { TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
-import { askedStep, peerName } from './query-peers.ts';
+import { requestedStep, peerName } from './query-peers.ts';
 import type { Journal } from './journal.ts';
-import type { Peers, Question } from './peers.ts';
+import type { Peers, PeerQuery } from './peers.ts';
 
 /** As often as API servers renew their place in the list. */
 const lookMs = 10_000;
@@ -32,7 +32,7 @@ interface Follower {
  * back. Whenever one begins or ceases to answer, a step says so.
  */
 export async function followPeers(
-  question: Omit<Question, 'watch'>,
+  question: Omit<PeerQuery, 'watch'>,
   { peers, journal, clock, hear }: Follower,
 ): Promise<void> {
   const { signal } = question;
@@ -40,7 +40,7 @@ export async function followPeers(
   const tell = async (state: Followed, name: string, tookMs: number, says = ''): Promise<void> => {
     if (state.told === says || signal.aborted) return;
     state.told = says;
-    await hear([{ step: askedStep([{ name, tookMs, ...(says !== '' && { says }) }], journal) }]);
+    await hear([{ step: requestedStep([{ name, tookMs, ...(says !== '' && { says }) }], journal) }]);
   };
   const follow = async (peer: ReadyEndpoint, state: Followed, connection: LinkedSignal): Promise<void> => {
     const [name, began] = [peerName(peer), journal.nowMs()];

@@ -3,7 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
 import type { TraceEvent } from '../../base/step.ts';
 import { remoteHeaders, type ProxyIdentity } from '../aggregation/remote-server.ts';
-import type { Outgoing, OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { User } from '../contracts/user.ts';
 import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
@@ -24,7 +24,7 @@ interface PeersDeps {
   readonly identity: () => ProxyIdentity | undefined;
 }
 
-export interface Question {
+export interface PeerQuery {
   /** Who asks. The peer decides by this user's rights. */
   readonly user: User;
   readonly since: number;
@@ -50,7 +50,7 @@ export class Peers {
    */
   async hear(
     peer: ReadyEndpoint,
-    question: Question,
+    question: PeerQuery,
     hear: (news: readonly TraceEvent[]) => Promise<void> | void,
     began: () => void = () => undefined,
   ): Promise<void> {
@@ -79,9 +79,9 @@ export class Peers {
 
   async #send(
     { host, port }: ReadyEndpoint,
-    { user, since, watch }: Question,
+    { user, since, watch }: PeerQuery,
     signal: AbortSignal,
-  ): Promise<OutgoingAnswer> {
+  ): Promise<OutgoingResponse> {
     const identity = this.#deps.identity();
     if (identity === undefined) throw new Error('this API server has no --proxy-client-cert-file to ask others with');
     return this.#deps.outgoing.send({
@@ -119,7 +119,7 @@ function namedAfter({ host }: ReadyEndpoint, news: TraceEvent): TraceEvent {
     : news;
 }
 
-async function refusal({ status, body }: OutgoingAnswer): Promise<Error> {
+async function refusal({ status, body }: OutgoingResponse): Promise<Error> {
   if (status === 404) return new Error('it does not tell steps: only API servers of Coxswain do');
   let text = '';
   for await (const chunk of body) {

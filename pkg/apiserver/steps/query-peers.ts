@@ -1,7 +1,7 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Step, TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
-import type { Peers, Question } from './peers.ts';
+import type { Peers, PeerQuery } from './peers.ts';
 
 /** What became of the question to one peer. `says` is there when its answer is missing or cut short, and tells why. */
 type Outcome = NonNullable<Step['parts']>[number];
@@ -15,7 +15,7 @@ export const peerName = ({ host, port }: ReadyEndpoint): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
 /** The line that tells a reader which API servers this answer is made of, and what is missing in it. */
-export function askedStep(parts: readonly Outcome[], time: Time): Step {
+export function requestedStep(parts: readonly Outcome[], time: Time): Step {
   const tookMs = Math.max(...parts.map((part) => part.tookMs));
   return {
     at: time.nowMs() - tookMs,
@@ -28,9 +28,9 @@ export function askedStep(parts: readonly Outcome[], time: Time): Step {
 }
 
 /** Asks all peers at once for what they know until now. Never rejects: who does not answer is in the outcomes. */
-export async function askPeers(
+export async function queryPeers(
   peers: Peers,
-  question: Omit<Question, 'watch'>,
+  question: Omit<PeerQuery, 'watch'>,
   time: Time,
 ): Promise<{ readonly news: readonly TraceEvent[]; readonly outcomes: readonly Outcome[] }> {
   const news: TraceEvent[] = [];

@@ -8,7 +8,7 @@ type GetOptions = Parameters<Storage['get']>[2];
 type WriteOptions = Parameters<Storage['create']>[3];
 
 /** The store as one request sees it: each of its writes is told with its revision. What changes nothing is not a write. */
-export class NotedStorage implements Storage {
+export class RecordingStorage implements Storage {
   readonly #inner: Storage;
   readonly #wrote: Wrote;
   constructor(inner: Storage, wrote: Wrote) {

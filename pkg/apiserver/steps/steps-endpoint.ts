@@ -1,13 +1,13 @@
 import type { Clock } from '../../base/clock.ts';
 import type { TraceEvent } from '../../base/step.ts';
-import { warn, type Answer, type Exchange } from '../responses/exchange.ts';
+import { warn, type ApiResponse, type Exchange } from '../responses/exchange.ts';
 import { badRequest, methodNotAllowed } from '../contracts/api-error.ts';
 import { queryBool } from '../contracts/request-info.ts';
-import type { SitePage as Page } from '../routes/routes.ts';
+import type { RouteHandler as Page } from '../routes/routes.ts';
 import { readBody } from '../objects/read-body.ts';
 import { readSteps } from './read-steps.ts';
 import { openSink } from '../verbs/watch-sink.ts';
-import { askedStep, askPeers, inOrder } from './query-peers.ts';
+import { requestedStep, queryPeers, inOrder } from './query-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import type { Journal } from './journal.ts';
 import { newsLine, Outbox } from './outbox.ts';
@@ -24,7 +24,7 @@ interface StepSources {
  * JSON document a line. With watch=1 it goes on as they happen, as a stream or over a WebSocket. With own=1 it is what this
  * server has heard itself, otherwise what all API servers have.
  */
-export function stepsPage(sources: StepSources): Page {
+export function stepsEndpoint(sources: StepSources): Page {
   const { journal } = sources;
   return {
     path: '/debug/steps',
@@ -50,15 +50,15 @@ async function newsOfAll(
   since: number,
 ): Promise<readonly string[]> {
   const { user, cancellation } = exchange;
-  const { news, outcomes } = await askPeers(peers, { user, since, signal: cancellation.signal }, journal);
+  const { news, outcomes } = await queryPeers(peers, { user, since, signal: cancellation.signal }, journal);
   if (outcomes.length === 0) return journal.since(since);
   for (const { name, says } of outcomes) if (says !== undefined) warn(exchange, `without ${name}: ${says}`);
   const own = journal.since(since).map((line) => JSON.parse(line) as TraceEvent);
-  return [...inOrder([...own, ...news]), { step: askedStep(outcomes, journal) }].map(newsLine);
+  return [...inOrder([...own, ...news]), { step: requestedStep(outcomes, journal) }].map(newsLine);
 }
 
 /** The processes of the cluster send what they did, in batches. */
-async function take(exchange: Exchange, journal: Journal): Promise<Answer> {
+async function take(exchange: Exchange, journal: Journal): Promise<ApiResponse> {
   const text = (await readBody(exchange.request, exchange.headers['content-length'])).toString();
   for (const step of readSteps(text, exchange.user.name)) journal.note(step);
   return { kind: 'bytes', status: 200, contentType: 'application/json', body: '{}\n' };
@@ -90,7 +90,7 @@ const aborted = (signal: AbortSignal): Promise<void> =>
     else signal.addEventListener('abort', () => resolve(), { once: true });
   });
 
-async function stream(exchange: Exchange, { journal, peers, clock }: StepSources, since: number): Promise<Answer> {
+async function stream(exchange: Exchange, { journal, peers, clock }: StepSources, since: number): Promise<ApiResponse> {
   const { signal } = exchange.cancellation;
   const sink = await openSink({ exchange, representation: { format: 'json', pretty: false } });
   const listening = new AbortController();

@@ -1,5 +1,5 @@
 import type { WebSocket } from 'ws';
-import type { UpgradeAnswer } from './upgrade.ts';
+import type { UpgradeResponse } from './upgrade.ts';
 import type { ExecOptions } from './pod-location.ts';
 import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
 import { messageBuffer } from '../../base/web-socket.ts';
@@ -18,7 +18,7 @@ export const spdyProtocol = 'v4.channel.k8s.io';
  */
 export function translateCommand(
   client: WebSocket,
-  backend: UpgradeAnswer & { readonly kind: 'upgraded' },
+  backend: UpgradeResponse & { readonly kind: 'upgraded' },
   options: ExecOptions,
 ): Promise<void> {
   return new Promise((resolve) => {

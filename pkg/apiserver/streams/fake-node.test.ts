@@ -5,7 +5,7 @@ import { put, testDeps, user } from '../authentication/testdata/deps.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import type { OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
-import { functionOutgoing, type FunctionAnswer } from '../outgoing/function-outgoing.ts';
+import { functionOutgoing, type FunctionResponse } from '../outgoing/function-outgoing.ts';
 import { WatchedFiles } from '../files/watched-files.ts';
 import { streamHandlers } from './stream-handlers.ts';
 
@@ -18,7 +18,7 @@ function connection(): readonly [Duplex, Duplex] {
 }
 
 /** A node without a machine: a container that prints three lines, repeats its input, and answers at any port. */
-function node({ path, host, port }: OutgoingRequest): FunctionAnswer | Upgraded {
+function node({ path, host, port }: OutgoingRequest): FunctionResponse | Upgraded {
   if (host !== '192.0.2.1' || port !== 10_250) throw new Error(`nobody is at ${host}:${port}`);
   if (path.startsWith('/containerLogs/')) return { body: path.endsWith('follow=true') ? endless() : 'one\ntwo\n' };
   const [near, far] = connection();

@@ -4,7 +4,7 @@ import { HtmlLinks } from './html-links.ts';
 import { linkTarget, type PageLocation } from './link-target.ts';
 import { copyBody, endToEndHeaders } from './respond.ts';
 import type { HttpResponse } from '../contracts/http.ts';
-import type { OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { OutgoingResponse } from '../contracts/outgoing.ts';
 
 interface Encoding {
   readonly open: () => Duplex;
@@ -37,7 +37,7 @@ const originHeaders = [
  * the proxy; pages with an encoding other than gzip and br are not changed.
  */
 export async function forwardResponse(
-  answer: OutgoingAnswer,
+  answer: OutgoingResponse,
   response: HttpResponse,
   page: PageLocation & { readonly method: string },
   signal: AbortSignal,

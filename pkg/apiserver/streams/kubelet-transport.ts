@@ -1,6 +1,6 @@
 import { at } from '../../api/behavior.ts';
 import { jsonObjects, type JsonObject } from '../../base/json.ts';
-import type { OutgoingAnswer, OutgoingRequest, TlsIdentity, Upgraded } from '../contracts/outgoing.ts';
+import type { OutgoingResponse, OutgoingRequest, TlsIdentity, Upgraded } from '../contracts/outgoing.ts';
 import { type ServerDeps } from '../contracts/server-deps.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { type ApiError, badRequest, notFound, resourceName } from '../contracts/api-error.ts';
@@ -76,12 +76,12 @@ export class KubeletTransport {
     return kubeletEndpoint(stored.object, nodeName, this.#addressTypes);
   }
 
-  send(endpoint: KubeletEndpoint, request: KubeletRequest, skipVerify = false): Promise<OutgoingAnswer> {
+  send(endpoint: KubeletEndpoint, request: KubeletRequest, skipVerify = false): Promise<OutgoingResponse> {
     const tls = skipVerify ? { ...this.identity, insecure: true } : this.identity;
     return this.#deps.outgoing.send({ ...request, ...endpoint, tls });
   }
 
-  upgrade(endpoint: KubeletEndpoint, request: KubeletRequest): Promise<OutgoingAnswer | Upgraded> {
+  upgrade(endpoint: KubeletEndpoint, request: KubeletRequest): Promise<OutgoingResponse | Upgraded> {
     return this.#deps.outgoing.upgrade({ ...request, ...endpoint, tls: this.identity });
   }
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { badRequest } from '../contracts/api-error.ts';
 import type { ConnectRequest } from '../contracts/handlers.ts';
-import type { OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { OutgoingResponse } from '../contracts/outgoing.ts';
 import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/web-socket.ts';
 
 /** The encoding by subprotocol: binary, or base64 text for clients without binary messages. */
@@ -32,7 +32,7 @@ export function logProtocol(request: IncomingMessage): string {
  * that the stream is open. Messages from the client are ignored; when it disconnects, the log ends.
  */
 export async function sendLog(
-  log: OutgoingAnswer,
+  log: OutgoingResponse,
   request: IncomingMessage,
   { socket, head }: NonNullable<ConnectRequest['upgrade']>,
   protocol: string,

@@ -8,7 +8,7 @@ import { logProtocol, sendLog } from './log-web-socket.ts';
 import { chooseContainer, isSet, logQuery } from './pod-location.ts';
 import { backendError, bodyText, copyBody } from './respond.ts';
 import type { HttpResponse } from '../contracts/http.ts';
-import type { OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { OutgoingResponse } from '../contracts/outgoing.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** Handles pods/log: streams the container log from the kubelet of the pod's node. */
@@ -52,7 +52,7 @@ export class LogHandler implements ConnectHandler {
   }
 }
 
-async function writeLog(answer: OutgoingAnswer, response: HttpResponse, signal: AbortSignal): Promise<void> {
+async function writeLog(answer: OutgoingResponse, response: HttpResponse, signal: AbortSignal): Promise<void> {
   response.statusCode = 200;
   response.setHeader('content-type', 'text/plain');
   response.flushHeaders();

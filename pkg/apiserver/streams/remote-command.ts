@@ -8,7 +8,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { sendFailure, spdyProtocol, translateCommand, translatedProtocols } from './command-translator.ts';
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
 import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
-import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols, type UpgradeAnswer } from './upgrade.ts';
+import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols, type UpgradeResponse } from './upgrade.ts';
 import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/web-socket.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
@@ -104,7 +104,7 @@ function spdyUpgrade(
   endpoint: KubeletEndpoint,
   path: string,
   protocol: string,
-): Promise<UpgradeAnswer> {
+): Promise<UpgradeResponse> {
   const headers = {
     connection: 'Upgrade',
     upgrade: 'SPDY/3.1',

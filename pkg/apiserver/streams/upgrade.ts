@@ -1,10 +1,10 @@
 import type { Duplex } from 'node:stream';
 import { ApiError } from '../contracts/api-error.ts';
-import type { OutgoingAnswer, Upgraded } from '../contracts/outgoing.ts';
+import type { OutgoingResponse, Upgraded } from '../contracts/outgoing.ts';
 import { bodyText } from './respond.ts';
 
 /** The response of the backend to an upgrade request. */
-export type UpgradeAnswer =
+export type UpgradeResponse =
   | Upgraded
   | {
       readonly kind: 'refused';
@@ -19,14 +19,14 @@ export type UpgradeAnswer =
  * reached; `describe` returns the cause as Go reports it.
  */
 export async function readUpgrade(
-  asked: Promise<OutgoingAnswer | Upgraded>,
+  asked: Promise<OutgoingResponse | Upgraded>,
   describe: (err: Error) => string,
-): Promise<UpgradeAnswer> {
+): Promise<UpgradeResponse> {
   const answer = await asked.catch((err: unknown) => {
     throw new ApiError(500, '', `error dialing backend: ${describe(err as Error)}`);
   });
   if ('kind' in answer) return answer as Upgraded;
-  const { status, statusText, headers, body } = answer as OutgoingAnswer;
+  const { status, statusText, headers, body } = answer as OutgoingResponse;
   return {
     kind: 'refused',
     status,
@@ -46,7 +46,7 @@ export function writeSwitchingProtocols(socket: Duplex, rawHeaders: readonly str
 /** Forwards the backend's error response unchanged: clients read its text. */
 export function writeErrorResponse(
   socket: Duplex,
-  { status, statusText, contentType, body }: UpgradeAnswer & { readonly kind: 'refused' },
+  { status, statusText, contentType, body }: UpgradeResponse & { readonly kind: 'refused' },
 ): void {
   socket.end(
     `HTTP/1.1 ${status} ${statusText}\r\ncontent-type: ${contentType}\r\ncontent-length: ${Buffer.byteLength(body)}\r\nconnection: close\r\n\r\n${body}`,

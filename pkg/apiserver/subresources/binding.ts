@@ -6,7 +6,7 @@ import { must } from '../../base/assert.ts';
 import { ApiError, badRequest, notFound, plainError } from '../contracts/api-error.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
@@ -88,7 +88,7 @@ function scheduled(conditions: JsonValue | undefined, now: string): readonly Jso
 }
 
 /** Handles POST to pods/binding, and to bindings with the pod's name in the body. Returns a Status. */
-async function bind(target: Target): Promise<Answer> {
+async function bind(target: Target): Promise<ApiResponse> {
   const { exchange, server, namespace, representation } = target;
   const options = parseWriteOptions(exchange.info.query, 'CreateOptions');
   const decoded = checkNamespace(await decodeBody(exchange, expected, options.fieldValidation), true, namespace);

@@ -5,7 +5,7 @@ import { notFound } from '../contracts/api-error.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
 import { readSelection } from '../objects/selection.ts';
 import type { Target } from '../objects/target.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Stored } from '../storage/storage.ts';
 
 /** The other control plane components are probed on this machine only, as upstream does. */
@@ -84,13 +84,13 @@ function asStored(object: JsonObject): Stored {
   };
 }
 
-export async function listComponentStatuses(target: Target): Promise<Answer> {
+export async function listComponentStatuses(target: Target): Promise<ApiResponse> {
   const { matches = () => true } = readSelection(target.served, target.exchange.info.query);
   const items = (await components(target)).filter(matches).map(asStored);
   return { kind: 'list', served: target.served, representation: target.representation, list: { items, revision: '' } };
 }
 
-export async function getComponentStatus(target: Target): Promise<Answer> {
+export async function getComponentStatus(target: Target): Promise<ApiResponse> {
   const found = (await components(target)).find((object) => (object['metadata'] as JsonObject)['name'] === target.name);
   if (found === undefined) throw notFound({ group: '', resource: singular, qualified: singular }, target.name);
   return { kind: 'object', status: 200, object: found, served: target.served, representation: target.representation };

@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.t
 import { must } from '../../base/assert.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from '../objects/target.ts';
 import { checkPreconditions, deleteObject } from '../objects/deletion.ts';
 import { checkedDeleteOptions, type DeleteOptions } from '../objects/delete-options.ts';
@@ -249,7 +249,7 @@ async function removePod(target: Target, pod: Stored, given: DeleteOptions, exac
 }
 
 /** Handles POST to pods/eviction: deletes the pod if its disruption budget allows it. */
-async function evict(target: Target): Promise<Answer> {
+async function evict(target: Target): Promise<ApiResponse> {
   const { exchange, server, name, representation } = target;
   const write = parseWriteOptions(exchange.info.query, 'CreateOptions');
   const decoded = checkNamespace(await decodeBody(exchange, expected, write.fieldValidation), true, target.namespace);
@@ -291,7 +291,7 @@ const multipleBudgets = {
   code: 500,
 };
 
-function created({ format, pretty }: Target['representation'], outcome: JsonObject): Answer {
+function created({ format, pretty }: Target['representation'], outcome: JsonObject): ApiResponse {
   return {
     kind: 'object',
     status: 201,

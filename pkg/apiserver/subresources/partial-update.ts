@@ -5,7 +5,7 @@ import { checkName, checkNamespace } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import { get } from '../verbs/get.ts';
 import { patch } from '../verbs/patch.ts';
-import { writtenAnswer } from '../verbs/write-result.ts';
+import { writeResult } from '../verbs/write-result.ts';
 import type { Subresource } from './subresource.ts';
 
 /** Returns a subresource that reads and writes the whole object, of which `rules` allows only a part to change. */
@@ -20,7 +20,7 @@ export function partOfObject(rules: ChangeRules): Required<Pick<Subresource, 'ge
       checkName(decoded, name);
       const object = toStored(served, checkNamespace(decoded, served.namespaced, namespace));
       const { written } = await changeObject(target, { options, compute: () => object, rules });
-      return writtenAnswer(target, 200, written);
+      return writeResult(target, 200, written);
     },
   };
 }

@@ -8,7 +8,7 @@ import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
 import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
 import { decodeBody, type ExpectedKind } from '../objects/decode.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { changeObject } from '../objects/change.ts';
 import { checkName, checkNamespace, metaText, setMeta } from '../contracts/object-meta.ts';
@@ -92,7 +92,7 @@ function checkUid({ served: { group, resource, custom }, name }: Target, scale: 
 }
 
 /** A Scale has table columns of its own; those of custom kinds include the age. */
-function answerOf({ served, representation }: Target, scale: JsonObject): Answer {
+function answerOf({ served, representation }: Target, scale: JsonObject): ApiResponse {
   return {
     kind: 'object',
     status: 200,
@@ -106,7 +106,7 @@ async function change(
   target: Target,
   options: WriteOptions,
   compute: (live: JsonObject, parent: JsonObject) => OwnedScale,
-): Promise<Answer> {
+): Promise<ApiResponse> {
   const paths = target.served.custom?.scale;
   const { written } = await changeObject(target, {
     options,

@@ -1,7 +1,7 @@
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 
-type Verb = (target: Target) => Promise<Answer>;
+type Verb = (target: Target) => Promise<ApiResponse>;
 
 /** The verbs of a subresource; a missing verb is answered with 405. */
 export interface Subresource {

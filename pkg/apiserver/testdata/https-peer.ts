@@ -13,7 +13,7 @@ export interface PeerRequest {
   readonly client: string;
 }
 
-export interface PeerAnswer {
+export interface PeerResponse {
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: unknown;
@@ -25,7 +25,7 @@ export class HttpsPeer {
   readonly authority: KeyPair;
   readonly url: string;
   readonly server: Server;
-  answer: (request: PeerRequest) => PeerAnswer | Promise<PeerAnswer> = () => ({ status: 404, body: {} });
+  answer: (request: PeerRequest) => PeerResponse | Promise<PeerResponse> = () => ({ status: 404, body: {} });
   constructor(authority: KeyPair, server: Server) {
     this.authority = authority;
     this.server = server;

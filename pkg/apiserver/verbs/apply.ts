@@ -1,6 +1,6 @@
 import { readRequestBody } from '../objects/read-body.ts';
 import { checkRepeatedKeys, parseAppliedConfig } from '../objects/applied-config.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { changeObject, type ChangeRules } from '../objects/change.ts';
 import { applyConfig } from '../objects/managed-fields.ts';
@@ -8,11 +8,11 @@ import { checkName, checkNamespace, metaText } from '../contracts/object-meta.ts
 import { conflict } from '../contracts/api-error.ts';
 import type { WriteOptions } from '../objects/request-options.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { writtenAnswer } from './write-result.ts';
+import { writeResult } from './write-result.ts';
 import { inSlices } from '../responses/slices.ts';
 
 /** Handles PATCH as a server-side apply. Creates a missing object, but not through a subresource. */
-export async function apply(target: Target, options: WriteOptions, rules?: ChangeRules): Promise<Answer> {
+export async function apply(target: Target, options: WriteOptions, rules?: ChangeRules): Promise<ApiResponse> {
   const { served, exchange, name, namespace } = target;
   const body = await readRequestBody(exchange);
   exchange.audit?.patch(body.toString());
@@ -43,5 +43,5 @@ export async function apply(target: Target, options: WriteOptions, rules?: Chang
         }
       : { rules }),
   });
-  return writtenAnswer(target, created ? 201 : 200, written);
+  return writeResult(target, created ? 201 : 200, written);
 }

@@ -2,14 +2,14 @@ import type { ConnectHandler } from '../contracts/handlers.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import { admit } from '../objects/write-steps.ts';
 import { authorizeStream } from '../objects/extra-authorization.ts';
-import { warn, type Answer } from '../responses/exchange.ts';
+import { warn, type ApiResponse } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { connectOptions } from '../streams/connect-options.ts';
 
 const podStreams: ReadonlySet<string> = new Set(['exec', 'attach', 'portforward']);
 
 /** Passes the request to a handler that writes the response itself: log, exec, attach, portforward, proxy. */
-export async function connect(target: Target, handler: ConnectHandler): Promise<Answer> {
+export async function connect(target: Target, handler: ConnectHandler): Promise<ApiResponse> {
   const { exchange, server, name } = target;
   const { info, request, response, upgrade } = exchange;
   if (info.subresource !== 'log')

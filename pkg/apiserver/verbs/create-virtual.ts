@@ -4,7 +4,7 @@ import { builtInSchema } from '../resources/kind-schema.ts';
 import { typeNameOf } from '../../api/codec/find-type.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import { decodeBody } from '../objects/decode.ts';
-import { warn, type Answer } from '../responses/exchange.ts';
+import { warn, type ApiResponse } from '../responses/exchange.ts';
 import { admissionAttributes, type Target } from '../objects/target.ts';
 import { admit, mutate } from '../objects/write-steps.ts';
 import { withManagedFields } from '../objects/managed-fields.ts';
@@ -15,7 +15,7 @@ import { checkNamespace, metaText } from '../contracts/object-meta.ts';
 import { inSlices } from '../responses/slices.ts';
 
 /** Handles POST to a resource that computes a response and stores nothing. */
-export async function createVirtual(target: Target, handler: VirtualResource): Promise<Answer> {
+export async function createVirtual(target: Target, handler: VirtualResource): Promise<ApiResponse> {
   const { exchange, served, server, subresource, representation } = target;
   const row = subresource === '' ? undefined : subresourceRow(served, subresource);
   const group = row === undefined || row.group === '' ? served.group : row.group;

@@ -1,4 +1,4 @@
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { metaText } from '../contracts/object-meta.ts';
@@ -15,7 +15,7 @@ const parallelDeletions = 4;
  * Handles DELETE of a collection: deletes the objects that the list options select, each on its own. Objects that
  * others delete meanwhile are skipped, also when there is a new one of the same name. Returns the deleted objects.
  */
-export async function deleteCollection(target: Target): Promise<Answer> {
+export async function deleteCollection(target: Target): Promise<ApiResponse> {
   const { served, exchange, representation } = target;
   const options = await readDeleteOptions(exchange);
   const query = readListQuery(exchange.info.query, false);

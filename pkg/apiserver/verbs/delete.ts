@@ -1,5 +1,5 @@
 import { forbiddenRequest, resourceName } from '../contracts/api-error.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { toServed } from '../resources/conversion.ts';
 import { readDeleteOptions } from '../objects/delete-options.ts';
@@ -36,7 +36,7 @@ const systemPriorities: ReadonlySet<string> = new Set(['system-cluster-critical'
  * Handles DELETE of an object. Returns 202 when the client set orphanDependents to false and the object remains for
  * now; 200 otherwise.
  */
-export async function remove(target: Target): Promise<Answer> {
+export async function remove(target: Target): Promise<ApiResponse> {
   const { served, name, exchange, representation } = target;
   if (served.qualified === 'priorityclasses.scheduling.k8s.io' && systemPriorities.has(name))
     throw forbiddenRequest(

@@ -1,11 +1,11 @@
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { parseVersion } from '../objects/list-options.ts';
 import { notFound } from '../contracts/api-error.ts';
 import type { Stored } from '../storage/storage.ts';
 
 /** Handles GET of an object. */
-export async function get(target: Target): Promise<Answer> {
+export async function get(target: Target): Promise<ApiResponse> {
   const { served, name, representation } = target;
   const stored = await read(target);
   if (stored === undefined) throw notFound(served, name);

@@ -1,5 +1,5 @@
 import { ApiError, badRequest } from '../contracts/api-error.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { storageOf, type Target } from '../objects/target.ts';
 import {
   decodeContinue,
@@ -17,7 +17,7 @@ const staleContinue =
 const staleVersion = 'The resourceVersion for the provided list is too old.';
 
 /** Handles GET of a collection. */
-export async function list(target: Target): Promise<Answer> {
+export async function list(target: Target): Promise<ApiResponse> {
   const { served, exchange, representation, namespace } = target;
   const query = readListQuery(exchange.info.query, false);
   const selection = readSelection(served, exchange.info.query);

@@ -1,7 +1,7 @@
 import { splitApiVersion } from '../../api/meta/accessors.ts';
 import { readRequestBody } from '../objects/read-body.ts';
 import { Patch, patchTypeOf } from '../objects/apply-patch.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { changeObject, type ChangeRules } from '../objects/change.ts';
 import { toServed, toStored } from '../resources/conversion.ts';
@@ -9,11 +9,11 @@ import { checkName, checkNamespace } from '../contracts/object-meta.ts';
 import { parseWriteOptions } from '../objects/request-options.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
 import { apply } from './apply.ts';
-import { writtenAnswer } from './write-result.ts';
+import { writeResult } from './write-result.ts';
 import { inSlices } from '../responses/slices.ts';
 
 /** Handles PATCH of an object, or with `rules` of the part of it behind a subresource. */
-export async function patch(target: Target, rules?: ChangeRules): Promise<Answer> {
+export async function patch(target: Target, rules?: ChangeRules): Promise<ApiResponse> {
   const { served, exchange, name, namespace } = target;
   const type = patchTypeOf(exchange.headers['content-type'], served.custom !== undefined);
   const options = parseWriteOptions(exchange.info.query, 'PatchOptions', type === 'apply');
@@ -39,7 +39,7 @@ export async function patch(target: Target, rules?: ChangeRules): Promise<Answer
     },
     ...(rules === undefined ? {} : { rules }),
   });
-  return writtenAnswer(target, 200, written);
+  return writeResult(target, 200, written);
 }
 
 /**

@@ -8,7 +8,7 @@ import { columnDefinitions, partialMetadata, readIncludeObject, table, tableRows
 import { envelopeOf, objectJson } from '../responses/list-bytes.ts';
 import { SharedFrames } from '../responses/shared-frames.ts';
 import { apiErrorOf, statusOf } from '../contracts/status.ts';
-import type { Answer } from '../responses/exchange.ts';
+import type { ApiResponse } from '../responses/exchange.ts';
 import { storageOf, type Target } from '../objects/target.ts';
 import { toServed } from '../resources/conversion.ts';
 import { parseWatchVersion, readListQuery, type ListQuery } from '../objects/list-options.ts';
@@ -26,7 +26,7 @@ const shared = new SharedFrames(4 * 1024 * 1024);
  * Handles GET of a collection with `watch`: streams events until the timeout, until the client disconnects, or until an
  * ERROR event.
  */
-export async function watch(target: Target): Promise<Answer> {
+export async function watch(target: Target): Promise<ApiResponse> {
   const { served, server, exchange } = target;
   const query = readListQuery(exchange.info.query, true);
   const selection = onlyNamed(readSelection(served, exchange.info.query), exchange.info.parts[1], exchange.info.query);

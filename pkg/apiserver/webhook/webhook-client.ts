@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { type JsonObject, isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { linkSignal } from '../../base/signals.ts';
-import type { KeptConnections, Outgoing, OutgoingAnswer } from '../contracts/outgoing.ts';
+import type { KeptConnections, Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
 import type { Storage } from '../storage/storage.ts';
@@ -43,7 +43,7 @@ interface Endpoint {
 type Identity = ClientCredentials & { readonly ca?: string };
 
 const noUsers: ReadonlyMap<string, ClientCredentials> = new Map();
-const answerBytesMax = 3 * 1024 * 1024;
+const responseBytesMax = 3 * 1024 * 1024;
 const connectionsPerServerMax = 25;
 
 export interface WebhookDeps {
@@ -170,11 +170,12 @@ function authorities({ caBundle = '' }: WebhookTarget): { readonly ca?: string }
   return caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64').toString() };
 }
 
-async function readAnswer(answer: OutgoingAnswer, endpoint: Endpoint): Promise<JsonObject> {
+async function readAnswer(answer: OutgoingResponse, endpoint: Endpoint): Promise<JsonObject> {
   const text = await wholeBody(
     answer,
-    answerBytesMax,
-    () => new WebhookError('body', `the response of ${endpoint.shown} is larger than ${String(answerBytesMax)} bytes`),
+    responseBytesMax,
+    () =>
+      new WebhookError('body', `the response of ${endpoint.shown} is larger than ${String(responseBytesMax)} bytes`),
   );
   const { status } = answer;
   const type = answer.headers['content-type'] ?? '';
@@ -197,13 +198,13 @@ async function readAnswer(answer: OutgoingAnswer, endpoint: Endpoint): Promise<J
     const value: unknown = readJson(text);
     if (isJsonObject(value)) return value;
   } catch (cause) {
-    throw new WebhookError('body', `couldn't get version/kind; json parse error: ${syntaxFault(text)}`, { cause });
+    throw new WebhookError('body', `couldn't get version/kind; json parse error: ${syntaxProblem(text)}`, { cause });
   }
   throw new WebhookError('body', `the response of ${endpoint.shown} is not a JSON object`);
 }
 
 /** Returns the message of the API's own JSON parser. */
-function syntaxFault(text: string): string {
+function syntaxProblem(text: string): string {
   try {
     parseJson(text);
   } catch (err) {

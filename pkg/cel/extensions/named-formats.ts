@@ -4,7 +4,7 @@ import { utf8Length } from '../value/text.ts';
 import { parseDate, parseTimestamp } from '../value/time.ts';
 import { CelList, CelOpaque, CelOptional, type CelValue, type Outcome, optionalNone } from '../values.ts';
 import { matchesPattern } from '../library/patterns.ts';
-import { parseRequestUri } from '../library/url-parts.ts';
+import { parseRequestUri, UrlParseError } from '../library/url-parts.ts';
 
 export const namedFormatType = opaqueType('kubernetes.NamedFormat');
 
@@ -93,7 +93,7 @@ function checkLabelValue(text: string): readonly string[] {
 
 function checkUri(text: string): readonly string[] {
   const parsed = parseRequestUri(text);
-  return typeof parsed === 'string' ? [parsed] : [];
+  return parsed instanceof UrlParseError ? [parsed.message] : [];
 }
 
 function one(message: string, holds: (text: string) => boolean): Check {

@@ -3,7 +3,7 @@ import { evaluateAuthorized } from '../authorized-evaluation.ts';
 import { compile } from '../compile.ts';
 import { declareEnvironment } from '../environment.ts';
 import {
-  type AuthorizationQuestion,
+  type AuthorizationCheck,
   authorizerType,
   authorizerValue,
   requestResourceValue,
@@ -16,7 +16,7 @@ const environment = declareEnvironment({
 
 describe('authorizer', () => {
   test('the builder methods make one authorization check', () => {
-    const asked: AuthorizationQuestion[] = [];
+    const asked: AuthorizationCheck[] = [];
     const program = compile(
       "authorizer.serviceAccount('ns', 'sa').group('apps').resource('deployments').subresource('scale').namespace('n').name('x').labelSelector('a=b').check('get').allowed()",
       environment,

@@ -10,15 +10,15 @@ export const resourceCheckType = opaqueType('kubernetes.authorization.ResourceCh
 export const decisionType = opaqueType('kubernetes.authorization.Decision');
 
 /** One check by the authorizer. Exactly one of `path` and `resource` is set. */
-export interface AuthorizationQuestion {
+export interface AuthorizationCheck {
   readonly verb: string;
   /** Check this service account instead of the user who made the request. */
   readonly serviceAccount?: { readonly namespace: string; readonly name: string };
   readonly path?: string;
-  readonly resource?: ResourceQuestion;
+  readonly resource?: ResourceCheck;
 }
 
-export interface ResourceQuestion {
+export interface ResourceCheck {
   readonly group: string;
   readonly resource: string;
   readonly subresource: string;
@@ -28,7 +28,7 @@ export interface ResourceQuestion {
   readonly labelSelector: string;
 }
 
-export interface AuthorizationAnswer {
+export interface AuthorizationDecision {
   readonly allowed: boolean;
   readonly reason: string;
   readonly error?: string;
@@ -38,13 +38,13 @@ export interface AuthorizationAnswer {
  * Returns the result of a check, or undefined when it is not known yet. The evaluation then throws
  * `PendingAuthorization`, and `evaluateAuthorized` starts it again with the result.
  */
-export type AuthorizationHost = (question: AuthorizationQuestion) => AuthorizationAnswer | undefined;
+export type AuthorizationHost = (question: AuthorizationCheck) => AuthorizationDecision | undefined;
 
 /** Ends an evaluation that needs the result of an asynchronous check. */
 export class PendingAuthorization extends Error {
-  readonly question: AuthorizationQuestion;
+  readonly question: AuthorizationCheck;
 
-  constructor(question: AuthorizationQuestion) {
+  constructor(question: AuthorizationCheck) {
     super('an authorization check has to be awaited: evaluate with evaluateAuthorized');
     this.question = question;
   }
@@ -57,7 +57,7 @@ interface AuthorizerState {
 
 interface Check extends AuthorizerState {
   readonly path?: string;
-  readonly resource?: ResourceQuestion;
+  readonly resource?: ResourceCheck;
 }
 
 /** Returns the value of the variable `authorizer`. */
@@ -68,12 +68,12 @@ export function authorizerValue(host: AuthorizationHost): CelOpaque {
 /** Returns the value of the variable `authorizer.requestResource`. */
 export function requestResourceValue(
   host: AuthorizationHost,
-  resource: Partial<ResourceQuestion> & { readonly group: string; readonly resource: string },
+  resource: Partial<ResourceCheck> & { readonly group: string; readonly resource: string },
 ): CelOpaque {
   return resourceCheck({ host, resource: { ...emptyResource, ...resource } });
 }
 
-const emptyResource: ResourceQuestion = {
+const emptyResource: ResourceCheck = {
   group: '',
   resource: '',
   subresource: '',
@@ -115,7 +115,7 @@ function resource(check: Check, name: string): Outcome {
   return resourceCheck({ ...check, resource: { ...(check.resource ?? emptyResource), resource: name } });
 }
 
-function narrow(name: keyof ResourceQuestion, id: string): FunctionDeclaration {
+function narrow(name: keyof ResourceCheck, id: string): FunctionDeclaration {
   return declare(
     name,
     memberOverload(id, [resourceCheckType, stringType], resourceCheckType, (value, text) => {
@@ -126,14 +126,14 @@ function narrow(name: keyof ResourceQuestion, id: string): FunctionDeclaration {
 }
 
 function ask({ host, ...question }: Check, verb: string): Outcome {
-  const full: AuthorizationQuestion = { ...question, verb };
+  const full: AuthorizationCheck = { ...question, verb };
   const answer = host(full);
   if (answer === undefined) throw new PendingAuthorization(full);
   return new CelOpaque(decisionType.name, answer);
 }
 
-function answerOf(value: CelValue | undefined): AuthorizationAnswer {
-  return (value as CelOpaque).content as AuthorizationAnswer;
+function answerOf(value: CelValue | undefined): AuthorizationDecision {
+  return (value as CelOpaque).content as AuthorizationDecision;
 }
 
 /** Authorization checks. */

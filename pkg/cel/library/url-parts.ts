@@ -7,14 +7,25 @@ export interface UrlParts {
   readonly query: string;
 }
 
-/** Splits an absolute URL or a path. Returns net/url's error message when the text is neither. */
-export function parseRequestUri(text: string): UrlParts | string {
-  const refuse = (reason: string): string => `parse ${JSON.stringify(text)}: ${reason}`;
-  if ([...text].some((char) => char < ' ' || char === '\x7f'))
-    return refuse('net/url: invalid control character in URL');
-  if (text === '') return refuse('empty url');
+/** A parse failure, with the message of Go's net/url. */
+export class UrlParseError extends Error {
+  override readonly name = 'UrlParseError';
+  /** True if the input is empty or a relative reference, which url.Parse accepts and url.ParseRequestURI does not. */
+  readonly isRelative: boolean;
+
+  constructor(input: string, reason: string, isRelative: boolean) {
+    super(`parse ${JSON.stringify(input)}: ${reason}`);
+    this.isRelative = isRelative;
+  }
+}
+
+/** Splits an absolute URL or a path. Returns an error if the string is neither. */
+export function parseRequestUri(text: string): UrlParts | UrlParseError {
+  const fail = (reason: string, isRelative = false): UrlParseError => new UrlParseError(text, reason, isRelative);
+  if ([...text].some((char) => char < ' ' || char === '\x7f')) return fail('net/url: invalid control character in URL');
+  if (text === '') return fail('empty url', true);
   if (text === '*') return { scheme: '', host: '', path: '*', query: '' };
-  if (text.startsWith(':')) return refuse('missing protocol scheme');
+  if (text.startsWith(':')) return fail('missing protocol scheme');
   const scheme = schemeOf(text);
   const rest = scheme === '' ? text : text.slice(scheme.length + 1);
   const question = rest.indexOf('?');
@@ -22,7 +33,7 @@ export function parseRequestUri(text: string): UrlParts | string {
   const query = question < 0 ? '' : rest.slice(question + 1);
   if (!hierarchy.startsWith('/')) {
     return scheme === ''
-      ? refuse('invalid URI for request')
+      ? fail('invalid URI for request', true)
       : { scheme: scheme.toLowerCase(), host: '', path: '', query };
   }
   const hasAuthority = hierarchy.startsWith('//') && (scheme !== '' || !hierarchy.startsWith('///'));
@@ -31,14 +42,14 @@ export function parseRequestUri(text: string): UrlParts | string {
   const path = hasAuthority ? (slash < 0 ? '' : hierarchy.slice(slash)) : hierarchy;
   const host = authority.slice(authority.lastIndexOf('@') + 1);
   const problem = hostProblem(host) ?? escapeProblem(path);
-  return problem === undefined ? { scheme: scheme.toLowerCase(), host, path, query } : refuse(problem);
+  return problem === undefined ? { scheme: scheme.toLowerCase(), host, path, query } : fail(problem);
 }
 
 /** Like parseRequestUri, for a text that may end with a #fragment. */
-export function parseUrl(text: string): UrlParts | string {
+export function parseUrl(text: string): UrlParts | UrlParseError {
   const checked = parseRequestUri(text);
   const hash = text.indexOf('#');
-  return typeof checked === 'string' || hash < 0 ? checked : parseRequestUri(text.slice(0, hash));
+  return checked instanceof UrlParseError || hash < 0 ? checked : parseRequestUri(text.slice(0, hash));
 }
 
 function schemeOf(text: string): string {

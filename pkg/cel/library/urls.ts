@@ -4,7 +4,7 @@ import { boolType, listOf, mapOf, opaqueType, stringType } from '../types.ts';
 import { buildMap } from '../value/maps.ts';
 import { CelList, CelOpaque, Failure } from '../values.ts';
 import type { CelValue, Outcome } from '../values.ts';
-import { escapedPath, hostnameOf, parseRequestUri, parseUrl, portOf, queryValues } from './url-parts.ts';
+import { escapedPath, hostnameOf, parseRequestUri, parseUrl, portOf, queryValues, UrlParseError } from './url-parts.ts';
 import type { UrlParts } from './url-parts.ts';
 
 export const urlType = opaqueType('kubernetes.URL');
@@ -25,7 +25,8 @@ class Url {
 
 function url(text: string): Outcome {
   const parts = parseUrl(text);
-  if (typeof parts === 'string') return new Failure(`URL parse error during conversion from string: ${parts}`);
+  if (parts instanceof UrlParseError)
+    return new Failure(`URL parse error during conversion from string: ${parts.message}`);
   return new CelOpaque(urlType.name, new Url(text, parts));
 }
 
@@ -49,7 +50,12 @@ export const urlLibrary: Library = [
   ),
   declare(
     'isURL',
-    overload('is_url_string', [stringType], boolType, (text) => typeof parseRequestUri(text as string) !== 'string'),
+    overload(
+      'is_url_string',
+      [stringType],
+      boolType,
+      (text) => !(parseRequestUri(text as string) instanceof UrlParseError),
+    ),
   ),
   part('getScheme', 'get_scheme', (parts) => parts.scheme),
   part('getHost', 'get_host', (parts) => parts.host),

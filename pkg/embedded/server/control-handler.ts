@@ -1,7 +1,7 @@
 import type { Answer, Exchange } from '../../apiserver/responses/exchange.ts';
 import { ApiError, methodNotAllowed } from '../../apiserver/contracts/api-error.ts';
 import { programPath } from '../../apiserver/contracts/request-info.ts';
-import type { SitePage } from '../../apiserver/routes/routes.ts';
+import type { RouteHandler } from '../../apiserver/routes/routes.ts';
 import { faultRoutes } from './fault-routes.ts';
 import { readFields } from './fields.ts';
 import { nodeRoutes } from './node-routes.ts';
@@ -77,7 +77,7 @@ async function answer(
 }
 
 /** Serves the control API under /coxswain/v1. It is authorized like any non-resource URL, so only admins can use it. */
-export function controlHandler(server: () => ControlActions | undefined): SitePage {
+export function controlHandler(server: () => ControlActions | undefined): RouteHandler {
   return {
     path: `${base}/*`,
     also: () => [`${base}/openapi.json`],

@@ -1,5 +1,5 @@
 import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
-import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
+import type { FunctionResponse } from '../../apiserver/outgoing/function-outgoing.ts';
 import type { ContainerLog, LogOptions } from './container-log.ts';
 import type { SimulatedPod } from './simulated-pod.ts';
 
@@ -9,7 +9,7 @@ export interface KubeletView {
 }
 
 /** Serves the kubelet API's health and log endpoints. Streaming endpoints are handled elsewhere. */
-export function handleKubeletRequest({ path }: OutgoingRequest, view: KubeletView): FunctionAnswer {
+export function handleKubeletRequest({ path }: OutgoingRequest, view: KubeletView): FunctionResponse {
   const { pathname, searchParams } = new URL(path, 'https://kubelet');
   const [, kind = '', namespace = '', name = '', container = ''] = pathname.split('/').map(decodeURIComponent);
   if (kind === 'healthz') return { body: 'ok' };

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { OutgoingRequest } from '../../apiserver/contracts/outgoing.ts';
-import type { FunctionAnswer } from '../../apiserver/outgoing/function-outgoing.ts';
+import type { FunctionResponse } from '../../apiserver/outgoing/function-outgoing.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import {
   serveMetrics,
@@ -67,7 +67,7 @@ const nodeMemoryBytes = 600 * 2 ** 20;
 export function handleMetricsRequest(
   { path, method, headers }: Pick<OutgoingRequest, 'path' | 'method' | 'headers'>,
   cluster: MeasuredCluster,
-): FunctionAnswer {
+): FunctionResponse {
   const url = new URL(path, 'https://metrics');
   const page = discoveryDocument(url.pathname);
   const asked = parseMetricsPath(url.pathname);

@@ -1,6 +1,6 @@
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import { proxyFields, type FieldType } from '../../api/componentconfig/proxy-fields.ts';
-import { durationFault } from '../../api/codec/time.ts';
+import { durationProblem } from '../../api/codec/time.ts';
 import { readYamlDocuments, rejectRepeatedKeys } from '../../api/yaml/read-yaml.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
@@ -173,7 +173,7 @@ function checkScalar(type: string, place: string, value: JsonValue, problems: Pr
   if (type === 'duration') {
     if (typeof value !== 'string') wrong(problems, value, place, 'string');
     else {
-      const problem = durationFault(value);
+      const problem = durationProblem(value);
       if (problem !== undefined) problems.wrongType ??= `${place}: ${problem}`;
     }
     return;

@@ -1,4 +1,4 @@
-import { durationFault } from '../../api/codec/time.ts';
+import { durationProblem } from '../../api/codec/time.ts';
 import { plainScalar } from '../../api/yaml/scalars.ts';
 import { durationMs } from '../../base/duration.ts';
 import { Failure } from '../failure.ts';
@@ -169,6 +169,6 @@ function errorOf({ type }: Flag, value: string): string | undefined {
   if (type === 'int' && parseInteger(value) === undefined) return `strconv.ParseInt: parsing ${quoted}: invalid syntax`;
   if (type === 'bool' && truth(value) === undefined) return `strconv.ParseBool: parsing ${quoted}: invalid syntax`;
   return type === 'duration' && durationMs(value) === undefined
-    ? (durationFault(value) ?? `time: invalid duration ${quoted}`)
+    ? (durationProblem(value) ?? `time: invalid duration ${quoted}`)
     : undefined;
 }

@@ -1,4 +1,4 @@
-import { durationFault } from '../../api/codec/time.ts';
+import { durationProblem } from '../../api/codec/time.ts';
 import { canonicalQuantity, formatQuantity, parseQuantity, quantityToInteger } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { parseDurationMs } from '../../base/duration.ts';
@@ -109,7 +109,7 @@ function amounts(field: string, texts: Readonly<Record<string, string>>): readon
 }
 
 function gracePeriodMs(_: Signal, text: string): number {
-  const fault = durationFault(text);
+  const fault = durationProblem(text);
   if (fault !== undefined) throw new Error(fault);
   const ms = parseDurationMs(text);
   if (ms < 0) throw new Error(`invalid eviction grace period specified: ${text}, must be a positive value`);

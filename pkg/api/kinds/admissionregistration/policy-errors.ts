@@ -78,11 +78,11 @@ function versionErrors(apiVersion: string, field: string): readonly FieldError[]
   const steps = apiVersion.split('/');
   if (steps.length > 2) return [invalid(field, apiVersion, `unexpected GroupVersion string: ${apiVersion}`)];
   const [group, version] = steps.length === 2 ? [steps[0] ?? '', steps[1] ?? ''] : ['', apiVersion];
-  const groupFaults = group === '' ? [] : checkDns1123Subdomain(group);
-  const errors: FieldError[] = groupFaults.length === 0 ? [] : [invalid(field, group, groupFaults.join(','))];
+  const groupProblems = group === '' ? [] : checkDns1123Subdomain(group);
+  const errors: FieldError[] = groupProblems.length === 0 ? [] : [invalid(field, group, groupProblems.join(','))];
   if (version === '') return [...errors, invalid(field, apiVersion, 'version must be specified')];
-  const versionFaults = checkDns1035Label(version);
-  return versionFaults.length === 0 ? errors : [...errors, invalid(field, version, versionFaults.join(','))];
+  const versionProblems = checkDns1035Label(version);
+  return versionProblems.length === 0 ? errors : [...errors, invalid(field, version, versionProblems.join(','))];
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
-import { parseRequestUri, type UrlParts } from '../../../cel/library/url-parts.ts';
+import { parseRequestUri, UrlParseError, type UrlParts } from '../../../cel/library/url-parts.ts';
 import type { MutatingWebhook, WebhookClientConfig } from '../../../generated/types/admissionregistration-v1.ts';
 import type { FieldError, KindBehavior } from '../../behavior.ts';
 import { age, columnsOf, nameOf } from '../../columns.ts';
@@ -17,7 +17,8 @@ const urlForm = 'desired format: https://host[/path]';
 /** Splits a URL without requiring scheme and host, because missing parts are reported one by one. */
 function splitUrl(text: string): Pick<UrlParts, 'scheme' | 'host' | 'query'> | string {
   const parts = parseRequestUri(text);
-  if (typeof parts !== 'string' || !/: (?:empty url|invalid URI for request)$/.test(parts)) return parts;
+  if (!(parts instanceof UrlParseError)) return parts;
+  if (!parts.isRelative) return parts.message;
   const [path = '', ...query] = text.split('?');
   if (path.split('/', 1)[0]?.includes(':') === true)
     return `parse ${JSON.stringify(text)}: first path segment in URL cannot contain colon`;

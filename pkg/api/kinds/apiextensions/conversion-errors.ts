@@ -45,17 +45,17 @@ export function conversionErrors(spec: JsonObject, old: JsonObject | undefined):
  * established and had a valid one.
  */
 function bundleErrors(bundle: JsonValue | undefined, old: JsonObject | undefined): readonly FieldError[] {
-  const fault = bundleFault(bundle);
+  const fault = bundleProblem(bundle);
   if (fault === undefined || old === undefined || !isEstablished(old) || hasInvalidBundle(old)) return [];
   return [invalid(`${path}.webhookClientConfig.caBundle`, bundle, `unable to load root certificates: ${fault}`)];
 }
 
 /** Whether a definition's conversion webhook has a CA bundle without a certificate. An empty one is valid. */
 export function hasInvalidBundle(definition: JsonObject): boolean {
-  return bundleFault(at(specOf(definition), 'conversion', 'webhook', 'clientConfig', 'caBundle')) !== undefined;
+  return bundleProblem(at(specOf(definition), 'conversion', 'webhook', 'clientConfig', 'caBundle')) !== undefined;
 }
 
-function bundleFault(bundle: JsonValue | undefined): string | undefined {
+function bundleProblem(bundle: JsonValue | undefined): string | undefined {
   const bytes = Buffer.from(textOrEmpty(bundle), 'base64');
   if (bytes.length === 0) return undefined;
   const kinds = [...bytes.toString('latin1').matchAll(/-----BEGIN ([^-]+)-----[^-]+-----END \1-----/g)].map(

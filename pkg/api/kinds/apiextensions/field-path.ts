@@ -9,19 +9,19 @@ export interface FieldTarget {
   readonly text: string;
 }
 
-export interface PathFault {
+export interface PathProblem {
   readonly fault: string;
 }
 
 const tokenPattern = /'(?:[^'\\]|\\.)*'|[.[\]]|[^.[\]]+/gs;
-const endedEarly: PathFault = { fault: 'unexpected end of JSON path' };
+const endedEarly: PathProblem = { fault: 'unexpected end of JSON path' };
 
 /** Returns the schema at a path, or the reason why there is none. */
 export function resolveFieldPath(
   root: JsonObject,
   path: string,
   { brackets }: { readonly brackets: boolean },
-): FieldTarget | PathFault {
+): FieldTarget | PathProblem {
   const tokens = (path.match(tokenPattern) ?? []).values();
   let target: FieldTarget = { schema: root, steps: [], text: '' };
   for (const opening of tokens) {

@@ -149,13 +149,13 @@ function valueRuleErrors(
   );
   if (isJsonObject(schema['not'])) errors.push(...nestedErrors(schema['not'], false, `${path}.not`));
   const pattern = textOrEmpty(schema['pattern']);
-  const fault = pattern === '' ? undefined : patternFault(pattern);
+  const fault = pattern === '' ? undefined : patternProblem(pattern);
   if (fault !== undefined)
     errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${fault}`));
   return errors;
 }
 
-function patternFault(pattern: string): string | undefined {
+function patternProblem(pattern: string): string | undefined {
   const program = compilePattern(pattern);
   return program instanceof Error ? program.message : undefined;
 }

@@ -24,7 +24,7 @@ import { classAdvice, classAnnotation, shortAccessModes, storageClassOf } from '
 import { nodeSelectorErrors } from './scheduling-validation.ts';
 import {
   requireAll,
-  portalFault,
+  portalProblem,
   sharedSourceRules,
   textMember,
   type SourceRule,
@@ -134,7 +134,7 @@ function sourceErrors(spec: PersistentVolumeSpec, path: string, name: string): r
 }
 
 function portalErrors({ iscsi }: PersistentVolumeSpec, path: string, name: string): readonly FieldError[] {
-  const fault = portalFault(name, iscsi);
+  const fault = portalProblem(name, iscsi);
   return fault === undefined ? [] : [invalid(`${path}.iscsi.targetportal`, iscsi?.targetPortal, fault)];
 }
 

@@ -102,7 +102,7 @@ export function clusterIpErrors(spec: ServiceSpec): readonly FieldError[] {
   else if (list.length > 0 && list[0] !== spec.clusterIP)
     errors.push(invalid('spec.clusterIPs', list, 'first value must match `clusterIP`'));
   errors.push(...familyErrors(spec));
-  const faults = addressFaults(list);
+  const faults = addressProblems(list);
   errors.push(...faults);
   if (isHeadless(spec) && (spec.type === 'NodePort' || spec.type === 'LoadBalancer'))
     errors.push(invalid('spec.clusterIPs[0]', 'None', `may not be set to 'None' for ${spec.type} services`));
@@ -111,7 +111,7 @@ export function clusterIpErrors(spec: ServiceSpec): readonly FieldError[] {
   return faults.length > 0 ? errors : [...errors, ...familyMatchErrors(spec, list)];
 }
 
-function addressFaults(list: readonly string[]): readonly FieldError[] {
+function addressProblems(list: readonly string[]): readonly FieldError[] {
   return list.flatMap((ip, index) => {
     if (index > 0 || ip !== 'None') return invalidAll(`spec.clusterIPs[${String(index)}]`, ip, checkIp(ip));
     return list.length > 1 ? [invalid('spec.clusterIPs', list, "'None' must be the first and only value")] : [];

@@ -216,7 +216,7 @@ const portalNameMax = 64;
  * Returns an error when volume name and portal are too long for an iSCSI initiator name; undefined when they fit or no
  * initiator name is set.
  */
-export function portalFault(
+export function portalProblem(
   name: string,
   iscsi: { readonly initiatorName?: string | undefined; readonly targetPortal: string } | undefined,
 ): string | undefined {

@@ -11,7 +11,7 @@ import { driverErrors } from './driver-name.ts';
 import {
   freePathErrors,
   requireAll,
-  portalFault,
+  portalProblem,
   sharedSourceRules,
   textMember,
   type SourceRule,
@@ -249,7 +249,7 @@ function volumeNameErrors(volume: Volume, field: string, podName: string): reado
       invalid(`${field}.name`, name, `PVC name ${JSON.stringify(claim)}: ${message}`),
     );
   }
-  const fault = portalFault(name, iscsi);
+  const fault = portalProblem(name, iscsi);
   return fault === undefined ? [] : [invalid(`${field}.name`, name, fault)];
 }
 

@@ -20,7 +20,7 @@ const schema = (subject: JsonObject, more: JsonObject = {}): JsonObject => ({
     },
   ],
 });
-const namespaceFault = expect.stringContaining(
+const namespaceProblem = expect.stringContaining(
   'spec.rules[0].resourceRules[0].namespaces[0]: Invalid value: "Bad_": each member of this list must be \'*\' or a DNS-1123 label; ',
 ) as string;
 
@@ -46,7 +46,7 @@ test.each<readonly [JsonObject, readonly string[]]>([
 ])('the subject %j names somebody of its kind', (subject, expected) => {
   expect(faults(flowSchema, 's', schema(subject))).toEqual([
     ...expected.map((text) => `spec.rules[0].subjects[0].${text}`),
-    namespaceFault,
+    namespaceProblem,
   ]);
 });
 

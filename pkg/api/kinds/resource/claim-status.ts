@@ -128,7 +128,7 @@ function placeErrors(device: JsonObject, field: string): readonly FieldError[] {
 function shareErrors(device: JsonObject, field: string): readonly FieldError[] {
   const id = device['shareID'];
   if (typeof id !== 'string') return [];
-  const fault = uuidFault(id);
+  const fault = uuidProblem(id);
   if (fault !== undefined) return [invalid(`${field}.shareID`, id, `error validating uid: ${fault}`)];
   return plainUuid.test(id)
     ? []
@@ -144,7 +144,7 @@ function shareErrors(device: JsonObject, field: string): readonly FieldError[] {
 const plainUuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /** Returns the error of a UUID in any notation: normalized, without hyphens, in braces, as a URN. */
-function uuidFault(id: string): string | undefined {
+function uuidProblem(id: string): string | undefined {
   const urn = id.slice(0, 9);
   if (id.length === 45 && urn.toLowerCase() !== 'urn:uuid:') return `invalid urn prefix: ${JSON.stringify(urn)}`;
   if (id.length === 38 && !/^\{.*\}$/s.test(id)) return 'invalid bracketed UUID format';

@@ -18,11 +18,11 @@ export interface PolicyResult {
   /** Annotations for the audit log. */
   readonly annotations: readonly { readonly key: string; readonly value: string }[];
   /** Errors of annotations that could not be computed, where the failurePolicy is Fail. */
-  readonly annotationFaults: readonly string[];
+  readonly annotationProblems: readonly string[];
 }
 
 const messageBytesMax = 5 * 1024;
-const nothing: PolicyResult = { denials: [], annotations: [], annotationFaults: [] };
+const nothing: PolicyResult = { denials: [], annotations: [], annotationProblems: [] };
 
 /** Evaluates a policy for one object and one parameter. */
 export async function evaluatePolicy(
@@ -107,5 +107,5 @@ async function annotated(
       );
     }
   }
-  return { denials, annotations: published, annotationFaults: faults };
+  return { denials, annotations: published, annotationProblems: faults };
 }

@@ -5,16 +5,16 @@ import { ApiError, internalError } from '../../contracts/api-error.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../../contracts/admission-plugin.ts';
 import { builtInSchema, type KindSchema } from '../../resources/kind-schema.ts';
 import { typeNameOf } from '../../../api/codec/find-type.ts';
-import { Answers, Evaluation, budgetExhausted } from '../evaluation.ts';
+import { Decisions, Evaluation, budgetExhausted } from '../evaluation.ts';
 import { evaluateConditions } from '../match-conditions.ts';
 import { ReviewedRequest, type ReviewedResource } from '../reviewed-request.ts';
 import { matching } from '../matching.ts';
-import { refuse, type MutateAttributes } from '../plugin.ts';
+import { forbid, type MutateAttributes } from '../plugin.ts';
 import { awaitReady, isNeeded } from '../readiness.ts';
 import { Reinvocation } from '../reinvocation.ts';
 import type { Mutation, MutatingBody, Policy } from './configured-policy.ts';
-import { collectParams, ConfigurationFault, paramResource } from './params.ts';
-import { applyPatchList, mergeConfiguration, MutationFault } from './patches.ts';
+import { collectParams, ConfigurationProblem, paramResource } from './params.ts';
+import { applyPatchList, mergeConfiguration, MutationProblem } from './patches.ts';
 import type { BoundPolicy, PolicySource } from './policy-source.ts';
 import type { PolicyDeps } from './validating.ts';
 import { sameJson } from '../../../base/same-json.ts';
@@ -63,7 +63,7 @@ export class MutatingPolicies implements AdmissionPlugin {
   async #run(attributes: AdmissionAttributes): Promise<ReviewedRequest> {
     await awaitReady([this.#source], attributes, this.#deps.clock);
     let subject = new ReviewedRequest(attributes, this.#deps);
-    const answers = new Answers(this.#deps.authorizer, attributes.user);
+    const answers = new Decisions(this.#deps.authorizer, attributes.user);
     const memory = Reinvocation.of(this.name, attributes.rounds, attributes.object);
     const refusals: Refusal[] = [];
     const invocations: Invocation[] = [];
@@ -73,9 +73,9 @@ export class MutatingPolicies implements AdmissionPlugin {
       const before = subject;
       subject = await this.#invoke(invocation, subject, answers, refusals);
       if (subject !== before && !sameJson(subject.attributes.object, before.attributes.object)) memory.changed();
-      if (invocation.policy.compiled().body.reinvoked) memory.ran(invocation.id);
+      if (invocation.policy.compiled().body.reinvoked) memory.markInvoked(invocation.id);
     }
-    memory.leave(subject.attributes.object);
+    memory.setOutput(subject.attributes.object);
     if (refusals.length > 0) throw denied(attributes, refusals);
     return subject;
   }
@@ -109,7 +109,7 @@ export class MutatingPolicies implements AdmissionPlugin {
         );
       }
     } catch (err) {
-      if (!(err instanceof ConfigurationFault)) throw err;
+      if (!(err instanceof ConfigurationProblem)) throw err;
       if (policy.failurePolicy === 'Fail')
         refusals.push({
           message: refusalText(policy.name, named, `failed to configure ${about}: ${err.message}`),
@@ -122,7 +122,7 @@ export class MutatingPolicies implements AdmissionPlugin {
   async #invoke(
     { policy, binding, match, params }: Invocation,
     subject: ReviewedRequest,
-    answers: Answers,
+    answers: Decisions,
     refusals: Refusal[],
   ): Promise<ReviewedRequest> {
     const { conditions, variables, body } = policy.compiled();
@@ -162,7 +162,7 @@ export class MutatingPolicies implements AdmissionPlugin {
         });
         current = await mutated(mutation, current, match, evaluation);
       } catch (err) {
-        if (!(err instanceof MutationFault)) throw err;
+        if (!(err instanceof MutationProblem)) throw err;
         refuseWith(err.message);
       }
     }
@@ -177,7 +177,7 @@ async function mutated(
   evaluation: Evaluation,
 ): Promise<ReviewedRequest> {
   const result = await evaluation.run(compiled, source, { remaining: runtimeCostBudget });
-  if (result.kind !== 'value') throw new MutationFault(result.kind === 'error' ? result.message : budgetExhausted);
+  if (result.kind !== 'value') throw new MutationProblem(result.kind === 'error' ? result.message : budgetExhausted);
   const { object } = await subject.view(match);
   if (object === undefined) return subject;
   const made =
@@ -193,7 +193,7 @@ async function mutated(
   try {
     return await subject.changed(match, made);
   } catch (err) {
-    throw err instanceof ApiError && err.status === 500 ? new MutationFault(err.message) : err;
+    throw err instanceof ApiError && err.status === 500 ? new MutationProblem(err.message) : err;
   }
 }
 
@@ -224,7 +224,7 @@ function refusalText(policy: string, binding: string | undefined, message: strin
  */
 function denied(attributes: AdmissionAttributes, refusals: readonly Refusal[]): ApiError {
   const [first] = refusals;
-  const plain = refuse(
+  const plain = forbid(
     attributes,
     '',
     refusals.map(({ message }) => ({ message })),

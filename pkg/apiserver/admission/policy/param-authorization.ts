@@ -32,7 +32,7 @@ interface Deps extends Pick<ServerDeps, 'storage'> {
  * because messages of the policy can contain their contents. Runs before the other validating plug-ins: upstream checks
  * this at the end of its own validation.
  */
-export class ParamRights implements AdmissionPlugin {
+export class ParamAuthorization implements AdmissionPlugin {
   readonly name = 'ParamRights';
   readonly #deps: Deps;
   constructor(deps: Deps) {

@@ -20,7 +20,7 @@ export interface ParamRef {
 }
 
 /** A policy or binding that cannot be applied as configured; the failurePolicy decides what happens to the request. */
-export class ConfigurationFault extends Error {
+export class ConfigurationProblem extends Error {
   override readonly name = 'ConfigurationFault';
 }
 
@@ -52,7 +52,7 @@ export function paramResource(kind: ParamKind, table: ResourceTable): ServedReso
   const found = servedParamKind(kind, table);
   const { group, version } = splitApiVersion(kind.apiVersion);
   if (found === undefined)
-    throw new ConfigurationFault(
+    throw new ConfigurationProblem(
       `failed to find resource referenced by paramKind: '${group}/${version}, Kind=${kind.kind}'`,
     );
   return found;
@@ -71,10 +71,10 @@ export async function collectParams(
 ): Promise<readonly (JsonObject | null)[]> {
   if (resource?.storage === undefined || ref === undefined) return [null];
   if (!resource.namespaced && ref.namespace !== '')
-    throw new ConfigurationFault('paramRef.namespace must not be provided for a cluster-scoped `paramKind`');
+    throw new ConfigurationProblem('paramRef.namespace must not be provided for a cluster-scoped `paramKind`');
   const place = !resource.namespaced ? '' : ref.namespace !== '' ? ref.namespace : namespace;
   if (resource.namespaced && place === '')
-    throw new ConfigurationFault(
+    throw new ConfigurationProblem(
       'cannot use namespaced paramRef in policy binding that matches cluster-scoped resources',
     );
   const found =
@@ -82,7 +82,7 @@ export async function collectParams(
       ? await listed(resource, ref.selector, place, storage)
       : await named(resource, ref.name, place, storage);
   if (found.length === 0 && ref.notFound === 'Deny')
-    throw new ConfigurationFault('no params found for policy binding with `Deny` parameterNotFoundAction');
+    throw new ConfigurationProblem('no params found for policy binding with `Deny` parameterNotFoundAction');
   return found.map((object) => (resource.custom === undefined ? toServed(resource, object) : object));
 }
 

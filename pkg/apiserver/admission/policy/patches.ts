@@ -1,4 +1,4 @@
-import { appliedFault } from '../../../api/apply/check-applied.ts';
+import { appliedProblem } from '../../../api/apply/check-applied.ts';
 import { mergeObjects } from '../../../api/apply/merge.ts';
 import { shapeFor, type Shape } from '../../../api/apply/schema.ts';
 import { PatchError } from '../../../api/patch/errors.ts';
@@ -11,7 +11,7 @@ import { runtimeTypeName } from '../../../cel/type-names.ts';
 import { CelList, CelMap, type CelValue } from '../../../cel/values.ts';
 
 /** A mutation that cannot be applied; the failurePolicy decides what happens to the request. */
-export class MutationFault extends Error {
+export class MutationProblem extends Error {
   override readonly name = 'MutationFault';
 }
 
@@ -21,21 +21,21 @@ export class MutationFault extends Error {
  */
 export function mergeConfiguration(object: JsonObject, value: CelValue, shape: Shape | undefined): JsonObject {
   if (!(value instanceof CelMap) || value.objectName === undefined)
-    throw new MutationFault(`unsupported return type from ApplyConfiguration expression: ${runtimeTypeName(value)}`);
+    throw new MutationProblem(`unsupported return type from ApplyConfiguration expression: ${runtimeTypeName(value)}`);
   const made = json(value);
   if (shape === undefined)
-    throw new MutationFault(`error applying patch: ${String(object['kind'])} has no schema to apply by`);
+    throw new MutationProblem(`error applying patch: ${String(object['kind'])} has no schema to apply by`);
   const patch: JsonObject = {
     ...(isJsonObject(made) ? made : {}),
     apiVersion: object['apiVersion'],
     kind: object['kind'],
   };
-  const fault = appliedFault(shape, patch);
+  const fault = appliedProblem(shape, patch);
   if (fault !== undefined)
-    throw new MutationFault(`error applying patch: failed to convert patch object to typed object: ${fault}`);
+    throw new MutationProblem(`error applying patch: failed to convert patch object to typed object: ${fault}`);
   const atomic = atomicPaths(shape, patch, '');
   if (atomic.length > 0)
-    throw new MutationFault(
+    throw new MutationProblem(
       `error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomic.join(', ')}`,
     );
   return mergeObjects(shape, object, patch);
@@ -44,11 +44,11 @@ export function mergeConfiguration(object: JsonObject, value: CelValue, shape: S
 /** Converts a CEL value to JSON after checking that the type names in it match their fields. */
 function json(value: CelValue): JsonValue {
   const wrong = checkObjectTypeNames(value);
-  if (wrong.length > 0) throw new MutationFault(`type mismatch: ${wrong.join('\n')}`);
+  if (wrong.length > 0) throw new MutationProblem(`type mismatch: ${wrong.join('\n')}`);
   try {
     return toJson(value) as JsonValue;
   } catch (err) {
-    throw err instanceof CelError ? new MutationFault(err.message) : err;
+    throw err instanceof CelError ? new MutationProblem(err.message) : err;
   }
 }
 
@@ -77,7 +77,7 @@ function atomicPaths(open: Shape, value: JsonValue | undefined, path: string): r
 /** Returns the patched object, or the original when a `test` operation of the patch fails. */
 export function applyPatchList(object: JsonObject, value: CelValue): JsonObject {
   if (!(value instanceof CelList))
-    throw new MutationFault('type mismatch: JSONPatchType.expression should evaluate to array');
+    throw new MutationProblem('type mismatch: JSONPatchType.expression should evaluate to array');
   let current = object;
   for (let index = 0; index < value.size; index++) {
     const operation = operationOf(value.at(index) as CelValue);
@@ -88,9 +88,11 @@ export function applyPatchList(object: JsonObject, value: CelValue): JsonObject 
       if (operation['op'] === 'test') {
         const tested = String(operation['path']);
         if (hasParent(current, tested)) return object;
-        throw new MutationFault(`JSON Patch: test operation does not apply: is missing path: ${tested}: missing value`);
+        throw new MutationProblem(
+          `JSON Patch: test operation does not apply: is missing path: ${tested}: missing value`,
+        );
       }
-      throw new MutationFault(`JSON Patch: ${err.message}`);
+      throw new MutationProblem(`JSON Patch: ${err.message}`);
     }
   }
   return current;
@@ -111,7 +113,7 @@ function hasParent(document: JsonObject, path: string): boolean {
 
 function operationOf(value: CelValue): JsonObject {
   if (!(value instanceof CelMap))
-    throw new MutationFault('type mismatch: JSONPatchType.expression should evaluate to array of JSONPatch');
+    throw new MutationProblem('type mismatch: JSONPatchType.expression should evaluate to array of JSONPatch');
   const text = (name: string): string => {
     const member = value.source.field(name);
     return typeof member === 'string' ? member : '';

@@ -2,14 +2,14 @@ import type { Clock } from '../../../base/clock.ts';
 import { ApiError } from '../../contracts/api-error.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../../contracts/admission-plugin.ts';
 import { type Authorizer } from '../../contracts/authorizer.ts';
-import { Answers } from '../evaluation.ts';
+import { Decisions } from '../evaluation.ts';
 import { ReviewedRequest, type ReviewedRequestDeps, type ReviewedResource } from '../reviewed-request.ts';
 import { matching } from '../matching.ts';
-import { refuse } from '../plugin.ts';
+import { forbid } from '../plugin.ts';
 import { awaitReady, isNeeded } from '../readiness.ts';
 import type { Policy, PolicyBinding, ValidatingBody } from './configured-policy.ts';
 import { evaluatePolicy, type Denial } from './evaluate-policy.ts';
-import { collectParams, ConfigurationFault, paramResource } from './params.ts';
+import { collectParams, ConfigurationProblem, paramResource } from './params.ts';
 import type { BoundPolicy, PolicySource } from './policy-source.ts';
 
 export interface PolicyDeps extends ReviewedRequestDeps {
@@ -52,7 +52,7 @@ export class ValidatingPolicies implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     await awaitReady([this.#source], attributes, this.#deps.clock);
     const subject = new ReviewedRequest(attributes, this.#deps);
-    const answers = new Answers(this.#deps.authorizer, attributes.user);
+    const answers = new Decisions(this.#deps.authorizer, attributes.user);
     const refusals: Refusal[] = [];
     for (const bound of this.#source.all) refusals.push(...(await this.#evaluate(bound, subject, answers)));
     const [first] = refusals;
@@ -62,7 +62,7 @@ export class ValidatingPolicies implements AdmissionPlugin {
   async #evaluate(
     { policy, bindings }: BoundPolicy<ValidatingBody>,
     subject: ReviewedRequest,
-    answers: Answers,
+    answers: Decisions,
   ): Promise<readonly Refusal[]> {
     const match = await matching(policy.criteria, subject);
     if (match === undefined) return [];
@@ -90,7 +90,7 @@ export class ValidatingPolicies implements AdmissionPlugin {
     about: {
       readonly subject: ReviewedRequest;
       readonly match: ReviewedResource;
-      readonly answers: Answers;
+      readonly answers: Decisions;
       readonly published: Map<string, string[]>;
     },
   ): Promise<readonly Refusal[]> {
@@ -100,7 +100,7 @@ export class ValidatingPolicies implements AdmissionPlugin {
     const resource = policy.paramKind === undefined ? undefined : paramResource(policy.paramKind, table);
     const refusals: Refusal[] = [];
     for (const params of await collectParams(resource, binding.paramRef, subject.attributes.namespace, storage)) {
-      const { denials, annotations, annotationFaults } = await evaluatePolicy(policy, {
+      const { denials, annotations, annotationProblems } = await evaluatePolicy(policy, {
         subject,
         match,
         params,
@@ -116,7 +116,7 @@ export class ValidatingPolicies implements AdmissionPlugin {
         const short = value.length > annotationBytesMax ? value.slice(0, annotationBytesMax) : value;
         published.set(key, values.includes(short) ? values : [...values, short]);
       }
-      for (const message of annotationFaults)
+      for (const message of annotationProblems)
         refusals.push({ policy: policy.name, binding: binding.name, message, reason: '' });
     }
     return refusals;
@@ -147,7 +147,7 @@ function misconfigured(
   policy: Policy<ValidatingBody>,
   binding: PolicyBinding | undefined,
 ): readonly Refusal[] {
-  if (!(err instanceof ConfigurationFault)) throw err;
+  if (!(err instanceof ConfigurationProblem)) throw err;
   if (policy.failurePolicy === 'Ignore') return [];
   return [
     {
@@ -161,7 +161,7 @@ function misconfigured(
 
 function denied(attributes: AdmissionAttributes, { policy, binding, message, reason }: Refusal): ApiError {
   const whole = `ValidatingAdmissionPolicy '${policy}'${binding === undefined ? '' : ` with binding '${binding}'`} denied request: ${message}`;
-  const plain = refuse(attributes, whole, [{ message: whole }]);
+  const plain = forbid(attributes, whole, [{ message: whole }]);
   const shown = reason === '' ? 'Invalid' : reason;
   return new ApiError(statusOfReason[shown] ?? 422, shown, plain.message, plain.details);
 }

@@ -4,13 +4,13 @@ import { forbiddenRequest, resourceName } from '../../contracts/api-error.ts';
 import type { ClientCredentials } from '../../outgoing/kubeconfig.ts';
 import { WebhookError } from '../../webhook/errors.ts';
 import type { WebhookClient } from '../../webhook/webhook-client.ts';
-import { Answers, Evaluation } from '../evaluation.ts';
+import { Decisions, Evaluation } from '../evaluation.ts';
 import { evaluateConditions } from '../match-conditions.ts';
 import type { ReviewedRequest, ReviewedResource } from '../reviewed-request.ts';
 import { matching } from '../matching.ts';
 import type { ConfiguredWebhook } from './configured-webhook.ts';
 import { callFailure, callText, deniedBy, noDryRun } from './webhook-errors.ts';
-import { answerOf, reviewOf, type ReviewAnswer } from './review.ts';
+import { responseOf, reviewOf, type ReviewResponse } from './review.ts';
 
 export interface WebhookCallDeps {
   readonly client: Pick<WebhookClient, 'call'>;
@@ -36,7 +36,7 @@ export async function matchWebhook(
   const evaluation = await Evaluation.of({
     subject,
     match,
-    answers: new Answers(deps.authorizer, subject.attributes.user),
+    answers: new Decisions(deps.authorizer, subject.attributes.user),
   });
   const verdict = await evaluateConditions(hook.conditions, evaluation, hook.failurePolicy);
   if (verdict === 'met') return match;
@@ -55,15 +55,15 @@ export async function callWebhook(
   match: ReviewedResource,
   mutating: boolean,
   { client, random, users }: WebhookCallDeps,
-): Promise<ReviewAnswer | { readonly failure: string }> {
+): Promise<ReviewResponse | { readonly failure: string }> {
   const { attributes } = subject;
   if (attributes.dryRun && !hook.dryRunnable) throw noDryRun(hook.name);
   const uid = random.uuid();
   const review = await reviewOf(subject, match, hook.version, uid);
   const signal = attributes.cancellation?.signal ?? neverAborted;
-  let answer: ReviewAnswer | { readonly fault: string };
+  let answer: ReviewResponse | { readonly fault: string };
   try {
-    answer = answerOf(
+    answer = responseOf(
       await client.call(hook.target, review, {
         timeoutMs: hook.timeoutMs,
         signal,

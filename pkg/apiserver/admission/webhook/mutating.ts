@@ -13,8 +13,8 @@ import { Reinvocation } from '../reinvocation.ts';
 import { callWebhook, matchWebhook } from './call-webhook.ts';
 import type { ConfiguredWebhook } from './configured-webhook.ts';
 import { callFailure } from './webhook-errors.ts';
-import { webhookTimes } from './webhook-metrics.ts';
-import type { ReviewAnswer } from './review.ts';
+import { webhookMetrics } from './webhook-metrics.ts';
+import type { ReviewResponse } from './review.ts';
 import type { WebhookPluginDeps } from './validating.ts';
 import { sameJson } from '../../../base/same-json.ts';
 import { withinWork } from '../../../base/work.ts';
@@ -59,15 +59,15 @@ export class MutatingWebhooks implements AdmissionPlugin {
       if (match === undefined || !memory.mayRun(hook.id)) continue;
       const before = subject;
       const place = { round: rounds?.round ?? 0, index };
-      subject = await webhookTimes.time(
+      subject = await webhookMetrics.time(
         this.#deps.clock,
         (allowed) => [hook.name, 'admit', attributes.operation, String(!allowed)],
         () => this.#ask(hook, before, match, place),
       );
       if (subject !== before) memory.changed();
-      if (hook.reinvoked) memory.ran(hook.id);
+      if (hook.reinvoked) memory.markInvoked(hook.id);
     }
-    memory.leave(subject.attributes.object);
+    memory.setOutput(subject.attributes.object);
     return subject;
   }
 
@@ -113,7 +113,7 @@ async function patched(
   hook: ConfiguredWebhook,
   subject: ReviewedRequest,
   match: ReviewedResource,
-  { patch, patchType }: ReviewAnswer,
+  { patch, patchType }: ReviewResponse,
 ): Promise<ReviewedRequest> {
   if (patch === undefined) return subject;
   let operations: JsonValue;

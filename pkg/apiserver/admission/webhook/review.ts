@@ -4,7 +4,7 @@ import type { ReviewVersion } from './configured-webhook.ts';
 import { textsOf } from '../../../api/structural/schema.ts';
 
 /** The validated response of a webhook. */
-export interface ReviewAnswer {
+export interface ReviewResponse {
   readonly allowed: boolean;
   /** The Status of a denial. */
   readonly result: JsonObject | undefined;
@@ -34,15 +34,15 @@ export async function reviewOf(
 /**
  * Returns the response, or `fault` when it is invalid. In v1beta1 neither the uid nor the kind has ever been checked.
  */
-export function answerOf(
+export function responseOf(
   review: JsonObject,
   uid: string,
   version: ReviewVersion,
   mutating: boolean,
-): ReviewAnswer | { readonly fault: string } {
+): ReviewResponse | { readonly fault: string } {
   const response = review['response'];
   if (!isJsonObject(response)) return { fault: 'webhook response was absent' };
-  const fault = version === 'v1' ? faultOf(review, response, uid, mutating) : undefined;
+  const fault = version === 'v1' ? problemOf(review, response, uid, mutating) : undefined;
   if (fault !== undefined) return { fault };
   const patch =
     mutating && typeof response['patch'] === 'string' && response['patch'] !== '' ? response['patch'] : undefined;
@@ -56,7 +56,7 @@ export function answerOf(
   };
 }
 
-function faultOf(review: JsonObject, response: JsonObject, uid: string, mutating: boolean): string | undefined {
+function problemOf(review: JsonObject, response: JsonObject, uid: string, mutating: boolean): string | undefined {
   const { patch, patchType } = response;
   if (response['uid'] !== uid)
     return `expected response.uid=${JSON.stringify(uid)}, got ${JSON.stringify(typeof response['uid'] === 'string' ? response['uid'] : '')}`;

@@ -7,7 +7,7 @@ import { awaitReady, isNeeded } from '../readiness.ts';
 import { ReviewedRequest, type ReviewedRequestDeps } from '../reviewed-request.ts';
 import { callWebhook, matchWebhook, type WebhookCallDeps } from './call-webhook.ts';
 import type { ConfiguredWebhook } from './configured-webhook.ts';
-import { webhookTimes } from './webhook-metrics.ts';
+import { webhookMetrics } from './webhook-metrics.ts';
 
 export interface WebhookPluginDeps extends WebhookCallDeps, ReviewedRequestDeps {
   readonly clock: Clock;
@@ -57,7 +57,7 @@ export class ValidatingWebhooks implements AdmissionPlugin {
     index: number,
   ): Promise<void> {
     const { operation } = subject.attributes;
-    return webhookTimes.time(
+    return webhookMetrics.time(
       this.#deps.clock,
       (allowed) => [hook.name, 'validating', operation, String(!allowed)],
       () => this.#asked(hook, subject, match, index),

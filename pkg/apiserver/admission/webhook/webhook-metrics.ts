@@ -1,7 +1,7 @@
 import { Histogram, published } from '../../../base/instruments.ts';
 
 /** Upstream's names; a type is "admit" or, for once, "validating". */
-export const webhookTimes = published(
+export const webhookMetrics = published(
   new Histogram(
     'apiserver_admission_webhook_admission_duration_seconds',
     'Time of the calls of an admission webhook, in seconds.',

@@ -3,7 +3,7 @@ import { ResourceTable } from '../../resources/served-resource.ts';
 import { WebhookError } from '../../webhook/errors.ts';
 import { webhooksOf } from './configured-webhook.ts';
 import { MutatingWebhooks } from './mutating.ts';
-import { HttpsPeer, type PeerAnswer } from '../../testdata/https-peer.ts';
+import { HttpsPeer, type PeerResponse } from '../../testdata/https-peer.ts';
 import { TestServer, type Reply } from '../../testdata/api-server.ts';
 
 const server = new TestServer();
@@ -22,7 +22,7 @@ interface ReviewRequest {
 
 /** The response of the webhook at this path to a review. */
 const hooks = new Map<string, (request: ReviewRequest) => object | Promise<object>>();
-const raw = new Map<string, PeerAnswer>();
+const raw = new Map<string, PeerResponse>();
 const seen: {
   readonly path: string;
   readonly url: string;

@@ -1,7 +1,7 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import { parseDurationMs } from '../../../base/duration.ts';
 import { EncryptionError } from './transformer.ts';
-import { shapeFault, type FileShape } from '../../../api/file-shape.ts';
+import { shapeProblem, type FileShape } from '../../../api/file-shape.ts';
 
 export interface NamedKey {
   readonly name: string;
@@ -75,7 +75,7 @@ export function readEncryptionConfig(parsed: unknown): readonly ResourceEncrypti
   ) {
     throw bad('kind', 'the file must hold an EncryptionConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeFault(parsed, fileShape, 'reject');
+  const fault = shapeProblem(parsed, fileShape, 'reject');
   if (fault !== undefined) throw bad(fault.path, fault.message);
   const entries = list(parsed['resources'], 'resources').map((entry, i) => readEntry(entry, `resources[${i}]`));
   const seen = new Set<string>();
