@@ -68,8 +68,16 @@ async function run(
 
 /** Applies the --install manifests, and creates missing namespaces. `grants` are additional RBAC rules. */
 export async function install(options: CheckOptions, grants: readonly JsonValue[] = []): Promise<Installation> {
+  const controlPlane = await startControlPlane({ nodes: options.nodes });
+  return installInto(controlPlane, options, grants).finally(() => controlPlane.stop());
+}
+
+async function installInto(
+  controlPlane: ControlPlane,
+  options: CheckOptions,
+  grants: readonly JsonValue[],
+): Promise<Installation> {
   const account = parseAccount(options.serviceAccount);
-  await using controlPlane = await startControlPlane({ nodes: options.nodes });
   const given = (await Promise.all(options.install.map((target) => readInstallPath(controlPlane, target)))).flat();
   const groups = given.filter(isCrd).map(({ metadata }) => metadata.name?.replace(/^[^.]*\./, ''));
   const skipped = given.filter(
