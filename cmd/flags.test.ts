@@ -17,7 +17,7 @@ const processes: readonly (readonly [name: string, rows: readonly OptionRow[], a
 describe.each(processes)('%s', (name, rows, accepted) => {
   const judge = (...argv: readonly string[]): readonly string[] =>
     checkAccepted(accepted, parseOptions({ name, version: '', description: '', rows }, argv));
-  test('no flag has two rows', () => {
+  test('no flag is declared twice', () => {
     expect(new Set(rows.map((row) => row.name)).size).toBe(rows.length);
   });
   test('default values are silent; a flag without effect causes a warning; an unsupported flag that matters is rejected', () => {
@@ -43,11 +43,11 @@ describe.each(processes)('%s', (name, rows, accepted) => {
 test.each([
   ['kube-controller-manager', managerOptions],
   ['cloud-controller-manager', cloudOptions],
-])('%s starts: no flag has two rows', (name, rows) => {
+])('%s starts: no flag is declared twice', (name, rows) => {
   expect(parseOptions({ name, version: '', description: '', rows }, []).string('cloud-provider')).toBe('local');
 });
 
-test('node-network leaves the ports to kubelet and kube-proxy that they have in upstream', () => {
+test('node-network leaves the upstream default ports to kubelet and kube-proxy', () => {
   const taken = ['10248', '10249', '10250', '10255', '10256'];
   expect(taken).not.toContain(networkOptions.find(({ name }) => name === 'healthz-port')?.default);
 });

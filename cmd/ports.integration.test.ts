@@ -9,9 +9,9 @@ import { freePort } from '../pkg/base/testing/free-ports.ts';
 import { startControlPlane, type ControlPlane } from '../pkg/embedded/control-plane.ts';
 
 /**
- * Who may read the pages of the ports that are made with HealthServer. `asked`: whom the API server allows it, as
- * upstream's programs with delegated authentication. `everybody`: as kube-proxy, CoreDNS, ingress-nginx and the
- * VerticalPodAutoscaler, whose metrics have no authentication either.
+ * The access policy of each port served by HealthServer. `asked`: delegated authentication and authorization, as in
+ * upstream's components. `everybody`: no authentication, as for the metrics of kube-proxy, CoreDNS, ingress-nginx and
+ * the VerticalPodAutoscaler.
  */
 const servers: Readonly<Record<string, 'asked' | 'everybody'>> = {
   'cmd/kube-controller-manager/serving.ts': 'asked',
@@ -22,11 +22,11 @@ const servers: Readonly<Record<string, 'asked' | 'everybody'>> = {
   'cmd/node-network/main.ts': 'everybody',
   'cmd/vpa/main.ts': 'everybody',
   'pkg/addons/dns/server/http-endpoints.ts': 'everybody',
-  // Only health: the kubelet's other pages have a server of their own, which asks too.
+  // Health only: the kubelet's other endpoints are on a separate server, which also delegates authorization.
   'pkg/kubelet/kubelet-services.ts': 'everybody',
 };
 
-test('every health server is in the list, and asks if the list says so', () => {
+test('every health server is listed, and delegates authorization if the list requires it', () => {
   const files = execFileSync('git', ['grep', '-l', 'new HealthServer(', '--', 'cmd/*.ts', 'pkg/*.ts'], {
     cwd: path.resolve(__dirname, '..'),
   });
@@ -40,7 +40,7 @@ test('every health server is in the list, and asks if the list says so', () => {
 
 const health = { '/healthz': 'everybody', '/livez': 'everybody', '/readyz': 'everybody' } as const;
 
-/** Pages by program: `monitoring` are those that the role system:monitoring has, `admins` any others. */
+/** Endpoints by component: `monitoring` are those that system:monitoring may read, `admins` are the rest. */
 const pages: Readonly<Record<string, Readonly<Record<string, 'everybody' | 'monitoring' | 'admins'>>>> = {
   'kube-scheduler': {
     ...health,
@@ -60,7 +60,7 @@ const pages: Readonly<Record<string, Readonly<Record<string, 'everybody' | 'moni
   },
 };
 
-describe('programs that let the API server decide', () => {
+describe('components with delegated authorization', () => {
   let plane: ControlPlane;
   let directory: string;
   let monitoring: string;
@@ -128,7 +128,7 @@ describe('programs that let the API server decide', () => {
     });
     children.push(child);
     const certain = { headers: { authorization: `Bearer ${monitoring}` } };
-    // Until the authorities are read, certificates count for nothing.
+    // Client certificates are ignored until the CA bundle has been loaded.
     while ((await statusOf(port, '/metrics', admin).catch(() => 0)) !== 200)
       if (child.exitCode !== null) throw new Error(`${program} ended with ${child.exitCode}`);
     const refused = (status: number | undefined) => status === 401 || status === 403;
@@ -148,7 +148,7 @@ describe('programs that let the API server decide', () => {
       }).toEqual({ page, who });
     }
     expect(await statusOf(port, '/metrics', { headers: { authorization: 'Bearer made-up' } })).toBe(401);
-    // Every user may read what is below /openapi.
+    // Every user may read the paths under /openapi.
     expect(await statusOf(port, '/openapi/../metrics', certain)).toBe(404);
   });
 });

@@ -1,9 +1,9 @@
 import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 
-const oneVersion = 'one version of the API is served, 1.36';
-const jsonLines = 'the log is JSON lines on stderr, or readable on a terminal';
-const ownWatch = 'the connection to the store is watched with pings';
-const allMetrics = 'there is one set of metrics';
+const oneVersion = 'only API version 1.36 is served';
+const jsonLines = 'logs are JSON lines on stderr, or human-readable on a terminal';
+const ownWatch = 'the etcd connection is monitored with keepalive pings';
+const allMetrics = 'the set of metrics is fixed';
 const noCoordination = 'leader election is not coordinated by the server';
 const noPeerProxy = 'every server of a cluster serves the same versions';
 const ownPort = 'the port is not shared with other processes';
@@ -23,11 +23,11 @@ const warned: readonly AcceptedFlag[] = [
     'storage-initialization-timeout',
     'duration',
     '1m0s',
-    'the server waits for its store, and /readyz fails until then',
+    'the server waits for etcd, and /readyz fails until it is reachable',
   ],
   ['delete-collection-workers', 'int', '1', 'the number of parallel deletions is fixed'],
   ['etcd-count-metric-poll-period', 'duration', '1m0s', 'objects are counted as they change'],
-  ['etcd-db-metric-poll-interval', 'duration', '30s', 'etcd has metrics of its own'],
+  ['etcd-db-metric-poll-interval', 'duration', '30s', 'etcd serves its own metrics'],
   ['etcd-healthcheck-timeout', 'duration', '2s', ownWatch],
   ['etcd-readycheck-timeout', 'duration', '2s', ownWatch],
   ['lease-reuse-duration-seconds', 'int', '60', 'leases of events are shared for a fixed time'],
@@ -35,8 +35,8 @@ const warned: readonly AcceptedFlag[] = [
   ['watch-cache-sizes', 'list', '', 'the size of the cache follows the number of objects'],
   ['permit-address-sharing', 'bool', 'false', 'addresses are always reused'],
   ['permit-port-sharing', 'bool', 'false', ownPort],
-  ['contention-profiling', 'bool', 'false', 'that is a profiler of Go programs; use --inspect of Node'],
-  ['debug-socket-path', 'string', '', 'that is a profiler of Go programs; use --inspect of Node'],
+  ['contention-profiling', 'bool', 'false', "Go profiling is not available; use Node.js's --inspect"],
+  ['debug-socket-path', 'string', '', "Go profiling is not available; use Node.js's --inspect"],
   ['allow-metric-labels', 'list', '', allMetrics],
   ['allow-metric-labels-manifest', 'string', '', allMetrics],
   ['disabled-metrics', 'list', '', allMetrics],
@@ -68,14 +68,14 @@ const refused: readonly AcceptedFlag[] = [
     'true',
     'dependents are always collected; stop the controller in kube-controller-manager',
   ],
-  ['etcd-servers-overrides', 'list', '', 'all resources are in one store'],
-  ['tls-curve-preferences', 'list', '', 'the curves are chosen by Node'],
+  ['etcd-servers-overrides', 'list', '', 'all resources are stored in one etcd cluster'],
+  ['tls-curve-preferences', 'list', '', 'Node.js selects the curves'],
   ['egress-selector-config-file', 'string', '', 'connections to nodes are made directly'],
   ['tracing-config-file', 'string', '', noTracing],
   ['aggregator-reject-forwarding-redirect', 'bool', 'true', 'redirects of aggregated servers are never followed'],
-  ['enable-logs-handler', 'bool', 'false', 'logs of the machine are not served'],
-  ['kubernetes-service-node-port', 'int', '0', 'the service kubernetes is of type ClusterIP'],
-  ['max-connection-bytes-per-sec', 'int', '0', 'connections have no limit of their own'],
+  ['enable-logs-handler', 'bool', 'false', 'host logs are not served'],
+  ['kubernetes-service-node-port', 'int', '0', 'the kubernetes Service is always of type ClusterIP'],
+  ['max-connection-bytes-per-sec', 'int', '0', 'there is no per-connection limit'],
   ['service-account-signing-endpoint', 'string', '', 'tokens are signed with --service-account-signing-key-file'],
 ];
 

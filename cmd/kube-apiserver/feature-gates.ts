@@ -112,13 +112,13 @@ const switchable: ReadonlySet<string> = new Set(['DRADeviceTaintRules']);
 export interface FeatureGates {
   /** Gates that are on in addition to the defaults. */
   readonly enabled: ReadonlySet<string>;
-  /** About values without effect. */
+  /** Warnings about values that have no effect. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Reads --feature-gates. All other gates have the defaults of v1.36 here, so setting one to another value has no effect.
- * Throws OptionError for an unknown gate, and for one that is locked.
+ * Parses --feature-gates. Gates that are not switchable keep their v1.36 defaults, so overriding one has no effect.
+ * Throws OptionError for an unknown or locked gate.
  */
 export function readFeatureGates(wanted: ReadonlyMap<string, string>): FeatureGates {
   const enabled = [...wanted].filter(([name, text]) => switchable.has(name) && text === 'true').map(([name]) => name);

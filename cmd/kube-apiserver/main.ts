@@ -162,7 +162,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     {
       name: 'kube-apiserver',
       version: `Kubernetes ${gitVersion}`,
-      description: 'Serves the Kubernetes API from an etcd store.',
+      description: 'Serve the Kubernetes API, backed by etcd.',
       rows: optionRows,
     },
     argv,
@@ -175,10 +175,10 @@ export async function main(argv: readonly string[]): Promise<void> {
       ...checkAccepted(acceptedFlags, options),
       ...readFeatureGates(options.map('feature-gates')).warnings,
     ])
-      logger.warn({ warning }, 'option without effect');
-    for (const warning of securityWarnings(options)) logger.warn({ warning }, 'a flag has another effect');
+      logger.warn({ warning }, 'flag has no effect');
+    for (const warning of securityWarnings(options)) logger.warn({ warning }, 'flag was overridden or ignored');
     const random = new SystemRandom();
-    // The store is closed last, after all services have stopped.
+    // Storage is closed last, after all services have stopped.
     const end = new AbortController();
     const encryption = await openEncryptionAtRest(options, { clock, logger, random, readText, signal: end.signal });
     const storage = openStorage(

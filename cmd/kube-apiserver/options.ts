@@ -12,14 +12,14 @@ export const optionRows: readonly OptionRow[] = [
     name: 'advertise-address',
     type: 'string',
     description:
-      'Address at which members of the cluster reach this server; default: the bind address, or the first address of this machine.',
+      "Address to advertise to members of the cluster. Defaults to the bind address, or the host's first address.",
   },
   { name: 'bind-address', type: 'string', default: '0.0.0.0', description: 'Address to listen on.' },
   { name: 'secure-port', type: 'int', default: '6443', description: 'Port to listen on, always with TLS.' },
   {
     name: 'tls-cert-file',
     type: 'string',
-    description: 'PEM file with the serving certificate, followed by its intermediates; default: that of --cert-dir.',
+    description: 'PEM file with the serving certificate, followed by its intermediates. Defaults to the certificate in --cert-dir.',
   },
   { name: 'tls-private-key-file', type: 'string', description: 'PEM file with the key of the serving certificate.' },
   {
@@ -27,16 +27,16 @@ export const optionRows: readonly OptionRow[] = [
     type: 'string',
     default: '/var/run/kubernetes',
     description:
-      'Directory of apiserver.crt and apiserver.key, which are used without --tls-cert-file and --tls-private-key-file. A self-signed pair is made where there is none.',
+      'Directory for apiserver.crt and apiserver.key, used if --tls-cert-file and --tls-private-key-file are not set. A self-signed pair is generated if none exists.',
   },
   {
     name: 'etcd-servers',
     type: 'list',
     description: 'URLs of the etcd servers: http(s)://host:port, separated by commas.',
   },
-  { name: 'etcd-cafile', type: 'string', description: 'PEM file with the certificate authority of etcd.' },
+  { name: 'etcd-cafile', type: 'string', description: 'PEM file with the CA certificate used to verify etcd.' },
   { name: 'etcd-certfile', type: 'string', description: 'PEM file with the client certificate for etcd.' },
-  { name: 'etcd-keyfile', type: 'string', description: 'PEM file with the key of that certificate.' },
+  { name: 'etcd-keyfile', type: 'string', description: 'PEM file with the private key for --etcd-certfile.' },
   { name: 'etcd-prefix', type: 'string', default: '/registry', description: 'Prefix of all keys in etcd.' },
   {
     name: 'etcd-compaction-interval',
@@ -59,7 +59,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'client-ca-file',
     type: 'string',
-    description: 'PEM file with the certificate authorities of client certificates.',
+    description: 'PEM file with the CA certificates used to verify client certificates.',
   },
   { name: 'token-auth-file', type: 'string', description: 'CSV file of static tokens: token,user,uid,"group,group".' },
   {
@@ -77,7 +77,7 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'requestheader-client-ca-file',
     type: 'string',
-    description: 'PEM file with the certificate authority of trusted front proxies.',
+    description: 'PEM file with the CA certificate used to verify front proxies.',
   },
   {
     name: 'requestheader-allowed-names',
@@ -135,7 +135,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'authorization-mode',
     type: 'list',
     description:
-      'In order: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny. Default AlwaysAllow, unless --authorization-config is given. With AlwaysAllow, requests without credentials are refused.',
+      'Ordered list of authorizers: Node, RBAC, ABAC, Webhook, AlwaysAllow, AlwaysDeny. Defaults to AlwaysAllow unless --authorization-config is set. AlwaysAllow disables anonymous requests.',
   },
   {
     name: 'enable-admission-plugins',
@@ -165,11 +165,11 @@ export const optionRows: readonly OptionRow[] = [
     type: 'string',
     description: 'PEM file with the client certificate for kubelets.',
   },
-  { name: 'kubelet-client-key', type: 'string', description: 'PEM file with the key of that certificate.' },
+  { name: 'kubelet-client-key', type: 'string', description: 'PEM file with the private key for --etcd-certfile.' },
   {
     name: 'kubelet-certificate-authority',
     type: 'string',
-    description: 'PEM file with the certificate authority of kubelets; without it their certificates are not verified.',
+    description: 'PEM file with the CA certificate used to verify kubelets. If unset, kubelet certificates are not verified.',
   },
   {
     name: 'kubelet-preferred-address-types',
@@ -181,7 +181,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'service-cluster-ip-range',
     type: 'list',
     default: '10.0.0.0/24',
-    description: 'Network of service addresses; two networks, one per IP family, for dual stack.',
+    description: 'CIDR for Service cluster IPs. For dual stack, specify one CIDR per IP family.',
   },
   {
     name: 'service-node-port-range',
@@ -211,7 +211,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'min-request-timeout',
     type: 'int',
     default: '1800',
-    description: 'Minimum duration of a watch without a timeout of its own, in seconds.',
+    description: 'Minimum duration in seconds of a watch that sets no timeout.',
   },
   { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more logs every request.' },
   {
@@ -233,7 +233,7 @@ export const optionRows: readonly OptionRow[] = [
     type: 'bool',
     default: 'true',
     ignored: true,
-    description: 'Profiling pages are not supported.',
+    description: 'Profiling endpoints are not supported.',
   },
   {
     name: 'endpoint-reconciler-type',

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { readFeatureGates } from './feature-gates.ts';
 
-/** Gates that take something away from clients or pods, with the test that fails when it is not taken away. */
+/** Gates that restrict clients or pods, each with the test that fails if the restriction is not enforced. */
 const enforced: readonly (readonly [string, string, string])[] = [
   [
     'AnonymousAuthConfigurableEndpoints',
@@ -77,6 +77,6 @@ test.each(enforced)('%s is on, and enforced', (gate, file, behavior) => {
   expect(readFileSync(path.join(__dirname, '../..', file), 'utf8')).toContain(behavior);
 });
 
-test.each(Object.keys(unenforced))('%s is a gate of upstream', (gate) => {
+test.each(Object.keys(unenforced))('%s is an upstream gate', (gate) => {
   expect(readFeatureGates(new Map([[gate, 'true']])).warnings).toEqual([]);
 });

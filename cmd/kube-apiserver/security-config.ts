@@ -110,12 +110,12 @@ export function authorizationConfig(options: Options): Pick<ApiServerConfig, 'au
   };
 }
 
-/** With this mode every caller is an administrator, so anonymous requests are refused. */
+/** In this mode every caller is an administrator, so anonymous requests are rejected. */
 function allowsEverybody(options: Options): boolean {
   return authorizationConfig(options).authorizationModes.includes('AlwaysAllow');
 }
 
-/** Returns what the operator must know about flags that do not do what they ask for. */
+/** Returns warnings for flags that are overridden or have no effect. */
 export function securityWarnings(options: Options): readonly string[] {
   return [
     ...(options.bool('anonymous-auth') && allowsEverybody(options)
@@ -223,8 +223,8 @@ export function servingConfig(options: Options): Omit<ServingConfig, 'certFile' 
 }
 
 /**
- * Parses certificate,key or certificate,key:name,name; the flag may be repeated. A word after a comma without a slash
- * is another name of the pair before it.
+ * Parses certificate,key or certificate,key:name,name; the flag may be repeated. An item without a slash is an
+ * additional name for the preceding pair.
  */
 function namedCertificates(options: Options): NonNullable<ServingConfig['named']> {
   const pairs: { certFile: string; keyFile: string; names: string[] }[] = [];

@@ -12,7 +12,7 @@ const identity: readonly OptionRow[] = [
   {
     name: 'oidc-ca-file',
     type: 'string',
-    description: 'PEM file with the certificate authority of the provider; default: those of the system.',
+    description: 'PEM file with the CA certificate used to verify the provider. Defaults to the system roots.',
   },
   { name: 'oidc-username-claim', type: 'string', default: 'sub', description: 'Claim with the name of the user.' },
   {
@@ -94,7 +94,7 @@ const encryption: readonly OptionRow[] = [
     name: 'encryption-provider-config-automatic-reload',
     type: 'bool',
     default: 'false',
-    description: 'Reload that file when it changes.',
+    description: 'Reload the encryption configuration when it changes.',
   },
 ];
 
@@ -287,7 +287,7 @@ const serving: readonly OptionRow[] = [
   {
     name: 'cors-allowed-origins',
     type: 'list',
-    description: 'Regular expressions of origins whose pages may read responses, anchored at both ends.',
+    description: 'Allowed CORS origins, as regular expressions anchored at both ends.',
   },
   {
     name: 'strict-transport-security-directives',
@@ -312,7 +312,7 @@ const serving: readonly OptionRow[] = [
     type: 'string',
     description: 'PEM file with the client certificate for aggregated servers.',
   },
-  { name: 'proxy-client-key-file', type: 'string', description: 'PEM file with the key of that certificate.' },
+  { name: 'proxy-client-key-file', type: 'string', description: 'PEM file with the private key for --proxy-client-cert-file.' },
 ];
 
 /** Flags of authentication, authorization, encryption, audit and serving. */

@@ -17,7 +17,7 @@ const files = (...flags: readonly string[]) =>
     nowMs,
   );
 
-test('a pair is made where there is none, for all names of the server, and used from then on', async () => {
+test('generates a missing key pair for all server names, and reuses it afterwards', async () => {
   const made = path.join(directory, 'new');
   const flags = [`--cert-dir=${made}`, '--service-cluster-ip-range=10.0.0.0/24', '--bind-address=127.0.0.1'];
   const { certFile, keyFile } = await files(...flags);
@@ -32,7 +32,7 @@ test('a pair is made where there is none, for all names of the server, and used 
   await expect(files(...flags)).rejects.toThrow('must be supplied as a pair');
 });
 
-test('flags come first, and are a pair, too', async () => {
+test('flags take precedence, and must be set as a pair', async () => {
   const flags = ['--tls-cert-file=c', '--tls-private-key-file=k'];
   expect(await files(...flags)).toEqual({ certFile: 'c', keyFile: 'k' });
   await expect(files('--tls-cert-file=c')).rejects.toThrow('--tls-private-key-file is required');

@@ -15,8 +15,8 @@ const hourMs = 3_600_000;
 const yearMs = 365 * 24 * hourMs;
 
 /**
- * Returns the files of --tls-cert-file and --tls-private-key-file; without these flags, apiserver.crt and apiserver.key
- * in --cert-dir. Where there are none, a pair for the advertised address is made, with an authority of its own.
+ * Returns the paths in --tls-cert-file and --tls-private-key-file, or else apiserver.crt and apiserver.key in
+ * --cert-dir. If those do not exist, generates a pair for the advertised address, signed by a new CA.
  */
 export async function servingCertificate(
   options: Options,
@@ -52,7 +52,7 @@ interface Names {
   readonly ipAddresses: readonly string[];
 }
 
-/** The address, and the names under which programs in the cluster and on this machine reach the server. */
+/** Returns the address and DNS names that in-cluster and local clients use to reach the server. */
 function namesOf(options: Options, host: string): Names {
   const range = parseCidr(options.list('service-cluster-ip-range')[0] ?? '');
   const bind = options.string('bind-address');

@@ -17,7 +17,7 @@ export interface ApiServerConfig {
   /** The build information for /version. */
   readonly build: { readonly commit: string; readonly date: string; readonly runtime: string };
   readonly port: number;
-  /** A socket that listens at this address and port: the objects and pages of a server on any free port name the right one. */
+  /** An already listening socket, so that a server on an ephemeral port advertises the correct port. */
   readonly socket?: Server;
   /** Whether open connections keep the process alive. Default: true. */
   readonly keepsProcess?: boolean;

@@ -7,7 +7,7 @@ import type { MemoryStorage } from './storage/memory-storage.ts';
 import type { Storage } from './storage/storage.ts';
 import { TestServer, type Reply } from './testdata/api-server.ts';
 
-/** A store in which lists of one resource wait until they are released. */
+/** Storage that blocks lists of one resource until they are released. */
 class HeldStorage {
   readonly waiting: (() => void)[] = [];
   held = false;
@@ -51,7 +51,7 @@ afterEach(async () => {
 
 const maps = '/api/v1/namespaces/default/configmaps';
 
-test('the body of a DELETE without its length, as Node sends it, does not hide the answer', async () => {
+test('a DELETE body without Content-Length, as Node sends it, still gets a response', async () => {
   const server = await start();
   await server.ask('POST', maps, { body: { metadata: { name: 'a' } } });
   const unmeasured = { headers: { 'content-type': 'application/json' } };
@@ -59,7 +59,7 @@ test('the body of a DELETE without its length, as Node sends it, does not hide t
   expect(deleted).toMatchObject({ status: 200, body: { kind: 'Status', status: 'Success' } });
 });
 
-test('a client need not ask again for an OpenAPI document whose hash it knows', async () => {
+test('an OpenAPI document requested by hash is cacheable', async () => {
   const server = await start();
   const index = (await server.ask('GET', '/openapi/v3')).body['paths'] as Record<string, { serverRelativeURL: string }>;
   const { headers } = await server.ask('GET', index['apis/apps/v1']?.serverRelativeURL ?? '');
@@ -178,7 +178,7 @@ test('with it, a full level rejects requests and the others continue', async () 
   await Promise.all(all);
 });
 
-test('pages of allowed origins can read responses; every response has Strict-Transport-Security', async () => {
+test('allowed origins get CORS headers; every response has Strict-Transport-Security', async () => {
   const server = await start({
     serving: {
       corsOrigins: ['^https://[a-z]+\\.example\\.com$'],
@@ -228,7 +228,7 @@ test('certificates are selected by name and reloaded with their files; old versi
   const server = new TestServer();
   running.push(server);
   const prepared = server.start.bind(server);
-  // The authority is created at startup; the named certificate needs another one.
+  // The CA is created at startup; the named certificate needs a different one.
   const other = await new TestServer().start();
   running.push(other);
   const named = await other.certificate('named', 'server auth', {

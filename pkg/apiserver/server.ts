@@ -103,7 +103,7 @@ export interface ApiServer {
   /** Where parts of the same process note their steps. */
   readonly journal: Journal;
   /** What a TLS handshake names to clients. */
-  readonly clientCas: Pick<Authentication, 'clientAuthorities' | 'onAuthoritiesChange'>;
+  readonly clientCas: Pick<Authentication, 'clientCas' | 'onCasChange'>;
   /** Reloads files as long as the services run. */
   readonly watched: WatchedFiles;
   /** Requests that are being worked on; watches and streams are not counted. */

@@ -1,6 +1,6 @@
 import type { ApiServer } from '../apiserver/server.ts';
 import type { HttpRequest } from '../apiserver/contracts/http.ts';
-import { refusePath } from '../apiserver/request/reject-path.ts';
+import { rejectPath } from '../apiserver/request/reject-path.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
@@ -66,7 +66,7 @@ export class InProcessListener implements Runnable {
         ...(caller !== undefined && { caller }),
       };
       const done = new Promise(setImmediate)
-        .then(() => (refusePath(request.path, response) ? undefined : this.#answer(incoming)))
+        .then(() => (rejectPath(request.path, response) ? undefined : this.#answer(incoming)))
         .catch((err: unknown) => {
           this.#logger.error({ err, cause: errorMessage(err) }, 'request ended without a response');
           response.destroy();

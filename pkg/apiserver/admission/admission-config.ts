@@ -43,7 +43,7 @@ export class AdmissionConfigError extends Error {
 
 interface Reader {
   readonly readText: (path: string) => Promise<string>;
-  /** Resolves a path in the file relative to the folder of the file. */
+  /** Resolves a path in the file relative to the file's directory. */
   readonly resolve: (folderOf: string, path: string) => string;
 }
 
@@ -122,7 +122,7 @@ function settingsOf(plugin: string, value: JsonObject): AdmissionSettings {
     case 'ImagePolicyWebhook':
       throw new AdmissionConfigError(
         'notBuilt',
-        '--admission-control-config-file: ImagePolicyWebhook is not built: images are checked by a ValidatingWebhookConfiguration or a ValidatingAdmissionPolicy; remove its entry',
+        '--admission-control-config-file: ImagePolicyWebhook is not supported: check images with a ValidatingWebhookConfiguration or a ValidatingAdmissionPolicy; remove its entry',
       );
     default:
       throw new AdmissionConfigError(

@@ -463,7 +463,7 @@ describe('PodSecurity, compared with responses of a real server', () => {
   });
 });
 
-describe('the list', () => {
+describe('the plugin list', () => {
   test("is in upstream's order and rejects missing plug-ins", async () => {
     const names = buildAdmission(config, { authorizer: allow }, testDeps()).map((plugin) => plugin.name);
     expect(names.indexOf('NamespaceLifecycle')).toBe(0);

@@ -41,8 +41,8 @@ export interface AdmissionConfig {
 }
 
 /**
- * The names of all plug-ins in the order in which they run; `*` marks those that are on by default. Those that are on
- * by default but not built are logged at startup.
+ * All plugin names in execution order; `*` marks those enabled by default. Default plugins that are not implemented are
+ * logged at startup.
  */
 const order = [
   'AlwaysAdmit',
@@ -110,7 +110,7 @@ export function buildAdmission(
     .filter((row) => (row.default || config.enable.includes(row.name)) && !config.disable.includes(row.name))
     .map((row) => row.name);
   const missing = wanted.filter((name) => !built.has(name));
-  if (missing.length > 0) deps.logger.info({ missing }, 'default admission plugins that this server does not have');
+  if (missing.length > 0) deps.logger.info({ missing }, 'default admission plugins are not implemented');
   const plugins = wanted.flatMap((name) => built.get(name) ?? []);
   return [
     ...(parts.paramAuthorization === undefined ? [] : [parts.paramAuthorization]),
@@ -138,7 +138,7 @@ export function checkPluginNames({ enable, disable }: Pick<AdmissionConfig, 'ena
 function checkNames({ enable, disable, settings }: AdmissionConfig, built: ReadonlyMap<string, AdmissionPlugin>): void {
   checkPluginNames({ enable, disable });
   for (const name of enable) {
-    if (!built.has(name)) throw new Error(`admission plugin ${name} is not built; start without it`);
+    if (!built.has(name)) throw new Error(`admission plugin ${name} is not supported; remove it from --enable-admission-plugins`);
   }
   if (enable.includes('EventRateLimit') && settings?.eventLimits === undefined)
     throw new Error(

@@ -11,7 +11,7 @@ const onNode = (name: string): JsonObject => ({
 const claim = (status: JsonObject): JsonObject => ({ metadata: { name: 'c', namespace: 'ns' }, status });
 const device = (driver: string, more: JsonObject = {}): JsonObject => ({ driver, pool: 'p', device: 'd', ...more });
 
-/** Writes from a pod on w1; returns the message of the refusal. */
+/** Writes as a pod on w1, and returns the rejection message. */
 async function refusal(rights: readonly string[], status: JsonObject, old: JsonObject): Promise<string | undefined> {
   const authorizer = {
     authorize: ({ verb, subresource, namespace, name }: RequestAttributes) =>
@@ -33,7 +33,7 @@ async function refusal(rights: readonly string[], status: JsonObject, old: JsonO
     );
 }
 
-test('who allocates devices needs the right to bind claims', async () => {
+test('allocating devices requires permission to bind claims', async () => {
   const status = { allocation: onNode('w1') };
   expect(await refusal([], status, {})).toBe(
     'ResourceClaim.resource.k8s.io "c" is invalid: status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="update" permission: resourceclaims.resource.k8s.io is forbidden: User "system:serviceaccount:ns:driver" cannot update resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
@@ -42,7 +42,7 @@ test('who allocates devices needs the right to bind claims', async () => {
   expect(await refusal([], status, status)).toBeUndefined();
 });
 
-test('a driver writes about its own devices, and with the weaker right only on its own node', async () => {
+test('a driver updates only its own devices, and with the associated-node verb only on its own node', async () => {
   const before = (node: string): JsonObject => ({ allocation: onNode(node), devices: [device('other.test')] });
   const after = (node: string): JsonObject => ({
     ...before(node),

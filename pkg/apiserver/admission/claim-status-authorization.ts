@@ -14,13 +14,12 @@ const nodeNameKey = 'authentication.kubernetes.io/node-name';
 const serviceAccounts = 'system:serviceaccount:';
 
 /**
- * To write the status of a ResourceClaim, a user needs more than the right on its subresource: for what the scheduler
- * decides the verb on `resourceclaims/binding`, and for the devices of a driver one on `resourceclaims/driver` with the
- * driver's name. A driver on the claim's own node may have the weaker `associated-node:VERB`, others need
- * `arbitrary-node:VERB`.
+ * Updating a ResourceClaim's status needs more than permission on the status subresource. Fields that the scheduler
+ * sets require the verb on `resourceclaims/binding`; a driver's devices require it on `resourceclaims/driver` with the
+ * driver's name. A driver on the claim's node needs only `associated-node:VERB`; others need `arbitrary-node:VERB`.
  */
 export function claimStatusAuthorization(authorizer: Authorizer): Required<Pick<KindHooks, 'checkStatus'>> {
-  /** Returns undefined if one of the requests is allowed, otherwise why the first one is not. */
+  /** Returns undefined if any of the requests is allowed, otherwise the reason the first one was denied. */
   const refusal = async (requests: readonly RequestAttributes[]): Promise<string | undefined> => {
     let first: string | undefined;
     for (const request of requests) {

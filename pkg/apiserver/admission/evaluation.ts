@@ -50,9 +50,9 @@ export interface EvaluationInput {
   readonly answers: Decisions;
 }
 
-/** Caches the authorizer's answers during one request, so that each question is asked once. */
+/** Caches authorization decisions during one request, so that each check runs once. */
 export class Decisions {
-  /** What the expressions of the request have spent. */
+  /** The evaluation cost that the request has incurred so far. */
   readonly load: Workload = {};
   readonly #known = new Map<string, AuthorizationDecision>();
   readonly #authorizer: Authorizer;
@@ -64,7 +64,7 @@ export class Decisions {
   get(question: AuthorizationCheck): AuthorizationDecision | undefined {
     return this.#known.get(JSON.stringify(question));
   }
-  /** Returns undefined when the limit of questions per request is reached. */
+  /** Returns undefined when the per-request limit of checks is reached. */
   async ask(question: AuthorizationCheck): Promise<AuthorizationDecision | undefined> {
     if (this.#known.size >= authorizerChecksMax) return undefined;
     const { verb, path = '', resource, serviceAccount } = question;

@@ -118,7 +118,7 @@ function fits(rule: Rule, { group, version, resource }: ReviewedResource, { attr
     )
   )
     return false;
-  // A request for a namespace has that namespace as its own, but the object is cluster-scoped.
+  // A request for a Namespace has its name as the request namespace, but the object is cluster-scoped.
   const namespaced = namespace !== '' && !(group === '' && resource === 'namespaces');
   if ((rule.scope === 'Namespaced' && !namespaced) || (rule.scope === 'Cluster' && namespaced)) return false;
   return rule.names.length === 0 || rule.names.includes(name);
@@ -133,7 +133,7 @@ function objectsMatch(
   { attributes: { object, oldObject, operation, subresource } }: ReviewedRequest,
 ): boolean {
   if (wanted === undefined) return true;
-  // The options of a connection have no metadata. A Scale has, but not the labels of its workload.
+  // CONNECT options have no metadata. A Scale has metadata, but not the labels of its workload.
   if (operation === 'CONNECT') return false;
   const labels = (one: JsonObject): Labels => (subresource === 'scale' ? {} : labelsOf(one));
   return [object, oldObject].some((one) => one !== undefined && matchesLabels(wanted, labels(one)));

@@ -449,7 +449,7 @@ test('LimitRanger also checks a claim that grows', async () => {
   );
 });
 
-test('of default classes created in the same second the first by name applies', async () => {
+test('among default classes created in the same second, the first by name wins', async () => {
   const deps = await inNamespace();
   for (const name of ['a', 'b'])
     await put(deps, 'storage.k8s.io', 'storageclasses', {

@@ -49,7 +49,7 @@ export class NamespaceLifecycle implements AdmissionPlugin {
     return Promise.resolve();
   }
 
-  /** The cache may be outdated, so a missing namespace is looked up in the store before the request is rejected. */
+  /** The cache may be stale, so a missing namespace is looked up in storage before the request is rejected. */
   async #phase(name: string, creating: boolean): Promise<string | undefined> {
     const resource = storedAt('', 'namespaces');
     const key = { namespace: '', name };

@@ -46,7 +46,7 @@ export function objectOf(pod: Pod): JsonObject {
   return pod;
 }
 
-/** Returns a single text unchanged, and several in brackets, as Go prints an aggregate error. */
+/** Formats messages like a Go aggregate error: one is returned unchanged, several are joined in brackets. */
 export function aggregateTexts(texts: readonly string[]): string {
   return texts.length === 1 ? (texts[0] as string) : `[${texts.join(', ')}]`;
 }

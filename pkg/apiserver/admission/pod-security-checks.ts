@@ -9,7 +9,7 @@ import {
   type AnyContainer,
 } from './pod-security-text.ts';
 
-/** A failed check, with upstream's texts for warnings and errors. */
+/** A failed check, with upstream's messages for warnings and errors. */
 export interface Violation {
   readonly reason: string;
   readonly detail: string;

@@ -5,8 +5,8 @@ import { podSecurityChecks, type Violation } from './pod-security-checks.ts';
 
 export type PodSecurityLevel = 'privileged' | 'baseline' | 'restricted';
 /**
- * A violation of the level: `enforce` refuses the pod, `audit` adds an annotation to the audit event, `warn` sends the
- * client a warning.
+ * How a violation is handled: `enforce` rejects the pod, `audit` annotates the audit event, `warn` sends the client a
+ * warning.
  */
 export type Mode = 'enforce' | 'audit' | 'warn';
 

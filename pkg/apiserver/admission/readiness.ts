@@ -37,7 +37,7 @@ const configurations: ReadonlySet<string> = new Set([
   'mutatingadmissionpolicybindings',
 ]);
 
-/** Configurations of admission are exempt from it, so that a wrong one can always be corrected. */
+/** Admission configuration objects are exempt from admission, so that a broken one can always be fixed. */
 function isExempt({ group, resource }: Pick<AdmissionAttributes, 'group' | 'resource'>): boolean {
   return group === 'admissionregistration.k8s.io' && configurations.has(resource);
 }

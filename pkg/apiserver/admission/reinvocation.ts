@@ -3,17 +3,17 @@ import type { MutationRounds } from '../contracts/admission-plugin.ts';
 import { sameJson } from '../../base/same-json.ts';
 
 interface ReinvocationState {
-  /** Those with reinvocationPolicy IfNeeded that have run since the object last changed. */
+  /** IDs with reinvocationPolicy IfNeeded that have been invoked since the object last changed. */
   readonly invoked: Set<string>;
-  /** Those that ran before a change, and must run again. */
+  /** IDs that were invoked before a change and must be reinvoked. */
   readonly pending: Set<string>;
-  /** The object as the plug-in left it in the first round. */
+  /** The plugin's output object from the first round. */
   output: JsonObject | undefined;
 }
 
 /**
- * Decides which webhooks or policies run in the second round. A change of the object, by one of them or by another
- * plug-in between the rounds, makes those due that ran before it and have reinvocationPolicy IfNeeded. One that did not
+ * Decides which webhooks or policies run in the second round. When the object changes, whether by one of them or by
+ * another plugin between rounds, all that ran earlier with reinvocationPolicy IfNeeded are reinvoked. One that did not
  * run in the first round does not run in the second.
  */
 export class Reinvocation {

@@ -39,7 +39,7 @@ describe('ResourceQuota', () => {
     });
   });
 
-  test('two concurrent requests never get the last share', async () => {
+  test('two concurrent requests cannot both consume the remaining quota', async () => {
     const deps = await namespaceWith();
     await put(deps, '', 'resourcequotas', quota({ 'count/configmaps': '3' }));
     const results = await Promise.allSettled(
@@ -50,7 +50,7 @@ describe('ResourceQuota', () => {
     expect(results.filter((result) => result.status === 'fulfilled')).toHaveLength(3);
   });
 
-  test('a pod that one quota refuses takes no place in the others', async () => {
+  test('a pod that one quota rejects is not charged to the others', async () => {
     const deps = await namespaceWith();
     const named = (name: string, pods: string) => ({
       ...quota({ pods }),
@@ -62,7 +62,7 @@ describe('ResourceQuota', () => {
       ['c', '3'],
     ] as const)
       await put(deps, '', 'resourcequotas', named(name, pods));
-    // All at once, so that the last place is taken after the others have seen it.
+    // Send concurrently, so that the remaining quota is consumed after the other requests have checked it.
     const results = await Promise.allSettled(Array.from({ length: 6 }, (_, i) => admit(deps, pod(`p${i}`))));
     expect(results.filter((result) => result.status === 'fulfilled')).toHaveLength(1);
     await expect(admit(deps, pod('late'))).rejects.toMatchObject({ status: 403 });
@@ -121,7 +121,7 @@ describe('ResourceQuota', () => {
     await expect(admit(deps, claim('gold'), { ...about, old: claim('silver') })).rejects.toMatchObject({ status: 403 });
   });
 
-  test('a deadline that is set later moves a pod into the quota for such pods', async () => {
+  test('setting a deadline later moves a pod into the Terminating quota', async () => {
     const deps = await namespaceWith();
     await put(deps, '', 'resourcequotas', quota({ pods: '1' }, { scopes: ['Terminating'] }));
     const ending = (name: string) =>

@@ -83,14 +83,14 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
     await this.#charge(attributes, charges);
   }
 
-  /** Charges all quotas or none: what one refuses must not use up the others. */
+  /** Charges all quotas or none: a request that one quota rejects must not consume the others. */
   async #charge(attributes: AdmissionAttributes, charges: readonly Charge[]): Promise<void> {
     if (charges.length > 1)
       for (const { key, requested, counted } of charges) {
         const current = await this.#deps.storage.get(storedAt('', 'resourcequotas'), key);
         if (current !== undefined) checkRoom(attributes, counted(current.object), requested);
       }
-    // Another request can have taken the last share since they were checked.
+    // Another request may have consumed the remaining quota since the check.
     const done: Charge[] = [];
     try {
       for (const charge of charges) {
@@ -160,7 +160,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
   }
 }
 
-/** Of a pod, a plain update can only change whether it has a deadline, which moves it to the quotas for such pods. */
+/** A plain pod update can only change whether the pod has a deadline, which moves it to the Terminating scope. */
 function keepsUsage({ operation, resource, subresource, object, oldObject }: AdmissionAttributes): boolean {
   if (operation !== 'UPDATE' || resource !== 'pods' || subresource !== '') return false;
   const hasDeadline = (pod: JsonObject | undefined): boolean =>
@@ -178,7 +178,7 @@ function checkRequiredResources(attributes: AdmissionAttributes, quota: JsonObje
 
 class QuotaNotFound extends Error {}
 
-/** What a request takes from one quota. */
+/** The usage that a request adds to one quota. */
 interface Charge {
   readonly key: ObjectKey;
   readonly requested: ResourceList;

@@ -23,7 +23,7 @@ export interface KindName {
   readonly kind: string;
 }
 
-/** The resource as which a request is evaluated: its own, or another version of it that a rule names. */
+/** The resource that a request is evaluated as: its own, or an equivalent version that a rule lists. */
 export interface ReviewedResource {
   readonly group: string;
   readonly version: string;
@@ -49,8 +49,8 @@ const equivalentsOf = new WeakMap<
 >();
 
 /**
- * A request as webhooks and policies see it: in the version that they ask for, with its namespace. Everything is
- * computed on first use.
+ * A request as webhooks and policies see it: in their requested version, with its namespace. All values are computed
+ * lazily.
  */
 export class ReviewedRequest {
   readonly attributes: AdmissionAttributes;

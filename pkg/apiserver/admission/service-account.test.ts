@@ -35,7 +35,7 @@ const debug = (container: JsonObject) => {
 describe('an account with enforced mountable Secrets', () => {
   beforeAll(() => restrictWith('true'));
 
-  test('uses its own', async () => {
+  test('allows its own Secrets', async () => {
     const own = { name: 'c', image: 'x', ...byVariable('own'), ...bySource('own') };
     await expect(create({ containers: [own] })).resolves.toBeDefined();
     await expect(debug({ ...byVariable('own'), ...bySource('own') })).resolves.toBeDefined();
@@ -58,11 +58,11 @@ describe('an account with enforced mountable Secrets', () => {
       `imagePullSecrets[1].name="other" ${because} imagePullSecret`,
       { imagePullSecrets: [{ name: 'pull' }, { name: 'other' }] },
     ],
-  ])('no others: %s', async (why, spec) => {
+  ])('rejects other Secrets: %s', async (why, spec) => {
     await expect(create(spec)).rejects.toMatchObject(refusal(`pods "a" is forbidden: ${why}`));
   });
 
-  test('nor others in an ephemeral container, which is refused as upstream does: with status 500', async () => {
+  test('rejects other Secrets in an ephemeral container with status 500, like upstream', async () => {
     const refused = (how: string) =>
       refusal(`ephemeral container e with ${how} referencing secret.secretName="other" ${because} secret`, 500);
     await expect(debug(byVariable('other'))).rejects.toMatchObject(refused('envVar P'));
@@ -75,7 +75,7 @@ test.each([
   ['T', false],
   ['false', true],
   ['yes', true],
-])('the annotation %j leaves the account free: %j', async (text, free) => {
+])('the annotation %j leaves the account unrestricted: %j', async (text, free) => {
   await restrictWith(text);
   const tried = await debug(bySource('other')).then(
     () => true,

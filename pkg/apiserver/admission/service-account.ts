@@ -76,7 +76,7 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
       if (fault !== undefined) throw forbid(attributes, fault);
       return;
     }
-    // Upstream refuses these with status 500 and the bare reason.
+    // Upstream rejects these with status 500 and only the reason.
     const fault = environmentProblem('ephemeral container', pod.spec.ephemeralContainers, account);
     if (fault !== undefined) throw plainError(fault);
   }
@@ -146,7 +146,7 @@ function tokenVolume(name: string): Volume {
 
 const isMirror = (pod: Pod): boolean => pod.metadata.annotations?.[mirrorAnnotation] !== undefined;
 
-/** The texts that Go reads as true. */
+/** The strings that strconv.ParseBool treats as true. */
 const parseBool = (text: string | undefined): boolean => /^(?:1|t|T|TRUE|true|True)$/.test(text ?? '');
 
 /** A mirror pod may not refer to API objects that its static pod cannot use. */

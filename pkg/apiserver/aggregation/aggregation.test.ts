@@ -54,7 +54,7 @@ function remote({ url, method, body }: PeerRequest): PeerResponse {
   return { status: 404, body: {} };
 }
 
-/** A Service with a cluster IP on this machine, which no API request could create. */
+/** Stores a Service with a local cluster IP, which the API would not accept. */
 async function putService(name: string, port: number): Promise<void> {
   await server.storage.create(
     storedAt('', 'services'),

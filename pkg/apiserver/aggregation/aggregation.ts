@@ -20,7 +20,7 @@ export interface Aggregation {
   readonly services: readonly Runnable[];
   /** Also for requests to other API servers of the same cluster. */
   readonly identity: () => ProxyIdentity | undefined;
-  /** Returns the pages of discovery and OpenAPI, extended with those of other servers. */
+  /** Returns the discovery and OpenAPI endpoints, extended with the documents of aggregated servers. */
   pages(own: readonly RouteHandler[]): readonly RouteHandler[];
   /** Returns undefined when this server handles the request itself, as it would without aggregation (`own`). */
   route(exchange: Exchange, own: () => Promise<ApiResponse>): Promise<ApiResponse | undefined>;

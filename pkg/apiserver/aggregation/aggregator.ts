@@ -39,8 +39,8 @@ interface Watched {
 }
 
 /**
- * Follows the APIServices in the store, which name what other servers handle. Keeps the condition Available of each up
- * to date, and caches the discovery documents of remote ones. Without remote APIServices it only follows the list.
+ * Watches APIServices, keeps their Available condition up to date, and caches the discovery documents of remote ones.
+ * Without remote APIServices it only watches the list.
  */
 export class Aggregator implements Runnable {
   readonly name = 'aggregation';
@@ -76,7 +76,7 @@ export class Aggregator implements Runnable {
     );
   }
 
-  /** Increases with every change that discovery shows of remote servers. */
+  /** Increases whenever the discovery information of a remote server changes. */
   get revision(): number {
     return this.#revision;
   }
@@ -164,7 +164,7 @@ export class Aggregator implements Runnable {
   async #look(name: string, watched: Watched): Promise<void> {
     const registration = this.#registrations.get(name);
     if (registration === undefined) return;
-    // Thirty versions are local at each start. To look at one calls nobody.
+    // About thirty versions are local at startup. Checking one needs no network request.
     if (registration.service === undefined && registration.markedLocal) {
       recordAvailability(registration, localAvailability);
       return;
@@ -194,7 +194,7 @@ export class Aggregator implements Runnable {
     try {
       await this.#deps.storage.update(storedAt(group, 'apiservices'), { namespace: '', name }, (current) => {
         if (current === undefined || !isSameRegistration(checked, registrationOf(current.object)))
-          throw new StorageError('notFound', `APIService ${name} is gone, or for another server`);
+          throw new StorageError('notFound', `APIService ${name} was deleted or now points to another server`);
         return withAvailability(
           current.object,
           found,

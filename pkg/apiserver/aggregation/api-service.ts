@@ -12,7 +12,7 @@ export interface Registration {
   readonly versionPriority: number;
   /** Absent: this server handles the version itself. */
   readonly service?: ServiceReference;
-  /** PEM of the authority that signs the server's certificate. */
+  /** The PEM CA bundle that verifies the server's certificate. */
   readonly ca?: string;
   readonly insecure: boolean;
   readonly available: boolean;

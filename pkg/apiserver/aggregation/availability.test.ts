@@ -54,7 +54,7 @@ const condition = async (): Promise<JsonObject> => {
 };
 const until = (status: string): Promise<void> => server.until(async () => (await condition())['status'] === status);
 
-test('a server whose certificate another authority has signed is unavailable', async () => {
+test('a server whose certificate is signed by another CA is unavailable', async () => {
   await register(server.authority.certPem);
   await until('False');
   expect(await condition()).toMatchObject({
@@ -63,7 +63,7 @@ test('a server whose certificate another authority has signed is unavailable', a
   });
 });
 
-test('one good answer of several is enough', async () => {
+test('one successful response out of several is enough', async () => {
   let asked = 0;
   peer.answer = () => (++asked === 4 || asked > 5 ? { body: list } : { status: 500, body: {} });
   await register();
@@ -87,7 +87,7 @@ test('a request has the same id in the audit logs of both servers', async () => 
   expect(peer.requests[0]?.headers['audit-id']).toBe(headers['audit-id']);
 });
 
-test('an answer for an older registration of the same name does not count', async () => {
+test('a response for an older registration with the same name is ignored', async () => {
   let answer = (_: PeerResponse): void => undefined;
   peer.answer = () =>
     new Promise((resolve) => {

@@ -21,7 +21,7 @@ const unavailable = published(
   new Counter('aggregator_unavailable_apiservice', 'Whether an APIService is unavailable.', ['name'], 'gauge'),
 );
 const unavailableTotal = published(
-  new Counter('aggregator_unavailable_apiservice_total', 'Checks by which an APIService was unavailable.', [
+  new Counter('aggregator_unavailable_apiservice_total', 'Number of checks that found an APIService unavailable.', [
     'name',
     'reason',
   ]),
@@ -46,7 +46,7 @@ export async function checkAvailability(
   return found;
 }
 
-/** Keeps the metrics. */
+/** Updates the availability metrics. */
 export function recordAvailability(registration: Registration, found: Availability): void {
   if (found.status !== 'True') unavailableTotal.add([registration.name, found.reason]);
   unavailable.set([registration.name], found.status === 'True' ? 0 : 1);
@@ -80,12 +80,12 @@ async function check(
 const messageCharsMax = 2048;
 const attemptsMax = 5;
 
-/** A healthy server answers sooner, and is asked only once. */
+/** A healthy server responds within this time, so it receives only one request. */
 const headStartMs = 250;
 
 /**
- * One response of several is enough: behind the Service there can be an endpoint that has just gone, and that rejects
- * the connection or never answers.
+ * One successful response is enough: the Service may still list a removed endpoint that rejects the connection or never
+ * responds.
  */
 async function anyResponse(
   ask: (signal: AbortSignal) => Promise<void>,
@@ -128,7 +128,7 @@ async function checkEndpoints(
       );
 }
 
-/** Go's messages about certificates, by Node's codes. */
+/** Go's certificate error messages, by Node.js error code. */
 const certificateProblems: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: 'certificate has expired or is not yet valid',
   DEPTH_ZERO_SELF_SIGNED_CERT: 'certificate signed by unknown authority',

@@ -12,7 +12,7 @@ import type { Registration } from './api-service.ts';
 import { mergeDiscoveryList, mergedGroup, mergeGroupList, mergeOpenApiIndex, mergeSwagger } from './merge.ts';
 import { DocumentCache } from './document-cache.ts';
 
-/** Replaces the body of a page, with a matching ETag. */
+/** Replaces the body of a response, and sets a matching ETag. */
 function withTag(
   exchange: Exchange,
   answer: Extract<ApiResponse, { readonly kind: 'bytes' }>,
@@ -36,7 +36,9 @@ function parsed(answer: ApiResponse | undefined): JsonObject | undefined {
   return isJsonObject(value) ? value : undefined;
 }
 
-/** Wraps the pages of discovery and OpenAPI to include other servers. Without other servers the pages are unchanged. */
+/**
+ * Wraps the discovery and OpenAPI endpoints to include aggregated servers. Without any, the responses are unchanged.
+ */
 export function aggregatedEndpoints(
   pages: readonly RouteHandler[],
   aggregator: Aggregator,

@@ -33,7 +33,7 @@ export interface ProxyDeps {
   readonly clock: Clock;
 }
 
-/** Every kubectl command may ask for discovery, so that a server that hangs would hold up all of them. */
+/** Any kubectl command may request discovery, so a hanging server would block all of them. */
 const discoveryMaxMs = 5_000;
 
 function isDiscovery({ info: { resourceRequest, path } }: Exchange): boolean {

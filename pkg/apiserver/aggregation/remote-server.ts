@@ -37,7 +37,7 @@ export class RemoteServers {
     this.#connections = deps.outgoing.keepAlive();
   }
 
-  /** Throws an Error that says why the Service cannot be reached. */
+  /** Throws an Error with the reason if the Service cannot be reached. */
   async locate({ namespace, name, port }: ServiceReference): Promise<ReadyEndpoint> {
     const stored = await this.#deps.storage.get(storedAt('', 'services'), { namespace, name }, { match: 'any' });
     if (stored === undefined) throw new Error(`services ${JSON.stringify(name)} not found`);
@@ -64,7 +64,7 @@ export class RemoteServers {
     return slicesOf(this.#deps.storage, namespace, name);
   }
 
-  /** The server certificate is verified as the registration says. */
+  /** The server certificate is verified as the APIService specifies. */
   send(registration: Registration, place: ReadyEndpoint, request: RemoteRequest): Promise<OutgoingResponse> {
     return this.#connections.send(this.#request(registration, place, request));
   }
@@ -93,7 +93,7 @@ export class RemoteServers {
     };
   }
 
-  /** Ends all connections, and the requests on them. */
+  /** Closes all connections and aborts their requests. */
   close(): void {
     this.#connections.close();
   }

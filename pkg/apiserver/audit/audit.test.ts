@@ -275,7 +275,7 @@ describe('the log', () => {
     expect(lines()).toHaveLength(1);
   });
 
-  test('must be writable at the start', async () => {
+  test('must be writable at startup', async () => {
     await expect(auditor([{ level: 'Metadata' }], { log: logOf(directory) })).rejects.toThrow(
       '--audit-log-path: cannot write',
     );
@@ -312,7 +312,7 @@ describe('the log', () => {
     await begin(strict).completed(200);
   });
 
-  test('tells of a client that was gone before the response', async () => {
+  test('records that the client disconnected before the response', async () => {
     const one = await auditor([{ level: 'Metadata' }], { log: logOf(path.join(directory, 'audit.log')) });
     await begin(one).closedEarly(true);
     expect(lines().map((line) => JSON.parse(line) as AuditEvent)).toMatchObject([
@@ -321,7 +321,7 @@ describe('the log', () => {
     ]);
   });
 
-  test('tells how long a slow request took', async () => {
+  test('records the latency of a slow request', async () => {
     const clock = new VirtualClock(startMs);
     const one = await auditor([{ level: 'Metadata' }], { log: logOf(path.join(directory, 'audit.log')) }, { clock });
     clock.advance(500);

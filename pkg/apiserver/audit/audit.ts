@@ -39,7 +39,7 @@ export interface AuditDeps {
   readonly disk: AuditDisk;
 }
 
-/** A slow webhook must not hold up a busy server's events. */
+/** A slow webhook must not delay the events of a busy server. */
 const webhookBatchesMax = 16;
 const webhookTimeoutMs = 30_000;
 const webhookAttemptsMax = 5;
@@ -111,7 +111,9 @@ async function webhookSink(options: NonNullable<AuditConfig['webhook']>, deps: A
   );
 }
 
-/** Any failure may pass. A webhook may answer without a body, with another status than 200, or with no JSON. */
+/**
+ * Every failure is treated as transient. A webhook may respond with no body, a status other than 200, or invalid JSON.
+ */
 async function problemOf(call: Promise<JsonResponse>): Promise<Error | undefined> {
   try {
     const { status } = await call;

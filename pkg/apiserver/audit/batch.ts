@@ -14,7 +14,7 @@ export interface BatchOptions {
   readonly waitMs: number;
   /** Batches per second, and the burst after an idle period; absent: no limit. */
   readonly throttle?: { readonly perSecond: number; readonly burst: number };
-  /** Batches that may be under way at once; 1, the default, keeps their order. */
+  /** Maximum number of batches in flight. The default, 1, preserves their order. */
   readonly parallelMax?: number;
 }
 
@@ -50,7 +50,7 @@ export class BlockingSink implements AuditSink {
   }
 }
 
-/** The limit of buffered events and of those under way, as JSON; more are dropped like those beyond `bufferMax`. */
+/** Maximum JSON size of buffered and in-flight events. Further events are dropped, as with `bufferMax`. */
 export const auditBufferBytesMax = 64 * 1024 * 1024;
 
 interface Buffered {

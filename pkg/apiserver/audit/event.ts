@@ -26,7 +26,7 @@ export interface AuditSink {
    * blocking-strict mode only.
    */
   record(event: AuditEvent): Promise<void>;
-  /** Writes the buffered events, and ends. */
+  /** Flushes the buffered events and closes the sink. */
   close(): Promise<void>;
 }
 

@@ -5,8 +5,8 @@ import { shapeProblem, type FileShape } from '../../api/file-shape.ts';
 
 export type AuditLevel = 'None' | 'Metadata' | 'Request' | 'RequestResponse';
 /**
- * When an event is written: before the request is handled; when a long answer begins; after the answer; after a bug in
- * the server.
+ * When an event is written: before the request is handled, when a long-running response starts, after the response, or
+ * after an unexpected server error.
  */
 export type Stage = 'RequestReceived' | 'ResponseStarted' | 'ResponseComplete' | 'Panic';
 

@@ -22,7 +22,7 @@ const userAgentCharsMax = 1024;
 /** Requests that take longer carry their duration. */
 const slowMs = 500;
 
-/** The audit record of one request, at the level of detail that the policy asks for. Creates an event at each stage. */
+/** The audit record of one request, at the level that the policy specifies. Emits an event at each stage. */
 export class AuditRecord {
   readonly #request: RecordedRequest;
   readonly #coverage: Coverage;
@@ -127,7 +127,7 @@ export class AuditRecord {
     this.#responseStatus = { metadata: {}, ...this.#responseStatus, code };
     return this.#emit('ResponseComplete');
   }
-  /** The client has gone before the response began. */
+  /** Records that the client disconnected before the response started. */
   async closedEarly(isLongRunning: boolean): Promise<void> {
     if (this.#ended) return;
     this.#ended = true;

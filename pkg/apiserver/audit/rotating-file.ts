@@ -38,7 +38,7 @@ export class RotatingFile {
   readonly #disk: AuditDisk;
   readonly #clock: Clock;
   #tail: Promise<void> = Promise.resolve();
-  /** Bytes in the file; undefined until the first write has asked the disk. */
+  /** The file size in bytes; undefined until the first write has read it from disk. */
   #size: number | undefined;
   constructor(options: RotationOptions, disk: AuditDisk, clock: Clock) {
     this.#options = options;

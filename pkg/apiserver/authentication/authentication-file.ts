@@ -121,7 +121,7 @@ function readIssuer(row: JsonObject, path: string, compile: CompileExpression): 
   if (discoveryUrl === url)
     throw bad(`${path}.issuer.discoveryURL`, 'Invalid value: discoveryURL must be different from URL');
   if (issuer['egressSelectorType'] !== undefined)
-    throw bad(`${path}.issuer.egressSelectorType`, 'egress selection is not built');
+    throw bad(`${path}.issuer.egressSelectorType`, 'egress selection is not supported');
   const audiences = Array.isArray(issuer['audiences'])
     ? issuer['audiences'].map((audience) => text(audience as JsonValue))
     : [];

@@ -72,13 +72,13 @@ describe('tokens in secrets', () => {
   }
   const today = new Date(startMs).toISOString().slice(0, 10);
 
-  test('the day of their last use is written on the secret', async () => {
+  test('the date of last use is recorded on the Secret', async () => {
     const { answer, labelsNow } = await withSecret({ own: 'x' });
     expect(answer).toMatchObject({ name: 'system:serviceaccount:default:robot' });
     expect(await labelsNow()).toMatchObject({ labels: { own: 'x', [lastUsedLabel]: today } });
   });
 
-  test('one that is marked invalid is refused, and its use recorded all the same', async () => {
+  test('a token marked invalid is rejected, but its use is still recorded', async () => {
     const { answer, labelsNow } = await withSecret({ [invalidSinceLabel]: '2020-01-01' });
     expect(answer).toMatchObject(refused);
     expect(await labelsNow()).toMatchObject({ labels: { [lastUsedLabel]: today } });
@@ -86,7 +86,7 @@ describe('tokens in secrets', () => {
 });
 
 describe('client certificates', () => {
-  test('contain the user and the groups; expired ones and those of other authorities are rejected', async () => {
+  test('contain the user and groups; expired certificates and those from other CAs are rejected', async () => {
     const { ca, ask, deps } = await prepare();
     const cert = async (authority: typeof ca, notAfterMs: number) =>
       new X509Certificate(

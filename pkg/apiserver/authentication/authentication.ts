@@ -46,16 +46,16 @@ export interface Authentication {
   readonly tokens: TokenAuthenticator;
   readonly audiences: readonly string[];
   readonly serviceAccountKeys: readonly VerificationKey[];
-  /** PEM of the certificate authorities that the TLS handshake names to clients. */
+  /** The PEM CA certificates that the TLS handshake advertises to clients. */
   readonly clientCas: readonly string[];
-  /** Calls `listener` when the authorities have changed. */
+  /** Calls `listener` when the CA bundles change. */
   onCasChange(listener: () => void): void;
 }
 
 export interface AuthenticationDeps extends ServerDeps {
   /** With it, files are reloaded when they change; without it they are read once. */
   readonly watched?: WatchedFiles;
-  /** Asked before all others. */
+  /** Tried before all other authenticators. */
   readonly authenticators?: readonly Authenticator[];
 }
 

@@ -5,8 +5,8 @@ import { anonymousUser, withAuthenticatedGroup, type User } from '../contracts/u
 import type { AnonymousRule } from './remote-identity.ts';
 
 /**
- * Returns the identity of the first member that recognises a credential, even if an earlier one rejected another
- * credential of the same request.
+ * Returns the identity from the first authenticator that recognizes a credential, even if an earlier one rejected
+ * another credential of the same request.
  */
 export class AuthenticatorUnion implements Authenticator {
   readonly #members: readonly Authenticator[];

@@ -42,7 +42,7 @@ function protocolToken(protocols: readonly string[]): string | undefined {
   const bytes = Buffer.from(text, 'base64url');
   if (bytes.toString('base64url') !== text) throw unauthorized('invalid base64.bearer.authorization token encoding');
   if (!isUtf8(bytes)) throw unauthorized('invalid base64.bearer.authorization token');
-  // The answer must name one of the offered protocols, and never the one with the token.
+  // The response must select one of the offered protocols, and never the one that carries the token.
   if (text !== '' && protocols.length === 1) throw unauthorized('missing additional subprotocol');
   return text === '' ? undefined : bytes.toString();
 }

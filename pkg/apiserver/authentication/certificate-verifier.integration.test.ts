@@ -9,7 +9,7 @@ import { CertificateVerifier } from './certificate-verifier.ts';
 const dayMs = 86_400_000;
 const nowMs = Date.parse('2026-03-01T12:00:00Z');
 
-test('a certificate ends with its authority, and lives on with a renewed one', async () => {
+test('a certificate expires with its CA, and stays valid if the CA is renewed', async () => {
   const old = await createCa('ca', nowMs - 20 * dayMs, nowMs + dayMs);
   const { certPem } = await createCertificate(old, {
     commonName: 'jane',

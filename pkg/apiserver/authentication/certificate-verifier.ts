@@ -18,8 +18,9 @@ function resultsFor(authorities: readonly X509Certificate[]): Verified {
 }
 
 /**
- * Verifies that a client certificate is signed by an authority of the bundle, directly or through the chain that the
- * client sent, and is meant for clients. The result is cached by fingerprints; dates are checked separately, every time.
+ * Verifies that a client certificate is valid for client authentication and is signed by a CA in the bundle, directly
+ * or through the chain that the client sent. The result is cached by fingerprint; validity dates are checked on every
+ * call.
  */
 export class CertificateVerifier {
   #authorities: readonly X509Certificate[];
@@ -39,13 +40,13 @@ export class CertificateVerifier {
     return this.#chains(certificate).length > 0;
   }
 
-  /** Whether the certificate and the authorities above it are valid at this time. */
+  /** Reports whether the certificate and its issuers are valid at the given time. */
   isCurrent(certificate: X509Certificate, nowMs: number): boolean {
     return this.#chains(certificate).some(({ fromMs, toMs }) => fromMs <= nowMs && nowMs <= toMs);
   }
 
   #chains(certificate: X509Certificate): readonly ChainValidity[] {
-    // A client may come back with the issuer that it did not send before.
+    // A client may reconnect with an intermediate that it omitted before.
     const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
     const known = this.#verified.get(key);
     if (known !== undefined) return known;
@@ -58,7 +59,7 @@ export class CertificateVerifier {
     try {
       return validChains(certificate, this.#authorities, { usage: clientAuthUsage, chainMax });
     } catch {
-      // OpenSSL has read it, but it is not what RFC 5280 describes.
+      // OpenSSL parsed it, but it does not conform to RFC 5280.
       return [];
     }
   }

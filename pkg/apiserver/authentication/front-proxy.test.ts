@@ -56,7 +56,7 @@ describe('names in the headers of a front proxy', () => {
     });
   });
 
-  test('names are UTF-8, and the keys of extra values any text', async () => {
+  test('names are UTF-8, and extra keys may be any string', async () => {
     const { ask } = await server();
     const user = await ask(
       ...['X-Remote-User', headerValue('Łukasz'), 'X-Remote-Extra-Example.com%2fT%C3%BCr', '1'],
@@ -71,7 +71,7 @@ describe('names in the headers of a front proxy', () => {
     ]);
   });
 
-  test('no header that names a caller reaches another server', async () => {
+  test('identity headers are not forwarded to other servers', async () => {
     const { authenticator } = await server();
     const headers = {
       authorization: 'Basic YTpi',

@@ -9,7 +9,7 @@ export interface ProviderOptions {
   readonly url: string;
   /** The URL of the discovery document, if it is not below `url`. */
   readonly discoveryUrl?: string;
-  /** PEM of the certificate authority; absent: that of the system. */
+  /** The PEM CA bundle. Defaults to the system roots. */
   readonly ca?: string;
   /** A token must be issued for one of these. */
   readonly audiences: readonly string[];

@@ -132,7 +132,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
     return { name: claims.sub, uid, groups: serviceAccountGroups(namespace), extra: {} };
   }
 
-  /** Writes the day on the Secret, by which tokens without use are found. A failure must not refuse the caller. */
+  /** Records the date on the Secret, so that unused tokens can be found. A failure must not reject the request. */
   async #recordUse(key: ObjectKey, nowMs: number): Promise<void> {
     const secrets = storedAt('', 'secrets');
     const [today, tomorrow] = [dateOf(nowMs), dateOf(nowMs + dayMs)];
@@ -152,7 +152,7 @@ export class ServiceAccountAuthenticator implements TokenAuthenticator {
       .catch(() => undefined);
   }
 
-  /** Looks in the cache first. It may be outdated, so the store is read before a token is rejected. */
+  /** Checks the cache first. It may be stale, so storage is read before a token is rejected. */
   async #exists(plural: Bound, namespace: string, name: string, uid: string, nowMs: number): Promise<void> {
     if (!this.#config.lookup) return;
     const found = await this.#find(plural, { namespace, name }, uid);

@@ -14,7 +14,9 @@ export interface TokenAuthenticator {
   authenticateToken(token: string, audiences: readonly string[], nowMs: number): Promise<TokenIdentity | undefined>;
 }
 
-/** Tries each member in turn and returns the first identity. When no member knows the token, throws the first error. */
+/**
+ * Tries each authenticator in turn and returns the first identity. If none accepts the token, throws the first error.
+ */
 export class TokenUnion implements TokenAuthenticator {
   readonly #members: readonly TokenAuthenticator[];
   constructor(members: readonly TokenAuthenticator[]) {

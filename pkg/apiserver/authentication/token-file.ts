@@ -39,7 +39,7 @@ function digest(text: string): string {
   return sha256(text).toString('base64');
 }
 
-/** Compares in constant time, so that the duration does not reveal where the texts differ. */
+/** Compares in constant time, so that timing does not reveal where the strings differ. */
 export function sameSecret(a: string, b: string): boolean {
   return sameBytes(sha256(a), sha256(b));
 }

@@ -1,13 +1,13 @@
 import { constants, createPublicKey, verify, type JsonWebKey } from 'node:crypto';
 
-/** Keys of providers as they publish them (RFC 7517). Others than these members do not matter here. */
+/** A provider's published JSON Web Key (RFC 7517). Other fields are ignored. */
 export type PublishedKey = JsonWebKey & { readonly kid?: string };
 
-/** Go refuses shorter ones. */
+/** Go rejects shorter RSA keys. */
 const rsaBitsMin = 1024;
 const curves: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384', ES512: 'P-521' };
 
-/** Tells whether the key made the signature of a token (a JWS in its compact form). Its use and alg do not matter. */
+/** Reports whether the key signed the token (a compact JWS). The key's `use` and `alg` are ignored. */
 export function hasSigned(key: PublishedKey, token: string, algorithm: string): boolean {
   const end = token.lastIndexOf('.');
   const signature = Buffer.from(token.slice(end + 1), 'base64url');
@@ -25,7 +25,7 @@ export function hasSigned(key: PublishedKey, token: string, algorithm: string): 
     const how = options[family as keyof typeof options];
     return verify(`sha${algorithm.slice(2)}`, Buffer.from(token.slice(0, end)), { key: publicKey, ...how }, signature);
   } catch {
-    // A key that cannot be read has signed nothing; the next one may have.
+    // Skip a key that cannot be parsed; another key may match.
     return false;
   }
 }

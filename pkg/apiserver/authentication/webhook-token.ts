@@ -18,7 +18,7 @@ export interface WebhookTokenOptions {
 const callMs = 30_000;
 const answersMax = 4096;
 
-interface ApiResponse {
+interface ReviewResult {
   readonly identity: TokenIdentity | undefined;
   readonly error?: string;
   readonly expiresMs: number;
@@ -32,7 +32,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #client: JsonClient;
   readonly #options: WebhookTokenOptions;
   readonly #salt: Buffer;
-  readonly #answers = new BoundedCache<string, ApiResponse>(answersMax);
+  readonly #answers = new BoundedCache<string, ReviewResult>(answersMax);
   constructor(client: JsonClient, options: WebhookTokenOptions, random: Random) {
     this.#client = client;
     this.#options = options;
@@ -54,7 +54,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     return answer.identity;
   }
 
-  async #ask(token: string, audiences: readonly string[], nowMs: number): Promise<ApiResponse> {
+  async #ask(token: string, audiences: readonly string[], nowMs: number): Promise<ReviewResult> {
     const review = await this.#client.post(
       {
         kind: 'TokenReview',

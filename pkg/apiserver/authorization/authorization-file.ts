@@ -128,7 +128,7 @@ function readWebhook(
   if (connection['type'] !== 'KubeConfigFile')
     throw bad(
       `${path}.connectionInfo.type`,
-      'only KubeConfigFile is built; InClusterConfig is for servers that run in a pod',
+      'only KubeConfigFile is supported; InClusterConfig is for servers that run in a pod',
     );
   const kubeconfigFile = text(connection['kubeConfigFile']);
   if (!kubeconfigFile.startsWith('/'))

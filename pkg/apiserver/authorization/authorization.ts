@@ -33,7 +33,7 @@ export interface AuthorizationConfig {
 
 export interface Authorization {
   readonly authorizer: Authorizer;
-  /** Follow roles, bindings and pods in the store; must run as long as the server serves. */
+  /** Services that watch roles, bindings and pods. They must run while the server is serving. */
   readonly services: readonly Runnable[];
   /** Must run after all other mutating plug-ins. Present with RBAC. */
   readonly escalationGuard?: AdmissionPlugin;
@@ -107,8 +107,7 @@ function rowsOfModes(config: AuthorizationConfig): Promise<readonly AuthorizerRo
 }
 
 /**
- * Creates authorizers. Those that follow the store are created once, at startup, and reused by every later
- * configuration.
+ * Creates authorizers. Those that watch storage are created once at startup and reused after each configuration reload.
  */
 class AuthorizerParts {
   readonly mirrors: ObjectMirror[] = [];
@@ -122,7 +121,7 @@ class AuthorizerParts {
     this.#deps = deps;
   }
 
-  /** After this call no authorizer that follows the store can be added: its services would not run. */
+  /** After this call, authorizers that watch storage cannot be added, because their services would not run. */
   freeze(): void {
     this.#frozen = true;
   }

@@ -33,8 +33,8 @@ const requestType = objectType('kubernetes.SubjectAccessReviewSpec', {
 const environment = declareEnvironment({ variables: { request: requestType } });
 
 /**
- * Adds what a review leaves out because it is empty. Conditions see all of it: where a missing attribute was an error, a
- * webhook that has to deny something would not be asked.
+ * Fills in the empty fields that a review omits. If a missing attribute caused an evaluation error, a webhook that
+ * should deny the request would be skipped.
  */
 function whole(spec: JsonObject): JsonObject {
   const { resourceAttributes: resource } = spec;

@@ -120,7 +120,7 @@ export class NodeAuthorizer implements Authorizer {
     return this.#static(attributes);
   }
 
-  /** Whose a new slice is, the NodeRestriction plug-in checks: only there is the object known. */
+  /** The NodeRestriction plugin checks which node a new slice belongs to, because only admission sees the object. */
   #resourceSlice(node: string, attributes: RequestAttributes): Decision {
     if (attributes.subresource !== '') return noOpinion('cannot authorize ResourceSlice subresources');
     if (attributes.verb === 'create') return allow;

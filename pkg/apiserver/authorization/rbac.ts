@@ -9,8 +9,8 @@ export class RbacAuthorizer implements Authorizer {
   readonly #index: RbacIndex;
   readonly #isKnown: () => boolean;
   /**
-   * `isKnown`: whether the index contains every role and binding of the store. Until then a missing permission may
-   * only mean that its role has not been read yet.
+   * `isKnown` reports whether the index has synced all roles and bindings. Until then, a missing permission may only
+   * mean that its role has not been read yet.
    */
   constructor(index: RbacIndex, isKnown: () => boolean) {
     this.#index = index;
@@ -78,7 +78,7 @@ function missingText({ roleKind, roleName }: Pick<Binding, 'roleKind' | 'roleNam
   return `${roleKind.toLowerCase()}.rbac.authorization.k8s.io "${roleName}" not found`;
 }
 
-/** Returns a single text unchanged, and several in brackets, without duplicates. */
+/** Formats messages like a Go aggregate error, without duplicates. */
 export function aggregate(texts: readonly string[]): string {
   const unique = [...new Set(texts)];
   return unique.length === 1 ? (unique[0] as string) : `[${unique.join(', ')}]`;

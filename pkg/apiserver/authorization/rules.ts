@@ -14,7 +14,9 @@ export interface Rule {
 
 const lists = ['verbs', 'apiGroups', 'resources', 'resourceNames', 'nonResourceURLs'] as const;
 
-/** By the list in a stored role, which never changes: control planes of one process begin with the same ones. */
+/**
+ * Parsed rules, keyed by the immutable list in a stored role. Control planes in one process share their initial roles.
+ */
 const parsed = new WeakMap<object, readonly Rule[]>();
 
 export function parseRules(role: JsonObject | undefined): readonly Rule[] {

@@ -152,7 +152,7 @@ function resourceOf(
   return { ...Object.fromEntries(Object.entries(parts).filter(([, value]) => value !== '')), ...selectors };
 }
 
-/** A selector only narrows a request, so one that cannot be read is left out: the question is then a wider one. */
+/** A selector only narrows a request, so an unparsable one is omitted, which makes the check broader. */
 function selectorOf(name: string, read: () => readonly JsonObject[]): JsonObject {
   try {
     const requirements = read();

@@ -85,7 +85,7 @@ describe('against a real server', () => {
     }
     const count = async (kind: string) =>
       (await deps.storage.list(storedAt(...(plurals[kind] as [string, string])), { match: 'latest' })).items.length;
-    // `coxswain:step-teller` and its binding: upstream's processes send no steps.
+    // `coxswain:step-teller` and its binding have no upstream counterpart: upstream components report no steps.
     const own: Readonly<Record<string, number>> = { ClusterRole: 1, ClusterRoleBinding: 1 };
     for (const kind of Object.keys(plurals))
       expect([kind, await count(kind)]).toEqual([

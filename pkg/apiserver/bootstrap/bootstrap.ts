@@ -16,8 +16,8 @@ export type BootstrapConfig = cluster.ClusterObjectsConfig & InitialObjectsConfi
 
 export interface Bootstrap {
   /**
-   * Write missing objects, with retries until the store accepts them, then keep the kubernetes Endpoints and the
-   * identity Lease up to date.
+   * Services that create missing objects, retrying until storage accepts them, and then maintain the kubernetes
+   * Endpoints and the identity Lease.
    */
   readonly services: readonly Runnable[];
   readonly readyChecks: readonly ReadyCheck[];

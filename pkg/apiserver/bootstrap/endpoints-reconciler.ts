@@ -14,7 +14,7 @@ import {
 import { ensureObject, newObject, objectKeyOf, type ReconcileObject } from '../objects/object-writer.ts';
 import { reconcileFields, reconcileServicePorts } from './reconcile.ts';
 
-/** Punctual: other API servers remove the address when its lease has run out. */
+/** Must run on time: other API servers remove the address when its lease expires. */
 const intervalMs = 10_000;
 const leaseSeconds = 15;
 
@@ -39,7 +39,7 @@ export class EndpointsReconciler implements Runnable {
   readonly name = 'endpoints of the API servers';
   readonly #config: ClusterObjectsConfig;
   readonly #deps: ServerDeps;
-  /** Whether the list of API servers had this one when it was last read. */
+  /** Whether this server was in the list of API servers when it was last read. */
   #isListed = false;
   constructor(config: ClusterObjectsConfig, deps: ServerDeps) {
     this.#config = config;
@@ -54,7 +54,7 @@ export class EndpointsReconciler implements Runnable {
     await this.#attempt(() => this.#leave());
   }
 
-  /** Reads and writes at the same time where it can: each round of the store wakes all of its members. */
+  /** Issues reads and writes concurrently where possible, because each etcd round trip wakes all members. */
   async sync(): Promise<void> {
     await Promise.all([
       this.#renew(),
@@ -99,7 +99,7 @@ export class EndpointsReconciler implements Runnable {
     ]);
   }
 
-  /** Looks into the cache first: a change that has not arrived there is seen the next time. */
+  /** Checks the cache first. A change that has not reached the cache is handled by the next sync. */
   async #ensure(group: string, plural: string, wanted: JsonObject, reconcile: ReconcileObject): Promise<void> {
     const cached = await this.#deps.storage.get(storedAt(group, plural), objectKeyOf(wanted), { match: 'any' });
     if (cached !== undefined && reconcile(cached.object, wanted) === cached.object) return;

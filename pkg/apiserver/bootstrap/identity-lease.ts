@@ -8,7 +8,7 @@ import { ensureObject } from '../objects/object-writer.ts';
 import { reconcileFields } from './reconcile.ts';
 
 const durationSeconds = 3600;
-/** Upstream renews every ten seconds; each time all members of the store write to disk. */
+/** Upstream renews every ten seconds, but each renewal makes every etcd member write to disk. */
 const renewMs = 600_000;
 const retryMs = 10_000;
 const base32 = 'abcdefghijklmnopqrstuvwxyz234567';

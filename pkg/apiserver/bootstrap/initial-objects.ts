@@ -31,8 +31,8 @@ const ofFirstGeneration = (objects: readonly JsonObject[]): readonly JsonObject[
   objects.map((object) => ({ ...object, metadata: { ...(object['metadata'] as JsonObject), generation: 1 } }));
 
 /**
- * Returns the initial objects that every server writes alike, wherever it runs; uids and creation times are missing. The
- * order is that of writing: within a part, later rows refer to earlier ones.
+ * Returns the initial objects that are identical on every server, without UIDs or creation times. They are in creation
+ * order: within a group, later objects refer to earlier ones.
  */
 export function initialObjects(
   { featureGates, enabledVersions }: InitialObjectsConfig,

@@ -13,7 +13,7 @@ const config: BootstrapConfig = {
   featureGates: new Set(['DRADeviceTaintRules']),
 };
 
-test('the bootstrap writes none of these objects again; each has a revision of its own', async () => {
+test('bootstrap rewrites none of these objects, and each has its own revision', async () => {
   const deps = testDeps();
   deps.storage.restore(initialState(config, deps));
   const revisions = async (): Promise<readonly number[]> => {

@@ -6,8 +6,8 @@ import type { MemorySnapshot } from '../storage/memory-storage.ts';
 import { initialObjects, type InitialObjectsConfig } from './initial-objects.ts';
 
 /**
- * Returns the state with which a store in memory begins, so that the bootstrap finds its objects there and writes only
- * those of this server's own address and certificates. All but metadata and times is shared between the stores of a process.
+ * Returns the initial contents of in-memory storage, so that bootstrap only writes the objects that depend on this
+ * server's address and certificates. Everything except metadata and timestamps is shared within the process.
  */
 export function initialState(config: InitialObjectsConfig, deps: Pick<ServerDeps, 'clock' | 'random'>): MemorySnapshot {
   return new Map(

@@ -4,7 +4,7 @@ import { ObjectMirror } from '../storage/object-mirror.ts';
 import { StorageError, type Storage } from '../storage/storage.ts';
 import { buildBootstrap } from './bootstrap.ts';
 
-/** A store that refuses everything until `isThere`. */
+/** Wraps storage so that every call fails until `isThere` returns true. */
 function late(storage: Storage, isThere: () => boolean): Storage {
   return new Proxy(storage, {
     get: (target, name) => {
@@ -18,7 +18,7 @@ function late(storage: Storage, isThere: () => boolean): Storage {
   });
 }
 
-test('a store that comes up after a minute is used within a second', async () => {
+test('storage that becomes available after a minute is used within a second', async () => {
   const { clock, storage, ...deps } = testDeps();
   const startMs = clock.nowMs();
   const lateDeps = { ...deps, clock, storage: late(storage, () => clock.nowMs() - startMs >= 60_000) };

@@ -14,7 +14,7 @@ function isProtected(current: JsonObject): boolean {
 /** Adds missing rules, labels and selectors to a role; never removes any. */
 export const reconcileRole: ReconcileObject = (current, wanted) => {
   if (isProtected(current)) return current;
-  // The same list in a store that began with the initial objects.
+  // Storage that was seeded with the initial objects holds the identical list.
   const missing = current['rules'] === wanted['rules'] ? [] : uncovered(parseRules(current), parseRules(wanted));
   const metadata = withMissingLabels(current, wanted);
   const aggregationRule = withSelectors(current, wanted);

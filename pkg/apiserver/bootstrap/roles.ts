@@ -46,7 +46,7 @@ const gatedRules = [
   },
 ] as const;
 
-/** The roles of a text: each start of a server needs them three times. */
+/** Parsed roles by source string. Each server startup needs them three times. */
 const parsed = new Map<string, readonly JsonObject[]>();
 
 function parseRoles(text: string): readonly JsonObject[] {
@@ -129,7 +129,7 @@ const namespacedBindings = [
   'kube-system/system:controller:token-cleaner s:token-cleaner',
 ];
 
-/** Each start of a server needs them twice. */
+/** Cached, because each server startup needs them twice. */
 let bindings: readonly JsonObject[] | undefined;
 
 export function bootstrapBindings(): readonly JsonObject[] {

@@ -151,10 +151,10 @@ export function tooManyRequests(message: string, retryAfterSeconds: number, caus
   );
 }
 
-/** The limit of the message of a Status, and of the texts of all its causes. Messages quote what the client sent. */
+/** Maximum length of a Status message, and of all its causes together. Messages quote client input. */
 export const messageLengthMax = 512 * 1024;
 
-/** Cuts the middle out of a long text: the cause often follows the quoted value. */
+/** Truncates a long message in the middle, because the cause often follows the quoted value. */
 export function shortMessage(text: string, lengthMax = messageLengthMax): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax / 2)}...${text.slice(-lengthMax / 2)}`;
 }

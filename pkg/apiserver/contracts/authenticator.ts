@@ -2,13 +2,12 @@ import type { X509Certificate } from 'node:crypto';
 import type { User } from './user.ts';
 
 export interface RequestCredentials {
-  /** Names and values in turn, as the client sent them: names of users and groups may contain commas. */
+  /** Alternating names and values as the client sent them. User and group names may contain commas. */
   readonly rawHeaders: readonly string[];
   /** The client certificate of the connection, if there is one. The authenticator verifies it. */
   readonly certificate?: X509Certificate;
   /**
-   * The caller, for an authenticator that the embedding program passes in: an object that nobody else has. Requests
-   * over a connection never have one.
+   * An opaque identity object for an authenticator supplied by the embedding process. Never set on network requests.
    */
   readonly caller?: object;
   /** Subprotocols of a WebSocket request, one of which may contain a bearer token. */

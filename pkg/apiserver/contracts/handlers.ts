@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { HttpRequest, HttpResponse } from './http.ts';
 import type { RequestAttributes } from './request-attributes.ts';
 
-/** An authorized request for a resource that is not in the store. */
+/** An authorized request for a resource that is not persisted. */
 export interface HandlerRequest {
   readonly attributes: RequestAttributes;
   readonly query: URLSearchParams;

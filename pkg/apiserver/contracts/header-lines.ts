@@ -1,6 +1,6 @@
 /**
- * Reads headers that name somebody: users, groups and extra values. Each line is one value, since names may contain
- * commas (`cn=Smith, John`); Node's `headers` joins repeated lines. `rawHeaders` contains names and values in turn.
+ * Reads identity headers: users, groups and extra values. Each line is one value, since names may contain commas
+ * (`cn=Smith, John`) and Node's `headers` joins repeated lines. `rawHeaders` alternates names and values.
  */
 export function headerLines(rawHeaders: readonly string[], name: string): readonly string[] {
   const wanted = name.toLowerCase();
@@ -29,7 +29,7 @@ export function headersWithPrefix(
   return Object.fromEntries(found);
 }
 
-/** Returns the text as a header value: Node writes one byte for each character, and names are sent in UTF-8. */
+/** Encodes a string as a header value. Node writes one byte per character, and names are sent in UTF-8. */
 export function headerValue(text: string): string {
   return Buffer.from(text, 'utf8').toString('latin1');
 }

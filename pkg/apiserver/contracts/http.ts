@@ -1,25 +1,25 @@
 import type { IncomingHttpHeaders } from 'node:http';
 
 /**
- * A request, however it came: over HTTP/1.1, HTTP/2, or by a call within the process. Iterating it gives its body, once;
- * the loop throws when the client is gone before the end, and cuts the connection when it is left early.
+ * A request received over HTTP/1.1, over HTTP/2 or in process. Iterating it yields the body once. Iteration throws if
+ * the client disconnects, and leaving the loop early closes the connection.
  */
 export interface HttpRequest extends AsyncIterable<Uint8Array> {
   readonly method?: string | undefined;
   readonly url?: string | undefined;
   readonly headers: IncomingHttpHeaders;
-  /** Names and values in turn, as the client sent them. */
+  /** Alternating names and values, as the client sent them. */
   readonly rawHeaders: readonly string[];
   readonly socket: { readonly remoteAddress?: string | undefined };
 }
 
-/** What all kinds of responses have in common. */
+/** The interface shared by HTTP/1.1, HTTP/2 and in-process responses. */
 export interface HttpResponse {
   statusCode: number;
   readonly headersSent: boolean;
   readonly writableEnded: boolean;
   readonly destroyed: boolean;
-  /** What has been written of the body, compressed if it is; kept by the writer. */
+  /** Body bytes written so far, after compression. Maintained by the writer. */
   bodyBytes?: number;
   setHeader(name: string, value: string | readonly string[]): unknown;
   removeHeader(name: string): void;
@@ -27,9 +27,11 @@ export interface HttpResponse {
   /** Returns false when the writer should wait for `drain`. */
   write(chunk: Buffer | string): boolean;
   end(chunk?: Buffer | string): unknown;
-  /** Ends with a whole body where `end` could not distinguish a slow client from one that has stalled. */
+  /**
+   * Ends the response with a complete body, for transports whose `end` cannot tell a slow client from a stalled one.
+   */
   endInChunks?(body: Buffer): void;
-  /** Cuts the response short. */
+  /** Aborts the response. */
   destroy(): unknown;
   on(event: 'drain' | 'close' | 'error', listener: () => void): unknown;
   once(event: 'drain' | 'close' | 'error', listener: () => void): unknown;

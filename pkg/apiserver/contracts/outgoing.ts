@@ -2,7 +2,7 @@ import type { Duplex } from 'node:stream';
 
 /** How a server and this client identify themselves to each other. PEM fields contain the text itself. */
 export interface TlsIdentity {
-  /** Absent: the authorities of the system. */
+  /** Defaults to the system roots. */
   readonly ca?: string;
   readonly clientCert?: string;
   readonly clientKey?: string;
@@ -21,9 +21,9 @@ export interface OutgoingRequest {
   /** Includes the query. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string | readonly string[]>>;
-  /** Sent piece by piece as it comes, while the answer may begin. */
+  /** An iterable body is streamed, and the response may start before it ends. */
   readonly body?: string | AsyncIterable<Uint8Array>;
-  /** Ends the request, and an answer that is still being read. */
+  /** Aborts the request, including a response that is still being read. */
   readonly signal?: AbortSignal;
 }
 
@@ -44,36 +44,36 @@ export interface OutgoingResponse {
   cancel(): void;
 }
 
-/** The answer 101: from now on both sides send what they like. */
+/** A 101 Switching Protocols response, with the raw connection. */
 export interface Upgraded {
   readonly kind: 'upgraded';
   readonly socket: Duplex;
   /** What has been read from the connection after the headers. */
   readonly head: Buffer;
-  /** Names and values in turn, as the server sent them. */
+  /** Alternating names and values, as the server sent them. */
   readonly rawHeaders: readonly string[];
 }
 
-/** Both reject when there is no answer, with the error of the connection and its `code`, such as ECONNREFUSED. */
+/** If there is no response, both methods reject with the connection error and its `code`, such as ECONNREFUSED. */
 export interface Sender {
   send(request: OutgoingRequest): Promise<OutgoingResponse>;
-  /** Sends a request for another protocol, always on a connection of its own. A server may refuse with a usual answer. */
+  /** Sends an upgrade request, always on a new connection. The server may decline with a regular response. */
   upgrade(request: OutgoingRequest): Promise<OutgoingResponse | Upgraded>;
 }
 
 /** A sender whose connections stay open for the next request to the same server with the same identity. */
 export interface KeptConnections extends Sender {
-  /** Ends all connections, and the requests on them. */
+  /** Closes all connections and aborts their requests. */
   close(): void;
 }
 
 /**
- * The only way from this server to others: kubelets, pods, webhooks, aggregated servers and those that know who may do
- * what. Each request has a connection of its own, except through `keepAlive`.
+ * Carries all outbound requests: to kubelets, pods, webhooks, aggregated servers and identity providers. Each request
+ * uses a new connection, except through `keepAlive`.
  */
 export interface Outgoing extends Sender {
   /** `perServerMax` limits the connections to one server; further requests wait. */
   keepAlive(perServerMax?: number): KeptConnections;
-  /** Returns the addresses that `send` would take for a name. Rejects when it has none. */
+  /** Returns the addresses that `send` would use for a host name. Rejects if there are none. */
   lookup(host: string): Promise<readonly string[]>;
 }

@@ -14,7 +14,7 @@ export interface RequestInfo {
   readonly group: string;
   readonly version: string;
   readonly namespace: string;
-  /** The resource stands below /namespaces/NAME/; false for a namespace itself, which has `namespace` set as well. */
+  /** True if the path is under /namespaces/NAME/. False for a Namespace itself, which also has `namespace` set. */
   readonly inNamespace: boolean;
   readonly resource: string;
   readonly subresource: string;
@@ -182,7 +182,7 @@ function selectedName(query: URLSearchParams): string {
   }
 }
 
-/** Pages below it are of the program around the server. What they do may take as long as it likes. */
+/** Endpoints under this path belong to the embedding process and have no request timeout. */
 export const programPath = '/coxswain/';
 const streaming: ReadonlySet<string> = new Set(['attach', 'exec', 'log', 'portforward', 'proxy']);
 /** Tells whether the request has no time limit. */

@@ -19,7 +19,7 @@ export function statusOf(err: ApiError): JsonObject {
   };
 }
 
-/** Converts anything thrown to an ApiError. Errors other than ApiError are internal or come from the store. */
+/** Converts any thrown value to an ApiError. Other errors are internal or come from storage. */
 export function apiErrorOf(thrown: unknown): ApiError {
   if (thrown instanceof ApiError) return thrown;
   if (thrown instanceof TooLargeError || thrown instanceof WorkLimitError)

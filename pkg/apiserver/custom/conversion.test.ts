@@ -16,7 +16,7 @@ interface Thing {
   readonly spec?: { readonly color?: string; readonly colour?: string; readonly count?: number };
 }
 
-type ApiResponse = (review: Review) => object;
+type Responder = (review: Review) => object;
 
 const group = 'convert.example.com';
 const crds = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
@@ -24,7 +24,7 @@ const v1 = `/apis/${group}/v1/namespaces/n/things`;
 const v2 = `/apis/${group}/v2/namespaces/n/things`;
 
 /** v1 has spec.color, v2 spec.colour. */
-const rename: ApiResponse = ({ apiVersion, request }) => ({
+const rename: Responder = ({ apiVersion, request }) => ({
   kind: 'ConversionReview',
   apiVersion,
   response: {
@@ -45,7 +45,7 @@ const rename: ApiResponse = ({ apiVersion, request }) => ({
 
 let server: LiveServer;
 let webhook: Server;
-let answer: ApiResponse = rename;
+let answer: Responder = rename;
 const calls: { readonly count: number; readonly to: string; readonly version: string }[] = [];
 
 beforeAll(async () => {
@@ -131,7 +131,7 @@ beforeEach(() => {
   calls.length = 0;
 });
 
-test('a whole number beyond 2^53 passes through the webhook exactly', async () => {
+test('an integer beyond 2^53 passes through the webhook exactly', async () => {
   const spec = { colour: 'red', count: 9223372036854775807n };
   expect(
     (
@@ -190,7 +190,7 @@ test('objects written in one version can be read in the other, and are stored in
 
 test('an invalid response is reported with its cause', async () => {
   await server.ask('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
-  const failing = async (next: ApiResponse, name: string): Promise<unknown> => {
+  const failing = async (next: Responder, name: string): Promise<unknown> => {
     await server.ask('POST', v1, { body: thing(name, 'v1', { color: 'red' }) });
     answer = next;
     const reply = await server.ask('GET', `${v2}/${name}`);

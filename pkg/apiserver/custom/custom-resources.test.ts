@@ -8,7 +8,7 @@ beforeAll(async () => {
 });
 afterAll(() => server.stop());
 
-test('a defined resource is in discovery and OpenAPI and is served, and all of it is removed with the definition', async () => {
+test('a custom resource is served and published in discovery and OpenAPI until its CRD is deleted', async () => {
   const group = 'life.example.com';
   const etag = (
     await server.ask('GET', '/apis', {

@@ -42,7 +42,7 @@ export interface CustomResourcesDeps {
 
 const definitions = must(
   storageResource('apiextensions.k8s.io', 'customresourcedefinitions'),
-  'definitions are stored',
+  'CRDs are a stored resource',
 );
 
 interface ServedDefinition {
@@ -73,7 +73,7 @@ export class CustomResources implements Runnable {
   readonly #known = new Map<string, Definition>();
   readonly #made = new Map<string, ServedDefinition>();
   readonly #mirror: ObjectMirror;
-  /** One worker, because a name accepted for one definition is taken for the next. */
+  /** One worker, because a name accepted for one CRD is unavailable to the next. */
   readonly #names: WorkQueue;
   readonly #cleanups: WorkQueue;
   readonly #apiServices: CustomApiServices;
@@ -119,7 +119,7 @@ export class CustomResources implements Runnable {
     this.#rebuild();
     const { group, deleted } = definitionOf(object);
     if (current !== undefined) (deleted ? this.#cleanups : this.#names).add(key.name);
-    // A definition of the same group may be waiting for a name that has become free.
+    // Another CRD in the group may be waiting for a name that was just released.
     for (const other of this.#known.values())
       if (other.group === group && other.name !== key.name && !isTrue(other, 'NamesAccepted'))
         this.#names.add(other.name);
@@ -137,7 +137,7 @@ export class CustomResources implements Runnable {
     });
   }
 
-  /** Updates the table at once, before a client can see that a definition is established. */
+  /** Updates the table immediately, before a client can observe that a CRD is established. */
   #rebuild(): void {
     const served = [...this.#known.values()].filter(isServed).sort((a, b) => (a.name < b.name ? -1 : 1));
     const resources = served.flatMap((definition) => this.#resourcesOf(definition));
@@ -156,7 +156,7 @@ export class CustomResources implements Runnable {
   }
 
   /**
-   * Reuses the served resources until their definition changes: watches and converted objects depend on their identity.
+   * Reuses served resources until their CRD changes, because watches and converted objects depend on their identity.
    */
   #resourcesOf(definition: Definition): readonly ServedResource[] {
     const known = this.#made.get(definition.name);
@@ -194,7 +194,7 @@ export class CustomResources implements Runnable {
       const approval = approvalCondition(object);
       return approval === undefined ? next : withCondition(next, approval, now);
     });
-    // The resource is in the table now, so the definition can be established.
+    // The resource is now in the table, so the CRD can be established.
     await this.#write(definition, (object) => withEstablished(object, now));
   }
 
@@ -227,7 +227,7 @@ export class CustomResources implements Runnable {
     await this.#release(definition);
   }
 
-  /** Removes our finalizer, and the definition if it has no other one. */
+  /** Removes the cleanup finalizer, and deletes the CRD if no other finalizer remains. */
   async #release(definition: Definition): Promise<void> {
     const key = { namespace: '', name: definition.name };
     const { storage } = this.#deps;
@@ -253,7 +253,7 @@ export class CustomResources implements Runnable {
     const { table, clock } = this.#deps;
     const served = must(
       table.find('apiextensions.k8s.io', 'v1', 'customresourcedefinitions'),
-      'definitions are served',
+      'CRDs are a served resource',
     );
     return runSliced(
       withManagedFields(
@@ -273,7 +273,7 @@ export class CustomResources implements Runnable {
         const next = change(current.object);
         return next === current.object ? next : this.#owned(next, current.object);
       });
-      // Update the local state before the watch event arrives: the next definition in the queue depends on it.
+      // Update local state before the watch event arrives, because the next CRD in the queue depends on it.
       if (this.#known.get(name)?.uid !== definitionOf(stored.object).uid) return;
       this.#known.set(name, definitionOf(stored.object));
       this.#rebuild();
@@ -283,7 +283,7 @@ export class CustomResources implements Runnable {
   }
 }
 
-/** With several API servers, a definition can be gone and created again while one of them still works on the old one. */
+/** With several API servers, a CRD can be deleted and recreated while one server still processes the old one. */
 function isSame({ uid }: Definition, { object }: Stored): boolean {
   return definitionOf(object).uid === uid;
 }

@@ -63,7 +63,7 @@ test.each<[what: string, schema: object, errors: string, options?: Options]>([
     },
     'spec.validation.openAPIV3Schema.properties[metadata].properties[name].default: Forbidden: must not be set in top-level metadata',
   ],
-])('a definition with %s is refused', async (...row) => {
+])('a CRD with %s is rejected', async (...row) => {
   const [, schema, errors, options] = row;
   const body = definition('bad.example.com', schema, options);
   expect(messageOf(await server.ask('POST', `${crds}?dryRun=All`, { body }))).toBe(
@@ -71,7 +71,7 @@ test.each<[what: string, schema: object, errors: string, options?: Options]>([
   );
 });
 
-test('a definition in a group of the project needs an approval', async () => {
+test('a CRD in a protected group needs the approval annotation', async () => {
   const body = definition('x.k8s.io', { type: 'object' });
   expect(messageOf(await server.ask('POST', `${crds}?dryRun=All`, { body }))).toBe(
     'CustomResourceDefinition.apiextensions.k8s.io "things.x.k8s.io" is invalid: metadata.annotations[api-approved.kubernetes.io]: Required value: protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
@@ -90,7 +90,7 @@ test('a placeholder for the CA bundle of a conversion webhook delays serving, un
   await server.until(path, ({ text }) => text.includes('"InvalidCABundle"'));
   expect((await server.ask('GET', things)).status).toBe(404);
   const waiting = (await server.ask('GET', path)).body as JsonObject;
-  // A change here would be written, seen and made again for ever.
+  // A change here would cause an endless update loop.
   expect(withAcceptedNames(definitionOf(waiting), takenNames([], group), 'later')).toBe(waiting);
   const { certPem } = await createCa('webhooks', Date.now() - 60_000, Date.now() + 3_600_000);
   const body = { spec: { conversion: conversion(Buffer.from(certPem).toString('base64')) } };
@@ -127,7 +127,7 @@ test('hostile schemas and objects get a response', async () => {
   expect((await server.ask('POST', things, { body: thing(group, 'ok', { deep: { d: { d: {} } } }) })).status).toBe(201);
 });
 
-test('each status field of a definition has its owner in managedFields', async () => {
+test('each status field of a CRD has an owner in managedFields', async () => {
   const group = 'owned.example.com';
   await define(group, { type: 'object' });
   const { metadata } = (await server.ask('GET', `${crds}/things.${group}`)).body as {
@@ -162,7 +162,7 @@ test('a finalizer without a domain causes a warning, not an error', async () => 
   );
 });
 
-test('a definition remains while finalizers hold its objects, and no new ones can be created', async () => {
+test('a deleted CRD remains while its objects have finalizers, and no new objects can be created', async () => {
   const group = 'held.example.com';
   const things = await define(group, { type: 'object' });
   await server.until('/apis/apiregistration.k8s.io/v1/apiservices/v1.held.example.com', ({ status }) => status === 200);
@@ -190,7 +190,7 @@ test('a definition remains while finalizers hold its objects, and no new ones ca
   expect((await watching).text).toContain('"type":"DELETED"');
 });
 
-test('a definition of realistic size: every field of a Pod, twice', async () => {
+test('a CRD of realistic size: every field of a Pod, twice', async () => {
   const group = 'large.example.com';
   const document = (await server.ask('GET', '/openapi/v2')).body['definitions'] as Record<string, object>;
   const schema = inlined(document, { $ref: '#/definitions/io.k8s.api.core.v1.PodSpec' }, 0) as object;
@@ -223,7 +223,7 @@ test('a definition of realistic size: every field of a Pod, twice', async () => 
 });
 
 /**
- * A built-in schema as users write it into definitions: without references, and without list keys that would need
+ * Returns a built-in schema as users write it in a CRD: without references, and without list keys that would need
  * defaults.
  */
 function inlined(definitions: Readonly<Record<string, object>>, schema: unknown, depth: number): unknown {

@@ -247,7 +247,7 @@ test('the status is validated separately', async () => {
   ]);
 });
 
-test('a dry run accepts what only the store rejects', async () => {
+test('a dry run accepts objects that only storage rejects', async () => {
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'm', resourceVersion: '5', generation: 7 } };
   const dry = await server.ask('POST', '/api/v1/namespaces/n/configmaps?dryRun=All', { body });
   expect([dry.status, dry.body['metadata']]).toEqual([

@@ -9,8 +9,8 @@ const pageMax = 500;
 const uidOf = (object: JsonObject): unknown => metadataOf(object)['uid'];
 
 /**
- * Deletes all objects of a definition that is being deleted. Objects with finalizers are marked as deleted and remain.
- * Resolves to the number of remaining objects; 0 if the definition does not exist any more.
+ * Deletes all objects of a terminating CRD. Objects with finalizers are only marked for deletion. Resolves to the
+ * number of remaining objects, or 0 if the CRD no longer exists.
  */
 export async function deleteInstances(
   storage: Storage,
@@ -26,7 +26,7 @@ export async function deleteInstances(
       limit: pageMax,
       ...(after === undefined ? {} : { after }),
     });
-    // Asked after the list was read: objects of a later definition with the same name are not in it.
+    // Checked after listing, so the list cannot contain objects of a recreated CRD with the same name.
     if (!(await definitionExists())) return 0;
     for (const item of page.items) if (await deleteInstance(storage, resource, item, clock)) left++;
     if (page.next === undefined) return left;

@@ -12,13 +12,13 @@ import { hasInvalidBundle } from '../../api/kinds/apiextensions/conversion-error
 import { sameTyped } from '../../base/same-json.ts';
 import { isListed } from '../../api/list-search.ts';
 
-/** Names that other definitions of the group use: of resources (plural, singular, short names) and of kinds. */
+/** Resource names (plural, singular, short) and kinds that other CRDs in the group use. */
 export interface TakenNames {
   readonly resources: ReadonlySet<string>;
   readonly kinds: ReadonlySet<string>;
 }
 
-/** Returns the accepted names of all definitions in a group. */
+/** Returns the accepted names of all CRDs in a group. */
 export function takenNames(definitions: Iterable<Definition>, group: string): TakenNames {
   const resources = new Set<string>();
   const kinds = new Set<string>();
@@ -83,7 +83,7 @@ function grant(
   return { names, condition };
 }
 
-/** Returns the definition with its accepted names and conditions; the same object when nothing changes. */
+/** Returns the CRD with its accepted names and conditions, or the same object if nothing changes. */
 export function withAcceptedNames(definition: Definition, taken: TakenNames, now: string): JsonObject {
   const { names, condition } = grant(definition.requested, definition.accepted, taken);
   const { status } = definition.object;
@@ -115,8 +115,8 @@ const invalidBundle: ConditionText = {
 };
 
 /**
- * Establishes a definition whose names have been accepted. This is never undone. An invalid CA bundle, such as the
- * placeholder that a certificate injector replaces, delays it.
+ * Establishes a CRD whose names have been accepted. This is never undone. An invalid CA bundle, such as the placeholder
+ * that a certificate injector replaces, delays it.
  */
 export function withEstablished(object: JsonObject, now: string): JsonObject {
   const definition = definitionOf(object);

@@ -23,7 +23,7 @@ const foos: StorageResource = {
   storageVersion: 'example.com/v1',
 };
 
-/** A server that is busy: it gets lists of custom objects only after `gate`. */
+/** Simulates a busy server: lists of custom objects block until `gate` resolves. */
 const busy = (store: Storage, gate: Promise<void>): Storage =>
   new Proxy(store, {
     get: (target, name) => {
@@ -56,7 +56,7 @@ async function until(isDone: () => Promise<boolean>): Promise<void> {
     });
 }
 
-test('a server that still cleans up after a definition leaves the next one of the same name alone', async () => {
+test('cleanup of a deleted CRD does not affect a recreated CRD with the same name', async () => {
   const store = new MemoryStorage();
   const stop = new AbortController();
   let open = (): void => undefined;

@@ -31,7 +31,7 @@ export interface ServingLifecycle {
 const verbs = ['delete', 'deletecollection', 'get', 'list', 'patch', 'create', 'update', 'watch'];
 const partVerbs = ['get', 'patch', 'update'];
 
-/** Returns the storage location of a definition's objects. */
+/** Returns the storage location of a CRD's objects. */
 export function rawResource(definition: Definition): StorageResource {
   const { group, accepted, namespaced } = definition;
   const plural = accepted.plural === '' ? definition.requested.plural : accepted.plural;
@@ -47,8 +47,8 @@ export function rawResource(definition: Definition): StorageResource {
 }
 
 /**
- * A definition is served once its names have been accepted and its conversion webhook has no invalid CA bundle, and
- * remains so.
+ * A CRD is served once its names are accepted and its conversion webhook has no invalid CA bundle. It then stays
+ * served.
  */
 export function isServed(definition: Definition): boolean {
   return (
@@ -56,7 +56,7 @@ export function isServed(definition: Definition): boolean {
   );
 }
 
-/** Returns all served versions of a definition, preferred version first. */
+/** Returns all served versions of a CRD, preferred version first. */
 export function servedVersions(
   definition: Definition,
   parts: ServingParts,

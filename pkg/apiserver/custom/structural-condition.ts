@@ -4,10 +4,7 @@ import { formatFieldErrors } from '../../api/field-errors.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { definitionOf, withCondition, withoutCondition } from '../../api/kinds/apiextensions/definition.ts';
 
-/**
- * Sets the condition NonStructuralSchema. Only a definition with preserveUnknownFields may have a schema that is not
- * structural.
- */
+/** Sets the NonStructuralSchema condition. Only a CRD with preserveUnknownFields may have a non-structural schema. */
 export function withStructuralCondition(object: JsonObject, now: string): JsonObject {
   if (at(object, 'spec', 'preserveUnknownFields') !== true) return withoutCondition(object, 'NonStructuralSchema');
   const errors = definitionOf(object).versions.flatMap((version, index) =>

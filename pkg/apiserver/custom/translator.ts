@@ -12,7 +12,7 @@ export interface TranslatorOptions {
   readonly apiVersion: string;
   /** The version for writing. */
   readonly storedVersion: string;
-  /** The schema of every version in the definition, by name. */
+  /** The schema of each version of the CRD, by name. */
   readonly schemas: ReadonlyMap<string, StructuralSchema>;
   readonly converter: VersionConverter;
 }

@@ -14,7 +14,7 @@ import { renamingConverter, type VersionConverter } from './converter.ts';
 const timeoutMs = 30_000;
 const knownVersions: ReadonlySet<string> = new Set(['v1', 'v1beta1']);
 
-/** Returns the converter for the conversion strategy of a definition. */
+/** Returns the converter for a CRD's conversion strategy. */
 export function converterOf(deps: {
   readonly client: WebhookClient;
   readonly random: Random;
@@ -23,10 +23,7 @@ export function converterOf(deps: {
     conversion?.['strategy'] === 'Webhook' ? webhookConverter(conversion, deps) : renamingConverter;
 }
 
-/**
- * Conversion strategy Webhook: the webhook of the definition converts. Its response is checked: it must contain the
- * requested objects with unchanged metadata.
- */
+/** Conversion strategy Webhook. The response must contain the requested objects with unchanged metadata. */
 export function webhookConverter(
   conversion: JsonObject,
   deps: { readonly client: WebhookClient; readonly random: Random },

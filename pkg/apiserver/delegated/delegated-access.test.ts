@@ -16,7 +16,7 @@ interface Review {
   readonly spec: { readonly token?: string; readonly user?: string } & Readonly<Record<string, unknown>>;
 }
 
-/** The API server knows the token `good`, of ann, and lets ann and the front proxy's bob read everything. */
+/** The fake API server maps the token `good` to ann, and lets ann and the front proxy's user bob read everything. */
 async function rig(config: Partial<DelegatedAccessConfig> = {}) {
   const reviews: Review['spec'][] = [];
   const server = {
@@ -78,7 +78,7 @@ async function rig(config: Partial<DelegatedAccessConfig> = {}) {
   return { access, reviews, clients, proxies, certificate, get };
 }
 
-test('health pages are free; others need a user whom the API server allows them', async () => {
+test('health endpoints are public; others require a user that the API server authorizes', async () => {
   const { get, reviews, access } = await rig();
   expect(await get('/healthz?verbose')).toBeUndefined();
   expect(reviews).toEqual([]);
@@ -108,7 +108,7 @@ test('health pages are free; others need a user whom the API server allows them'
   expect(reviews.at(-1)).toMatchObject({ user: 'ann', groups: ['dev', 'system:authenticated'] });
 });
 
-test('resources are asked for as such', async () => {
+test('resource requests are authorized with resource attributes', async () => {
   const { get, reviews } = await rig();
   expect(await get('/apis/metrics.k8s.io/v1beta1/namespaces/shop/pods/web', 'good')).toBeUndefined();
   expect(reviews.at(-1)?.['resourceAttributes']).toEqual({
@@ -121,7 +121,7 @@ test('resources are asked for as such', async () => {
   });
 });
 
-test('certificates are those of the authorities, and headers those of a front proxy', async () => {
+test('accepts certificates from the trusted CAs, and headers from a front proxy', async () => {
   const { get, certificate, clients, proxies } = await rig();
   const named = (name: string) => ['X-Remote-User', name];
   expect(await get('/metrics', undefined, await certificate(clients, 'ann'))).toBeUndefined();
@@ -133,7 +133,7 @@ test('certificates are those of the authorities, and headers those of a front pr
   expect(await get('/metrics', undefined, undefined, named('bob'))).toBe(403);
 });
 
-test('without an API server to ask only health pages and system:masters are allowed', async () => {
+test('without an API server, only health endpoints and system:masters are allowed', async () => {
   const { access, certificate, clients } = await rig();
   expect(access).toBeDefined();
   const alone = new DelegatedAccess(
@@ -155,7 +155,7 @@ test('without an API server to ask only health pages and system:masters are allo
   expect(await statusOf('/metrics', 'system:masters')).toBeUndefined();
 });
 
-test('allowed paths are whole, or prefixes with a star at the end', () => {
+test('allowed paths match exactly, or by prefix with a trailing star', () => {
   const allowed = pathMatcher(['/healthz', 'debug/*', '/']);
   expect(['/healthz', '/debug/why', '/', '/healthz/', '/debug'].map(allowed)).toEqual([true, true, true, false, false]);
   expect(() => pathMatcher(['/a*b'])).toThrow('only trailing * allowed in "a*b"');

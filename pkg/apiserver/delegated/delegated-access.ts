@@ -20,12 +20,12 @@ import { TrustedCallers, type TrustedCallersConfig } from './trusted-callers.ts'
 import { peerCertificate } from '../../pki/verify-peer.ts';
 
 export interface DelegatedAccessConfig extends TrustedCallersConfig {
-  /** Answers TokenReviews. Absent: tokens are ignored, so that their owners are anonymous. */
+  /** The client for TokenReviews. If absent, tokens are ignored and their requests are anonymous. */
   readonly authentication?: ApiClient;
-  /** Answers SubjectAccessReviews. Absent: only system:masters may read more than `alwaysAllowedPaths`. */
+  /** The client for SubjectAccessReviews. If absent, only system:masters may read more than `alwaysAllowedPaths`. */
   readonly authorization?: ApiClient;
   readonly lifetimes: ReviewLifetimes;
-  /** Paths that everybody may read, such as /healthz; `/path*` also allows what begins with it. */
+  /** Paths that need no authorization, such as /healthz. A trailing `*` matches a prefix. */
   readonly alwaysAllowedPaths: readonly string[];
 }
 
@@ -36,9 +36,9 @@ export interface AccessDenial {
 }
 
 /**
- * Decides who may read the pages of a program's own port, as the API server sees users and their rights: client
- * certificates and the headers of a front proxy by the authorities that it publishes, tokens by TokenReview, paths and
- * resources by SubjectAccessReview. `run` keeps the authorities current.
+ * Delegates authentication and authorization for a component's port to the API server. Client certificates and front
+ * proxy headers are verified against the CAs that it publishes, tokens by TokenReview, and paths and resources by
+ * SubjectAccessReview. `run` keeps the CA bundles up to date.
  */
 export class DelegatedAccess implements Runnable {
   readonly name = 'delegated access';
@@ -70,7 +70,7 @@ export class DelegatedAccess implements Runnable {
     else await runServices(services, signal);
   }
 
-  /** Returns the answer for a request that is refused, and undefined for one that is allowed. */
+  /** Returns the error response for a rejected request, or undefined if the request is allowed. */
   async refusal(
     request: Pick<IncomingMessage, 'method' | 'url' | 'rawHeaders' | 'socket'>,
   ): Promise<AccessDenial | undefined> {
@@ -84,13 +84,13 @@ export class DelegatedAccess implements Runnable {
   async check(method: string, url: string, credentials: RequestCredentials): Promise<AccessDenial | undefined> {
     try {
       const user = await this.#authenticator.authenticate(credentials, this.#deps.clock.nowMs());
-      if (user === undefined) throw new Error('the authenticator knows anonymous users');
+      if (user === undefined) throw new Error('the authenticator allows anonymous users');
       await this.#authorize(attributesOf(parseRequestInfo(method, url), user));
       return undefined;
     } catch (err) {
       if (err instanceof ApiError)
         return { status: err.status, contentType: 'application/json', body: `${JSON.stringify(statusOf(err))}\n` };
-      this.#deps.logger.warn({ url, cause: errorMessage(err) }, 'cannot decide who may read a page');
+      this.#deps.logger.warn({ url, cause: errorMessage(err) }, 'delegated authorization failed');
       const body = `Internal Server Error: ${JSON.stringify(url)}: ${errorMessage(err)}\n`;
       return { status: 500, contentType: 'text/plain; charset=utf-8', body };
     }

@@ -15,7 +15,7 @@ export interface TrustedCallersConfig {
   readonly clientCaFile?: string;
   /** --requestheader-* */
   readonly requestHeader?: RequestHeaderNames & { readonly caFile: string };
-  /** Take what no file has from the ConfigMap in which the API server publishes it. */
+  /** Read settings that no file provides from the ConfigMap that the API server publishes. */
   readonly lookUp: boolean;
   readonly readText: (path: string) => Promise<string>;
 }
@@ -41,7 +41,7 @@ export class TrustedCallers implements Authenticator {
     );
   }
 
-  /** Reads the files, and returns what keeps the authorities current. */
+  /** Reads the files, and returns the services that keep the CA bundles up to date. */
   async services(): Promise<readonly Runnable[]> {
     const { clientCaFile, requestHeader, lookUp, readText } = this.#config;
     const watched = new WatchedFiles(readText, this.#deps);
@@ -53,12 +53,12 @@ export class TrustedCallers implements Authenticator {
     if (this.#client !== undefined) return [...services, this.#published(this.#client)];
     this.#deps.logger.warn(
       {},
-      'client certificates are not accepted: without --authentication-kubeconfig no authority is known',
+      'client certificates are not accepted: no client CA is available without --authentication-kubeconfig',
     );
     return services;
   }
 
-  /** Follows the ConfigMap in which the API server publishes whose certificates it accepts. */
+  /** Watches the ConfigMap in which the API server publishes its client CAs. */
   #published(client: ApiClient): Runnable {
     const query = {
       namespace: 'kube-system',

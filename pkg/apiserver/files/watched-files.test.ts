@@ -66,7 +66,9 @@ async function makeCertificates(): Promise<{
   return { authority, tls: [await make('first'), await make('second')] };
 }
 
-/** Runs a listener while `use` runs, which gets a function that connects and tells whose certificate it saw. */
+/**
+ * Runs a listener for the duration of `use`, passing it a function that connects and returns the certificate's subject.
+ */
 async function serve(
   options: Pick<ListenerOptions, 'tls' | 'tlsAtFirstClient'>,
   use: (listener: Listener, name: () => Promise<string>) => Promise<void>,

@@ -14,9 +14,9 @@ interface Watched {
 }
 
 /**
- * Reloads files that may change while the server runs: certificates, authorities, configurations. They are read every
- * `pollMs`; when a file of a set has changed, `use` is called with the contents of the whole set. Files that cannot be
- * read or used are logged, and the previous contents stay in use.
+ * Reloads files that may change at run time: certificates, CA bundles and configuration. They are polled every
+ * `pollMs`; when any file in a set changes, `use` is called with the contents of the whole set. If a file cannot be
+ * read or used, the error is logged and the previous contents stay in use.
  */
 export class WatchedFiles implements Runnable {
   readonly name = 'watched files';

@@ -6,8 +6,7 @@ import type { QueuedRequest } from './queue-set.ts';
 const base = '/debug/api_priority_and_fairness';
 
 /**
- * Returns the three debug pages with levels, queues and waiting requests, as comma-separated columns padded for
- * reading.
+ * Returns the three debug endpoints, which list levels, queues and waiting requests as padded comma-separated columns.
  */
 export function dumpEndpoints(flows: FlowController): readonly RouteHandler[] {
   const page = (name: string, rows: (query: URLSearchParams) => readonly (readonly string[])[]): RouteHandler => ({

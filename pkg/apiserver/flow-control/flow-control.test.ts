@@ -254,7 +254,7 @@ describe('the controller', () => {
     };
   }
 
-  test('classifies requests by the schemas in the store', async () => {
+  test('classifies requests by the stored FlowSchemas', async () => {
     const { ask, stop } = await start();
     expect((await ask('admin', undefined, 'system:masters')).level).toBe('exempt');
     expect((await ask('x', '/healthz')).level).toBe('exempt');
@@ -324,7 +324,7 @@ describe('the controller', () => {
     await stop();
   });
 
-  test('a full level rejects, others continue; seats are lent on demand; the debug pages show it', async () => {
+  test('a full level rejects requests while others continue; seats are lent on demand and shown in the debug endpoints', async () => {
     const { ask, flows, stop, deps } = await start(60);
     const held: Admission[] = [];
     const limit = flows.levels.find(({ spec }) => spec.name === 'catch-all')?.set.limit ?? 0;

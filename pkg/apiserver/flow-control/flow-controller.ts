@@ -47,7 +47,7 @@ const adjustMs = 10_000;
 const shardsMax = 4096;
 const group = 'flowcontrol.apiserver.k8s.io';
 
-/** Mandatory levels and schemas, used until the store has its own: without them some requests would match no schema. */
+/** Mandatory levels and schemas, used until they exist in storage. Without them some requests would match no schema. */
 const fallbackLevels = [...mandatoryLevels].map(([name, spec]) => levelOf({ metadata: { name }, spec }));
 const fallbackSchemas = [...mandatorySchemas].map(([name, spec]) => flowSchemaOf({ metadata: { name }, spec }));
 
@@ -58,9 +58,8 @@ export interface FlowControlDeps {
 }
 
 /**
- * Priority and fairness: the first FlowSchema that matches assigns a request to a priority level and a flow; the level
- * runs, queues or rejects it. Follows schemas and levels in the store, and moves seats between levels every ten
- * seconds.
+ * API Priority and Fairness. The first matching FlowSchema assigns a request to a priority level and a flow; the level
+ * runs, queues or rejects it. Watches schemas and levels, and rebalances seats between levels every ten seconds.
  */
 export class FlowController implements Runnable {
   readonly name = 'flow control';
@@ -155,7 +154,7 @@ export class FlowController implements Runnable {
   }
 
   /**
-   * Applies the configuration in the store. A level whose queue settings are unchanged keeps its queues; otherwise the
+   * Applies the stored configuration. A level whose queue settings are unchanged keeps its queues; otherwise the
    * requests in the old queues finish there.
    */
   #applyConfiguration(): void {

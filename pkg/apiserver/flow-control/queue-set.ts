@@ -13,7 +13,7 @@ export interface SeatRequest {
   readonly shard: readonly number[];
   readonly schema: string;
   readonly distinguisher: string;
-  /** Details for the debug pages. */
+  /** Details for the debug endpoints. */
   readonly about: object;
 }
 
@@ -207,7 +207,7 @@ export class QueueSet {
     }
   }
 
-  /** Notes that a request of the queue begins. */
+  /** Records that a request from the queue has started. */
   #charge(queue: Queue, seats: number): void {
     this.#lastServed = queue.index;
     queue.nextR += seats * assumedMs;

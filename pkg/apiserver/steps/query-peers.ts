@@ -21,7 +21,7 @@ export function requestedStep(parts: readonly Outcome[], time: Time): Step {
     at: time.nowMs() - tookMs,
     tookMs,
     process: 'kube-apiserver',
-    source: 'pkg/apiserver/steps/query-peers.ts#askPeers',
+    source: 'pkg/apiserver/steps/query-peers.ts#queryPeers',
     name: 'ask other API servers',
     parts,
   };

@@ -1,4 +1,4 @@
-import type { Answer, Exchange } from '../../apiserver/responses/exchange.ts';
+import type { ApiResponse, Exchange } from '../../apiserver/responses/exchange.ts';
 import { ApiError, methodNotAllowed } from '../../apiserver/contracts/api-error.ts';
 import { programPath } from '../../apiserver/contracts/request-info.ts';
 import type { RouteHandler } from '../../apiserver/routes/routes.ts';
@@ -40,7 +40,7 @@ function matchPath(pattern: string, path: string): string | undefined {
   return name === '' || name.includes('/') ? undefined : name;
 }
 
-const json = (status: number, body: string): Answer => ({
+const json = (status: number, body: string): ApiResponse => ({
   kind: 'bytes',
   status,
   contentType: 'application/json',
@@ -50,7 +50,7 @@ const json = (status: number, body: string): Answer => ({
 async function answer(
   { info, request, cancellation }: Exchange,
   server: ControlActions | undefined,
-): Promise<Answer | undefined> {
+): Promise<ApiResponse | undefined> {
   const path = info.path.slice(base.length).replace(/\/+$/, '');
   if (path === '/openapi.json' && info.method === 'GET') return json(200, document);
   const found = routes.flatMap((route) => {

@@ -219,8 +219,8 @@ function refusalText(policy: string, binding: string | undefined, message: strin
 }
 
 /**
- * Returns the error with the first refusal as its message and all of them as causes. The status is always 403, whatever
- * the reason.
+ * Returns an error with the first denial as its message and all denials as causes. The status is always 403, regardless
+ * of the reason.
  */
 function denied(attributes: AdmissionAttributes, refusals: readonly Refusal[]): ApiError {
   const [first] = refusals;

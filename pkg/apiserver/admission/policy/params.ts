@@ -21,7 +21,7 @@ export interface ParamRef {
 
 /** A policy or binding that cannot be applied as configured; the failurePolicy decides what happens to the request. */
 export class ConfigurationProblem extends Error {
-  override readonly name = 'ConfigurationFault';
+  override readonly name = 'ConfigurationProblem';
 }
 
 export function paramKindOf(spec: JsonObject | undefined): ParamKind | undefined {
@@ -47,7 +47,7 @@ export function servedParamKind(kind: ParamKind, table: ResourceTable): ServedRe
   );
 }
 
-/** Returns the resource of a paramKind. Throws ConfigurationFault when it is not served. */
+/** Returns the resource of a paramKind. Throws ConfigurationProblem if it is not served. */
 export function paramResource(kind: ParamKind, table: ResourceTable): ServedResource {
   const found = servedParamKind(kind, table);
   const { group, version } = splitApiVersion(kind.apiVersion);
@@ -61,7 +61,7 @@ export function paramResource(kind: ParamKind, table: ResourceTable): ServedReso
 /**
  * Returns the parameters for which the policy is evaluated, once each. null: the policy has no paramKind, or the
  * binding no paramRef. An empty list means that no parameter was found and the binding allows the request in that case.
- * Throws ConfigurationFault.
+ * Throws ConfigurationProblem.
  */
 export async function collectParams(
   resource: ServedResource | undefined,

@@ -12,7 +12,7 @@ import { CelList, CelMap, type CelValue } from '../../../cel/values.ts';
 
 /** A mutation that cannot be applied; the failurePolicy decides what happens to the request. */
 export class MutationProblem extends Error {
-  override readonly name = 'MutationFault';
+  override readonly name = 'MutationProblem';
 }
 
 /**

@@ -121,7 +121,7 @@ describe('validating policies', () => {
     expect((await make('mine')).status).toBe(201);
   });
 
-  test('warn instead of denying where the binding says so, and bindings narrow the match', async () => {
+  test('warn instead of denying if the binding specifies it, and bindings narrow the match', async () => {
     const warned = async (): Promise<boolean> => (await make('x')).headers['warning'] !== undefined;
     await validating(
       'w',
@@ -320,7 +320,7 @@ describe('mutating policies', () => {
     expect(labels(await make('x'))).toEqual({ late: 'yes', seen: '2' });
   });
 
-  test('reject what they cannot apply', async () => {
+  test('reject the request if a mutation cannot be applied', async () => {
     const refusedWith = async (name: string, expression: object): Promise<unknown> => {
       await mutating(name, { mutations: [expression] }, refused('x'));
       const { status, body } = await make('x');

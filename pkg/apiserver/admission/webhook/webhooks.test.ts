@@ -242,7 +242,7 @@ test.each([
     { kind: 'AdmissionReview', apiVersion: 'admission.k8s.io/v1' },
     /^received invalid webhook response: webhook response was absent$/,
   ],
-])('an answer with %s counts as a failed call', async (_, body, why) => {
+])('a response with %s counts as a failed call', async (_, body, why) => {
   raw.set('/bad', { body });
   const stop = await configure('Validating', 'bad-answers', hook('bad'));
   const refused = await make('a');

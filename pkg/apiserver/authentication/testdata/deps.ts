@@ -17,7 +17,7 @@ export interface TestDeps extends ServerDeps {
   readonly files: Map<string, string>;
 }
 
-/** Returns dependencies in memory: a store, a clock at noon of 1 March 2026, and seeded random numbers. */
+/** Returns in-memory dependencies: storage, a clock set to noon on 1 March 2026, and a seeded random source. */
 export function testDeps(): TestDeps {
   const clock = new VirtualClock(startMs);
   const files = new Map<string, string>();

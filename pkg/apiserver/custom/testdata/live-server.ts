@@ -11,7 +11,7 @@ export interface LiveServer {
   stop(): Promise<void>;
 }
 
-/** Starts a complete server on the memory store, on a port of its own; requests are sent as administrator. */
+/** Starts a complete server with in-memory storage on a free port. Requests are sent as an administrator. */
 export async function startLiveServer(): Promise<LiveServer> {
   const server = await new TestServer().start();
   return {

@@ -38,7 +38,7 @@ export function definition(
   };
 }
 
-/** Makes a definition in the server that runs when it is called, and returns the path of its objects. */
+/** Returns a function that creates a CRD in the current server and returns the path of its objects. */
 export const definer =
   (server: () => LiveServer) =>
   async (group: string, schema: object, options: Options = {}): Promise<string> => {
