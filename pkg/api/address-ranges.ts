@@ -26,7 +26,7 @@ function without(range: AddressRange, hole: AddressRange): readonly AddressRange
   ].filter(({ first, last }) => first <= last);
 }
 
-/** Joins ranges that overlap or touch: a set of the kernel takes disjoint ones only. */
+/** Merges overlapping or adjacent ranges, because kernel sets accept only disjoint ones. */
 function joined(ranges: readonly AddressRange[]): readonly AddressRange[] {
   const result: AddressRange[] = [];
   for (const range of [...ranges].sort((a, b) => (a.first < b.first ? -1 : a.first > b.first ? 1 : 0))) {

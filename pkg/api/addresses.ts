@@ -78,7 +78,7 @@ export interface Cidr {
   readonly bytes: readonly number[];
   readonly prefix: number;
   readonly family: IpFamily;
-  /** True when no bit is set behind the prefix. */
+  /** True if no bit is set beyond the prefix length. */
   readonly masked: boolean;
 }
 
@@ -92,7 +92,7 @@ export function parseCidr(text: string): Cidr | undefined {
   return { bytes, prefix, family: bytes.length === 4 ? 'IPv4' : 'IPv6', masked };
 }
 
-/** Returns the range without bits behind its prefix, in its canonical spelling. */
+/** Returns the network in canonical form, with the host bits cleared. */
 export function formatNetwork({ bytes, prefix }: Cidr): string {
   return `${formatIp(bytes.map((byte, index) => byte & ~hostMask(prefix, index)))}/${prefix}`;
 }
@@ -138,7 +138,7 @@ function isMapped(bytes: readonly number[]): boolean {
   );
 }
 
-/** Returns the errors of a CIDR block: those of checkIp, and bits set behind the prefix. */
+/** Returns the errors of a CIDR block: those of checkIp, and bits set beyond the prefix length. */
 export function checkCidr(text: string): readonly string[] {
   const cidr = parseCidr(text);
   if (cidr === undefined)
@@ -163,7 +163,7 @@ export function checkCidrStrict(text: string): readonly string[] {
   return canonical === text ? [] : [`must be in canonical form (${JSON.stringify(canonical)})`];
 }
 
-/** Reads an address as lenient programs do: leading zeros are ignored, and an IPv4-mapped IPv6 address is IPv4. */
+/** Parses an address leniently: leading zeros are ignored, and an IPv4-mapped IPv6 address is IPv4. */
 export function parseLooseIp(text: string): readonly number[] | undefined {
   const bytes = looksZeroPadded(text) ? text.split('.').map(Number) : parseIp(text);
   return bytes !== undefined && isMapped(bytes) ? bytes.slice(12) : bytes;
@@ -189,8 +189,8 @@ export function specialIpMessages(text: string): readonly string[] {
 }
 
 /**
- * Returns the standard spelling of an address that only lenient programs read (leading zeros, IPv4-mapped IPv6);
- * undefined for every other text.
+ * Returns the standard form of an address that only lenient parsers accept (leading zeros, IPv4-mapped IPv6); undefined
+ * for any other string.
  */
 function standardIp(text: string): string | undefined {
   const [loose, strict] = [parseLooseIp(text), parseIp(text)];
@@ -198,8 +198,8 @@ function standardIp(text: string): string | undefined {
 }
 
 /**
- * Warns of spellings that are not canonical: programs that apply objects see a difference each time when the stored
- * spelling is another one.
+ * Warns about non-canonical forms, which make clients that apply objects see a difference from the stored value every
+ * time.
  */
 export function ipWarnings(text: string, field: string): readonly string[] {
   const plain = standardIp(text);

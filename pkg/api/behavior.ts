@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import type { Sliced } from '../base/work.ts';
 
-/** One cause of a 422, in upstream's words: `reason` is the StatusCause reason. */
+/** One cause of a 422, with upstream's wording. `reason` is the StatusCause reason. */
 export interface FieldError {
   readonly reason:
     | 'FieldValueRequired'
@@ -51,8 +51,8 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
   /** Removes what a client may not set (status) and sets the generation. */
   readonly prepareForCreate?: (object: T) => JsonObject;
   /**
-   * Adds the defaults that a new object gets only after validation: upstream sets defaults again when it reads the
-   * object back from the store.
+   * Adds the defaults that a new object gets only after validation, because upstream defaults the object again when it
+   * reads it back from storage.
    */
   readonly whenStored?: (object: T) => JsonObject;
   readonly prepareForUpdate?: (object: T, old: T) => JsonObject;
@@ -90,11 +90,10 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
   /** True when metadata.generation is counted: every change of the spec adds one. */
   readonly generation?: boolean;
   /**
-   * Returns the seconds that an object stays after a DELETE that names none; undefined when this kind is always deleted
-   * at once, whatever the request names.
+   * Returns the grace period for a DELETE that specifies none; undefined if this kind is always deleted immediately.
    */
   readonly gracePeriodSeconds?: (object: T) => number | bigint | undefined;
-  /** The propagation policy of a DELETE that names none. */
+  /** The propagation policy for a DELETE that specifies none. */
   readonly defaultPropagation?: 'Background' | 'Orphan' | 'Foreground';
 }
 

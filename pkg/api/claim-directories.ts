@@ -1,21 +1,23 @@
 /**
- * Volumes made on demand: one folder for each claim, on the node of its first pod. The controller manager makes the
- * PersistentVolume; that node's kubelet makes and removes the folder.
+ * Dynamically provisioned local volumes: one directory per PVC, on the node of its first pod. The controller manager
+ * creates the PersistentVolume; that node's kubelet creates and removes the directory.
  */
 import type { PersistentVolume, PersistentVolumeClaim } from '../generated/types/core-v1.ts';
 
 /** The provisioner of the class `standard`. */
 export const folderProvisioner = 'coxswain.local/folder';
-/** The folder on each node that holds those of the claims. To use another disk, mount it here. */
+/** The parent directory of all provisioned volumes on a node. To use another disk, mount it here. */
 export const claimFoldersRoot = '/var/lib/coxswain/volumes';
-/** On a volume: the provisioner that made it and has to delete it. */
+/** The PersistentVolume annotation that names the provisioner responsible for deleting it. */
 export const provisionedBy = 'pv.kubernetes.io/provisioned-by';
 /** Keeps a volume's object until its folder is removed. */
 export const folderFinalizer = folderProvisioner;
 
 const removalPrefix = 'remove.coxswain.local/';
 
-/** The annotation of a Node that asks its kubelet to remove a volume's folder, and then has the result. */
+/**
+ * The Node annotation that requests removal of a volume's directory. The kubelet replaces its value with the result.
+ */
 export const removalAnnotation = (volume: string): string => `${removalPrefix}${volume}`;
 
 export type Removal =
@@ -45,12 +47,12 @@ export function folderVolumeName(claim: PersistentVolumeClaim): string {
   return `pvc-${claim.metadata.uid ?? ''}`;
 }
 
-/** Whether the name is one of `folderVolumeName`: nothing else below the root may be removed. */
+/** Reports whether the name matches `folderVolumeName`. Nothing else under the root may be removed. */
 export function isFolderVolumeName(name: string): boolean {
   return /^pvc-[0-9a-zA-Z][0-9a-zA-Z-]{0,62}$/.test(name);
 }
 
-/** Whether the volume was made by `folderProvisioner`, so that its folder is the kubelet's to make. */
+/** Reports whether `folderProvisioner` created the volume, in which case the kubelet creates its directory. */
 export function isFolderVolume({ metadata, spec }: PersistentVolume): boolean {
   return (
     metadata.annotations?.[provisionedBy] === folderProvisioner &&

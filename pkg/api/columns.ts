@@ -26,7 +26,7 @@ const descriptions: Readonly<Record<string, string>> = {
 };
 
 /**
- * Makes one column of each word: `Name`, `Ready`, `Desired:integer`, `When:date`; a `*` before the name shows it only
+ * Creates one column per argument: `Name`, `Ready`, `Desired:integer`, `When:date`. A leading `*` shows the column only
  * with -o wide. The column `Name` has the format `name`.
  */
 export function columnsOf(...words: readonly string[]): readonly TableColumn[] {

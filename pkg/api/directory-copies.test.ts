@@ -15,7 +15,7 @@ test.each<FolderCopy>([
   expect(copiesOf({ other: 'x', [copyAnnotation('pvc-2')]: copyText(copy) })).toEqual(new Map([['pvc-2', copy]]));
 });
 
-test('a handle names the node and the folder, and nothing outside of the folder of claims', () => {
+test('a handle names the node and the directory, and cannot point outside the volume root', () => {
   const place = { hostname: 'w1', folder: 'snapshot-1' };
   expect(parseSnapshotHandle(snapshotHandle(place))).toEqual(place);
   for (const handle of ['', 'w1', 'snapshot-1', 'w1/..', 'w1/pvc-1', 'w1/snapshot-1/..', '/snapshot-1'])

@@ -1,7 +1,6 @@
 /**
- * Copies of claims' folders, which the kubelet of their node makes: for snapshots, and for claims that start with the
- * data of a snapshot or of another claim. As for a removal, an annotation of the Node asks for one and then has how it
- * went:
+ * Copies of volume directories, made by the node's kubelet for snapshots and for PVCs whose data source is a snapshot
+ * or another PVC. As with removals, a Node annotation requests the copy and then holds its result:
  *
  *   copy.coxswain.local/TARGET: SOURCE requested ──kubelet──> SOURCE done at 2026-01-02T03:04:05Z
  */
@@ -9,12 +8,12 @@ import { formatTime, parseTime } from './meta/time.ts';
 
 const copyPrefix = 'copy.coxswain.local/';
 
-/** The annotation of a Node that asks its kubelet to make this folder. */
+/** The Node annotation that requests this directory from the kubelet. */
 export const copyAnnotation = (target: string): string => `${copyPrefix}${target}`;
 
 export type CopyState =
   | { readonly kind: 'requested' }
-  /** `atMs` is the moment in which the copy was complete, by the node's clock. */
+  /** `atMs` is when the copy completed, by the node's clock. */
   | { readonly kind: 'done'; readonly atMs: number }
   | { readonly kind: 'failed'; readonly message: string };
 
@@ -52,12 +51,12 @@ export function copiesOf(annotations: Readonly<Record<string, string>> | undefin
   );
 }
 
-/** The folder of a snapshot lies beside those of the claims, so that a file system may share their blocks. */
+/** Snapshot directories are next to the volume directories, so that the file system can share their blocks. */
 export function isSnapshotFolderName(name: string): boolean {
   return /^snapshot-[0-9a-zA-Z][0-9a-zA-Z-]{0,62}$/.test(name);
 }
 
-/** A folder on one node. As text it is the handle of a snapshot: HOSTNAME/FOLDER. */
+/** A directory on one node. Its string form is a snapshot handle: HOSTNAME/DIRECTORY. */
 export interface FolderPlace {
   /** The node's label kubernetes.io/hostname. */
   readonly hostname: string;
@@ -66,7 +65,7 @@ export interface FolderPlace {
 
 export const snapshotHandle = ({ hostname, folder }: FolderPlace): string => `${hostname}/${folder}`;
 
-/** Returns undefined if the text is not the handle of a folder's snapshot. */
+/** Returns undefined if the string is not a directory snapshot handle. */
 export function parseSnapshotHandle(handle: string): FolderPlace | undefined {
   const [hostname = '', folder = '', ...more] = handle.split('/');
   return hostname !== '' && isSnapshotFolderName(folder) && more.length === 0 ? { hostname, folder } : undefined;

@@ -13,14 +13,14 @@ const requestsOf = (spec: Pick<PodSpec, 'initContainers' | 'containers'>): reado
   ];
 };
 
-test('every container that runs to the end gets its own devices', () => {
+test('every long-running container gets its own devices', () => {
   expect(requestsOf({ containers: [container('a', 1), container('b', 2), container('none', 0)] })).toEqual([
     ['container-0-request-1: 1', 'container-1-request-1: 2'],
     ['a: container-0-request-1', 'b: container-1-request-1'],
   ]);
 });
 
-test('init containers use the devices of those that start later, and share what they need beyond', () => {
+test('init containers reuse the devices of later containers, and share any additional ones', () => {
   const initContainers = [
     container('first', 4),
     container('sidecar', 1, { restartPolicy: 'Always' }),
@@ -40,7 +40,7 @@ test('init containers use the devices of those that start later, and share what 
   ]);
 });
 
-test('a class has a resource of its own, and one by choice, which the newest class gets', () => {
+test('a class has an implicit resource name and an optional explicit one, which the newest class wins', () => {
   const named = (name: string, creationTimestamp: string, extendedResourceName?: string): DeviceClass =>
     ({ metadata: { name, creationTimestamp }, spec: { extendedResourceName } }) as unknown as DeviceClass;
   const classes = classesByResource([

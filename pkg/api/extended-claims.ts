@@ -1,6 +1,6 @@
 /**
- * Devices that containers ask for by amounts, like `example.com/gpu: 1`, and that come from a driver with ResourceSlices.
- * The scheduler makes one ResourceClaim for all of them in a pod.
+ * Devices that containers request as extended resources, such as `example.com/gpu: 1`, and that a DRA driver provides.
+ * The scheduler creates one ResourceClaim for all of them in a pod.
  */
 import type {
   Container,
@@ -12,12 +12,12 @@ import type { DeviceClass, DeviceRequest } from '../generated/types/resource-v1.
 import { isSidecar } from './pod.ts';
 import { quantityToInteger } from './quantity.ts';
 
-/** On the claim that the scheduler makes. */
+/** Marks the claim that the scheduler creates. */
 export const extendedClaimAnnotation = 'resource.kubernetes.io/extended-resource-claim';
-/** With the name of a class, the resource that every class has. */
+/** The prefix of a class's implicit extended resource name. */
 export const classPrefix = 'deviceclass.resource.kubernetes.io/';
 
-/** Returns the classes by the resources that stand for them. Of two with the same resource the newer one counts. */
+/** Returns the classes by extended resource name. If two have the same name, the newer one wins. */
 export function classesByResource(classes: readonly DeviceClass[]): ReadonlyMap<string, DeviceClass> {
   const time = ({ metadata }: DeviceClass): number => Date.parse(metadata.creationTimestamp ?? '') || 0;
   const name = ({ metadata }: DeviceClass): string => metadata.name ?? '';
@@ -98,7 +98,7 @@ export function resourceOfRequest(
   return Object.keys(resources?.requests ?? {}).sort()[Number(resource)];
 }
 
-/** Returns what a container needs beyond the devices that it can use of others, and the requests that it uses. */
+/** Returns the additional devices that a container needs beyond those it can reuse, and the requests that it uses. */
 function requestOf(
   { name: containerName, resources }: Container,
   index: number,

@@ -1,6 +1,6 @@
 /**
- * Replays the recorded facts of a real server through decoding, defaulting, preparation and validation of this room,
- * without any server.
+ * Replays a real server's recorded behavior through this package's decoding, defaulting, preparation and validation,
+ * without a server.
  */
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { kinds } from '../generated/schema.ts';
@@ -68,7 +68,7 @@ function invalidMessage(target: Target, name: string, errors: readonly FieldErro
   return `${qualified} ${JSON.stringify(name)} is invalid: ${formatFieldErrors(errors)}`;
 }
 
-/** Stands for the registry, which gives a service its addresses and ports before it is validated. */
+/** Simulates the registry, which allocates a Service's addresses and ports before validation. */
 function allocated(service: JsonObject): JsonObject {
   return mapMember(keepAllocatedValues(service, undefined), 'spec', (spec) =>
     needsHealthPort(spec as unknown as ServiceSpec) ? setAbsent(spec, { healthCheckNodePort: 30000 }) : spec,
@@ -209,7 +209,7 @@ interface Step {
   readonly expect?: { readonly status: number; readonly body?: JsonObject; readonly warnings?: readonly string[] };
 }
 
-/** Steps whose answer comes from admission, allocation or the expression evaluator. */
+/** Steps whose response comes from admission, allocation or the expression evaluator. */
 const notOurs =
   /is forbidden: |compilation failed|must evaluate to bool|failed to allocate|already allocated|not in the valid range|not configured|does not match the current range/;
 

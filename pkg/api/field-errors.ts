@@ -1,5 +1,5 @@
 /**
- * Constructors for the causes of a 422, in upstream's words. A field is given as the client reads it:
+ * Constructors for the causes of a 422, with upstream's wording. Field paths are as the client sees them:
  * `spec.containers[0].name`, `metadata.labels`, `spec.hard[pods]`.
  */
 import type { JsonObject } from '../base/json.ts';
@@ -12,7 +12,7 @@ import { spend } from '../base/work.ts';
 
 /** The first errors of the validation that `noteErrors` runs. */
 let noted: FieldError[] | undefined;
-/** A response lists no more causes. */
+/** Maximum number of causes in a response. */
 export const fieldErrorsMax = 1000;
 
 /** Counts an error as work: a small body can have millions of errors, or errors that repeat a long name. */
@@ -23,7 +23,7 @@ export function countedError(error: FieldError): FieldError {
 }
 const errorSteps = 20;
 
-/** Runs a validation and adds its first errors to `errors` as they are made, for when it does not get to its end. */
+/** Runs a validation and appends its first errors to `errors` as they are created, in case it is cut short. */
 export function noteErrors<T>(errors: FieldError[], validate: () => T): T {
   noted = errors;
   try {
@@ -158,8 +158,8 @@ export function formatFieldErrors(errors: readonly FieldError[]): string {
 }
 
 /**
- * Leaves out the errors of a validator in matching fields for values that the old object has, too: they were valid once,
- * and the object could not be changed at all.
+ * Wraps a validator to ignore errors in matching fields for values that the old object also has. They were valid once,
+ * and otherwise the object could not be updated at all.
  */
 export function toleratingOld<T extends JsonObject>(
   validate: (object: T, old: T) => readonly FieldError[],

@@ -14,8 +14,8 @@ export interface ShapeProblem {
 }
 
 /**
- * Returns the first field whose value has another type than `shape` declares. A null field counts as absent, as in Go.
- * Readers call this first: a value that they skipped silently would leave a rule that matches more than it says.
+ * Returns the first field whose value does not have the type that `shape` declares. A null field counts as absent, as
+ * in Go. Parsers call this first, because silently skipping a value could make a rule match more than intended.
  */
 export function shapeProblem(
   value: unknown,

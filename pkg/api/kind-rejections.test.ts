@@ -1,4 +1,4 @@
-/** What objects of single kinds are refused for, as recordings of a real server show it, one line each. */
+/** Per-kind validation errors, as recorded from a real server. */
 import type { JsonObject } from '../base/json.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
 

@@ -1,4 +1,4 @@
-/** Rules of single kinds, as recordings of a real server show them, one line each. */
+/** Per-kind rules, as recorded from a real server. */
 import type { JsonObject } from '../base/json.ts';
 import { behaviorOf } from './kinds/behaviors.ts';
 import { defaultPullPolicy } from './kinds/core/pod-defaults.ts';
@@ -407,7 +407,7 @@ function faults(
   );
 }
 
-test('the error message of a driver has at most 1024 bytes, though the refusal names another limit', () => {
+test("a driver's error message is limited to 1024 bytes, though the validation error names another limit", () => {
   const found = (message: string): unknown =>
     rules('storage.k8s.io', 'v1', 'VolumeAttachment')
       .validateStatusUpdate?.({ status: { attachError: { message }, detachError: { errorCode: -1 } } }, {})
@@ -419,7 +419,7 @@ test('the error message of a driver has at most 1024 bytes, though the refusal n
   ]);
 });
 
-test('the spec of a VolumeAttachment is immutable; the refusal shows it with the field names of upstream', () => {
+test("the spec of a VolumeAttachment is immutable, and the error uses upstream's field names", () => {
   const attachment = (nodeName: string): JsonObject => ({
     spec: { attacher: 'a.example.com', nodeName, source: { persistentVolumeName: 'pv' } },
   });

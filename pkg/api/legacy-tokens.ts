@@ -1,6 +1,6 @@
 /**
- * What API server and controller manager exchange about tokens without expiration, which live in Secrets. Dates
- * are days in UTC: 2026-01-31.
+ * Labels that the API server and the controller manager use to track legacy Secret-based tokens. Dates are UTC days:
+ * 2026-01-31.
  */
 export const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
 /** The API server refuses the token of a Secret with this label. */
@@ -14,7 +14,7 @@ export function dateOf(timeMs: number): string {
   return new Date(timeMs).toISOString().slice(0, 10);
 }
 
-/** The beginning of the day; undefined when the text is no date. */
+/** Returns the start of the day; undefined if the string is not a date. */
 export function parseDay(text: string | undefined): number | undefined {
   const timeMs = /^\d{4}-\d{2}-\d{2}$/.test(text ?? '') ? Date.parse(`${text ?? ''}T00:00:00Z`) : Number.NaN;
   return Number.isNaN(timeMs) ? undefined : timeMs;

@@ -1,5 +1,5 @@
 /**
- * Rules for names. Every check returns its error messages, in upstream's words and order; an empty list means valid.
+ * Name validation. Every check returns its error messages with upstream's wording and order; an empty list means valid.
  * Lengths are counted in UTF-16 units for names, which are ASCII when valid, and in bytes where the message says so.
  */
 import { byteLength } from './text.ts';

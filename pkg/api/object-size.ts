@@ -22,7 +22,10 @@ export interface ObjectSize {
 
 export const noSize: Readonly<ObjectSize> = { values: 0, fields: 0, text: 0, indentation: 0, depth: 0 };
 
-/** Returns which limit the size exceeds. What `before` exceeds already is allowed as long as it does not grow. */
+/**
+ * Returns the limit that the size exceeds. A limit that `before` already exceeds is tolerated as long as the size does
+ * not grow.
+ */
 export function sizeProblem(size: ObjectSize, before: Readonly<ObjectSize> = noSize): string | undefined {
   const exceeds = (what: keyof ObjectSize): boolean =>
     size[what] > objectLimits[`${what}Max`] && size[what] > before[what];

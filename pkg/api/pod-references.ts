@@ -1,7 +1,7 @@
 import { jsonObjects, type JsonObject, type JsonValue } from '../base/json.ts';
 import { at } from './behavior.ts';
 
-/** What a pod refers to by its name alone, in its own namespace. */
+/** The kinds that a pod references by name in its own namespace. */
 export type PodReferenceKind = 'secret' | 'configmap' | 'pvc' | 'serviceaccount' | 'resourceclaim';
 type Reference = readonly [kind: PodReferenceKind, name: string];
 

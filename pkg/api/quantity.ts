@@ -24,8 +24,8 @@ export interface Quantity {
 
 export interface ParsedQuantity extends Quantity {
   /**
-   * How upstream holds the value: value * 10^exponent, in 64 bits if it has few digits. What its amounts lose beyond
-   * 64 bits depends on it.
+   * Upstream's internal representation: value * 10^exponent, in 64 bits if it has few digits. It determines how amounts
+   * overflow.
    */
   readonly held: { readonly value: bigint; readonly exponent: number; readonly isSmall: boolean };
 }
@@ -130,7 +130,7 @@ function hasFewDigits(digits: string, scale: number, fraction: string, bits: big
     : digits.length <= 18 && scale >= 0;
 }
 
-/** Upstream keeps a text of few digits that looks canonical at a glance. */
+/** Upstream preserves a short string that already looks canonical. */
 function looksCanonical(digits: string, scale: number, bits: bigint): boolean {
   return bits > 0n ? BigInt(digits) % 8n !== 0n : scale % 3 === 0 && !digits.startsWith('0') && !digits.endsWith('000');
 }
@@ -194,7 +194,7 @@ export function canonicalQuantity(text: string | number): string {
   return known;
 }
 
-/** Returns the text of a quantity that may be as somebody wrote it. */
+/** Returns the string form of a quantity, which may be the original input. */
 export function quantityText(quantity: Quantity): string {
   return quantity.written ?? formatQuantity(quantity);
 }
@@ -233,12 +233,12 @@ function ceilDivide(value: bigint, divisor: bigint): bigint {
 }
 
 const in64Bits = (value: bigint): bigint => BigInt.asIntN(64, value);
-/** By these powers of ten upstream multiplies at once, and keeps the lower 64 bits of what does not fit. */
+/** Upstream multiplies by these powers of ten in one step, and keeps the low 64 bits on overflow. */
 const atOnce: ReadonlySet<number> = new Set([0, 1, 2, 3, 6, 9]);
 
 /**
- * Returns the value in units of 10^unit as the 64-bit number with which upstream decides. What does not fit becomes 0 or
- * another number, as there: 10E of memory is a request for nothing.
+ * Returns the value in units of 10^unit, as the 64-bit integer that upstream uses. As in upstream, an overflow gives 0
+ * or another number: 10E of memory is a request for nothing.
  */
 function amountIn(unit: number, { held: { value, exponent, isSmall } }: ParsedQuantity): bigint {
   const power = 10n ** BigInt(Math.abs(exponent - unit));
@@ -248,7 +248,7 @@ function amountIn(unit: number, { held: { value, exponent, isSmall } }: ParsedQu
     return in64Bits(product) === product || atOnce.has(exponent - unit) ? in64Bits(product) : 0n;
   }
   if (exponent >= unit) return in64Bits(in64Bits(value) * power);
-  // Upstream looks for large positive values only, and adds one to whatever has a rest.
+  // Upstream checks only for large positive values, and rounds up any remainder.
   const whole = value < 2n ** 63n - 1n ? in64Bits(value) : value;
   return in64Bits(whole / power + (whole % power === 0n ? 0n : 1n));
 }

@@ -1,6 +1,5 @@
 /**
- * Plays recorded conversations (create, patch, update, tables) against an in-memory shelf of objects, with this room
- * alone.
+ * Replays recorded requests (create, patch, update, tables) against an in-memory object store, using only this package.
  */
 import { type JsonObject, type JsonValue, isJsonObject } from '../base/json.ts';
 import { kinds } from '../generated/schema.ts';
@@ -272,8 +271,8 @@ describe('recorded conversations', () => {
         if (answer.message === undefined) wrong.push(`${step.id}: accepted`);
       } else if (expected['kind'] === 'Status') {
         if (registry.test(String(expected['message']))) continue;
-        // The shelf does not play /resize and /ephemeralcontainers: what their objects differ in afterwards is another
-        // thing.
+        // The in-memory store does not implement /resize and /ephemeralcontainers, so later differences in those
+        // objects are ignored.
         const cut = (text: string): string => (name.startsWith('subresources-') ? text.replace(/\n@@.*/s, '') : text);
         const [mine, theirs] = [
           sorted(cut(answer.message ?? 'accepted')),

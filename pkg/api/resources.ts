@@ -88,15 +88,12 @@ function sumContainers(spec: PodSpec, of: (container: Container) => Amounts): Su
 
 export interface PodResourceOptions {
   readonly excludeOverhead?: boolean;
-  /**
-   * While a resize is under way, counts the largest of what the spec asks for, what the node has granted and what the
-   * containers still hold.
-   */
+  /** During a resize, use the largest of the requested, allocated and actual resources. */
   readonly withStatus?: boolean;
 }
 
 export interface PodRequestOptions extends PodResourceOptions {
-  /** What the pod sets as a whole does not count. */
+  /** Ignore pod-level resources. */
   readonly excludePodLevel?: boolean;
   /** The requests of a container that has none for the resource. */
   readonly assumed?: ResourceList;

@@ -26,12 +26,12 @@ describe('endpoints that get traffic', () => {
     expect(trafficEndpoints(endpoints)).toEqual(expected);
   });
 
-  test('a narrower choice of ready ones is kept, an empty one is no reason to take others that are ready', () => {
+  test('a narrowed set of ready endpoints is used, and an empty one does not fall back to other ready endpoints', () => {
     expect(trafficEndpoints([unknown, ready, ending], [ready])).toEqual([ready]);
     expect(trafficEndpoints([ready, ending], [])).toEqual([ending]);
   });
 
-  test('a null for the conditions, as Go writes it, is none', () => {
+  test('null conditions, as Go writes them, count as absent', () => {
     expect(isReadyEndpoint(null as unknown as undefined)).toBe(true);
   });
 });

@@ -1,10 +1,13 @@
 import type { ServiceSpec } from '../generated/types/core-v1.ts';
 import type { EndpointConditions } from '../generated/types/discovery-v1.ts';
 
-/** On a headless Service's endpoints. Whatever has it is not for kube-proxy. */
+/** The label on a headless Service's endpoints. kube-proxy ignores objects that have it. */
 export const headlessLabel = 'service.kubernetes.io/headless';
 
-/** A Service without an address of its own: its names lead to its endpoints. None among addresses is not valid. */
+/**
+ * Reports whether a Service has no cluster IP, so that its DNS names resolve to its endpoints. None cannot be combined
+ * with addresses.
+ */
 export function isHeadless({ clusterIP, clusterIPs = [] }: Pick<ServiceSpec, 'clusterIP' | 'clusterIPs'>): boolean {
   return clusterIPs.length === 0 ? clusterIP === 'None' : clusterIPs.length === 1 && clusterIPs[0] === 'None';
 }
@@ -14,21 +17,21 @@ export function isReadyEndpoint(conditions: EndpointConditions | undefined): boo
   return conditions?.ready ?? true;
 }
 
-/** Whether an endpoint still answers, even if its pod is being deleted. */
+/** Reports whether an endpoint is serving, even if its pod is terminating. */
 export function isServingEndpoint(conditions: EndpointConditions | undefined): boolean {
   return conditions?.serving ?? isReadyEndpoint(conditions);
 }
 
-/** Whether an endpoint whose pod is being deleted still answers. */
+/** Reports whether an endpoint is terminating and still serving. */
 export function servesWhileTerminating(conditions: EndpointConditions | undefined): boolean {
   return conditions?.terminating === true && isServingEndpoint(conditions);
 }
 
 /**
- * The endpoints that get the traffic of a Service's address: the ready ones; when there is none, those that still
- * serve while they terminate. `ready` narrows the ready ones, to near ones for example.
+ * Returns the endpoints that receive a Service's traffic: the ready ones or, if there are none, those that are
+ * terminating but still serving. `ready` narrows the ready ones, for example by topology.
  *
- * Names and the API server's service proxy go by `isReadyEndpoint` alone, as CoreDNS and upstream's API server do.
+ * DNS and the API server's service proxy use only `isReadyEndpoint`, as CoreDNS and upstream's API server do.
  */
 export function trafficEndpoints<T extends { readonly conditions?: EndpointConditions | undefined }>(
   endpoints: readonly T[],

@@ -1,7 +1,7 @@
 /**
- * Specs as upstream prints them in refusals: every member of its internal types, in their order and under their names,
- * null, zero and empty ones too. These are the members of v1 with other names (dnsPolicy is DNSPolicy) and, in pods, a
- * few in other places.
+ * Prints specs as upstream does in validation errors: every field of its internal types, in their order and under their
+ * names, including null, zero and empty ones. These are the v1 fields with other names (dnsPolicy is DNSPolicy) and, in
+ * pods, a few in other positions.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
@@ -75,7 +75,7 @@ const podSecurity = 'io.k8s.api.core.v1.PodSecurityContext';
 /** Members of v1's pod spec that upstream's internal type has in its security context. */
 const movedToSecurity = ['hostNetwork', 'hostPID', 'hostIPC', 'shareProcessNamespace', 'hostUsers'] as const;
 
-/** Members that stand in another place than in v1, each with the member that follows it. */
+/** Fields whose position differs from v1, each with the field that follows it. */
 const movedBefore: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   [podSpec]: { setHostnameAsFQDN: 'affinity', preemptionPolicy: 'dnsConfig', overhead: 'enableServiceLinks' },
   [podSecurity]: { fsGroupChangePolicy: 'sysctls' },

@@ -63,8 +63,8 @@ export function isVolumeReservedFor(volume: PersistentVolume, claim: PersistentV
 }
 
 /**
- * Returns why the volume cannot satisfy the claim, whoever else it is reserved for; undefined when it can. A volume that
- * is reserved for the claim may have another class: a claim without one gets the default.
+ * Returns why the volume cannot satisfy the claim, ignoring reservations for other claims; undefined if it can. A
+ * volume that is reserved for the claim may have another class, because a claim without one gets the default.
  */
 export function mismatch(volume: PersistentVolume, claim: PersistentVolumeClaim): string | undefined {
   const request = claim.spec.resources?.requests?.['storage'];

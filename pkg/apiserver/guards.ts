@@ -23,7 +23,7 @@ export interface Guards {
   readonly pages: readonly RouteHandler[];
   /** Start before the listener and stop after it. */
   readonly services: readonly Runnable[];
-  /** Resolves when the flow schemas and priority levels have been read from the store. */
+  /** Resolves when the FlowSchemas and priority levels have been read from storage. */
   waitForSync(): Promise<void>;
 }
 

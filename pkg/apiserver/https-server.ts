@@ -4,7 +4,7 @@ import type { NamedCertificate } from './request/tls-options.ts';
 import { buildApiServer, type ApiServer, type ApiServerDeps } from './server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 
-/** An API server with a port of its own. */
+/** An API server with its own listener. */
 export interface HttpsServer extends Pick<ApiServer, 'answer' | 'inFlight'> {
   /** All must run while the server serves. */
   readonly services: readonly Runnable[];

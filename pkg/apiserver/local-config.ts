@@ -1,8 +1,8 @@
 import type { ApiServerConfig } from './config.ts';
 
 /**
- * The configuration of a server for clients of this machine whose store is in this process, on a free port. Its limits
- * are those of a server without flags. `ca.crt` is the authority of its clients.
+ * Returns the configuration of a server for local clients, with in-process storage, a free port and the default limits.
+ * `ca.crt` is the client CA.
  */
 export function localConfig(tls: ApiServerConfig['tls']): ApiServerConfig {
   return {

@@ -11,7 +11,7 @@ async function must(method: string, path: string, body: object): Promise<Reply> 
   return reply;
 }
 
-/** Gives a user rights in the namespace `team`. */
+/** Grants a user permissions in the namespace `team`. */
 async function grant(user: string, ...rules: readonly object[]): Promise<void> {
   const name = `grant-${++grants}`;
   await must('POST', `${rbac}/namespaces/team/roles`, { metadata: { name }, rules });
@@ -44,7 +44,7 @@ beforeAll(async () => {
 
 afterAll(() => server.end());
 
-describe('what is created by PUT or apply', () => {
+describe('creating by PUT or apply', () => {
   const leases = '/apis/coordination.k8s.io/v1/namespaces/team/leases';
   const apply = (user: string, name: string, query = '') =>
     server.ask('PATCH', `${team}/configmaps/${name}?fieldManager=m${query}`, {
@@ -75,7 +75,7 @@ describe('what is created by PUT or apply', () => {
   });
 });
 
-test('exec, attach and portforward need the verb create, also when a WebSocket asks with GET', async () => {
+test('exec, attach and portforward need the verb create, even for a WebSocket GET', async () => {
   const resources = ['pods/exec', 'pods/attach', 'pods/portforward'];
   await grant('reader', { apiGroups: [''], resources, verbs: ['get'] });
   await grant('operator', { apiGroups: [''], resources, verbs: ['get', 'create'] });
@@ -96,7 +96,7 @@ test('exec, attach and portforward need the verb create, also when a WebSocket a
   }
 });
 
-test('no object of the whole cluster is reached through a namespace', async () => {
+test('a cluster-scoped object cannot be reached through a namespaced path', async () => {
   await grant('owner', { apiGroups: ['*'], resources: ['*'], verbs: ['*'] });
   await must('POST', '/api/v1/nodes', { metadata: { name: 'n1' } });
   for (const path of [

@@ -4,7 +4,7 @@ import { TestServer, type Ask, type Reply } from './testdata/api-server.ts';
 import { recordedFacts } from '../base/testing/recorded.ts';
 
 const server = new TestServer();
-/** Of an administrator. */
+/** An administrator's client credentials. */
 let client: { readonly ca: string; readonly cert: string; readonly key: string };
 
 function ask(method: string, url: string, options: Ask = {}, credentials = true): Promise<Reply> {
@@ -214,7 +214,7 @@ test('a watch over a WebSocket sends each event as a message', async () => {
   expect(protobuf.messages.map(({ data, isBinary }) => [isBinary, data.includes('ADDED'), data[0]])).toEqual([
     [true, true, 0x0a],
   ]);
-  // Browsers end the connection unless the answer names the protocol that they offered.
+  // Browsers close the connection unless the response selects a protocol that they offered.
   const browser = await open('timeoutSeconds=1', 'application/json', 'base64.binary.k8s.io');
   expect([browser.protocol, browser.messages.length]).toEqual(['base64.binary.k8s.io', 1]);
   await expect(open('timeoutSeconds=1', 'application/json', 'a', 'b')).rejects.toThrow('400');
@@ -425,7 +425,7 @@ interface Sample {
 const elsewhere =
   /^(apply-|cr-|strategic-on-custom|force-without|continue-with-rv|patch-immutable|strategic-unknown|delete-foreground|unsupported-patch|unknown-subresource|method-not-allowed$|list-limit|patch-unknown-field-strict|get-rv-future|table-v1beta1|delete-precondition-rv)/;
 
-test('refusals are those of the recorded server, word for word', async () => {
+test("error responses match the recorded server's exactly", async () => {
   const samples = recordedFacts<readonly Sample[]>('http-samples').filter(
     ({ group, name }) => group === 'errors' && !elsewhere.test(name),
   );

@@ -69,7 +69,7 @@ export interface ApiServerDeps {
   readonly random: Random;
   readonly logger: Logger;
   readonly registry: Registry;
-  /** How this server calls others: `nodeOutgoing()`, or functions that play them. */
+  /** The outbound transport: `nodeOutgoing()`, or functions that simulate other servers. */
   readonly outgoing: Outgoing;
   readonly readText: (path: string) => Promise<string>;
   /** The behaviors of pkg/api/kinds, or a subset in tests. */
@@ -79,34 +79,32 @@ export interface ApiServerDeps {
    * follow as for everyone.
    */
   readonly authenticators?: readonly Authenticator[];
-  /** Admission plug-ins of the program that embeds this server; they run after the built-in ones. */
+  /** Admission plugins of the embedding process. They run after the built-in ones. */
   readonly plugins?: readonly AdmissionPlugin[];
   /** Wraps every authenticated request. */
   readonly intercept?: RequestInterceptor;
-  /** More of /healthz, /livez and /readyz: checks that need no etcd. */
+  /** Additional checks for /healthz, /livez and /readyz that do not need etcd. */
   readonly extraChecks?: readonly ReadyCheck[];
-  /** Paths that only the program that runs this server can answer. */
+  /** Additional routes that the embedding process serves. */
   readonly pages?: readonly RouteHandler[];
 }
 
-/**
- * Answers requests. It does not listen: the listener passes them on, with the certificates of clients that have one.
- */
+/** Handles requests. It does not listen: a listener passes in each request with its client certificate, if any. */
 export interface ApiServer {
   /**
-   * All must run while the server serves. `entrances` bring requests: they end after the health checks report it, and
-   * before the parts that answer.
+   * All must run while the server is serving. `entrances` are the listeners: they stop after the health checks report
+   * shutdown, and before the request handlers.
    */
   services(...entrances: readonly Runnable[]): readonly Runnable[];
   /** Resolves when the response has been written. */
   answer(incoming: Incoming): Promise<void>;
-  /** Where parts of the same process note their steps. */
+  /** Where components in the same process record their steps. */
   readonly journal: Journal;
-  /** What a TLS handshake names to clients. */
+  /** The CAs that the TLS handshake advertises to clients. */
   readonly clientCas: Pick<Authentication, 'clientCas' | 'onCasChange'>;
   /** Reloads files as long as the services run. */
   readonly watched: WatchedFiles;
-  /** Requests that are being worked on; watches and streams are not counted. */
+  /** Returns the number of requests in flight, excluding watches and streams. */
   inFlight(): number;
 }
 
@@ -115,7 +113,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
   const { clock, random, logger, outgoing } = deps;
   const journal = new Journal(clock);
   const versioned = new VersionedStorage(deps.storage);
-  // What the server writes for itself; a request has its own author.
+  // Records the server's own writes. Writes of a request are attributed to its user.
   const storage = new RecordingStorage(versioned, (write) => journal.wrote({ ...write, ...serverItself }));
   const watched = new WatchedFiles(deps.readText, deps);
   const parts: ServerDeps & { readonly watched: WatchedFiles } = {

@@ -18,7 +18,7 @@ const languageNames = new Set(['Record', 'Readonly', 'Uint8Array', 'Promise', 'I
 export interface GrpcModule {
   /** The name of the exported descriptor constant. */
   readonly constant: string;
-  /** The package whose types keep their short names when two packages share a name. */
+  /** The package whose types keep their short names when two packages declare the same name. */
   readonly mainPackage: string;
 }
 

@@ -5,8 +5,8 @@
  *   applyConfiguration(scope, live, config)  -> the merged object, and its managedFields
  *
  * Objects are in the scope's version and in canonical form (see decode/decode.ts); managedFields are passed separately.
- * For a new object, `before` is the canonical form of an empty one, so that nobody owns the members that every object
- * of the kind has.
+ * For a new object, `before` is the canonical form of an empty one, so that no manager owns the fields that every
+ * object of the kind has.
  */
 import { type JsonObject, type JsonValue, isJsonObject } from '../../base/json.ts';
 import { metadataOf, splitApiVersion } from '../meta/accessors.ts';
@@ -80,8 +80,9 @@ function startingManagers(scope: WriteScope, before: JsonValue | undefined, afte
 }
 
 /**
- * Returns the managed fields after a write that is no apply. An existing object without managed fields stays without:
- * only an apply starts to track it. `sent` is the client's metadata.managedFields, `stored` those of the object before.
+ * Returns the managed fields after a write other than an apply. An existing object without managed fields stays
+ * untracked until its first apply. `sent` is the client's metadata.managedFields, `stored` those of the previous
+ * object.
  */
 export function* trackUpdate(
   scope: WriteScope,

@@ -7,7 +7,7 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { newDraft, type FieldSet, type FieldSetDraft } from './field-set.ts';
 import { canonicalElement, compareElements } from './path-element.ts';
 
-/** Reads a field set; undefined when the JSON is none. Element types that a later version may add are skipped. */
+/** Parses a field set; undefined if the JSON is not one. Element types that a later version may add are skipped. */
 export function parseFields(fields: JsonObject): FieldSet | undefined {
   const set = newDraft();
   return read(set, fields) ? set : undefined;

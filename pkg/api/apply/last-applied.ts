@@ -24,7 +24,7 @@ function annotationsOf(object: JsonObject): JsonObject {
 }
 
 /**
- * Returns the fields that client-side apply set and that nobody has changed since: an apply may take them over without
+ * Returns the fields that client-side apply set and that are unchanged since. An apply may take them over without
  * force.
  */
 export function fieldsOfLastApplied(shape: Shape, live: JsonObject, apiVersion: string): FieldSet {

@@ -1,6 +1,6 @@
 /**
  * metadata.managedFields as a map from manager to fields. A manager is one name, operation, subresource and, for
- * updates, version: a program that both applies and updates is two managers.
+ * updates, version, so a client that both applies and updates is two managers.
  */
 import { BoundedCache } from '../../base/bounded-cache.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
@@ -38,7 +38,7 @@ export type Managers = ReadonlyMap<string, Ownership>;
 export const updateManagersMax = 10;
 const pooledManager = 'ancient-changes';
 
-/** Few programs write to a cluster, and each write asks for several ids. */
+/** A cluster has few distinct managers, and each write needs several IDs. */
 const ids = new BoundedCache<string, string>(1000);
 
 /** Returns the key of a manager. Sorting by it gives upstream's order in conflict messages. */

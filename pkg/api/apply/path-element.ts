@@ -84,7 +84,7 @@ function valueJson(value: JsonValue): string {
     .join(',')}}`;
 }
 
-/** Returns the element in this folder's canonical text; undefined when the text is no element. */
+/** Returns the element in canonical form; undefined if the string is not a valid element. */
 export function canonicalElement(text: string): string | undefined {
   switch (text.slice(0, 2)) {
     case 'f:':

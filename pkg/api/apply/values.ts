@@ -1,5 +1,5 @@
 /**
- * Returns the keys whose value is not undefined. In this folder an undefined member is absent, while null is a value.
+ * Returns the keys whose value is not undefined. In this package an undefined field is absent, while null is a value.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { spend } from '../../base/work.ts';

@@ -5,7 +5,7 @@ import { WireReader } from './wire-reader.ts';
 
 const listMetaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta';
 
-/** A longer watch frame is refused: the store takes no object of this size, so the length must be wrong. */
+/** Longer watch frames are rejected: etcd accepts no object of this size, so the length must be corrupt. */
 export const frameBytesMax = 16 * 1024 * 1024;
 
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';

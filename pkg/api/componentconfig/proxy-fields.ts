@@ -1,7 +1,7 @@
 export type FieldType =
   'string' | 'number' | 'boolean' | 'duration' | 'strings' | 'any' | { readonly [field: string]: FieldType };
 
-/** Every field of KubeProxyConfiguration v1alpha1, so that a wrong name is found out. */
+/** Every field of KubeProxyConfiguration v1alpha1, so that misspelled fields can be detected. */
 export const proxyFields = {
   apiVersion: 'string',
   kind: 'string',

@@ -320,7 +320,7 @@ const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
   ['ServiceCIDRSpec', 'cidrs'],
 ]);
 
-/** Specs whose selector must match the labels of their template: there can be none without labels. */
+/** Specs whose selector must match their template's labels, so the labels cannot be empty. */
 const selecting: ReadonlySet<string | undefined> = new Set([
   'DaemonSetSpec',
   'DeploymentSpec',

@@ -1,5 +1,6 @@
 /**
- * syntax: no JSON. type: another type than the field's. value: no time, quantity or base64. depth: nested too deep.
+ * syntax: invalid JSON. type: wrong type for the field. value: invalid time, quantity or base64. depth: nested too
+ * deeply.
  */
 export type DecodeErrorCode = 'syntax' | 'type' | 'value' | 'depth';
 

@@ -28,12 +28,12 @@ test.each([
   expect(selects(expression)).toBe(expected);
 });
 
-test('an absent attribute is an error, unless the expression asks for it first', () => {
+test('an absent attribute is an error, unless the expression tests for it first', () => {
   expect(() => selects('device.attributes["gpu.com"].cuda == "12"')).toThrow('no such key: cuda');
   expect(selects('has(device.attributes["gpu.com"].cuda) && device.attributes["gpu.com"].cuda == "12"')).toBe(false);
 });
 
-test('no selectors choose every device, several only those that all choose', () => {
+test('no selectors match every device, and several selectors must all match', () => {
   expect(selectsDevice(undefined, device, 'gpu.com')).toBe(true);
   const both = ['true', 'device.driver == "x"'].map((expression) => ({ cel: { expression } }));
   expect(selectsDevice(both, device, 'gpu.com')).toBe(false);

@@ -121,7 +121,10 @@ function programOf(expression: string): Program {
   return program;
 }
 
-/** Whether all selectors choose the device. Throws CelError if one fails, for example because an attribute is absent. */
+/**
+ * Reports whether all selectors match the device. Throws CelError if one fails, for example because an attribute is
+ * absent.
+ */
 export function selectsDevice(
   selectors: readonly DeviceSelector[] | undefined,
   device: Device,

@@ -1,4 +1,7 @@
-/** DeviceTaintRules: taints that an administrator puts on devices, beside those that drivers put into ResourceSlices. */
+/**
+ * DeviceTaintRules: taints that an administrator adds to devices, in addition to those that drivers publish in
+ * ResourceSlices.
+ */
 import type { DeviceTaint, ResourceSlice } from '../../generated/types/resource-v1.ts';
 import type { DeviceTaintRule } from '../../generated/types/resource-v1beta2.ts';
 
@@ -10,7 +13,7 @@ export interface DeviceName {
 
 export const deviceId = ({ driver, pool, device }: DeviceName): string => `${driver}/${pool}/${device}`;
 
-/** Whether the rule is about the device: an empty selector selects all devices, a missing one none. */
+/** Reports whether the rule applies to the device. An empty selector matches all devices, a missing one none. */
 export function selectsDeviceName(
   { spec: { deviceSelector } }: DeviceTaintRule,
   { driver, pool, device }: DeviceName,

@@ -1,17 +1,17 @@
-/** ResourceClaims of pods, for the controller that makes them, the scheduler and the kubelet. */
+/** ResourceClaim helpers shared by the resource claim controller, the scheduler and the kubelet. */
 import type { Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceClaimConsumerReference } from '../../generated/types/resource-v1.ts';
 
 /** Keeps an allocated claim until its devices are free. */
 export const claimFinalizer = 'resource.kubernetes.io/delete-protection';
-/** On a claim made for a pod: the name of the pod's entry. */
+/** The annotation on a generated claim that holds the name of the pod's entry. */
 export const podClaimAnnotation = 'resource.kubernetes.io/pod-claim-name';
 /** The number of pods that can use a claim together. */
 export const consumersMax = 256;
 
 /**
- * Returns the name of the claim of one entry in a pod's `resourceClaims`. Null: the pod needs none; undefined: the claim
- * is still to be made from its template.
+ * Returns the claim name for one entry in a pod's `resourceClaims`. Null: the pod needs no claim. Undefined: the claim
+ * has not been generated from its template yet.
  */
 export function claimNameOf(pod: Pod, entry: PodResourceClaim): string | null | undefined {
   if (entry.resourceClaimName !== undefined) return entry.resourceClaimName;
@@ -33,7 +33,7 @@ export function owningPod({ metadata }: ResourceClaim): { readonly name: string;
   });
 }
 
-/** Whether the pod may use this claim: it is a common one, or made for it. */
+/** Reports whether the pod may use the claim: it is either shared or generated for this pod. */
 export function isUsableBy(claim: ResourceClaim, pod: Pod, entry: PodResourceClaim): boolean {
   return entry.resourceClaimName !== undefined || owningPod(claim)?.uid === pod.metadata.uid;
 }

@@ -1,7 +1,7 @@
 import { parseJsonPath } from './json-path.ts';
 import type { JsonValue } from '../../base/json.ts';
 
-test('a path whose matches multiply finds nothing instead of running without end', () => {
+test('a path with multiplying matches returns nothing instead of running forever', () => {
   const value = { a: { b: { c: { d: { e: { name: 'x' } } } } } };
   expect(parseJsonPath('..name').find(value)).toEqual(['x']);
   const deep = Array.from({ length: 60 }).reduce<JsonValue>((a) => ({ a }), 1);

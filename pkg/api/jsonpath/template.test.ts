@@ -22,7 +22,7 @@ test.each([
   expect(new JsonPathTemplate(template).text(list)).toBe(text);
 });
 
-test('a template that is no template', () => {
+test('rejects an invalid template', () => {
   expect(() => new JsonPathTemplate('{.a')).toThrow('unclosed action');
 });
 

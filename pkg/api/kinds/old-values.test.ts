@@ -78,7 +78,7 @@ test.each([
   ['', 'PersistentVolumeClaim', 'validateUpdate', claim('-1'), claim('-2')],
   ['storage.k8s.io', 'CSIStorageCapacity', 'validateUpdate', capacity('-1'), capacity('-2')],
   ['networking.k8s.io', 'Ingress', 'validateStatusUpdate', address('01.2.3.4'), address('02.2.3.4')],
-] as const)('%s %s: an update may keep a value that is no longer valid, but bring none', (...row) => {
+] as const)('%s %s: an update may keep a value that is no longer valid, but not introduce one', (...row) => {
   const [group, kind, check, old, other] = row;
   const metadata = { name: 'a', namespace: 'b', resourceVersion: '1' };
   const errors = (object: JsonObject): number =>
@@ -95,7 +95,7 @@ test.each([
   ['a label of other pods', beside('-1'), beside('-2')],
   ['a label to spread by', spread('-1'), spread('-2')],
   ['a part of a huge page', pages('3Mi'), pages('5Mi')],
-] as const)('a pod and a template may keep %s that is no longer valid, but bring none', (_, old, other) => {
+] as const)('a pod and a template may keep %s that is no longer valid, but not introduce it', (_, old, other) => {
   const metadata = { name: 'a', namespace: 'b', resourceVersion: '1', labels: { a: 'b' } };
   const template = (more: JsonObject): JsonObject => ({
     metadata,

@@ -41,7 +41,7 @@ function changed(value: JsonValue | undefined, [head = '', ...rest]: readonly st
   return next === null ? others : { ...others, [head]: next };
 }
 
-/** What the server makes of a new object before it validates it. */
+/** Returns a new object as the server prepares it for validation. */
 function defaulted({ kind, name = 'a' }: Case, object: JsonObject): JsonObject {
   const [group, version, bare] = partsOf(kind);
   const namespaced = kinds.some((row) => row.group === group && row.kind === bare && row.namespaced === true);

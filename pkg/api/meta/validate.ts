@@ -187,7 +187,7 @@ const frozenFields = [
   'deletionGracePeriodSeconds',
 ] as const;
 
-/** What messages show for an absent field. */
+/** The values that messages show for an absent field. */
 const emptyValues: ReadonlyMap<string, string> = new Map([['name', '']]);
 
 /** Returns changes that an update may not make, and the errors of labels, annotations and owner references. */

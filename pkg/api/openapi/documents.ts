@@ -46,8 +46,8 @@ export function openApiV3DocumentPaths(served: readonly GroupRow[] = groups): re
 }
 
 /**
- * Returns the answer of GET /openapi/v3. `custom` has the hashes of further documents by path. The hash changes with
- * the tables, so a URL with the current hash may be cached without limit.
+ * Returns the response to GET /openapi/v3. `custom` has the hashes of additional documents by path. The hash changes
+ * with the tables, so a URL with the current hash may be cached indefinitely.
  */
 export function openApiV3Paths(
   custom: ReadonlyMap<string, string> = new Map(),

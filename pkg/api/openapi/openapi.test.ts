@@ -56,7 +56,7 @@ function everyOperation(): readonly Operation[] {
 }
 
 describe('paths derived from the kind rows', () => {
-  test('equal every observed path: id, action, kind, parameters, body, answers, media types', () => {
+  test('equal every observed path: id, action, kind, parameters, body, responses, media types', () => {
     const facts = recordedFacts<PathFacts>('paths');
     const known = new Set(groupVersions.map(([group, version]) => `${group} ${version}`));
     const wanted = Object.entries(facts.paths)

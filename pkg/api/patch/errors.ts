@@ -1,4 +1,4 @@
-/** As upstream answers: badRequest 400, invalid 422 (without the message), tooLarge 413, internal 500. */
+/** Upstream's status codes: badRequest 400, invalid 422 (without the message), tooLarge 413, internal 500. */
 export type PatchErrorCode = 'badRequest' | 'invalid' | 'tooLarge' | 'internal';
 
 export class PatchError extends Error {

@@ -66,7 +66,7 @@ describe('JSON patch', () => {
     [{ op: 'add' }, 'object into Go value of type []handlers.jsonPatchOp'],
     [[{ op: 'remove', path: '/none' }, 1], 'number into Go value of type handlers.jsonPatchOp'],
     [[{ op: 5, path: '/a' }], 'number into Go struct field jsonPatchOp.op of type string'],
-  ])('what is no list of operations is refused before anything is applied: %j', (patch, what) => {
+  ])('a patch that is not a list of operations is rejected before anything is applied: %j', (patch, what) => {
     expect(() => applyJsonPatch({}, patch)).toThrow(`error decoding patch: json: cannot unmarshal ${what}`);
   });
 
@@ -235,7 +235,7 @@ describe('strategic merge patch', () => {
     [{ spec: { priority: '1' } }, 'unrecognized type: int32'],
     [{ spec: { priority: 1.5 } }, 'cannot convert float64 to int32'],
     [{ spec: { containers: [{ name: 'c', tty: 'no' }] } }, 'unrecognized type: bool'],
-  ])('what does not fit its type is named as upstream does: %j', (object, message) => {
+  ])("type mismatches are reported with upstream's message: %j", (object, message) => {
     expect(typeMismatch(pod, object)).toBe(message);
   });
 

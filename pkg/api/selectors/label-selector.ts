@@ -101,7 +101,10 @@ export function requirementsOfSelector(selector: LabelSelector | undefined): rea
   return requirements.sort((left, right) => compareUtf8(left.key, right.key));
 }
 
-/** Of selectors that stored objects have, which nobody changes: one is compared with all pods of its namespace, again and again. */
+/**
+ * Caches the selectors of stored objects, which are immutable. Each is matched repeatedly against all pods in its
+ * namespace.
+ */
 const knownRequirements = new WeakMap<LabelSelector, readonly Requirement[]>();
 
 /** Reports whether a LabelSelector matches. An absent one matches nothing. Throws SelectorError. */

@@ -46,8 +46,8 @@ describe('label selectors', () => {
   });
 
   test('round-trip through their text', () => {
-    // A name that is a word of the language cannot stand alone after a comma in every position; upstream reads it as a
-    // name there, too.
+    // A name that is also a keyword cannot stand alone after a comma in every position; upstream parses it as a name
+    // there, too.
     fc.assert(
       fc.property(fc.array(requirement, { maxLength: 4 }), labels, (terms, own) => {
         expect(matchesLabels(parseLabelSelector(formatSelector(terms)), own)).toBe(matchesLabels(terms, own));
@@ -64,7 +64,7 @@ describe('label selectors', () => {
     ['app in x', "unable to parse requirement: found 'x' expected: '('"],
     ['!!', "unable to parse requirement: found '!', expected: identifier"],
     ['app in (x', "unable to parse requirement: found '', expected: ',' or ')'"],
-  ])("%s is refused in upstream's words", (text, message) => {
+  ])("%s is rejected with upstream's message", (text, message) => {
     expect(() => parseLabelSelector(text)).toThrow(new SelectorError('syntax', message));
   });
 

@@ -15,7 +15,7 @@ export interface NumberProblems {
 
 interface LimitProblem {
   readonly text: string;
-  /** What is wrong: the number, or its limit. */
+  /** The offending value: the number or its limit. */
   readonly value: number | bigint;
 }
 

@@ -35,8 +35,8 @@ export interface CompiledRules {
 }
 
 /**
- * Compiles the rules of a schema node; undefined when it has none. Returns a fault for a schema whose values have no
- * CEL type.
+ * Compiles the rules of a schema node; undefined if it has none. Returns an error for a schema whose values have no CEL
+ * type.
  */
 export function compileNode(schema: JsonObject, isResource: boolean): NodeRules | undefined {
   return runSliced(compileNodeSteps(schema, isResource));

@@ -1,6 +1,6 @@
 /**
- * A structural schema: the members and types of a CustomResourceDefinition's openAPIV3Schema, in a form that all
- * functions of this folder share. Keywords that are not set are undefined, false or '', never null.
+ * A structural schema: the fields and types of a CRD's openAPIV3Schema, in the form that this package shares. Keywords
+ * that are not set are undefined, false or '', never null.
  *
  *   structuralOf({type: 'object', properties: {spec: {type: 'object'}}})
  *     -> {type: 'object', properties: Map {spec -> ...}, ...}

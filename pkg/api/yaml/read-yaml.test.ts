@@ -44,7 +44,7 @@ test.each<[string, unknown]>([
   expect(readYaml(`key: ${text}`)).toEqual({ key: value });
 });
 
-test('goes on with the enclosing map after a list that is not indented', () => {
+test('continues with the enclosing map after an unindented list', () => {
   expect(readYaml('a:\n  b: [\n1,\n  2]\n  c: x\n   y\nd: 3\n')).toEqual({ a: { b: [1, 2], c: 'x y' }, d: 3 });
 });
 

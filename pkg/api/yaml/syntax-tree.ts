@@ -41,7 +41,9 @@ const composerOptions = {
 } as const;
 const directivesMax = 100;
 const tokensPerStep = 2000;
-/** What a comma and a line of a scalar count: the package handles each list and each scalar in one call. */
+/**
+ * The token cost of a comma and of a scalar line, because the `yaml` package handles each list and scalar in one call.
+ */
 const costlyTokens = 6;
 /** The characters that YAML does not allow anywhere. */
 const controlCharacter = /[^\t\n\r\x20-\x7e\x85\xa0-\ufffd]/;

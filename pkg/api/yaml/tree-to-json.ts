@@ -15,7 +15,7 @@ export interface ConversionOptions {
   readonly textKeys?: readonly string[];
 }
 
-/** What the documents of one input share. */
+/** State shared by the documents of one input. */
 export interface Conversion extends ConversionOptions {
   readonly limits: YamlLimits;
   readonly used: { values: number; aliasBytes: number };

@@ -9,7 +9,7 @@ const about = ['type', 'operation', 'rejected'];
 const steps = published(
   new Histogram(
     'apiserver_admission_step_admission_duration_seconds',
-    'Time in all admission plugins of a step, admit or validate, in seconds.',
+    'Admission step latency in seconds, for all plugins of the admit or validate step.',
     about,
     seconds,
   ),
@@ -17,13 +17,13 @@ const steps = published(
 const controllers = published(
   new Histogram(
     'apiserver_admission_controller_admission_duration_seconds',
-    'Time in one admission plugin, in seconds.',
+    'Admission plugin latency in seconds.',
     ['name', ...about],
     seconds,
   ),
 );
 
-/** The series of a plugin that lets objects pass, by step and operation. */
+/** Metric series for plugins that admit the object, by step and operation. */
 const passing = new WeakMap<AdmissionPlugin, Record<string, HistogramSeries>>();
 
 function firstPassing(plugin: AdmissionPlugin, step: AdmissionStep, operation: AdmissionOperation): HistogramSeries {
@@ -38,7 +38,7 @@ export interface RunningStep {
   readonly step: AdmissionStep;
   readonly operation: AdmissionOperation;
   readonly startMs: number;
-  /** When the last plugin has ended. */
+  /** When the last plugin finished. */
   lastMs: number;
 }
 
@@ -51,7 +51,7 @@ export function startStep(
   return { clock, step, operation, startMs, lastMs: startMs };
 }
 
-/** The plugin has let the object pass. */
+/** Records that the plugin admitted the object. */
 export function pluginPassed(running: RunningStep, plugin: AdmissionPlugin): void {
   const { step, operation, lastMs } = running;
   running.lastMs = running.clock.monotonicMs();
@@ -59,7 +59,7 @@ export function pluginPassed(running: RunningStep, plugin: AdmissionPlugin): voi
   cell.observe((running.lastMs - lastMs) / 1000);
 }
 
-/** The step has ended, with the plugin that has rejected the object if one has. */
+/** Records the end of the step, and the plugin that rejected the object, if any. */
 export function endStep({ clock, step, operation, startMs, lastMs }: RunningStep, rejectedBy?: AdmissionPlugin): void {
   const nowMs = clock.monotonicMs();
   if (rejectedBy !== undefined) controllers.observeMs(nowMs - lastMs, [rejectedBy.name, step, operation, 'true']);

@@ -33,10 +33,7 @@ export async function parseAppliedConfig(body: Buffer, load: Workload = {}): Pro
   return { object, strict: parsed.strict };
 }
 
-/**
- * Reports repeated keys. Call it after the configuration was applied: errors of the apply are reported first. Throws
- * 400.
- */
+/** Reports duplicate keys by throwing 400. Call it after the apply, because apply errors are reported first. */
 export function checkRepeatedKeys(exchange: Exchange, strict: readonly string[], validation: FieldValidation): void {
   if (strict.length === 0) return;
   if (validation === 'Strict')

@@ -107,7 +107,7 @@ export class Patch {
       return decodePatched(exchange, patched, result, { validation, strict, shown });
     }
     const misfit = typeMismatch(
-      must(expected.schema.typeName, 'a strategic merge patch is for kinds of the tables'),
+      must(expected.schema.typeName, 'strategic merge patches apply only to built-in kinds'),
       patched,
     );
     if (misfit !== undefined) throw patchInvalid(goText(patch), misfit);
@@ -125,7 +125,7 @@ export class Patch {
         return applyStrategicMergePatch(
           document,
           patch,
-          must(expected.schema.typeName, 'a strategic merge patch is for kinds of the tables'),
+          must(expected.schema.typeName, 'strategic merge patches apply only to built-in kinds'),
         );
     }
   }

@@ -76,8 +76,8 @@ interface Attempt {
 }
 
 /**
- * Reads, computes, validates and writes; starts again when another writer was faster. An update that changes nothing
- * writes nothing, and keeps the resourceVersion.
+ * Reads, computes, validates and writes, retrying on conflict. An update that changes nothing writes nothing and keeps
+ * the resourceVersion.
  */
 export async function changeObject(target: Target, change: ObjectChange): Promise<Changed> {
   const { server, served } = target;

@@ -2,7 +2,10 @@ import { TooLargeError } from '../../api/decode/errors.ts';
 import { sizeProblem, sizeOfObject } from '../../api/object-size.ts';
 import { spend } from '../../base/work.ts';
 
-/** Returns which of `objectLimits` an object exceeds. One that was stored beyond them can be changed if it does not grow. */
+/**
+ * Returns which of `objectLimits` an object exceeds. An object already stored over a limit can be updated if it does
+ * not grow.
+ */
 export function exceededLimit(object: unknown, old?: unknown): string | undefined {
   const size = sizeOfObject(object);
   const fault = sizeProblem(size) === undefined ? undefined : sizeProblem(size, sizeOfObject(old));

@@ -43,7 +43,7 @@ export function* defaultAndTrack(
   const { server, served, exchange } = target;
   const defaulted = setTaintTimes(served, setDefaults(served, given), server.clock.nowMs());
   yield;
-  // An object near the limits makes its request heavy. Only the defaults of a custom kind can add much at no cost.
+  // An object near the limits marks its request as heavy. Only custom resource defaults can enlarge an object cheaply.
   if (isHeavy(exchange) || served.custom !== undefined) checkSize(defaulted, old);
   yield;
   if (isTracked) return defaulted;
@@ -68,7 +68,7 @@ export function defaultAgain(
   return defaulted;
 }
 
-/** Reports whether the store has rejected an object that may fit without its managedFields, as upstream then tries. */
+/** Reports whether storage rejected an object that may fit without its managedFields. Upstream retries without them. */
 export function mayFitUntracked(err: unknown, object: JsonObject | undefined): boolean {
   return (
     err instanceof StorageError &&
@@ -208,7 +208,7 @@ async function nameTaken({ server, served }: Target, wanted: JsonObject): Promis
     metaText(wanted, 'generateName') === '' ? alreadyExists : generatedNameTaken
   )(served, name);
   const there = await server.storage.get(
-    must(served.storage, 'what is created is stored'),
+    must(served.storage, 'a created resource has storage'),
     keyFor({ served, namespace: metaText(wanted, 'namespace') }, name),
   );
   const isTerminating = there !== undefined && metaText(there.object, 'deletionTimestamp') !== '';

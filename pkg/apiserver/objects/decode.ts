@@ -184,8 +184,8 @@ function checkCustomKind(given: JsonObject, expected: ExpectedKind, body: Buffer
 }
 
 /**
- * Returns the error for an object whose kind or version is not the one that the definition serves at this URL. The
- * message names the kind that the object claims.
+ * Returns the error for an object whose kind or version differs from what the CRD serves at this URL. The message names
+ * the kind that the object claims.
  */
 export function kindMismatch(given: JsonObject, expected: Pick<ExpectedKind, 'group' | 'version' | 'kind'>): Error {
   const kind = textOf(given['kind']) ?? '';

@@ -28,15 +28,18 @@ interface Plan {
 }
 
 export interface Deletion {
-  /** The object that is meant, for a caller that has read it before: another one of its name counts as missing. */
+  /**
+   * The expected UID, for a caller that has already read the object. A different object with the same name counts as
+   * missing.
+   */
   readonly uid?: string;
-  /** Another request than a deletion was admitted, and upstream runs no admission for the deletion that it causes. */
+  /** The deletion results from another request that was already admitted. Upstream runs no admission for it. */
   readonly isAdmitted?: boolean;
 }
 
 /**
- * Deletes the object, or marks it as deleted when it has a grace period or finalizers; starts again when another writer
- * was faster. Throws 404 and 409.
+ * Deletes the object, or marks it for deletion if it has a grace period or finalizers. Retries on conflict. Throws 404
+ * and 409.
  */
 export async function deleteObject(
   target: Target,
@@ -126,7 +129,7 @@ function deleteOptionsObject(options: DeleteOptions): JsonObject {
   };
 }
 
-/** Throws 409 when the object is not the one, or not as it was, that the options name. */
+/** Throws 409 if the object's UID or resourceVersion does not match the preconditions. */
 export function checkPreconditions(
   served: ServedResource,
   name: string,
@@ -166,7 +169,7 @@ export function checkPreconditions(
   }
 }
 
-/** Returns the finalizers by which the garbage collector knows what to do with the dependents. */
+/** Returns the finalizers that tell the garbage collector how to handle dependents. */
 function wantedFinalizers(served: ServedResource, object: JsonObject, options: DeleteOptions): readonly string[] {
   const now = finalizersOf(object);
   const choice =
@@ -206,8 +209,8 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
 }
 
 /**
- * A second deletion can only name a shorter grace period, which began with the first one. If it does not, it changes
- * nothing, finalizers included.
+ * A second deletion can only shorten the grace period, measured from the first deletion. Otherwise it changes nothing,
+ * not even finalizers.
  */
 function planShorter(
   object: JsonObject,
@@ -223,7 +226,7 @@ function planShorter(
   const isOver = endMs < nowMs;
   const next = setMeta(withFinalizers(object, finalizers), {
     deletionTimestamp: formatTime(isOver ? nowMs : endMs),
-    // The object's own controller or kubelet still ends it: only 0 removes it at once.
+    // The kubelet or controller still completes the deletion; only a grace period of 0 removes the object immediately.
     deletionGracePeriodSeconds: asked !== 0 && (isOver || asked < 0) ? 1 : asked,
   });
   return { object: next, remove: asked === 0 && finalizers.length === 0 };
@@ -245,8 +248,8 @@ function withFinalizers(object: JsonObject, finalizers: readonly string[]): Json
 }
 
 /**
- * A pod that has no node or has finished gets no grace period, whatever the client asks for: no kubelet would end it.
- * Negative seconds mean one second.
+ * An unscheduled or finished pod gets no grace period, regardless of the request, because no kubelet would finalize it.
+ * A negative value means one second.
  */
 function graceSeconds(served: ServedResource, object: JsonObject, options: DeleteOptions): number | bigint {
   const own = served.behavior.gracePeriodSeconds?.(object);
@@ -258,7 +261,7 @@ export function isDefinition(served: ServedResource): boolean {
   return served.qualified === 'customresourcedefinitions.apiextensions.k8s.io';
 }
 
-/** A definition stays until its custom objects are gone. A dry run returns it unchanged. */
+/** A CRD remains until its custom objects are deleted. A dry run returns it unchanged. */
 function planDefinition(
   object: JsonObject,
   finalizers: readonly string[],

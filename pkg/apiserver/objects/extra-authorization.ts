@@ -15,8 +15,8 @@ export async function authorizeCreation({ exchange, server }: Target): Promise<v
 }
 
 /**
- * A WebSocket is opened by GET, but what a command or a forwarded port does is no reading: it takes `create`, as with a
- * POST. Throws 403 without it.
+ * A WebSocket is opened with GET, but exec and port forwarding are not reads, so they require `create`, as with POST.
+ * Throws 403 without it.
  */
 export async function authorizeStream({ exchange, served, server }: Target): Promise<void> {
   const { info, user } = exchange;

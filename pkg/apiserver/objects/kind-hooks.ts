@@ -19,7 +19,7 @@ export interface KindHooks {
   prepareCreate?(object: JsonObject, user: User): JsonObject;
   beforeCreate?(object: JsonObject, options: { readonly dryRun: boolean }): Promise<Reservation>;
   beforeUpdate?(object: JsonObject, old: JsonObject, options: { readonly dryRun: boolean }): Promise<Reservation>;
-  /** Throws when the client may not change what it changes in the status. */
+  /** Throws if the client is not allowed to make this status change. */
   checkStatus?(object: JsonObject, old: JsonObject, request: RequestAttributes): Promise<void>;
   afterDelete?(object: JsonObject): void | Promise<void>;
 }

@@ -13,7 +13,7 @@ test('an object that was stored beyond a limit can change, but not grow', () => 
   expect(() => checkSize(of(objectLimits.valuesMax + 6), old)).toThrow('fields and list items');
 });
 
-test('an object that the store takes only without its managedFields is stored without them', async () => {
+test('an object that fits in storage only without its managedFields is stored without them', async () => {
   const small = (object: JsonObject): JsonObject => {
     if (at(object, 'data', 'large') !== undefined && at(object, 'metadata', 'managedFields') !== undefined)
       throw new StorageError('tooLarge', 'etcdserver: request is too large');

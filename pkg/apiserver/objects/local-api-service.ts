@@ -8,7 +8,7 @@ export interface LocalVersion {
   readonly versionPriority: number;
 }
 
-/** Where an APIService comes from: the start of a server, or ("true") the definition of a custom resource. */
+/** Marks the origin of an APIService: server startup, or ("true") a CRD. */
 export const managedLabel = 'kube-aggregator.kubernetes.io/automanaged';
 
 /** Returns the APIService of a version that this server serves itself. */

@@ -4,7 +4,7 @@ const server = new TestServer();
 beforeAll(() => server.start());
 afterAll(() => server.end());
 
-test('who creates a pod owns what it sent and its defaults, empty structs too', async () => {
+test('the creator of a pod owns the submitted fields and their defaults, including empty structs', async () => {
   const created = await server.ask('POST', '/api/v1/namespaces/default/pods?fieldManager=me', {
     admin: true,
     body: { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', image: 'nginx' }] } },

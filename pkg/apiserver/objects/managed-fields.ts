@@ -29,7 +29,7 @@ export interface WriterTarget extends Pick<Target, 'served' | 'subresource'> {
 
 const managerBytesMax = 128;
 
-/** Returns the name that the client gave in `fieldManager`, else the program name in its user agent. */
+/** Returns the `fieldManager` parameter, or else the client name from the User-Agent header. */
 export function managerOf(
   { exchange }: Pick<WriterTarget, 'exchange'>,
   options: Pick<WriteOptions, 'fieldManager'>,

@@ -11,7 +11,7 @@ import type { KindHooks } from './kind-hooks.ts';
 export interface ObjectContext {
   readonly storage: Storage;
   readonly table: ResourceTable;
-  /** Asked again by requests that do more than their verb allows; see second-check.ts. */
+  /** Used again by requests that need more than their own verb; see extra-authorization.ts. */
   readonly authorizer: Authorizer;
   /** Admission plug-ins, in the order in which they run. */
   readonly admission: readonly AdmissionPlugin[];

@@ -18,7 +18,7 @@ export function objectKeyOf(object: JsonObject): ObjectKey {
 
 let last = { second: NaN, text: '' };
 
-/** Remembers the last second: a start asks for it two hundred times. */
+/** Caches the last formatted second, which startup requests about two hundred times. */
 export function secondsText(ms: number): string {
   const second = Math.floor(ms / 1000);
   if (second !== last.second) last = { second, text: `${new Date(ms).toISOString().slice(0, 19)}Z` };
@@ -63,7 +63,7 @@ export async function ensureObjects(
     await Promise.all(
       todo.slice(i, i + parallelMax).map((wanted) => {
         const { namespace, name } = objectKeyOf(wanted);
-        // A new cluster has none of two hundred objects: the list shows that, without a read of each.
+        // A new cluster has none of the two hundred objects. One list shows that without a read per object.
         return existing.has(`${namespace}/${name}`)
           ? ensureObject(deps, group, plural, wanted, reconcile)
           : createOrEnsure(deps, group, plural, wanted, reconcile);
@@ -72,7 +72,7 @@ export async function ensureObjects(
   }
 }
 
-/** For an object that was absent a moment ago; another server may have been faster. */
+/** Creates an object that was just found missing, tolerating a concurrent create by another server. */
 async function createOrEnsure(
   deps: WriterDeps,
   group: string,

@@ -14,7 +14,7 @@ test.each([
   await expect(parseYaml(text)).rejects.toThrow(`yaml: ${message}`);
 });
 
-test('bytes of Python are the text that they encode', async () => {
+test('Python byte strings are decoded to strings', async () => {
   expect((await parseYaml('a: !!binary |\n  aMOp\nb: !!binary aGk=\n')).value).toEqual({ a: 'hé', b: 'hi' });
 });
 

@@ -1,8 +1,8 @@
 import { bodyBytesMax, readBody, scheduleBody } from './read-body.ts';
 
-/** Schedules bodies of this size at once, and returns how many begin in each turn of the event loop. */
+/** Schedules bodies of this size concurrently, and returns how many start in each turn of the event loop. */
 async function turnsOf(count: number, bytes: number): Promise<readonly number[]> {
-  // Until nothing is left of the last burst.
+  // Wait until the previous burst has drained.
   for (let n = 0; n < 3; n++) await new Promise(setImmediate);
   const begun: { readonly n: number; readonly turn: number }[] = [];
   let turn = 0;
@@ -21,11 +21,11 @@ test('a burst of bodies is spread over turns of the event loop, in order', async
   expect(Math.max(...(await turnsOf(40, 500)))).toBeLessThanOrEqual(6);
 });
 
-test('a large body has its turn for itself', async () => {
+test('a large body gets its own event loop turn', async () => {
   expect(Math.max(...(await turnsOf(5, 100_000)))).toBe(1);
 });
 
-/** Sends pieces of a mebibyte each, and returns how many were taken and whether the reader left. */
+/** Sends 1 MiB chunks, and records how many were read and whether the reader stopped early. */
 class Upload implements AsyncIterable<Uint8Array> {
   readonly #pieces: number;
   taken = 0;
@@ -48,19 +48,19 @@ test('a body is read whole, up to the limit', async () => {
 test.each([
   ['longer than the limit', 4, undefined],
   ['announced to be', 1, String(bodyBytesMax + 1)],
-])('a body that is %s is refused after its end', async (_, pieces, announced) => {
+])('a body that is %s is rejected after it ends', async (_, pieces, announced) => {
   const upload = new Upload(pieces);
   await expect(readBody(upload, announced)).rejects.toMatchObject({ status: 413 });
   expect(upload).toMatchObject({ taken: pieces, wasLeft: false });
 });
 
-test('one without an end is left', async () => {
+test('an endless body is abandoned', async () => {
   const upload = new Upload(1000);
   await expect(readBody(upload, undefined)).rejects.toMatchObject({ status: 413 });
   expect(upload).toMatchObject({ taken: 64, wasLeft: true });
 });
 
-test('a client that is gone before the end has made a bad request', async () => {
+test('a disconnect before the end of the body is a bad request', async () => {
   async function* broken(): AsyncGenerator<Uint8Array> {
     yield new Uint8Array(1);
     throw new Error('aborted');

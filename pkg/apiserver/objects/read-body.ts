@@ -39,12 +39,12 @@ export async function readBody(
 }
 
 /**
- * Decoding, admission and validation of a body are the longest synchronous work of a request, and bodies arrive in
- * bursts: Node reads all sockets that have data in one turn of the event loop. To keep the pauses short, no further
- * body begins in a turn after this much work; the others wait in order. Fewer in a turn cost more messages to etcd.
+ * Decoding, admission and validation are the longest synchronous work of a request, and bodies arrive in bursts because
+ * Node reads all ready sockets in one event loop turn. To keep pauses short, no further body starts in a turn after
+ * this much work; the rest wait in order. A lower limit means more messages to etcd.
  */
 const workPerTurn = 6;
-/** A body counts once, and once more for each of these. */
+/** Each body costs one unit of work, plus one per this many bytes. */
 const workBytes = 4096;
 
 let taken = 0;

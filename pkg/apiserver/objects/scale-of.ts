@@ -9,7 +9,7 @@ import { ApiError } from '../contracts/api-error.ts';
 import { canonicalObject } from '../../api/decode/decode.ts';
 import { metadataOf } from '../../api/meta/accessors.ts';
 
-export const scaleTypeName = must(typeNameOf('autoscaling', 'v1', 'Scale'), 'Scale is in the tables');
+export const scaleTypeName = must(typeNameOf('autoscaling', 'v1', 'Scale'), 'Scale is a built-in kind');
 function selectorText(object: JsonObject): string {
   const selector = at(object, 'spec', 'selector');
   if (!isJsonObject(selector)) return '';

@@ -21,7 +21,7 @@ test('device taints get the time at which they were added', () => {
   ).toEqual(slice({ key: 'k', timeAdded: now }, { key: 'l', timeAdded: 'then' }));
 });
 
-test('the taint of a rule counts anew from when its effect changed', () => {
+test("a DeviceTaintRule's timeAdded is reset when its effect changes", () => {
   const rules = served('resource.k8s.io', 'devicetaintrules', 'v1beta2');
   const rule = (effect: string, timeAdded: string): JsonObject => ({
     spec: { taint: { key: 'k', effect, timeAdded } },

@@ -28,8 +28,8 @@ export function setStatusTimes(served: ServedResource, object: JsonObject, nowMs
 }
 
 /**
- * Sets two times to now when what they are about changed and the client gave no other time: `lastPhaseTransitionTime` of a
- * PersistentVolume with its phase, and `timeAdded` of a DeviceTaintRule with its effect.
+ * Sets a timestamp to now when its subject changed and the client supplied none: a PersistentVolume's
+ * `lastPhaseTransitionTime` when its phase changes, and a DeviceTaintRule's `timeAdded` when its effect changes.
  */
 export function setChangedTimes(
   served: ServedResource,

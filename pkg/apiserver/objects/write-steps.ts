@@ -19,8 +19,8 @@ export function setDefaults(served: ServedResource, object: JsonObject): JsonObj
 }
 
 /**
- * Runs mutating admission: each plug-in that handles the operation may change or reject the object. All of them run a
- * second time when one asks for reinvocation.
+ * Runs mutating admission. Each plugin that handles the operation may change or reject the object. All run a second
+ * time if one requests reinvocation.
  */
 export async function mutate(
   server: Pick<ObjectContext, 'admission' | 'clock'>,
@@ -58,8 +58,8 @@ async function once(
 }
 
 /**
- * Throws 422 with every cause: metadata first, then the rules of the kind. The metadata of kinds whose rules do not
- * include them are looked at only if the rest is valid.
+ * Throws 422 with every cause: metadata first, then the kind's rules. If the kind's rules do not cover metadata, it is
+ * validated only when the rest is valid.
  */
 export function* validateNew(served: ServedResource, stored: JsonObject): Sliced<void> {
   const object = validationForm(served, stored);
@@ -92,7 +92,9 @@ export function* validateStatus(served: ServedResource, stored: JsonObject, befo
   validatePart(served, stored, before, errors === undefined ? validateStatusUpdate : () => errors);
 }
 
-/** Runs a validation in slices. One that reaches the limit of work after many errors is answered with the first ones. */
+/**
+ * Runs a validation in slices. If it reaches the work limit after many errors, the errors found so far are reported.
+ */
 export async function runValidation(
   load: Workload,
   served: ServedResource,
@@ -108,7 +110,7 @@ export async function runValidation(
     await inSlices(load, noting());
   } catch (err) {
     if (!(err instanceof WorkLimitError) || errors.length < fieldErrorsMax) throw err;
-    // The last one stands for those that were not looked for.
+    // The last error indicates that validation was cut short.
     refuse(served, object, [...errors, errors[0] as FieldError]);
   }
 }
@@ -139,9 +141,8 @@ export function validatePart(
 }
 
 /**
- * Returns the object in the form that validation expects. The stored form writes absent fields as null; only in custom
- * objects, and in the schemas of their definitions, is null a value. An Event is validated by the rules of the API
- * group that it was sent to.
+ * Returns the object in the form that validation expects. The stored form writes absent fields as null; null is a value
+ * only in custom objects and CRD schemas. An Event is validated by the rules of the API group that it was sent to.
  */
 export function validationForm(served: ServedResource, stored: JsonObject): JsonObject {
   const object = served.group === 'events.k8s.io' ? toServed(served, stored) : stored;

@@ -10,8 +10,8 @@ export interface FunctionResponse {
 }
 
 /**
- * Sends requests to a function in place of a network. It plays every server: kubelets, webhooks and the others, told apart
- * by host, port and path. What it throws is the error of the connection. Names have no addresses.
+ * Sends requests to a function instead of the network. The function simulates every server (kubelets, webhooks and so
+ * on), distinguished by host, port and path. Errors that it throws become connection errors. Host names do not resolve.
  */
 export function functionOutgoing(
   serve: (request: OutgoingRequest) => FunctionResponse | Upgraded | Promise<FunctionResponse | Upgraded>,
@@ -24,7 +24,7 @@ export function functionOutgoing(
       isRead = !('kind' in answer);
       return 'kind' in answer ? answer : answerOf(answer, link);
     } finally {
-      // The reader of the answer unlinks it at its end.
+      // Otherwise the response reader unlinks the signal when the body ends.
       if (!isRead) link.unlink();
     }
   };
@@ -32,7 +32,7 @@ export function functionOutgoing(
     upgrade: ask,
     send: async (request) => {
       const answer = await ask(request);
-      if ('kind' in answer) throw new Error(`${request.path}: an answer for another protocol, which was not asked for`);
+      if ('kind' in answer) throw new Error(`${request.path}: unexpected protocol upgrade`);
       return answer as OutgoingResponse;
     },
   };
@@ -50,7 +50,7 @@ function answerOf({ status = 200, headers = {}, body = '' }: FunctionResponse, l
     headers,
     body: readUntil(link.signal, typeof body === 'string' ? once(body) : body, link.unlink),
     cancel: () => {
-      link.abort(new Error('nobody reads the answer'));
+      link.abort(new Error('the response was abandoned'));
       link.unlink();
     },
   };
@@ -70,7 +70,7 @@ async function* once(text: string): AsyncGenerator<Buffer> {
   yield Buffer.from(text);
 }
 
-/** Ends a body that waits for its next piece, such as a log that is followed. */
+/** Cancels a body that is waiting for its next chunk, such as a followed log. */
 async function* readUntil(signal: AbortSignal, body: AsyncIterable<Buffer>, done: () => void): AsyncGenerator<Buffer> {
   const pieces = body[Symbol.asyncIterator]();
   const stopped = rejected(signal);

@@ -89,7 +89,7 @@ async function parseConfig(file: string, readText: TextReader): Promise<JsonObje
 function refuse(file: string, part: JsonObject, ...fields: readonly string[]): void {
   const found = fields.find((field) => part[field] !== undefined);
   if (found !== undefined)
-    throw new OutgoingError('badConfig', `${file}: ${found} is not built; give a server, a certificate or a token`);
+    throw new OutgoingError('badConfig', `${file}: ${found} is not supported; specify a server, a certificate or a token`);
 }
 
 async function pemOf(file: string, part: JsonObject, field: string, readText: TextReader): Promise<string | undefined> {
@@ -138,9 +138,9 @@ async function readCredentials(file: string, user: JsonObject, readText: TextRea
 }
 
 /**
- * Reads the cluster and the user of the current context of a kubeconfig file, which is how webhooks are configured.
- * Relative paths are resolved from its folder. Throws OutgoingError badConfig when the file has no server, or uses exec
- * plug-ins or proxies, which are not supported.
+ * Reads the cluster and user of a kubeconfig file's current context, which is how webhooks are configured. Relative
+ * paths are resolved against the file's directory. Throws OutgoingError badConfig if the file has no server, or uses
+ * exec plugins or proxies, which are not supported.
  */
 export async function readDestination(file: string, readText: TextReader): Promise<Destination> {
   const config = await parseConfig(file, readText);

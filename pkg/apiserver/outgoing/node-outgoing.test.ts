@@ -2,7 +2,7 @@ import { HttpsPeer } from '../testdata/https-peer.ts';
 import { nodeOutgoing } from './node-outgoing.ts';
 import { readToEnd } from './whole-body.ts';
 
-test('calls under way go on when hundreds of other identities call, and when theirs is renewed', async () => {
+test('in-flight calls survive hundreds of other identities and the renewal of their own', async () => {
   const peer = await HttpsPeer.start();
   let release: () => void = () => undefined;
   const held = new Promise<void>((resolve) => {
@@ -29,7 +29,7 @@ test('calls under way go on when hundreds of other identities call, and when the
   await peer.stop();
 });
 
-test('a server is checked by its address, whatever Host header a client has sent to be forwarded', async () => {
+test('a server is verified by its address, regardless of a forwarded Host header', async () => {
   const peer = await HttpsPeer.start();
   peer.answer = ({ headers }) => ({ body: { host: headers.host } });
   const { hostname: host, port } = new URL(peer.url);

@@ -58,7 +58,7 @@ function senderOn(agents: Agents | undefined): Sender {
         const sent = begin(request, agents);
         sent.once('response', (message) => resolve(answerOf(message)));
         sent.on('error', reject);
-        // Node.js reports neither a response nor an error for a status 101 that was not asked for.
+        // Node.js reports neither a response nor an error for an unrequested 101 status.
         sent.once('upgrade', (_, socket) => {
           socket.destroy();
           reject(new Error('the server switched protocols without being asked to'));
@@ -92,8 +92,8 @@ function begin({ tls, host, port, method, path, headers, signal }: OutgoingReque
 }
 
 /**
- * The TLS options of one request. They belong to the request and not to the agent, which keeps the connections of each
- * identity apart: renewed certificates take effect with the next request and end no call that is under way.
+ * Returns the TLS options of one request. They are set per request and not on the agent, which pools connections by
+ * identity, so renewed certificates apply to the next request without interrupting calls in flight.
  */
 function tlsOptions(
   host: string,
@@ -103,8 +103,8 @@ function tlsOptions(
   const name = serverName ?? host;
   return {
     rejectUnauthorized: insecure !== true,
-    // Without a name Node takes the Host header, which is the client's own where a request is forwarded. An address is
-    // no name; the certificate is then checked for the address.
+    // Without a server name Node uses the Host header, which for a forwarded request is the client's. An IP address
+    // cannot be a server name; the certificate is then verified against the address.
     servername: name === host && isIP(host) !== 0 ? '' : name,
     ...(ca === undefined ? {} : { ca }),
     ...(clientCert === undefined ? {} : { cert: clientCert }),
@@ -118,7 +118,7 @@ function sendBody(body: OutgoingRequest['body'], sent: ClientRequest): void {
     return;
   }
   const source = body instanceof Readable ? body : Readable.from(body, { objectMode: false });
-  // Half a body must not pass for a whole one.
+  // A truncated body must not look complete.
   source.once('error', (err) => sent.destroy(err));
   source.pipe(sent);
 }

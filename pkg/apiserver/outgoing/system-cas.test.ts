@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { readCas } from './system-cas.ts';
 
-test('the first file with certificates counts', () => {
+test('uses the first file that contains certificates', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'authorities-'));
   const file = (name: string, text: string): string => {
     writeFileSync(path.join(directory, name), text);

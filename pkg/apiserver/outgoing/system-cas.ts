@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 
-/** Where distributions keep the authorities of the machine, in the order in which Go's programs look for them. */
+/** Locations of the system CA bundle on different distributions, in the order that Go's crypto/x509 tries them. */
 const bundles: readonly string[] = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -17,7 +17,7 @@ export function readCas(files: readonly string[]): string | undefined {
       const text = readFileSync(file, 'utf8');
       if (text.includes('-----BEGIN CERTIFICATE-----')) return text;
     } catch {
-      // Other distributions have other files.
+      // Try the next distribution's path.
     }
   }
   return undefined;
@@ -26,8 +26,8 @@ export function readCas(files: readonly string[]): string | undefined {
 let found: { readonly pem: string | undefined } | undefined;
 
 /**
- * Returns the authorities that this machine trusts, among them those that a company has added. Node has a list of its
- * own, which counts only where the machine has none. They are read once, as Go does.
+ * Returns the CAs that the host trusts, including any added by an administrator. Node's built-in list is used only if
+ * the host has none. They are read once, as in Go.
  */
 export function systemCas(): string | undefined {
   found ??= { pem: readCas(bundles) };

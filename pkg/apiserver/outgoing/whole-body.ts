@@ -1,6 +1,6 @@
 import type { OutgoingResponse } from '../contracts/outgoing.ts';
 
-/** Reads a body to its end. One that is longer than `bytesMax` is given up, with the error that `tooLong` makes. */
+/** Reads a whole body. Throws the error from `tooLong` if it exceeds `bytesMax`. */
 export async function wholeBody(
   { body, cancel }: OutgoingResponse,
   bytesMax: number,
@@ -19,11 +19,11 @@ export async function wholeBody(
   return Buffer.concat(chunks).toString();
 }
 
-/** Reads what nobody wants, so that the next request can have the connection. Never rejects. */
+/** Drains an unwanted body so that the connection can be reused. Never rejects. */
 export async function readToEnd({ body }: OutgoingResponse): Promise<void> {
   try {
     for await (const _ of body);
   } catch {
-    // Then the connection has ended, too.
+    // The connection is closed too, so there is nothing to reuse.
   }
 }

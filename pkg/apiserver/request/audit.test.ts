@@ -31,7 +31,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true });
 });
 
-test('the log shows what was sent with its defaults', async () => {
+test('the log records the submitted object with its defaults', async () => {
   const spec = { containers: [{ name: 'c', image: 'i' }] };
   const body = { apiVersion: 'v1', kind: 'Pod', metadata: { generateName: 'p' }, spec };
   const made = await server.ask('POST', '/api/v1/namespaces/default/pods', { body });
@@ -44,7 +44,7 @@ test('the log shows what was sent with its defaults', async () => {
   });
 });
 
-test('a refused credential has one event, with the answer that it got', async () => {
+test('a rejected credential produces one event with the response status', async () => {
   const headers = { authorization: 'Bearer wrong' };
   const refused = await server.ask('GET', '/api/v1/namespaces/default/pods', { headers, admin: false });
   expect(await eventsOf(refused, 'ResponseStarted')).toMatchObject([

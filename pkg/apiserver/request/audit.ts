@@ -22,7 +22,7 @@ export function auditId(exchange: Exchange, server: ServerContext): void {
 }
 
 /**
- * Begins the audit record of an authenticated request. Rejects only when the log is blocking-strict and cannot be
+ * Starts the audit record of an authenticated request. Rejects only if the log is blocking-strict and cannot be
  * written.
  */
 export async function audit(exchange: Exchange, server: ServerContext): Promise<void> {
@@ -55,7 +55,7 @@ function begin(exchange: Exchange, server: ServerContext): AuditRecord | undefin
   });
 }
 
-/** Adds the response body to the record, where the policy asks for bodies. */
+/** Adds the response body to the record if the policy requires it. */
 export function auditResponse(exchange: Exchange, answer: ApiResponse): void {
   const record = exchange.audit;
   if (record === undefined) return;

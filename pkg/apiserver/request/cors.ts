@@ -1,6 +1,6 @@
 import type { Exchange } from '../responses/exchange.ts';
 
-/** Tells whether pages of an origin may call the API; built from --cors-allowed-origins. */
+/** Reports whether an origin may call the API, according to --cors-allowed-origins. */
 export type OriginCheck = (origin: string) => boolean;
 
 /** Throws for a pattern that is not a valid RE2 expression, or is not anchored to the host. */
@@ -20,10 +20,7 @@ export async function originCheck(patterns: readonly string[]): Promise<OriginCh
   return (origin) => compiled.some((pattern) => pattern.matcher(origin).find());
 }
 
-/**
- * Adds the CORS headers, which let a page in a browser read the response. Returns true for a preflight request, whose
- * response consists of these headers alone.
- */
+/** Adds the CORS headers. Returns true for a preflight request, whose response consists of these headers only. */
 export function allowOrigin(exchange: Exchange, check: OriginCheck): boolean {
   const { origin } = exchange.headers;
   if (origin === undefined || !check(origin)) return false;

@@ -3,7 +3,7 @@ import type { User } from '../contracts/user.ts';
 import { impersonate } from './impersonate.ts';
 import type { ServerContext } from './server-context.ts';
 
-/** Returns the identity that the headers ask for, or undefined when they ask for none. */
+/** Returns the identity that the headers request, or undefined if they request none. */
 async function asked(...rawHeaders: readonly string[]): Promise<User | undefined> {
   let wanted: User | undefined;
   const become = (user: User) => {
@@ -27,7 +27,7 @@ test('each line of a header is one group or value; the first line names the user
   ).toEqual({ name: 'cn=Smith, John', uid: '', groups: ['x, system:masters'], extra: { constructor: ['a, b'] } });
 });
 
-test('an empty name asks for nobody, unless there is more than the name', async () => {
+test('an empty user name means no impersonation, unless other headers are set', async () => {
   expect(await asked('Impersonate-User', '')).toBeUndefined();
   await expect(asked('Impersonate-User', '', 'Impersonate-Group', 'x')).rejects.toMatchObject({ status: 400 });
 });

@@ -5,7 +5,7 @@ import type { ServerContext } from './server-context.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import type { Exchange } from '../responses/exchange.ts';
 
-/** Returns undefined when no header asks for another identity. Its name is empty when the headers name no user. */
+/** Returns undefined if no header requests impersonation. The name is empty if the headers specify no user. */
 function wantedUser(rawHeaders: readonly string[]): User | undefined {
   if (!rawHeaders.some((text, i) => i % 2 === 0 && text.toLowerCase().startsWith('impersonate-'))) return undefined;
   const name = headerLines(rawHeaders, 'impersonate-user')[0] ?? '';

@@ -11,7 +11,7 @@ export interface Incoming {
   readonly upgrade?: { readonly socket: Duplex; readonly head: Buffer };
   /** Of the connection, not verified yet. */
   readonly certificate?: X509Certificate;
-  /** For an authenticator that is given in with the server: see `Credentials`. */
+  /** Passed to an authenticator supplied by the embedding process; see `RequestCredentials`. */
   readonly caller?: object;
   /** Aborts when the client disconnects. */
   readonly cancellation: Cancellation;

@@ -29,7 +29,7 @@ const daySeconds = 24 * 3600;
 const certificateLeft = published(
   new Histogram(
     'apiserver_client_certificate_expiration_seconds',
-    'How long the certificates of clients that connect are still valid.',
+    'Remaining lifetime of the certificates of connecting clients.',
     [],
     [0, 1800, 3600, 7200, 21_600, 43_200, ...[1, 2, 4, 7, 30, 90, 180, 365].map((days) => days * daySeconds)],
   ),
@@ -51,13 +51,13 @@ export interface ListenerOptions {
   readonly keepsProcess?: boolean;
   readonly tls: { readonly cert: string; readonly key: string };
   /**
-   * Read the certificates when the first client connects: a server that answers only its own process saves 5 ms.
-   * A wrong one then fails handshakes instead of the start.
+   * Defer loading certificates until the first client connects, which saves 5 ms for an in-process server. An invalid
+   * certificate then fails handshakes instead of startup.
    */
   readonly tlsAtFirstClient?: boolean;
   /**
-   * PEM of the certificate authorities that the handshake names to clients. A client certificate is requested, never
-   * required: the authenticator verifies it.
+   * The PEM CA certificates that the handshake advertises. A client certificate is requested but never required; the
+   * authenticator verifies it.
    */
   readonly clientCas: readonly string[];
   readonly limits?: TlsLimits;
@@ -87,7 +87,7 @@ export interface ServingCertificates {
 const headerBytesMax = 1024 * 1024;
 /** As upstream's. Clients open another connection for more, and assume this limit until they have received ours. */
 const streamsPerConnectionMax = 100;
-/** What a client may send of a body before it is read. */
+/** The flow control window: body bytes that a client may send before they are read. */
 const bodyWindowBytes = 1024 * 1024;
 const drainMsDefault = 10_000;
 /**
@@ -115,7 +115,7 @@ export class Listener implements Runnable {
   readonly #untaken = new ResponseBufferLimit();
   readonly #stopping = new AbortController();
   #server: Server | undefined;
-  /** With `tlsAtFirstClient`, until somebody connects. */
+  /** With `tlsAtFirstClient`, the certificates to load when the first client connects. */
   #unread: ServingCertificates | undefined;
   #idle: () => void = () => undefined;
   readonly #certificates = new WeakMap<object, X509Certificate | undefined>();
@@ -191,12 +191,12 @@ export class Listener implements Runnable {
     });
     if (tlsAtFirstClient) {
       this.#unread = { ...this.#options, named: [] };
-      // Before Node's own listener, which begins the handshake.
+      // Must run before Node's listener, which starts the handshake.
       server.prependOnceListener('connection', () => this.#readCertificates(server));
     }
     endStalledClients(server);
     if (this.#options.keepsProcess === false) server.on('connection', (socket: Socket) => socket.unref());
-    // Node's own listener speaks HTTP/1.1 with everyone.
+    // Node's built-in listener treats every connection as HTTP/1.1.
     const [serveHttp1] = server.listeners('secureConnection') as ((socket: TLSSocket) => void)[];
     server.removeAllListeners('secureConnection');
     server.on('secureConnection', (socket: TLSSocket) => {
@@ -217,7 +217,7 @@ export class Listener implements Runnable {
     });
     server.on('tlsClientError', (err: Error & { readonly code?: string }, socket: TLSSocket) => {
       this.#deps.logger.debug({ cause: errorMessage(err) }, 'tls handshake failed');
-      // Node leaves this one open, and nothing can be answered.
+      // Node leaves the socket open in this case, and no response can be sent.
       if (err.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
     server.on('clientError', (err: Error & { readonly code?: string }, socket: Duplex) => {
@@ -227,8 +227,8 @@ export class Listener implements Runnable {
   }
 
   /**
-   * Answers what is no request, after the requests before it. Node's client, for one, sends the body of a DELETE without
-   * its length, so that it looks like the next request.
+   * Responds to unparsable data after the preceding requests have completed. For example, Node's client sends a DELETE
+   * body without its length, so the body looks like the next request.
    */
   #refuseRest(err: Error & { readonly code?: string }, socket: Duplex): void {
     const { request, response } = this.#latest.get(socket) ?? {};
@@ -236,7 +236,7 @@ export class Listener implements Runnable {
       answerMalformed(err, socket);
       return;
     }
-    // The connection ends with this answer.
+    // This response closes the connection.
     if (!response.shouldKeepAlive) return;
     response.shouldKeepAlive = false;
     response.on('close', () => answerMalformed(err, socket));
@@ -274,7 +274,10 @@ export class Listener implements Runnable {
     this.#connections.add(connection);
   }
 
-  /** Counts what an HTTP/1.1 client has not taken when its request is done. HTTP/2 connections count by themselves. */
+  /**
+   * Accounts for response bytes that an HTTP/1.1 client has not read when its request completes. HTTP/2 connections do
+   * their own accounting.
+   */
   #countAnswer(response: ServerResponse, socket: Socket): void {
     if (response.writableFinished || response.destroyed) return;
     const end = socket.bytesWritten - socket.writableLength + Number(response.getHeader('content-length') ?? 0);
@@ -288,7 +291,7 @@ export class Listener implements Runnable {
     this.#untaken.count(holder, false);
   }
 
-  /** Resolves when the answer is given; the client may not have taken it. */
+  /** Resolves when the response has been written; the client may not have read it yet. */
   #take(request: HttpRequest & Readable, response: HttpResponse, socket: object): Promise<void> | undefined {
     if (rejectPath(request.url, response)) return undefined;
     const { cancellation, close } = this.#opened();
@@ -370,7 +373,7 @@ export class Listener implements Runnable {
   }
 }
 
-/** Answers malformed HTTP and unknown methods, which never reach the pipeline. */
+/** Responds to malformed HTTP and unknown methods, which never reach the pipeline. */
 function answerMalformed(err: Error & { readonly code?: string }, socket: Duplex): void {
   if (socket.destroyed || !socket.writable) return;
   if (err.code !== 'HPE_INVALID_METHOD') {

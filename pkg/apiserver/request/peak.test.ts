@@ -1,6 +1,6 @@
 import { Peak } from './peak.ts';
 
-test('tells how high a count was in the last full second', () => {
+test('reports the peak count of the last full second', () => {
   const peak = new Peak();
   peak.enter(1000);
   peak.enter(1100);

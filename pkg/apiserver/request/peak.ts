@@ -1,4 +1,4 @@
-/** A count and how high it was in the last full second. No timer has to look at it. */
+/** A counter that tracks its peak over the last full second, without a timer. */
 export class Peak {
   now = 0;
   #second = 0;
@@ -19,7 +19,7 @@ export class Peak {
   #turn(nowMs: number): void {
     const second = Math.floor(nowMs / 1000);
     if (second === this.#second) return;
-    // Nothing has entered in the seconds between, so the count was never higher than it is.
+    // Nothing was added in the intervening seconds, so the current count is the peak.
     this.#before = second === this.#second + 1 ? this.#highest : this.now;
     this.#highest = this.now;
     this.#second = second;

@@ -6,16 +6,18 @@ import type { ServerContext } from './server-context.ts';
 import { copyString } from '../../base/copy-string.ts';
 
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
-/** Heartbeats and reports, which are most of the writes of an idle cluster and cause nothing. */
+/** Heartbeats and reports, which are most of an idle cluster's writes and trigger nothing. */
 const silent: ReadonlySet<string> = new Set(['leases', 'events']);
 
-/** Longer than any valid namespace and name. Rejected requests are noted too, and their texts can have any length. */
+/**
+ * Longer than any valid namespace and name. Rejected requests are recorded too, and their strings can have any length.
+ */
 export const recordedTextLengthMax = 512;
 const short = (text: string): string => copyString(text, recordedTextLengthMax);
 
 const isWrite = ({ resourceRequest, verb }: RequestInfo): boolean => resourceRequest && !reads.has(verb);
 
-/** The server as one request sees it: whatever it writes is noted with its user. */
+/** Returns a per-request server context that records each write with the request's user. */
 export function recordWrites(exchange: Exchange, server: ServerContext): ServerContext {
   const { info, headers, user, stages } = exchange;
   if (!isWrite(info)) return server;
@@ -29,13 +31,13 @@ export function recordWrites(exchange: Exchange, server: ServerContext): ServerC
   return { ...server, storage };
 }
 
-/** Takes the times of a request's stages, if it may write and a page follows the cluster. */
+/** Starts timing a request's stages, if it may write and a dashboard is watching. */
 export function startStages(exchange: Exchange, { journal, clock }: ServerContext): void {
   if (journal.wanted && isWrite(exchange.info) && !silent.has(exchange.info.resource))
     exchange.stages = new StageTimes(clock);
 }
 
-/** Notes a request that wrote something as a step, and one that was refused: it has no revision. */
+/** Records a step for a request that wrote something or was rejected. A rejected request has no revision. */
 export function endStages(exchange: Exchange, { journal }: ServerContext, isRefused: boolean): void {
   const { stages, info, user, auditId, wrote = [] } = exchange;
   if (stages === undefined || (wrote.length === 0 && !isRefused)) return;
@@ -57,7 +59,7 @@ export function endStages(exchange: Exchange, { journal }: ServerContext, isRefu
   });
 }
 
-/** As upstream names the span of a request: `/api/v1/namespaces/{:namespace}/pods/{:name}/status`. */
+/** Returns upstream's span name for a request: `/api/v1/namespaces/{:namespace}/pods/{:name}/status`. */
 function spanName({ group, version, namespace, resource, name, subresource }: RequestInfo): string {
   return [
     group === '' ? '/api' : `/apis/${group}`,

@@ -2,7 +2,7 @@ import { writeHead } from '../responses/write-response.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import { pathError } from '../contracts/request-info.ts';
 
-/** Answers a request whose path cannot be read, before it reaches the pipeline. Returns whether it did. */
+/** Rejects a request with an unparsable path before it reaches the pipeline. Returns true if it did. */
 export function rejectPath(path: string | undefined, response: HttpResponse): boolean {
   const unreadable = pathError(path ?? '');
   if (unreadable === undefined) return false;

@@ -64,7 +64,7 @@ export async function route(exchange: Exchange, server: ServerContext): Promise<
     if (refusal === 'absent') return absentPage(exchange);
     if (refusal !== undefined) throw refusal;
   }
-  // Authorized in that namespace only, while the object belongs to the whole cluster.
+  // The request was authorized only for that namespace, but the object is cluster-scoped.
   if (info.inNamespace && !served.namespaced) throw unknownResource();
   const handler =
     info.subresource === '' ? objectVerb(exchange, server, served) : subresourceVerb(exchange, server, served);
@@ -79,8 +79,8 @@ function absentPage({ upgrade }: Exchange): ApiResponse {
 }
 
 /**
- * Returns the error for a path that a custom kind does not serve: 'absent' stands for the plain-text 404 of an unknown
- * page; errors about subresources have a Status.
+ * Returns the error for a path that a custom kind does not serve. 'absent' means the plain-text 404 of an unknown path;
+ * errors about subresources have a Status.
  */
 function customRefusal({ info }: Exchange, served: ServedResource): 'absent' | Error | undefined {
   const inNamespace = info.namespace !== '';
@@ -124,7 +124,7 @@ function hasTable(served: ServedResource, subresource: string): boolean {
   return allowed.includes('get') || allowed.includes('list');
 }
 
-/** Throws 406 when the client asks for the metadata of a list where the response is an object, or the reverse. */
+/** Throws 406 if the client requests list metadata for a single object, or the reverse. */
 function checkTransform(
   served: ServedResource,
   verb: string,
@@ -167,7 +167,7 @@ function objectVerb({ info, upgrade }: Exchange, server: ServerContext, served: 
   const isCustom = served.custom !== undefined;
   if ((info.method === 'HEAD' && !isCustom) || (info.verb === 'watch' && info.method !== 'GET'))
     throw methodNotAllowed();
-  // Upstream ignores the upgrade. Here nothing but a watch can answer on the connection that is left.
+  // Upstream ignores the upgrade. Here only a watch can respond on an upgraded connection.
   if (upgrade !== undefined && info.verb !== 'watch') throw methodNotAllowed();
   const virtual = server.virtual.find((handler) => isFor(handler, served, ''));
   if (virtual !== undefined) {

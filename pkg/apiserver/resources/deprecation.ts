@@ -1,7 +1,7 @@
 import type { KindRow } from '../../generated/schema-types.ts';
 import { groupVersion } from '../contracts/stored-resources.ts';
 
-/** An API that a later release may not have. */
+/** An API that a later release may remove. */
 export interface Deprecation {
   /** The warning that every request gets. */
   readonly warning: string;
@@ -17,7 +17,7 @@ interface Row {
 
 const deviceKinds = ['deviceclasses', 'resourceclaims', 'resourceclaimtemplates', 'resourceslices'] as const;
 
-/** The built-in kinds that release 1.36 calls deprecated. */
+/** The built-in kinds that are deprecated in 1.36. */
 const builtIn: Readonly<Record<string, Row>> = {
   'v1/endpoints': { since: '1.33', use: 'discovery.k8s.io/v1 EndpointSlice' },
   'v1/componentstatuses': { since: '1.19' },

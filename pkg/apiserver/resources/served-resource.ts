@@ -46,13 +46,13 @@ export interface ServedResource {
 
 /** The properties that only a custom kind has, in one version. */
 export interface CustomServing {
-  /** Returns true while the definition is being deleted: no objects can be created then. */
+  /** Returns true while the CRD is being deleted, when no objects can be created. */
   terminating(): boolean;
   readonly listKind: string;
   readonly scale?: ScalePaths;
-  /** The schema as written in the definition. */
+  /** The schema as written in the CRD. */
   readonly source: JsonObject;
-  /** Aborts when the definition changes or is deleted, so that watches on the old form end. */
+  /** Aborts when the CRD changes or is deleted, so that watches on the old schema end. */
   readonly retired: AbortSignal;
 }
 

@@ -1,7 +1,7 @@
 import { findType } from '../../api/codec/find-type.ts';
 import { isRetired } from './retired-kinds.ts';
 
-/** Whether a kind of this name is known to the version; DeleteOptions and its like are known to all. */
+/** Reports whether the kind is registered in the version. Kinds such as DeleteOptions are registered in all. */
 export function isRegistered(group: string, version: string, kind: string): boolean {
   return findType(group, version, kind) !== undefined || isRetired(group, version, kind);
 }

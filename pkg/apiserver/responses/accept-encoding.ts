@@ -1,6 +1,6 @@
 /**
- * Whether a client accepts gzip, by the quality values of its Accept-Encoding header (RFC 9110, section 12.5.3): `gzip`
- * itself decides, or `*` for all that is not named.
+ * Reports whether a client accepts gzip, by the quality values in Accept-Encoding (RFC 9110, section 12.5.3). An
+ * explicit `gzip` takes precedence over `*`.
  */
 export function acceptsGzip(header: string | undefined): boolean {
   if (header === undefined || !/gzip|\*/i.test(header)) return false;

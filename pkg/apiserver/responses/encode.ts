@@ -27,7 +27,7 @@ import { inSlices, isHeavy, pause } from './slices.ts';
 
 const caching = { 'cache-control': 'no-cache, private' };
 
-/** Encodes the answer in the negotiated format and writes it. Throws only while nothing has been written. */
+/** Encodes the response in the negotiated format and writes it. Throws only if nothing has been written yet. */
 export async function encode(exchange: Exchange, clock: Clock, answer: ApiResponse): Promise<void> {
   if (isHeavy(exchange) && answer.kind !== 'done') await pause(exchange);
   switch (answer.kind) {
@@ -65,7 +65,7 @@ async function encodeOne(
   const { transform } = representation;
   let shown = object;
   if (transform !== undefined && served !== undefined) {
-    // Table rows and partial metadata are made from the stored version, here as in lists.
+    // Table rows and partial metadata are built from the stored version, as they are for lists.
     const stored = served.convertible ? toStored(served, object) : object;
     if (transform.kind === 'Table') {
       const rows = tableRows(
@@ -195,7 +195,7 @@ function shapeOf(
   };
 }
 
-/** Encodes an object that does not come from the store. */
+/** Encodes an object that does not come from storage. */
 export function encodedObject(
   object: JsonObject,
   { format, pretty }: Pick<Representation, 'format' | 'pretty'>,
@@ -242,7 +242,7 @@ export async function writeResponse(
   body: Buffer | string,
   headers?: Readonly<Record<string, string>>,
 ): Promise<void> {
-  await writeBody(must(exchange.response, 'only requests without an upgrade are answered here'), {
+  await writeBody(must(exchange.response, 'only requests without an upgrade are handled here'), {
     ...headOf(exchange, status, contentType, headers),
     body,
   });

@@ -35,11 +35,11 @@ export interface Exchange extends Workload {
   user: User;
   readonly responseHeaders: Record<string, string>;
   readonly warnings: string[];
-  /** The times of its stages; only while a page follows the cluster. */
+  /** Stage timings; recorded only while a dashboard is watching. */
   stages?: StageTimes;
-  /** Then also what it wrote, in order. */
+  /** The request's writes, in order; recorded together with `stages`. */
   wrote?: readonly { readonly revision: number; readonly object: string }[];
-  /** Of onResponseStart. Here and not in a WeakMap, which would keep finished requests until the next full collection. */
+  /** Listeners of onResponseStart. Not in a WeakMap, which would retain finished requests until the next full GC. */
   startListeners?: ((status: number) => void)[];
 }
 

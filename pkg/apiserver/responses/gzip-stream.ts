@@ -4,8 +4,8 @@ import { constants, createGzip, type Gzip } from 'node:zlib';
 const level = 1;
 
 /**
- * Compresses an answer as one gzip stream, slice by slice: many clients read no further than the first of several. What
- * `add` returns holds the whole slice, so that the client can go on with it.
+ * Compresses a response as a single gzip stream, slice by slice, because many clients read only the first of several
+ * streams. `add` flushes, so the client can decode each slice as it arrives.
  */
 export class GzipStream {
   readonly #gzip: Gzip = createGzip({ level });

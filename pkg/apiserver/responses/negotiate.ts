@@ -49,7 +49,7 @@ function formatOf(type: string, formats: readonly WireFormat[]): WireFormat | un
 
 const transforms: ReadonlySet<string> = new Set(['Table', 'PartialObjectMetadata', 'PartialObjectMetadataList']);
 
-/** Returns undefined when this clause asks for something that is not offered; the next clause is tried then. */
+/** Returns undefined if this clause requests an unsupported format; the next clause is then tried. */
 function representationOf(
   clause: AcceptClause,
   formats: readonly WireFormat[],
@@ -72,7 +72,7 @@ function representationOf(
     !allowed.has(kind)
   )
     return undefined;
-  // A Table has no protobuf form; the next clause may ask for JSON.
+  // A Table has no protobuf form; the next clause may request JSON.
   if (kind === 'Table' && format === 'protobuf') return undefined;
   return { format, transform: { kind: kind as Transform, version }, pretty: shown };
 }

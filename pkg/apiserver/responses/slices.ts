@@ -1,14 +1,14 @@
 import { shouldYield, withinWork, type Sliced } from '../../base/work.ts';
 
 /**
- * Keeps one request from holding the event loop. Each synchronous part of it runs under a limit of steps, and a request
- * that has proved heavy lets the event loop turn between its parts. Ordinary requests never pause.
+ * Keeps one request from blocking the event loop. Each synchronous part runs under a step limit, and a request that
+ * turns out to be heavy yields between its parts. Ordinary requests never pause.
  */
 
-/** What a request has spent so far. An Exchange is one. */
+/** The work that a request has done so far. Exchange implements it. */
 export interface Workload {
   steps?: number;
-  /** Its place among the heavy requests. */
+  /** The request's position in the queue of heavy requests. */
   turn?: number;
   readonly cancellation?: { readonly aborted: boolean; readonly signal: AbortSignal };
 }
@@ -26,8 +26,8 @@ let turns = 0;
 const paused: { readonly turn: number; readonly resume: () => void }[] = [];
 
 /**
- * Lets the event loop turn if the request is heavy; rejects when it has been cancelled meanwhile. One request resumes in
- * each turn, always the oldest, so that the others wait with their bodies unparsed and do not fill the heap.
+ * Yields to the event loop if the request is heavy, and rejects if it was cancelled meanwhile. Only the oldest request
+ * resumes in each turn, so the others wait with unparsed bodies and do not fill the heap.
  */
 export function pause(load: Workload): Promise<void> | undefined {
   if (!isHeavy(load)) return undefined;

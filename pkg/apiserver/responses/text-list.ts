@@ -5,7 +5,7 @@ import { jsonText } from '../../base/json-text.ts';
 /** Objects that are encoded per slice; the event loop runs between slices. */
 const batchSize = 20;
 const sliceLength = 256 * 1024;
-/** Only lets the event loop run. */
+/** An empty slice that only yields to the event loop. */
 const nothingYet = Buffer.alloc(0);
 
 export interface ListParts {

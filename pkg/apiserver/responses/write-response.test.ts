@@ -63,13 +63,13 @@ test('each slice can be read when it arrives', async () => {
     }
   };
   await writeSlices(response, { status: 200, headers: {}, acceptEncoding: 'gzip' }, watched());
-  // The second slice is asked for before the first is sent, to know whether there is one.
+  // The writer reads the second slice before sending the first, to know whether there is one.
   expect(read).toEqual(Array.from({ length: slices.length - 2 }, (_, i) => i + 2));
   const partly = inflateRawSync(Buffer.concat(response.chunks.slice(0, 3)).subarray(10), { finishFlush: 2 });
   expect(partly.toString()).toBe(Buffer.concat(slices.slice(0, 3)).toString());
 });
 
-test('a client that leaves ends the work', async () => {
+test('a client disconnect stops the work', async () => {
   const response = new Response();
   const write = response.write.bind(response);
   response.write = (chunk): boolean => {

@@ -6,7 +6,7 @@ import { acceptsGzip } from './accept-encoding.ts';
 import { GzipStream } from './gzip-stream.ts';
 
 const gzipAsync = promisify(gzip);
-/** Smaller responses are not compressed: it would cost more processor time than it saves. */
+/** Smaller responses are not compressed, because that would cost more CPU time than it saves. */
 const gzipBytesMin = 128 * 1024;
 
 /** Sets status and headers. HTTP/2 has no status texts and no connection headers. */

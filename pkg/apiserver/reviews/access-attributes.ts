@@ -188,7 +188,7 @@ export function subjectOf(spec: JsonObject): User {
   };
 }
 
-/** A requirement that field selectors do not have is left out, as upstream does: the question is then a wider one. */
+/** Like upstream, omits requirements that field selectors cannot express, which makes the check broader. */
 function fieldSelectorText(selector: unknown): string {
   if (!isJsonObject(selector)) return '';
   const raw = textOf(selector['rawSelector']);

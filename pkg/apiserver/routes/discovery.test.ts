@@ -14,7 +14,7 @@ const versions = (...enabled: readonly string[]): readonly unknown[] => {
   return (group?.['versions'] as readonly JsonObject[]).map(({ version }) => version);
 };
 
-test('clients find the versions that --runtime-config turns on, after those that are on by default', () => {
+test('discovery lists versions enabled by --runtime-config after the default ones', () => {
   expect(versions()).toEqual(['v1']);
   expect(versions('resource.k8s.io/v1beta1', 'resource.k8s.io/v1beta2')).toEqual(['v1', 'v1beta2', 'v1beta1']);
 });

@@ -22,7 +22,7 @@ function answerObject(exchange: Exchange, object: JsonObject): ApiResponse {
   return { kind: 'object', status: 200, object, representation };
 }
 
-/** Group lists are served for every method, as upstream's aggregator does; the other pages only support GET. */
+/** Group lists are served for every method, as by upstream's aggregator. The other endpoints support only GET. */
 function onlyGet({ info }: Exchange): void {
   if (info.method !== 'GET') throw methodNotAllowed();
 }
@@ -257,7 +257,7 @@ class CustomGroupPages implements RouteHandler {
   }
 }
 
-/** Returns a page with a 404 Status for versions that are not served in a served group. */
+/** Returns a handler that responds with a 404 Status for unserved versions of a served group. */
 function unknownBelow(path: string): RouteHandler {
   return { path: `${path}/*`, listed: false, answer: () => Promise.reject(unknownResource()) };
 }

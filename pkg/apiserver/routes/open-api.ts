@@ -30,7 +30,7 @@ interface Document {
 
 type Rest = () => Promise<void> | undefined;
 
-/** Encodes each member by itself: only `paths` has keys that are numbers, which take `jsonText` much longer. */
+/** Encodes each field separately: only `paths` has numeric keys, which make `jsonText` much slower. */
 async function json(object: JsonObject, rest: Rest): Promise<Buffer> {
   const members: string[] = [];
   for (const [name, value] of Object.entries(object)) {
@@ -59,7 +59,7 @@ function wantedType(exchange: Exchange, offered: ReadonlySet<string>): string | 
     : parseAccept(accept).find(({ type }) => jsonTypes.has(type) || offered.has(type))?.type;
 }
 
-/** These pages respond to errors with an empty body. */
+/** These endpoints respond to errors with an empty body. */
 function emptyBody(status: number, headers: Readonly<Record<string, string>> = {}): ApiResponse {
   return { kind: 'bytes', status, contentType: '', body: '', headers };
 }

@@ -61,7 +61,7 @@ export function healthChecks({
   const ping: ReadyCheck = { name: 'ping', check: () => undefined };
   const log: ReadyCheck = { name: 'log', check: () => undefined };
   const loopback: ReadyCheck = { name: 'loopback-serving-certificate', check: () => undefined };
-  // Two checks of one request ask etcd, which wakes all of its members.
+  // Share one probe between a request's two etcd checks, because each probe wakes all etcd members.
   let underWay: Promise<string | undefined> | undefined;
   const askEtcd = (): Promise<string | undefined> =>
     (underWay ??= storage.health().finally(() => {

@@ -1,7 +1,7 @@
 import type { Exchange } from '../responses/exchange.ts';
 import { raftEndpoint } from './raft-endpoint.ts';
 
-test('the members of the store can be read, and nothing else be done', async () => {
+test('etcd member status is served read-only', async () => {
   const view = { at: 5, members: [{ id: '1', name: 'm-k8s', isLearner: false }] };
   const page = raftEndpoint(() => Promise.resolve(view));
   const ask = (method: string) => page.answer({ info: { method } } as Exchange);

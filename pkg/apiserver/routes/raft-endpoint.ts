@@ -3,8 +3,8 @@ import { methodNotAllowed } from '../contracts/api-error.ts';
 import type { RouteHandler } from './routes.ts';
 
 /**
- * GET /debug/raft: the members of the store as each of them sees itself. Read-only, and for whom RBAC allows the path. One
- * answer is a few kilobytes: a page that follows asks again.
+ * GET /debug/raft returns each etcd member's own view of its status. It is read-only and authorized by RBAC. A response
+ * is a few kilobytes, so the dashboard polls it.
  */
 export function raftEndpoint(look: () => Promise<EtcdClusterStatus>): RouteHandler {
   return {

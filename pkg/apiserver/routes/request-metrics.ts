@@ -12,21 +12,21 @@ import type { ServedResource } from '../resources/served-resource.ts';
 
 // prettier-ignore
 const seconds = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
-/** Times within a promise have no finer bounds. */
+/** The SLI duration histogram has no finer buckets. */
 const promisedSecondsMin = 0.05;
 const sizes = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 const place = ['group', 'version', 'resource', 'subresource', 'scope', 'component'];
-/** Other methods are a client's own words, and count together. */
+/** Other methods are arbitrary client input, so they share one label. */
 const methods: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'DELETE', 'CONNECT']);
-/** Answers by which the server protects itself. */
+/** Status codes with which the server sheds load. */
 const terminations: ReadonlySet<number> = new Set([429, 504]);
-/** Answers to who may not use the API at all. */
+/** Status codes for clients that may not use the API at all. */
 const refusals: ReadonlySet<number> = new Set([401, 403]);
-/** The pages that have series of their own. */
+/** Non-resource paths that have their own series. */
 const pages: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz', '/api', '/apis']);
 const streams: ReadonlySet<string> = new Set(['log', 'exec', 'portforward', 'attach', 'proxy']);
 
-/** The word of a request in metrics: its method, but APPLY, CONNECT, WATCH and LIST stand apart. */
+/** Returns the verb label: the HTTP method, except for APPLY, CONNECT, WATCH and LIST. */
 function verbOf({ verb, method, subresource, resourceRequest }: RequestInfo, contentType: string | undefined): string {
   if (resourceRequest && streams.has(subresource)) return 'CONNECT';
   if (verb === 'watch') return 'WATCH';
@@ -41,14 +41,14 @@ function dryRunOf({ query }: RequestInfo): string {
   return values.every((value) => value === 'All') ? 'All' : 'invalid';
 }
 
-/** What a path leads to: one object, a namespace's or the whole cluster's. */
+/** Returns the scope label: resource, namespace or cluster. */
 function scopeOf({ resourceRequest, parts, method, inNamespace }: RequestInfo): string {
   if (!resourceRequest) return '';
   if (parts.length > 1 || method === 'POST') return 'resource';
   return inNamespace ? 'namespace' : 'cluster';
 }
 
-/** Stands for whatever is not a resource of this server. */
+/** The placeholder for requests that match no served resource. */
 const nothingServed: Pick<ServedResource, 'group' | 'version' | 'resource' | 'deprecation'> = {
   group: '',
   version: '',
@@ -59,14 +59,14 @@ function pageOf({ path }: RequestInfo): string {
   return pages.has(path) ? path : '';
 }
 
-/** The series of all requests that differ in nothing but their answers. */
+/** The series shared by requests that differ only in their responses. */
 interface Series {
   readonly labels: readonly string[];
   readonly answers: Map<number, CounterSeries>;
   readonly durations: HistogramSeries;
-  /** Of reads only. */
+  /** Recorded only for reads. */
   readonly sizes: HistogramSeries | undefined;
-  /** Of a deprecated API only: the labels of its metric. */
+  /** The labels of the deprecation metric; set only for a deprecated API. */
   readonly deprecated: readonly string[] | undefined;
 }
 
@@ -80,7 +80,7 @@ export class RequestMetrics {
   ]);
   readonly #terminations = new Counter(
     'apiserver_request_terminations_total',
-    'Requests that were refused or ended because the server has too much to do.',
+    'Number of requests that the server terminated in self-defense.',
     ['verb', ...place, 'code'],
   );
   readonly #durations = new Histogram(
@@ -91,7 +91,7 @@ export class RequestMetrics {
   );
   readonly #sizes = new Histogram(
     'apiserver_response_sizes',
-    'Bytes of the responses to reads.',
+    'Response size in bytes, for reads.',
     ['verb', ...place],
     sizes,
   );
@@ -107,12 +107,12 @@ export class RequestMetrics {
     ['group', 'version', 'resource', 'subresource', 'removed_release'],
     'gauge',
   );
-  /** A definition that changes becomes another resource, and begins with a new map. */
+  /** A changed CRD becomes a new resource and starts with a new map. */
   readonly #series = new WeakMap<object, Map<string, Series>>();
   constructor(registry: Registry, peaks: () => { readonly reads: number; readonly writes: number }) {
     const inFlightMax: Instrument = {
       name: 'apiserver_current_inflight_requests',
-      help: 'The most requests that were processed at once in the last second.',
+      help: 'Maximum number of in-flight requests in the last second.',
       type: 'gauge',
       rows: () => {
         const { reads, writes } = peaks();
@@ -184,17 +184,14 @@ function withoutDryRun(labels: readonly string[]): readonly string[] {
   return [labels[0] as string, ...labels.slice(2)];
 }
 
-/** An open watch of one object by a field selector counts as that object's. */
+/** A watch that selects one object by field selector has resource scope. */
 function openLabels(labels: readonly string[], { name, verb }: RequestInfo): readonly string[] {
   const own = [...withoutDryRun(labels)];
   if (name !== '' || verb === 'create') own[5] = 'resource';
   return own;
 }
 
-/**
- * What the promises of response times are about: requests that change nothing on trial are left out. Upstream takes the
- * time in webhooks and in queues out as well; here it is in.
- */
+/** Records the SLI latency, which excludes dry runs. Unlike upstream, it includes time spent in webhooks and queues. */
 function promised(durations: Histogram): Instrument {
   return {
     name: 'apiserver_request_sli_duration_seconds',

@@ -2,17 +2,17 @@ import { withoutTrailingSlashes } from '../../api/text.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 
-/** A path of the server that is not a resource. */
+/** A handler for a non-resource path. */
 export interface RouteHandler {
   /** /version; a star at the end includes everything below: /openapi/v3/*. */
   readonly path: string;
   /** Include the path in the list at the root; default true. */
   readonly listed?: boolean;
-  /** Answers over a WebSocket, too. */
+  /** The handler also accepts WebSocket upgrades. */
   readonly upgrades?: boolean;
   /** Returns further paths for the list at the root that exist at the moment. */
   also?(): readonly string[];
-  /** Returns undefined when the page does not exist after all. */
+  /** Returns undefined if the path does not exist. */
   answer(exchange: Exchange): Promise<ApiResponse | undefined>;
 }
 
@@ -24,11 +24,11 @@ const notFound: ApiResponse = {
   headers: { 'x-content-type-options': 'nosniff' },
 };
 
-/** For most pages a trailing slash is ignored; for these it makes another path. */
+/** Most routes ignore a trailing slash. For these, it makes a different path. */
 const literalPaths = /^\/(?:healthz|livez|readyz|metrics|openapi)\b/;
 const roots: ReadonlySet<string> = new Set(['/', '/index.html']);
 
-/** All pages by path. The root page lists them. */
+/** All non-resource handlers by path. The root endpoint lists them. */
 export class Routes {
   readonly #pages = new Map<string, RouteHandler>();
   readonly #below: RouteHandler[] = [];

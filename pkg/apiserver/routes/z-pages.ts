@@ -6,14 +6,14 @@ import { parseAccept } from '../responses/negotiate.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { RouteHandler } from './routes.ts';
 
-/** The data of the debug pages /statusz and /flagz. */
+/** The data for the /statusz and /flagz debug endpoints. */
 export interface ZPagesOptions {
   /** All flags by name, with their values or defaults. */
   readonly flags: Readonly<Record<string, string>>;
   readonly version: string;
   readonly runtime: string;
   readonly clock: Clock;
-  /** Returns the paths of all pages of this server. */
+  /** Returns the paths of all of this server's endpoints. */
   readonly paths: () => readonly string[];
 }
 

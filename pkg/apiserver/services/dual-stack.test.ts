@@ -248,7 +248,7 @@ test('additional networks are used while they are ready and not being deleted', 
   });
 });
 
-test('repair writes an event for everything that it repairs or cannot repair', async () => {
+test('repair emits an event for every inconsistency, repaired or not', async () => {
   const { storage, repair } = setUp('10.96.0.0/24');
   const add = (name: string, spec: JsonObject): Promise<unknown> =>
     storage.create(stored('', 'services'), { namespace: 'a', name }, service(spec, name));

@@ -5,7 +5,7 @@ import { AllocationError } from './address-allocator.ts';
 import { noMetrics, type AllocationMetrics } from './allocation-metrics.ts';
 
 /**
- * The allocation map of the node ports, at upstream's key and in its format, so that both servers can use one store.
+ * The node port allocation map, stored at upstream's key and in its format, so that both servers can share one etcd.
  */
 const ranges: StorageResource = {
   name: 'rangeallocations',
@@ -50,8 +50,8 @@ export class PortAllocator {
   }
 
   /**
-   * Allocates the wanted ports and `count` others, all or none. A dry run only checks whether the wanted ports are
-   * taken, and makes up the others. Throws `taken`, `outside` and `full`.
+   * Allocates the requested ports and `count` others, all or none. A dry run only checks whether the requested ports
+   * are taken, and returns placeholders for the others. Throws `taken`, `outside` and `full`.
    */
   async take(wanted: readonly number[], count: number, dryRun: boolean): Promise<readonly number[]> {
     const scope = wanted.length > 0 ? 'static' : 'dynamic';

@@ -19,7 +19,7 @@ export interface RepairProblem {
   readonly note: string;
 }
 
-/** Writes warning events about Services directly to the store. A failed write is logged, and the repair continues. */
+/** Writes warning events about Services directly to storage. A failed write is logged, and the repair continues. */
 export class RepairEvents {
   readonly #parts: {
     readonly storage: Storage;

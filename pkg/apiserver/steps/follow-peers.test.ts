@@ -12,7 +12,7 @@ const user = { name: 'admin', uid: '', groups: [], extra: {} };
 const write = (revision: number): string =>
   `${JSON.stringify({ write: { revision, at: 0, user: 'a', agent: 'b', verb: 'create', object: `x/y/${revision}` } })}\n`;
 
-/** A server with one peer, which is a function. */
+/** Returns a server whose one peer is simulated by a function. */
 async function cluster(serve: (request: OutgoingRequest) => FunctionResponse | Promise<FunctionResponse>) {
   const clock = new VirtualClock();
   const storage = new MemoryStorage({ clock });
@@ -35,30 +35,30 @@ async function cluster(serve: (request: OutgoingRequest) => FunctionResponse | P
   return { clock, peers, listPeers };
 }
 
-/** Lets everything that is ready happen. */
+/** Runs all pending callbacks. */
 const settle = async (): Promise<void> => {
   for (let i = 0; i < 20; i++) await new Promise((resolve) => setImmediate(resolve));
 };
 
 test.each([
-  ['upstream', { status: 404 }, 'it does not tell steps: only API servers of Coxswain do'],
-  ['no rights', { status: 403, body: '{"message":"eve cannot get path"}' }, 'it answered 403: eve cannot get path'],
+  ['upstream', { status: 404 }, 'the peer does not serve /debug/steps; only Coxswain API servers do'],
+  ['forbidden', { status: 403, body: '{"message":"eve cannot get path"}' }, 'the peer returned 403: eve cannot get path'],
   ['half a line', { body: `${write(5)}{"write` }, 'its answer ended within a line'],
-])('what a peer lacks is told: %s', async (_name, answer, says) => {
+])('reports why a peer is unavailable: %s', async (_name, answer, says) => {
   const { peers, clock } = await cluster(() => answer);
   const { outcomes } = await queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   expect(outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 0, says }]);
 });
 
-test('a peer that hangs holds nobody up for more than two seconds', async () => {
+test('a hanging peer delays a response by at most two seconds', async () => {
   const { peers, clock } = await cluster(() => new Promise(() => undefined));
   const asked = queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   await settle();
   clock.advance(2_000);
-  expect((await asked).outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 2000, says: 'no answer within 2000 ms' }]);
+  expect((await asked).outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 2000, says: 'no response within 2000 ms' }]);
 });
 
-test('after a break a peer is heard again from its last revision; one that has left is not asked', async () => {
+test("resumes from a peer's last revision after a disconnect, and stops querying a removed peer", async () => {
   const paths: string[] = [];
   let isUp = true;
   let end = (): void => undefined;
@@ -90,7 +90,7 @@ test('after a break a peer is heard again from its last revision; one that has l
   await settle();
   await nextLook();
   await nextLook();
-  expect(told()).toEqual(['it has ended its answer', 'connection refused']);
+  expect(told()).toEqual(['the peer closed the stream', 'connection refused']);
   isUp = true;
   await nextLook();
   expect(told()).toEqual(['answers', 10]);

@@ -7,14 +7,14 @@ import { requestedStep, peerName } from './query-peers.ts';
 import type { Journal } from './journal.ts';
 import type { Peers, PeerQuery } from './peers.ts';
 
-/** As often as API servers renew their place in the list. */
+/** Matches the interval at which API servers renew their endpoint leases. */
 const lookMs = 10_000;
 
-/** What is known of a peer, also while nobody is connected to it. */
+/** The state of a peer, which is kept while disconnected. */
 interface Followed {
-  /** The last revision heard from it: a new connection begins there. */
+  /** The last revision received from the peer. A new connection resumes from it. */
   since: number;
-  /** What was last told about it: '' for an answer, else why there is none. */
+  /** The last reported status: '' if the peer responded, otherwise the error. */
   told?: string;
   connection?: LinkedSignal;
 }
@@ -23,13 +23,13 @@ interface Follower {
   readonly peers: Peers;
   readonly journal: Pick<Journal, 'nowMs'>;
   readonly clock: Clock;
-  /** Peers are read on when it has resolved, so that a slow client slows them down, too. */
+  /** Reading from peers continues after this resolves, so a slow client applies backpressure. */
   readonly hear: (news: readonly TraceEvent[]) => Promise<void>;
 }
 
 /**
- * Hears the news of all other API servers until the signal aborts: of those that join later too, and again of those that come
- * back. Whenever one begins or ceases to answer, a step says so.
+ * Streams entries from all other API servers until the signal aborts, including servers that join or come back later.
+ * Emits a step whenever a peer starts or stops responding.
  */
 export async function followPeers(
   question: Omit<PeerQuery, 'watch'>,
@@ -55,7 +55,7 @@ export async function followPeers(
         },
         () => void tell(state, name, tookMs()),
       );
-      await tell(state, name, tookMs(), 'it has ended its answer');
+      await tell(state, name, tookMs(), 'the peer closed the stream');
     } catch (err) {
       if (!connection.signal.aborted) await tell(state, name, tookMs(), errorMessage(err));
     } finally {
@@ -64,7 +64,7 @@ export async function followPeers(
     }
   };
   while (!signal.aborted) {
-    // While the store cannot tell, those that are connected stay so.
+    // If storage is unavailable, keep the current connections.
     const listed = await peers.list().catch(() => undefined);
     const present = new Map(listed?.map((peer) => [peerName(peer), peer]));
     for (const [name, { connection }] of followed) if (listed !== undefined && !present.has(name)) connection?.abort();

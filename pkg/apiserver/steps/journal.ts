@@ -9,7 +9,7 @@ import { newsLine } from './outbox.ts';
 const keptMax = 20_000;
 /** The limit of the kept writes, and of the kept steps, as JSON. */
 export const journalBytesMax = 8 * 1024 * 1024;
-/** A larger step is dropped. The largest usual ones are the scheduler's verdicts on 200 nodes. */
+/** Larger steps are dropped. The largest usual ones are the scheduler's results for 200 nodes. */
 export const stepBytesMax = 1024 * 1024;
 
 type Listener = (line: string) => void;
@@ -21,7 +21,10 @@ interface Entry {
   readonly at: number;
 }
 
-/** Who made the last writes of this server, always; and the steps of all processes, from when somebody looked. */
+/**
+ * Records the authors of this server's recent writes and, once a client has started watching, the steps of all
+ * components.
+ */
 export class Journal implements StepRecorder {
   readonly #time: HighResolutionTime;
   readonly #writes = new Ring<Entry & { readonly revision: number }>(keptMax, journalBytesMax);
@@ -64,7 +67,7 @@ export class Journal implements StepRecorder {
     return [...writes.filter((write) => write.revision > revision), ...steps].map(({ line }) => line);
   }
 
-  /** Calls `listener` with all news from now on, until the signal aborts. As long as somebody listens, steps are wanted. */
+  /** Calls `listener` with each new entry until the signal aborts. Steps are collected while there is a listener. */
   listen(listener: Listener, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#listeners.add(listener);
@@ -84,7 +87,7 @@ export class Journal implements StepRecorder {
     }, signal);
   }
 
-  /** Calls `listener` at once, and whenever somebody begins to look or the last one has left. */
+  /** Calls `listener` immediately, and whenever the first watcher arrives or the last one leaves. */
   followWanted(listener: (wanted: boolean) => void, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#wantedListeners.add(listener);

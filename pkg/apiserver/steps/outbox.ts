@@ -1,13 +1,13 @@
 import type { TraceEvent } from '../../base/step.ts';
 
 /**
- * The limit of what waits for one client; more than the journal holds. A client that falls further behind is
- * disconnected, and asks again from its last revision.
+ * Maximum bytes queued for one client; more than the journal holds. A client that falls further behind is disconnected
+ * and resumes from its last revision.
  */
 export const outboxBytesMax = 32 * 1024 * 1024;
-/** Above this, producers that can wait do. */
+/** Above this size, producers that support backpressure wait. */
 const enoughBytes = 512 * 1024;
-/** What is sent at once, in one message of a WebSocket. */
+/** Maximum size of one batch, which is sent as one WebSocket message. */
 const batchBytes = 128 * 1024;
 
 export const newsLine = (news: TraceEvent): string => `${JSON.stringify(news)}\n`;
@@ -26,7 +26,7 @@ export class Outbox {
     for (const line of known) this.add(line);
   }
 
-  /** For a line about what happens now, which nothing may hold up. */
+  /** Queues a live entry without blocking. */
   readonly add = (line: string): void => {
     if (this.#closed) return;
     this.#waiting.push(line);
@@ -37,7 +37,7 @@ export class Outbox {
     this.#overflowed();
   };
 
-  /** For news that are kept elsewhere: resolves when the client has read most of what was before them. */
+  /** Queues entries that are buffered elsewhere. Resolves when the client has read most of the earlier lines. */
   async addLater(news: readonly TraceEvent[]): Promise<void> {
     while (this.#bytes > enoughBytes && !this.#closed)
       await new Promise<void>((resolve) => {

@@ -7,7 +7,7 @@ import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { TestServer, type Reply } from '../testdata/api-server.ts';
 
-/** Three API servers before one store. They know one another by addresses that lead to their ports on loopback. */
+/** Three API servers that share storage. Their advertised addresses map to loopback ports. */
 const addresses = ['192.0.2.11', '192.0.2.12', '192.0.2.13'] as const;
 const ports = new Map<string, number>();
 const first = new TestServer();
@@ -70,7 +70,7 @@ beforeAll(async () => {
         serviceAccountKeyFiles: [],
         serviceAccountLookup: false,
       },
-      // The last one has no certificate to ask others with.
+      // The last server has no client certificate for querying its peers.
       ...(server !== third && { proxyClient: { certFile: 'proxy.crt', keyFile: 'proxy.key' } }),
     });
     ports.set(addresses[i] as string, server.port);
@@ -80,7 +80,7 @@ afterAll(async () => {
   for (const server of servers.toReversed()) await server.end();
 });
 
-test('without a bundle to check the others with, an answer says so and has what its own server knows', async () => {
+test('without a CA bundle for peers, the response reports that and contains only local entries', async () => {
   await write(first, 'early');
   const { status, text, headers } = await first.ask('GET', '/debug/steps');
   expect(status).toBe(200);
@@ -100,7 +100,7 @@ test('without a bundle to check the others with, an answer says so and has what 
   );
 });
 
-test('one server tells the writes of all, in their order, and asks each other one once', async () => {
+test('one server returns the writes of all servers in order, and queries each peer once', async () => {
   for (const [i, server] of [first, second, third, second, first].entries()) await write(server, `order-${i}`);
   sent.length = 0;
   const { text, headers } = await first.ask('GET', '/debug/steps');
@@ -121,7 +121,7 @@ test('one server tells the writes of all, in their order, and asks each other on
   expect(sent).toHaveLength(2);
 });
 
-test('the others decide by the rights of who asks', async () => {
+test('peers authorize the original user', async () => {
   sent.length = 0;
   await first.ask('GET', '/debug/steps', {
     headers: { 'impersonate-user': 'eve', 'impersonate-group': 'system:masters' },
@@ -134,7 +134,7 @@ test('the others decide by the rights of who asks', async () => {
   expect(sent).toHaveLength(2);
 });
 
-test('a server that may not ask, and one that is gone, are named; the answer has the rest', async () => {
+test('reports a server that cannot query and one that is down, and returns the rest', async () => {
   const told = await third.ask('GET', '/debug/steps');
   expect(told.status).toBe(200);
   expect(String(told.headers['warning'])).toContain(
@@ -148,7 +148,7 @@ test('a server that may not ask, and one that is gone, are named; the answer has
   expect(askedOf(news)[0]?.parts?.[1]).toMatchObject({ name: '192.0.2.13:0', says: 'nobody listens at 192.0.2.13' });
 });
 
-test('a watch goes on with the news of all, and steps of each server have its name', async () => {
+test('a watch streams entries from all servers, and each step names its server', async () => {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const { ca, cert, key } = { ca: first.authority.certPem, cert: first.admin.certPem, key: first.admin.keyPem };
     const options = { host: '127.0.0.1', port: first.port, path: '/debug/steps?watch=1', ca, cert, key, agent: false };
@@ -178,6 +178,6 @@ test('a watch goes on with the news of all, and steps of each server have its na
   ]);
   expect(writesOf(heard, 'configmaps/default/watched-')).toHaveLength(3);
   response.destroy();
-  // Nobody looks any more, so the processes that speak with the other servers rest, too.
+  // With no watchers left, components connected to the other servers stop reporting too.
   await first.until(async () => (await second.ask('GET', '/debug/steps/wanted')).text === '{"wanted":false}\n');
 });

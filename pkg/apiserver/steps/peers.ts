@@ -9,9 +9,9 @@ import type { User } from '../contracts/user.ts';
 import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
 import type { Storage } from '../storage/storage.ts';
 
-/** A server that is alive answers at once; it has all that it tells in memory. */
+/** A healthy server responds immediately, because its journal is in memory. */
 const answerMs = 2_000;
-/** A line has one write or one step. The longest are the scheduler's verdicts on 200 nodes. */
+/** Each line holds one write or step. The longest are the scheduler's results for 200 nodes. */
 const lineLengthMax = 4 * 1024 * 1024;
 const errorLengthMax = 4096;
 
@@ -25,7 +25,7 @@ interface PeersDeps {
 }
 
 export interface PeerQuery {
-  /** Who asks. The peer decides by this user's rights. */
+  /** The requesting user, whom the peer authorizes. */
   readonly user: User;
   readonly since: number;
   readonly watch: boolean;
@@ -45,8 +45,8 @@ export class Peers {
   }
 
   /**
-   * Calls `hear` with what one peer itself knows, in pieces, and reads on when it has resolved. `began` is called once the
-   * peer has begun to answer. Rejects with an Error that says why there is no answer, or only a part of one.
+   * Streams one peer's own entries to `hear` in batches, waiting for each call to resolve. `began` is called when the
+   * peer starts responding. Rejects with the reason if the response is missing or incomplete.
    */
   async hear(
     peer: ReadyEndpoint,
@@ -55,12 +55,12 @@ export class Peers {
     began: () => void = () => undefined,
   ): Promise<void> {
     const link = linkSignal(question.signal);
-    const late = (): void => link.abort(new Error(`no answer within ${answerMs} ms`));
+    const late = (): void => link.abort(new Error(`no response within ${answerMs} ms`));
     const timer = this.#deps.clock.after(answerMs, late);
     try {
       const answer = await this.#send(peer, question, link.signal);
       if (answer.status !== 200) throw await refusal(answer);
-      // The whole answer is due in time, unless it is one that goes on.
+      // The timeout covers the whole response, except for a watch.
       if (question.watch) timer.cancel();
       began();
       for await (const lines of linesOf(answer.body)) {
@@ -71,7 +71,7 @@ export class Peers {
       throw link.signal.aborted ? link.signal.reason : err;
     } finally {
       timer.cancel();
-      // What has not been read to its end is given up.
+      // Abort a response that was not read to the end.
       link.abort();
       link.unlink();
     }
@@ -83,7 +83,7 @@ export class Peers {
     signal: AbortSignal,
   ): Promise<OutgoingResponse> {
     const identity = this.#deps.identity();
-    if (identity === undefined) throw new Error('this API server has no --proxy-client-cert-file to ask others with');
+    if (identity === undefined) throw new Error('cannot query other API servers without --proxy-client-cert-file');
     return this.#deps.outgoing.send({
       host,
       port,
@@ -94,25 +94,25 @@ export class Peers {
         serverName: 'kubernetes.default.svc',
       },
       method: 'GET',
-      // `own` keeps servers from asking one another in circles.
+      // `own` prevents servers from querying each other in a loop.
       path: `/debug/steps?own=1&since=${since}${watch ? '&watch=1' : ''}`,
       headers: remoteHeaders(user),
       signal,
     });
   }
 
-  /** What every namespace has to check the Service `kubernetes` with. */
+  /** Returns the root CA that is published in every namespace for verifying the `kubernetes` Service. */
   async #authority(): Promise<string> {
     const key = { namespace: 'kube-system', name: 'kube-root-ca.crt' };
     const stored = await this.#deps.storage.get(storedAt('', 'configmaps'), key, { match: 'any' });
     const pem = stored && at(stored.object, 'data', 'ca.crt');
     if (typeof pem !== 'string')
-      throw new Error('there is no ConfigMap kube-system/kube-root-ca.crt to check its certificate with');
+      throw new Error("cannot verify the peer's certificate: ConfigMap kube-system/kube-root-ca.crt not found");
     return pem;
   }
 }
 
-/** Each API server calls itself `kube-apiserver`; whoever hears several must be able to tell them apart. */
+/** Every API server calls itself `kube-apiserver`, so add the host to tell them apart. */
 function namedAfter({ host }: ReadyEndpoint, news: TraceEvent): TraceEvent {
   return 'step' in news && news.step.process === 'kube-apiserver'
     ? { step: { ...news.step, process: `kube-apiserver ${host}` } }
@@ -120,13 +120,13 @@ function namedAfter({ host }: ReadyEndpoint, news: TraceEvent): TraceEvent {
 }
 
 async function refusal({ status, body }: OutgoingResponse): Promise<Error> {
-  if (status === 404) return new Error('it does not tell steps: only API servers of Coxswain do');
+  if (status === 404) return new Error('the peer does not serve /debug/steps; only Coxswain API servers do');
   let text = '';
   for await (const chunk of body) {
     text += chunk.toString();
     if (text.length > errorLengthMax) break;
   }
-  return new Error(`it answered ${status}: ${messageOf(text)}`);
+  return new Error(`the peer returned ${status}: ${messageOf(text)}`);
 }
 
 function messageOf(text: string): string {
@@ -137,15 +137,15 @@ function messageOf(text: string): string {
   }
 }
 
-/** The whole lines of each piece that arrives. Throws for a line that is too long, and for one that was cut off. */
+/** Yields the complete lines of each chunk. Throws if a line is too long or truncated. */
 async function* linesOf(body: AsyncIterable<Buffer>): AsyncGenerator<readonly string[]> {
   const decoder = new TextDecoder();
   let rest = '';
   for await (const chunk of body) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split('\n');
     rest = lines.pop() ?? '';
-    if (rest.length > lineLengthMax) throw new Error(`it sent a line of more than ${lineLengthMax} characters`);
+    if (rest.length > lineLengthMax) throw new Error(`the peer sent a line longer than ${lineLengthMax} characters`);
     if (lines.length > 0) yield lines;
   }
-  if (rest !== '') throw new Error('its answer ended within a line');
+  if (rest !== '') throw new Error("the peer's response ended in the middle of a line");
 }

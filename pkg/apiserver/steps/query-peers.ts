@@ -3,7 +3,7 @@ import type { Step, TraceEvent } from '../../base/step.ts';
 import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
 import type { Peers, PeerQuery } from './peers.ts';
 
-/** What became of the question to one peer. `says` is there when its answer is missing or cut short, and tells why. */
+/** The outcome of querying one peer. `says` holds the reason if its response is missing or incomplete. */
 type Outcome = NonNullable<Step['parts']>[number];
 
 interface Time {
@@ -14,7 +14,7 @@ interface Time {
 export const peerName = ({ host, port }: ReadyEndpoint): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
-/** The line that tells a reader which API servers this answer is made of, and what is missing in it. */
+/** Returns the step that lists which API servers contributed to this response, and which are missing. */
 export function requestedStep(parts: readonly Outcome[], time: Time): Step {
   const tookMs = Math.max(...parts.map((part) => part.tookMs));
   return {
@@ -27,7 +27,7 @@ export function requestedStep(parts: readonly Outcome[], time: Time): Step {
   };
 }
 
-/** Asks all peers at once for what they know until now. Never rejects: who does not answer is in the outcomes. */
+/** Queries all peers in parallel for their current entries. Never rejects: failures are reported in the outcomes. */
 export async function queryPeers(
   peers: Peers,
   question: Omit<PeerQuery, 'watch'>,
@@ -51,7 +51,7 @@ export async function queryPeers(
   return { news, outcomes };
 }
 
-/** Writes by revision, then steps by their end: as one server that had heard all of it would answer. */
+/** Sorts writes by revision and then steps by end time, as a single server would return them. */
 export function inOrder(news: readonly TraceEvent[]): readonly TraceEvent[] {
   const writes = news.flatMap((one) => ('write' in one ? [one] : []));
   const steps = news.flatMap((one) => ('step' in one ? [one] : []));

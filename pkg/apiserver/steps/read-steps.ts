@@ -6,7 +6,7 @@ import { TooLargeError } from '../../api/decode/errors.ts';
 
 const texts = ['process', 'source', 'name'] as const;
 const textLengthMax = 200;
-/** What one process may send at once. */
+/** Maximum number of steps in one batch. */
 const stepsMax = 5000;
 
 const isStep = (value: unknown): value is Step => {
@@ -20,7 +20,7 @@ const isStep = (value: unknown): value is Step => {
   );
 };
 
-/** Reads a batch of steps. A node may speak for itself only. Throws 400. */
+/** Parses a batch of steps. A node may report only its own. Throws 400. */
 export function readSteps(text: string, user: string): readonly Step[] {
   let steps: unknown;
   try {
@@ -28,12 +28,12 @@ export function readSteps(text: string, user: string): readonly Step[] {
     steps = JSON.parse(text);
   } catch (err) {
     if (err instanceof TooLargeError) throw err;
-    throw badRequest('a list of steps is needed, as JSON');
+    throw badRequest('the request body must be a JSON list of steps');
   }
   if (!Array.isArray(steps) || steps.length > stepsMax || !steps.every(isStep))
-    throw badRequest(`a list of up to ${stepsMax} steps is needed, each with at, tookMs, process, source and name`);
+    throw badRequest(`the request body must list at most ${stepsMax} steps, each with at, tookMs, process, source and name`);
   const node = nodeNameOf(user);
   if (node !== undefined && steps.some(({ process }) => !process.endsWith(` ${node}`)))
-    throw badRequest(`${user} can only tell steps of its own node`);
+    throw badRequest(`${user} can only report steps of its own node`);
   return steps;
 }

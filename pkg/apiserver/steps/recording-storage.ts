@@ -7,7 +7,7 @@ type Wrote = (write: Pick<WriteRecord, 'revision' | 'verb' | 'object'>) => void;
 type GetOptions = Parameters<Storage['get']>[2];
 type WriteOptions = Parameters<Storage['create']>[3];
 
-/** The store as one request sees it: each of its writes is told with its revision. What changes nothing is not a write. */
+/** Per-request storage that reports each write with its revision. No-op updates are not reported. */
 export class RecordingStorage implements Storage {
   readonly #inner: Storage;
   readonly #wrote: Wrote;

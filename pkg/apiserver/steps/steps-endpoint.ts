@@ -20,9 +20,9 @@ interface StepSources {
 }
 
 /**
- * GET /debug/steps?since=REVISION: who made each write after a revision, and the steps that the processes have told, one
- * JSON document a line. With watch=1 it goes on as they happen, as a stream or over a WebSocket. With own=1 it is what this
- * server has heard itself, otherwise what all API servers have.
+ * GET /debug/steps?since=REVISION returns the author of each write after a revision and the steps that components have
+ * reported, as JSON lines. With watch=1 it streams new entries, over HTTP or a WebSocket. With own=1 it returns only
+ * this server's entries instead of those of all API servers.
  */
 export function stepsEndpoint(sources: StepSources): Page {
   const { journal } = sources;
@@ -35,9 +35,9 @@ export function stepsEndpoint(sources: StepSources): Page {
       if (method === 'POST') return take(exchange, journal);
       if (method !== 'GET') throw methodNotAllowed();
       const since = Number(query.get('since') ?? 0);
-      if (!Number.isSafeInteger(since) || since < 0) throw badRequest('since must be a revision');
+      if (!Number.isSafeInteger(since) || since < 0) throw badRequest('the since parameter must be a revision');
       if (queryBool(query, 'watch')) return stream(exchange, sources, since);
-      if (exchange.upgrade !== undefined) throw badRequest('a WebSocket needs watch=1');
+      if (exchange.upgrade !== undefined) throw badRequest('a WebSocket request requires watch=1');
       const lines = queryBool(query, 'own') ? journal.since(since) : await newsOfAll(exchange, sources, since);
       return { kind: 'bytes', status: 200, contentType: 'application/json', body: lines.join('') };
     },
@@ -57,14 +57,17 @@ async function newsOfAll(
   return [...inOrder([...own, ...news]), { step: requestedStep(outcomes, journal) }].map(newsLine);
 }
 
-/** The processes of the cluster send what they did, in batches. */
+/** Receives a batch of steps from a component. */
 async function take(exchange: Exchange, journal: Journal): Promise<ApiResponse> {
   const text = (await readBody(exchange.request, exchange.headers['content-length'])).toString();
   for (const step of readSteps(text, exchange.user.name)) journal.note(step);
   return { kind: 'bytes', status: 200, contentType: 'application/json', body: '{}\n' };
 }
 
-/** GET /debug/steps/wanted?watch=1: whether somebody looks, at once and whenever it changes. Processes wait there. */
+/**
+ * GET /debug/steps/wanted?watch=1 streams whether any client is watching steps. Components use it to start and stop
+ * reporting.
+ */
 export function wantedPage(journal: Journal): Page {
   return {
     path: '/debug/steps/wanted',

@@ -22,7 +22,7 @@ async function writesOf(object: string, since = 0): Promise<readonly WriteRecord
 const maps = '/api/v1/namespaces/default/configmaps';
 const headers = { 'user-agent': 'kubectl/v1.35.0 (linux/amd64)' };
 
-test('each write has its author, deletions too; what changes nothing is no write', async () => {
+test('records the author of each write and deletion, but not no-op updates', async () => {
   const begun = Date.now();
   const body = { metadata: { name: 'a' }, data: { k: '1' } };
   await server.ask('POST', maps, { body, headers });
@@ -41,11 +41,11 @@ test('each write has its author, deletions too; what changes nothing is no write
   expect(JSON.stringify(writes)).not.toContain('"k"');
 });
 
-test('what the server writes for itself is its own', async () => {
+test("the server's own writes are attributed to the server", async () => {
   expect((await writesOf('services/default/kubernetes'))[0]).toMatchObject({ user: 'system:apiserver' });
 });
 
-test('a WebSocket goes on with news as they happen', async () => {
+test('a WebSocket streams new entries', async () => {
   const { ca, cert, key } = { ca: server.authority.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
   const socket = new WebSocket(`wss://127.0.0.1:${server.port}/debug/steps?watch=1`, { ca, cert, key });
   const heard: TraceEvent[] = [];
@@ -59,13 +59,13 @@ test('a WebSocket goes on with news as they happen', async () => {
   await once(socket, 'close');
 });
 
-test('it asks for rights as other pages do, and refuses what it does not understand', async () => {
+test('requires authorization like other endpoints, and rejects invalid requests', async () => {
   expect((await server.ask('GET', '/debug/steps', { admin: false })).status).toBe(403);
   expect((await server.ask('GET', '/debug/steps?since=x')).status).toBe(400);
   expect((await server.ask('DELETE', '/debug/steps')).status).toBe(405);
 });
 
-test('a node tells its own steps only, and may not hear those of others', async () => {
+test('a node reports only its own steps, and cannot read those of others', async () => {
   const as = { 'impersonate-user': 'system:node:a', 'impersonate-group': 'system:nodes' };
   const step = { at: Date.now(), tookMs: 1, process: 'kubelet a', source: 'a', name: 'syncPod' };
   const tell = (...steps: readonly object[]) => server.ask('POST', '/debug/steps', { body: steps, headers: as });
@@ -77,7 +77,7 @@ test('a node tells its own steps only, and may not hear those of others', async 
   expect((await server.ask('GET', '/debug/steps', { headers: as })).status).toBe(403);
 });
 
-test('long texts of a client are shortened', async () => {
+test('long strings from a client are truncated', async () => {
   await server.ask('POST', maps, {
     body: { metadata: { name: 'long' } },
     headers: { 'user-agent': 'a'.repeat(900_000) },

@@ -53,7 +53,7 @@ export async function runCompactor(
       known = next;
       if (next.compacted !== undefined) onCompacted(next.compacted);
     } catch (err) {
-      context.logger.warn({ cause: errorMessage(err) }, 'compacting the store failed');
+      context.logger.warn({ cause: errorMessage(err) }, 'etcd compaction failed');
     }
   }
 }

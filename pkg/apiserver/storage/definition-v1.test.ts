@@ -69,7 +69,7 @@ test('a single version without a list, the old default for unknown fields, and c
   });
 });
 
-test('what a real server stored becomes what it served', () => {
+test('a CRD stored by a real server converts to what that server served', () => {
   const { stored } = recordedFacts<{
     readonly stored: readonly { readonly kind: string; readonly stored: string; readonly json: JsonObject }[];
   }>('wire-samples');

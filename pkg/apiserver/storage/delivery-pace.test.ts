@@ -4,12 +4,12 @@ import { Channel } from '../../base/channel.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { DeliveryPace } from './delivery-pace.ts';
 
-/** Lets everything happen that needs no time. */
+/** Runs all pending callbacks without advancing time. */
 async function settle(): Promise<void> {
   for (let i = 0; i < 5; i++) await turn();
 }
 
-test('a change is woken at once, and the next ones together after as long as that took', async () => {
+test('delivers the first change immediately, and batches the next ones for as long as that took', async () => {
   const clock = new VirtualClock(0);
   const channel = new Channel<number>(10, new DeliveryPace(clock).schedule);
   const heard: number[][] = [];
@@ -22,7 +22,7 @@ test('a change is woken at once, and the next ones together after as long as tha
           now = [];
         });
       }
-      // Telling it takes 20 ms.
+      // Delivery takes 20 ms.
       if (item === 1) await clock.advance(20);
     }
   })();
@@ -48,7 +48,7 @@ test('a change is woken at once, and the next ones together after as long as tha
   expect(clock.pendingTimers).toBe(0);
 });
 
-test('other requests have their turn before all of many watchers were woken', async () => {
+test('other requests run before all of many watchers have been woken', async () => {
   const { schedule } = new DeliveryPace(new VirtualClock(0));
   let woken = 0;
   for (let i = 0; i < 100; i++) schedule(() => woken++);

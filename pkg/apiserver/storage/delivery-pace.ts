@@ -6,12 +6,12 @@ const briefMs = 1;
 const perTurn = 10;
 
 /**
- * Decides when watchers get changes: at once, but after a delivery to many of them, the next changes wait for as long
- * as that took. Changes that come in a burst then reach each watcher together, and other requests keep half of the
- * process.
+ * Paces delivery to watchers. Changes are delivered immediately, but after a delivery to many watchers the next changes
+ * wait for as long as that took. A burst of changes then reaches each watcher as one batch, and other requests keep
+ * half of the CPU time.
  *
- * Requests do not wait until all watchers were served, but have their turn after each few. While one waits for the
- * store, the next watchers are served: with 200 of them, a single writer makes 40 % more changes a second.
+ * Requests run after every few watchers instead of waiting for all of them. While a request waits for etcd, the next
+ * watchers are served: with 200 watchers, a single writer makes 40% more changes per second.
  */
 export class DeliveryPace {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'after'>;
@@ -21,7 +21,7 @@ export class DeliveryPace {
     this.#clock = clock;
   }
 
-  /** Calls `wake` when its watcher is to look for changes. */
+  /** Calls `wake` when its watcher should check for changes. */
   readonly schedule = (wake: () => void): void => {
     this.#waiting.push(wake);
     if (!this.#isFree) return;
@@ -38,7 +38,7 @@ export class DeliveryPace {
   #wakeFrom(waiting: readonly (() => void)[], first: number, startMs: number): void {
     const next = first + perTurn;
     for (const wake of waiting.slice(first, next)) wake();
-    // What these watchers write has reached the sockets then.
+    // By then, these watchers' writes have reached their sockets.
     setImmediate(() => {
       if (next < waiting.length) {
         this.#wakeFrom(waiting, next, startMs);

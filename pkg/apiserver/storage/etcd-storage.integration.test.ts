@@ -39,7 +39,7 @@ const clock = new SystemClock();
     return { storage, compact: (revision) => storage.compact(revision), close: () => storage.close() };
   });
 
-  test('protobuf values can be read by a store that writes JSON, and the reverse; custom kinds are always JSON', async () => {
+  test('storage that writes JSON can read protobuf values, and the reverse; custom kinds are always JSON', async () => {
     const prefix = `/test-${++run}`;
     const [json, protobuf] = [open(prefix), open(prefix, 'application/vnd.kubernetes.protobuf')];
     const created = await protobuf.create(contractPods, key, contractPod('a', 'x', { app: 'web' }));

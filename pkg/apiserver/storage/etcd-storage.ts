@@ -212,7 +212,7 @@ export class EtcdStorage implements Storage {
     try {
       feed = await this.#loaded(resource, signal);
       if (fromRevision === undefined && !(await this.#freshness.latest(feed, freshTimeoutMs, signal)))
-        throw new StorageError('unavailable', `the cache of ${resource.name} is behind the store`);
+        throw new StorageError('unavailable', `the cache of ${resource.name} is behind etcd`);
       if (initialEvents && fromRevision !== undefined) await this.#notOlderThan(feed, fromRevision, signal);
     } catch (err) {
       if (signal.aborted) return undefined;
@@ -250,7 +250,7 @@ export class EtcdStorage implements Storage {
     return feed?.cache.ready === true ? { count: feed.cache.size, averageBytes: feed.averageBytes } : undefined;
   }
 
-  /** Counts what is cached here, and asks etcd for the others: at most `countsMax` in one call, its limit. */
+  /** Counts cached resources locally and queries etcd for the rest, in calls of at most `countsMax` operations. */
   async counts(resources: readonly StorageResource[]): Promise<readonly number[]> {
     const known = new Map<StorageResource, number>();
     const others: StorageResource[] = [];
@@ -283,7 +283,7 @@ export class EtcdStorage implements Storage {
     }
   }
 
-  /** Compacts the store now; tests call it instead of waiting for the compactor. */
+  /** Compacts etcd now. Tests call this instead of waiting for the compactor. */
   async compact(revision: number): Promise<void> {
     await withStorageErrors(this.#context.client.compact(revision));
     this.#noteCompacted(revision);
@@ -328,8 +328,8 @@ export class EtcdStorage implements Storage {
 }
 
 /**
- * An iterator that is opened by the first `next`. The others go straight to it: with a generator between them, each event
- * would cost each watcher two more promises.
+ * Returns an iterator that is opened by the first `next`. Later calls delegate directly, because a generator would cost
+ * two more promises per event and watcher.
  */
 function openedLater<T>(open: () => Promise<AsyncIterator<T, undefined> | undefined>): AsyncIterator<T, undefined> {
   const end = { done: true, value: undefined } as const;

@@ -14,7 +14,7 @@ import type { ValueCodec } from './value-codec.ts';
 const resource = must(storageResource('', 'configmaps'), 'config maps are stored');
 const key = { namespace: 'n', name: 'a' };
 
-/** One key, in a store that applies the first write and then loses the response. */
+/** A single-key store that applies the first write and then loses the response. */
 class ForgetfulStore {
   held: KeyValue | undefined;
   /** False until the first response has been lost. */
@@ -74,7 +74,7 @@ test('an update whose response was lost is recognised by its content', async () 
   });
 });
 
-test('after a later write of another client the outcome is unknown, and the error is that of the store', async () => {
+test("after another client's write the outcome is unknown, and the etcd error is returned", async () => {
   const { store, writer } = setUp();
   store.put(Buffer.from(JSON.stringify(object('old'))));
   store.meanwhile = () => {
@@ -86,7 +86,7 @@ test('after a later write of another client the outcome is unknown, and the erro
   });
 });
 
-test('a write returns what the cache has of it, so that its text is encoded once', async () => {
+test('a write returns the cached object, so that its JSON is encoded once', async () => {
   const event = new StoredObject(key, { data: { a: '1' } }, 2);
   const { store, writer } = setUp(() => event);
   store.answers = true;

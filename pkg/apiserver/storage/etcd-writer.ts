@@ -151,7 +151,8 @@ export class EtcdWriter {
     }
     const { result, ambiguousError } = outcome;
     if (result.succeeded) {
-      // The cache mostly has the event of the write before its answer arrives, and with it the text for other readers.
+      // The write's watch event usually reaches the cache before the response does. Reuse that object to share its
+      // JSON.
       const cached = this.#cached(resource, key);
       if (cached?.revision === result.revision) return { stored: cached, found: absent };
       // Decodes the written value instead of returning the argument: encoding drops undefined fields, and readers see

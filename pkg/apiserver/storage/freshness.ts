@@ -23,9 +23,7 @@ const progressIntervalMs = 50;
  */
 export class Freshness {
   readonly #context: StoreContext;
-  /**
-   * The read of etcd that is under way. It may have begun before a new caller's write, so new callers wait for `#next`.
-   */
+  /** The etcd read in flight. It may have started before a new caller's write, so new callers wait for `#next`. */
   #inFlight: Promise<number> | undefined;
   #next: Promise<number> | undefined;
   constructor(context: StoreContext) {
@@ -33,8 +31,8 @@ export class Freshness {
   }
 
   /**
-   * Returns the revision of the store at some moment after the call. Calls that arrive while a probe is running share
-   * the next one.
+   * Returns the etcd revision at some moment after the call. Calls that arrive while a probe is running share the next
+   * one.
    */
   currentRevision(): Promise<number> {
     if (this.#inFlight === undefined) return this.#probe();

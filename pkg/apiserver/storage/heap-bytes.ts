@@ -1,9 +1,6 @@
 import type { JsonValue } from '../../base/json.ts';
 
-/**
- * Sizes in V8 on 64-bit machines: a header, and a pointer per element or property. Property names are shared between
- * objects.
- */
+/** Sizes in 64-bit V8: a header, and a pointer per element or property. Property names are shared between objects. */
 const headerBytes = 24;
 const pointerBytes = 8;
 const numberBytes = 12;

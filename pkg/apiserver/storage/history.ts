@@ -12,9 +12,11 @@ interface Entry {
 export class History {
   readonly #eventsMax: number;
   readonly #bytesMax: number;
-  /** Undefined before `#start`: dropped, and cut off later all at once. */
+  /** Entries before `#start` are undefined: they have been dropped, and are removed later in bulk. */
   #entries: (Entry | undefined)[] = [];
-  /** The position of the oldest entry. Those before it are cut off together: a cut moves all that stay. */
+  /**
+   * The index of the oldest entry. Earlier slots are removed in bulk, because each removal moves all remaining entries.
+   */
   #start = 0;
   #bytes = 0;
   #floor = 0;

@@ -88,7 +88,7 @@ test('a failed call fails its own reads only', async () => {
   expect((await next)?.key).toBe('e');
 });
 
-test('keys are read one by one from a store that does not allow such transactions', async () => {
+test('keys are read one by one if etcd does not allow such transactions', async () => {
   const { store, reader } = make();
   store.refusal = new EtcdError('invalid', 'etcdserver: too many operations in txn request', false);
   const reads = ['a', 'b', 'c', 'd'].map((key) => reader.read(key));

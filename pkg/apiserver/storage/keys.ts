@@ -47,8 +47,8 @@ function byteRank(unit: number): number {
 }
 
 /**
- * Returns the object without metadata.resourceVersion, which the store assigns, and without the empty metadata.selfLink
- * of old versions.
+ * Returns the object without metadata.resourceVersion, which etcd assigns, and without the empty metadata.selfLink of
+ * old versions.
  */
 export function withoutRevision(object: JsonObject): JsonObject {
   const metadata = object['metadata'];

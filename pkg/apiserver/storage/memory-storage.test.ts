@@ -18,7 +18,7 @@ describe('MemoryStorage', () => {
     expect((await storage.list(contractPods, { match: 'latest' })).items.map((item) => item.key.name)).toEqual(['y']);
   });
 
-  test('a closed store has no timers', async () => {
+  test('closed storage has no timers', async () => {
     const clock = new VirtualClock();
     const storage = new MemoryStorage({ clock });
     await storage.create(contractPods, { namespace: 'a', name: 'x' }, contractPod('a', 'x'), { ttlSeconds: 10 });

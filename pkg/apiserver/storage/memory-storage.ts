@@ -21,7 +21,7 @@ export interface MemoryStorageOptions {
   /** Required only for objects with a time to live. */
   readonly clock?: Clock;
   readonly limits?: Partial<CacheLimits>;
-  /** Revisions go on after this one, which clients of a former store may know. Default: 1. */
+  /** Revisions continue after this one, which clients of an earlier instance may have seen. Default: 1. */
   readonly after?: number | undefined;
 }
 
@@ -29,7 +29,7 @@ export interface MemoryStorageOptions {
 export type MemorySnapshot = ReadonlyMap<string, { readonly resource: StorageResource; readonly items: SnapshotItems }>;
 type SnapshotItems = ReadonlyMap<string, { readonly key: ObjectKey; readonly object: JsonObject }>;
 
-/** The history of one resource. It stands in for etcd's, so it is longer than that of a cache. */
+/** The history limit per resource. It replaces etcd's history, so it is larger than a cache's. */
 export const memoryHistoryBytesMax = 64 * 1024 * 1024;
 
 /**
@@ -42,7 +42,7 @@ export class MemoryStorage implements Storage {
   readonly #caches = new Map<string, ResourceCache>();
   readonly #resources = new Map<string, StorageResource>();
   readonly #expiries = new Map<string, Timer>();
-  /** What stored objects were made of by `restore`, so that nobody has to compare the two. */
+  /** Maps restored objects to their snapshot originals, so that `restore` need not compare them again. */
   readonly #restored = new WeakMap<JsonObject, JsonObject>();
   #revision: number;
   #compacted = 0;
@@ -170,7 +170,7 @@ export class MemoryStorage implements Storage {
   }
 
   async release({ prefix }: StorageResource): Promise<void> {
-    // The cache is the store here, so only its watches end.
+    // The cache is also the backing store here, so only end its watches.
     this.#caches.get(prefix)?.cut();
   }
 
@@ -231,7 +231,7 @@ export class MemoryStorage implements Storage {
     return resources.map(({ prefix }) => this.#caches.get(prefix)?.size ?? 0);
   }
 
-  /** Forgets history below `revision`: lists at and watches from before it answer compacted. */
+  /** Drops history below `revision`. Lists at and watches from earlier revisions fail as compacted. */
   compact(revision: number): void {
     this.#compacted = revision;
     for (const cache of this.#caches.values()) cache.trim(revision - 1);
@@ -250,7 +250,7 @@ export class MemoryStorage implements Storage {
     this.#failure = cause;
   }
 
-  /** Lets go of the timers of objects with a time to live, which would keep the process alive. */
+  /** Cancels the TTL timers, which would keep the process alive. */
   close(): void {
     for (const timer of this.#expiries.values()) timer.cancel();
     this.#expiries.clear();

@@ -8,7 +8,7 @@ import type { Storage, StorageResource, Stored } from './storage.ts';
 /** Receives a change. `current` is undefined for a deletion, `previous` for a new object. */
 export type MirrorChange = (current: Stored | undefined, previous: Stored | undefined) => void;
 
-/** Nothing is authorized until etcd has answered, and etcd often starts together with this server. */
+/** Nothing is authorized until etcd has responded, and etcd often starts together with this server. */
 const retry = { baseMs: 100, factor: 2, maxMs: 500, jitter: 0 };
 
 /**

@@ -118,7 +118,7 @@ export class ResourceCache {
    * unknown.
    */
   reset(items: readonly Stored[], revision: number): void {
-    // An error costs more than the rest of an empty cache.
+    // Creating an error is costly, so skip it when there are no watchers.
     if (this.#watchers.size > 0)
       this.cut(new StorageError('compacted', `too old resource version: ${this.#revision} (${revision})`));
     this.#index.load(items);

@@ -1,7 +1,7 @@
 import { SortedRuns } from '../../base/sorted-runs.ts';
 import { compareKeyText } from './keys.ts';
 
-/** Only keys with such a unit are ordered differently as bytes than as JavaScript compares strings. */
+/** Only keys with such a code unit sort differently as bytes than as JavaScript strings. */
 const highUnit = /[\ud800-\uffff]/;
 
 type Order = (a: string, b: string) => number;

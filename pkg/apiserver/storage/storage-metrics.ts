@@ -1,7 +1,9 @@
 import type { Instrument } from '../../base/instruments.ts';
 import type { Storage, StorageResource } from './storage.ts';
 
-/** What the store holds, asked when the metrics are read; a store that does not answer is shown as upstream does. */
+/**
+ * Registers storage metrics that are collected at scrape time. An unreachable etcd is reported as upstream reports it.
+ */
 export function storageMetrics(
   storage: Pick<Storage, 'counts' | 'databaseBytes'>,
   stored: () => readonly StorageResource[],
@@ -23,7 +25,7 @@ export function storageMetrics(
     },
     {
       name: 'apiserver_storage_size_bytes',
-      help: 'Bytes that the database of the store takes on its disk.',
+      help: 'Size of the storage database on disk, in bytes.',
       type: 'gauge',
       rows: async () => {
         const bytes = await storage.databaseBytes?.().catch(() => undefined);

@@ -71,7 +71,7 @@ export interface ListOptions {
   /** Continue after this key (from `next`). */
   readonly after?: ObjectKey;
   readonly filter?: (object: JsonObject) => boolean;
-  /** Set when `filter` lets only the object of this name pass, so that nobody need look at the others. */
+  /** Set when `filter` matches only the object with this name, so that the others need not be read. */
   readonly name?: string;
   readonly signal?: AbortSignal;
 }
@@ -124,8 +124,8 @@ export class StorageError extends Error {
 }
 
 /**
- * All access to the store. Writes are linearizable and go to etcd; reads are cached where `match` allows it. Callbacks
- * may run several times (optimistic concurrency) and must have no side effects.
+ * The interface to persistent storage. Writes are linearizable and go to etcd; reads are cached where `match` allows
+ * it. Callbacks may run several times (optimistic concurrency) and must have no side effects.
  */
 export interface Storage {
   get(
@@ -157,8 +157,8 @@ export interface Storage {
     options?: { readonly ttlSeconds?: number },
   ): Promise<Stored>;
   /**
-   * Lets the objects that were written last with this `ttlSeconds` live for as long again, without a write. Returns
-   * false if they must be written instead.
+   * Renews the TTL of the objects last written with this `ttlSeconds`, without a write. Returns false if they must be
+   * rewritten instead.
    */
   prolong(ttlSeconds: number): Promise<boolean>;
   /**
@@ -179,8 +179,8 @@ export interface Storage {
   sizeOf?(resource: StorageResource): { readonly count: number; readonly averageBytes: number } | undefined;
   /** Returns how many objects of each resource are stored, in the same order; for metrics. */
   counts?(resources: readonly StorageResource[]): Promise<readonly number[]>;
-  /** Returns the bytes that the database takes; for metrics. */
+  /** Returns the database size in bytes, for metrics. */
   databaseBytes?(): Promise<number>;
-  /** Returns undefined when the store responds, otherwise the error. */
+  /** Returns undefined if etcd responds, otherwise the error. */
   health(): Promise<string | undefined>;
 }

@@ -11,7 +11,7 @@ export function toStorageError(err: unknown): unknown {
       return new StorageError('tooNew', err.message, { cause: err });
     case 'tooLarge':
       return new StorageError('tooLarge', err.message, { cause: err });
-    // The message of etcd for its own timeouts, which clients know, whichever side timed out.
+    // Use etcd's own timeout message, which clients recognize, whichever side timed out.
     case 'timeout':
       return new StorageError('unavailable', 'etcdserver: request timed out', { cause: err });
     case 'unavailable':

@@ -23,7 +23,7 @@ test('kind, apiVersion and metadata come first, and the argument is not changed'
   expect(given.metadata).toEqual({ name: 'x' });
 });
 
-test('a custom object keeps a member called __proto__', () => {
+test('a custom object keeps a field called __proto__', () => {
   const object = JSON.parse('{"kind":"Box","metadata":{"name":"a"},"__proto__":{"size":1}}') as JsonObject;
   expect(Object.keys(new StoredObject({ namespace: '', name: 'a' }, object, 5).object)).toContain('__proto__');
 });

@@ -59,8 +59,8 @@ export function createValueCodec(mediaType: StorageMediaType): ValueCodec {
 }
 
 /**
- * Adds what upstream adds on reading: it converts old definitions, and sets the phase of a claim that no controller has
- * processed yet.
+ * Applies upstream's read-time changes: converts old CRDs, and sets the phase of a PVC that no controller has processed
+ * yet.
  */
 function asServed(object: JsonObject): JsonObject {
   if (object['kind'] === 'CustomResourceDefinition')
@@ -87,7 +87,7 @@ function encodeProtobuf(object: JsonObject): Buffer | undefined {
   }
 }
 
-/** Encrypts and decrypts the values of `inner` as the configuration says for each resource. */
+/** Wraps `inner` to encrypt and decrypt values as configured for each resource. */
 export function encryptedCodec(inner: ValueCodec, encryption: Encryption): ValueCodec {
   const open = (resource: StorageResource, storeKey: string, value: Buffer): Buffer => {
     const transformer = encryption.transformerOf(resource);

@@ -6,7 +6,7 @@ const nodeOf = ({ object }: Stored): string => String((object['spec'] as JsonObj
 const key = { namespace: 'a', name: 'p' };
 const on = (nodeName: string): JsonObject => ({ spec: { nodeName } });
 
-test('a watcher of one value sees the changes that set or end it, and no others', async () => {
+test('a watcher of one field value sees only changes to or from that value', async () => {
   const cache = new ResourceCache();
   cache.reset([], 1);
   const stop = new AbortController();

@@ -6,8 +6,8 @@ interface Watching {
 type Change = Exclude<StorageEvent, { readonly type: 'BOOKMARK' }>;
 
 /**
- * The watchers of one resource. Those that select by one value of a field, as each kubelet does by its node's name, are
- * found by that value, so that a change does not cost the more the more nodes there are.
+ * The watchers of one resource. Those that select on a field value, as each kubelet does on its node name, are indexed
+ * by that value, so the cost of a change does not grow with the number of nodes.
  */
 export class WatcherSet<W extends Watching> implements Iterable<W> {
   readonly #all = new Set<W>();
@@ -44,7 +44,7 @@ export class WatcherSet<W extends Watching> implements Iterable<W> {
     if (same?.size === 0) values?.delete(field.value);
     if (values?.size === 0) this.#byField.delete(field.of);
   }
-  /** Returns the watchers that a change can concern: it sets the value that they select by, or ends it. */
+  /** Returns the watchers that a change may affect: those that select on its old or new value. */
   *concerned({ stored, previous }: Change): Generator<W, void, undefined> {
     yield* this.#general;
     for (const [of, values] of this.#byField) {

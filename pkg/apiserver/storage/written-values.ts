@@ -18,7 +18,7 @@ interface Write {
  * to the transaction and as a watch event, in either order: the second decode returns the object of the first.
  */
 export function decodingWritesOnce(inner: ValueCodec): ValueCodec {
-  // Two maps in turn, instead of one that is always trimmed: see BriefMap.
+  // Alternate between two maps instead of constantly trimming one; see BriefMap.
   let [writes, earlier] = [new Map<string, Write>(), new Map<string, Write>()];
   return {
     ...inner,

@@ -45,7 +45,7 @@ async function answerTo(response: string): Promise<number> {
   }
 }
 
-test('a backend that switches protocols unasked causes an error', async () => {
+test('an unrequested protocol switch by a backend is an error', async () => {
   await expect(
     answerTo('HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: a\r\n\r\n'),
   ).rejects.toThrow('switched protocols');

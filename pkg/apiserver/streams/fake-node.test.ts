@@ -17,7 +17,7 @@ function connection(): readonly [Duplex, Duplex] {
   return [one, other];
 }
 
-/** A node without a machine: a container that prints three lines, repeats its input, and answers at any port. */
+/** A fake node with a container that prints three lines, echoes its input and responds on any port. */
 function node({ path, host, port }: OutgoingRequest): FunctionResponse | Upgraded {
   if (host !== '192.0.2.1' || port !== 10_250) throw new Error(`nobody is at ${host}:${port}`);
   if (path.startsWith('/containerLogs/')) return { body: path.endsWith('follow=true') ? endless() : 'one\ntwo\n' };
@@ -69,7 +69,7 @@ function connect(subresource: string, query: string, more: Partial<ConnectReques
   } as ConnectRequest) as Promise<void>;
 }
 
-/** Takes the text of a response. */
+/** Collects the body of a response. */
 class Page {
   text = '';
   statusCode = 0;
@@ -93,7 +93,7 @@ class Page {
   destroy(): void {}
 }
 
-test('the log of a made-up container is read, and followed until the client leaves', async () => {
+test("a simulated container's log is read, and followed until the client disconnects", async () => {
   const page = new Page();
   await connect('log', '', { response: page as unknown as HttpResponse });
   expect(page).toMatchObject({ statusCode: 200, text: 'one\ntwo\n', ended: true });
@@ -106,7 +106,7 @@ test('the log of a made-up container is read, and followed until the client leav
   await done;
 });
 
-/** Reads the answer 101 from the client's end of the connection, then speaks SPDY on it. */
+/** Reads the 101 response from the client's end of the connection, then speaks SPDY on it. */
 async function client(socket: Duplex): Promise<SpdyClient> {
   let read = '';
   while (!read.includes('\r\n\r\n')) {
@@ -124,7 +124,7 @@ test.each([
   ['exec', 'command=date&stdout=true', 'stdout', 'runs /exec/ns/p/c?output=1&error=1&command=date'],
   ['attach', 'stdout=true', 'stdout', 'runs /attach/ns/p/c?output=1&error=1'],
   ['portforward', 'ports=80', 'data', 'hello'],
-])('%s reaches a made-up node', async (subresource, query, streamtype, expected) => {
+])('%s reaches a fake node', async (subresource, query, streamtype, expected) => {
   const [near, far] = connection();
   const done = connect(subresource, query, { upgrade: { socket: far, head: Buffer.alloc(0) } });
   const spdy = await client(near);

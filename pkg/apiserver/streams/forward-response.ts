@@ -58,7 +58,7 @@ export async function forwardResponse(
   try {
     await copyBody(body, response, signal);
   } catch {
-    // The headers have been sent: cut the connection, so that the client does not take the page for complete.
+    // The headers have been sent, so destroy the connection to keep the client from treating the body as complete.
     response.destroy();
   }
 }

@@ -7,8 +7,8 @@ import type { Outgoing } from '../contracts/outgoing.ts';
 export type HostCheck = (host: string) => Promise<void>;
 
 /**
- * Throws 400 for loopback, link-local, unspecified, multicast and broadcast addresses in every spelling, IPv4-mapped
- * IPv6 included: they would reach services of this machine.
+ * Throws 400 for loopback, link-local, unspecified, multicast and broadcast addresses in every notation, including
+ * IPv4-mapped IPv6, because they would reach services on this host.
  */
 export function checkAddress(address: string): void {
   const bytes = ipFamily(address) === undefined ? undefined : parseLooseIp(address);
@@ -18,7 +18,7 @@ export function checkAddress(address: string): void {
   if (bytes === undefined || reserved || specialIpMessages(address).length > 0) throw badRequest('address not allowed');
 }
 
-/** Whoever may write the status of a Node chooses its address. All addresses of a name must be allowed. */
+/** Any user who can write a Node's status controls its address, so every address of a host name must be allowed. */
 export function hostCheck(addressesOf: Outgoing['lookup']): HostCheck {
   return async (host) => {
     if (ipFamily(host) !== undefined) {

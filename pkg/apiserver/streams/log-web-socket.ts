@@ -53,7 +53,7 @@ export async function sendLog(
     for await (const chunk of log.body) await send(chunk);
     client.close(1000);
   } catch {
-    // The kubelet or the client disconnected: cut the connection, so that the client does not take the log for
+    // The kubelet or the client disconnected. Destroy the connection so that the client does not treat the log as
     // complete.
     client.terminate();
   }

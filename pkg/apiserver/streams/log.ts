@@ -59,7 +59,7 @@ async function writeLog(answer: OutgoingResponse, response: HttpResponse, signal
   try {
     await copyBody(answer.body, response, signal);
   } catch {
-    // The kubelet or the client disconnected: cut the connection, so that the client does not take the log for
+    // The kubelet or the client disconnected. Destroy the connection so that the client does not treat the log as
     // complete.
     response.destroy();
   } finally {

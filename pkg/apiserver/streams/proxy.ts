@@ -88,7 +88,7 @@ async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing:
     return splice(socket, head, answer.socket, answer.head);
   }
   if (response === undefined) return undefined;
-  // Without the trailing slash, relative links of the page would resolve to paths beside the proxy.
+  // Without the trailing slash, the page's relative links would resolve outside the proxy path.
   if (proxyPath === '' && (method === 'GET' || method === 'HEAD')) {
     response.statusCode = 301;
     response.setHeader('location', `${path}/${queryPart}`);

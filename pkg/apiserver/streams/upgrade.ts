@@ -15,8 +15,8 @@ export type UpgradeResponse =
     };
 
 /**
- * Returns the response to an upgrade request, a refusal with its text. Throws ApiError when the backend cannot be
- * reached; `describe` returns the cause as Go reports it.
+ * Returns the response to an upgrade request, with the body if it is rejected. Throws ApiError if the backend cannot be
+ * reached; `describe` formats the cause as Go does.
  */
 export async function readUpgrade(
   asked: Promise<OutgoingResponse | Upgraded>,
@@ -60,7 +60,7 @@ export function splice(client: Duplex, clientHead: Buffer, backend: Duplex, back
     const watch = (one: Duplex, other: Duplex): void => {
       one.on('error', () => other.destroy());
       one.on('close', () => {
-        // Without a reader it would never see its own end.
+        // Without a reader, the socket would never emit `end`.
         other.end().resume();
         open--;
         if (open === 0) resolve();

@@ -19,7 +19,7 @@ const expected: ExpectedKind = {
   group: '',
   version: 'v1',
   kind: 'Binding',
-  schema: builtInSchema(must(typeNameOf('', 'v1', 'Binding'), 'Binding is in the tables')),
+  schema: builtInSchema(must(typeNameOf('', 'v1', 'Binding'), 'Binding is a built-in kind')),
 };
 
 const pods = { group: '', resource: 'pods', qualified: 'pods' };

@@ -8,7 +8,7 @@ import type { Target } from '../objects/target.ts';
 import type { ApiResponse } from '../responses/exchange.ts';
 import type { Stored } from '../storage/storage.ts';
 
-/** The other control plane components are probed on this machine only, as upstream does. */
+/** The other control plane components are probed only on localhost, as in upstream. */
 const probedComponents = [
   { name: 'scheduler', port: 10259 },
   { name: 'controller-manager', port: 10257 },

@@ -66,7 +66,7 @@ const isDeleted = async (name: string): Promise<boolean> => {
   return status === 404 || 'deletionTimestamp' in (body['metadata'] as object);
 };
 
-test('a pending pod that becomes ready during its eviction needs its budget', async () => {
+test('a pending pod that becomes ready during eviction is subject to its PDB', async () => {
   await allow(0, 1);
   await makePod('pending', { phase: 'Pending' });
   meanwhile = () => setStatus(`${pods}/pending`, ready);
@@ -76,7 +76,7 @@ test('a pending pod that becomes ready during its eviction needs its budget', as
   expect([(await evict('pending')).status, await isDeleted('pending')]).toEqual([201, true]);
 });
 
-test('an unready pod that becomes ready during its eviction stays, and the client is to ask again', async () => {
+test('an unready pod that becomes ready during eviction is kept, and the client must retry', async () => {
   await allow(0, 1);
   await makePod('unready', { phase: 'Running' });
   meanwhile = () => setStatus(`${pods}/unready`, ready);
@@ -97,7 +97,7 @@ test('a new pod of the same name is not evicted for the old one', async () => {
   expect(await isDeleted('again')).toBe(false);
 });
 
-test('the resourceVersion that the client names is that of the pod before its eviction', async () => {
+test("the client's resourceVersion precondition refers to the pod before eviction", async () => {
   await makePod('exact', { phase: 'Pending' });
   const { resourceVersion } = (await server.ask('GET', `${pods}/exact`)).body['metadata'] as JsonObject;
   expect((await evict('exact', { preconditions: { resourceVersion: '1' } })).status).toBe(409);
@@ -105,7 +105,7 @@ test('the resourceVersion that the client names is that of the pod before its ev
   expect(await isDeleted('exact')).toBe(true);
 });
 
-test('a budget whose selector is no longer valid does not stop evictions in its namespace', async () => {
+test('a PDB with an invalid selector does not block evictions in its namespace', async () => {
   await makePod('free', ready);
   await allow(1, 2);
   const resource = storedAt('policy', 'poddisruptionbudgets');
@@ -115,7 +115,7 @@ test('a budget whose selector is no longer valid does not stop evictions in its 
   expect((await evict('free')).status).toBe(201);
 });
 
-test('a deletion of many spares a new object with the name of one of them', async () => {
+test('deletecollection skips a new object that reuses a listed name', async () => {
   const all = '/api/v1/namespaces/default/pods?labelSelector=app%3Dweb&gracePeriodSeconds=0';
   await server.ask('DELETE', all);
   await makePod('one', ready);
@@ -127,7 +127,7 @@ test('a deletion of many spares a new object with the name of one of them', asyn
   expect(await isDeleted('one')).toBe(false);
 });
 
-test('a webhook for deletions, or a policy, is not asked about evictions', async () => {
+test('webhooks and policies for deletions are not invoked for evictions', async () => {
   const admission = '/apis/admissionregistration.k8s.io/v1';
   const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['DELETE'], resources: ['pods'] }];
   const make = (plural: string, kind: string, spec: object): Promise<Reply> =>

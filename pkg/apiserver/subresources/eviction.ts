@@ -29,7 +29,7 @@ import { storageResource } from '../contracts/stored-resources.ts';
 import type { Stored } from '../storage/storage.ts';
 import type { Subresource } from './subresource.ts';
 
-const schema = builtInSchema(must(typeNameOf('policy', 'v1', 'Eviction'), 'Eviction is in the tables'));
+const schema = builtInSchema(must(typeNameOf('policy', 'v1', 'Eviction'), 'Eviction is a built-in kind'));
 const expected: ExpectedKind = { group: 'policy', version: 'v1', olderVersion: 'v1beta1', kind: 'Eviction', schema };
 const budgets = { group: 'policy', resource: 'poddisruptionbudgets', qualified: 'poddisruptionbudgets.policy' };
 /** Error messages name the kind, not the resource. */
@@ -42,7 +42,7 @@ const budgetKind = { group: 'policy', resource: 'poddisruptionbudget', qualified
 const disruptedPodsMax = 2000;
 /** A delete option for objects that can no longer be decoded. An eviction reads the pod, so it does not apply. */
 const unreadable = 'ignoreStoreReadErrorWithClusterBreakingPotential';
-/** As upstream. Each one fails only because somebody else has changed the pod. */
+/** Matches upstream. An attempt fails only if another client has changed the pod. */
 const attemptsMax = 20;
 const refusal = "Cannot evict pod as it would violate the pod's disruption budget.";
 
@@ -68,7 +68,7 @@ async function budgetsOf(target: Target, pod: JsonObject): Promise<readonly Stor
   return items.filter(({ object }) => protects(at(object, 'spec', 'selector'), labels));
 }
 
-/** A selector of an older cluster that is no longer valid protects nothing; it must not keep all pods where they are. */
+/** An invalid selector from an older cluster matches nothing, so that it does not block every eviction. */
 function protects(selector: JsonValue | undefined, labels: Labels | undefined): boolean {
   try {
     return isJsonObject(selector) && selectorMatches(selector as LabelSelector, labels);
@@ -173,8 +173,8 @@ function exhausted(status: JsonObject, now: string): JsonValue {
 }
 
 /**
- * Why a pod may be evicted. `exactly`: it holds only for the pod as it was read: a moment later the pod can be
- * ready, and be missed.
+ * Why a pod may be evicted. With `exactly`, the decision holds only for the pod as it was read, since it may become
+ * ready a moment later.
  */
 type Leave =
   | { readonly kind: 'granted'; readonly exactly: boolean; readonly budget?: string }
@@ -207,8 +207,8 @@ function optionsOf(eviction: JsonObject, dryRun: boolean): DeleteOptions {
 }
 
 /**
- * Adds the condition DisruptionTarget before the deletion, so that controllers that count healthy pods leave this one
- * out at once. Returns the pod's new state. Throws 409 when the pod is not the one, or not as it was, that `options` name.
+ * Adds the DisruptionTarget condition before the deletion, so that controllers immediately stop counting the pod as
+ * healthy. Returns the pod's new state. Throws 409 if the pod does not match the preconditions in `options`.
  */
 async function markEvicted(target: Target, options: DeleteOptions): Promise<Stored> {
   const now = formatTime(target.server.clock.nowMs());
@@ -234,7 +234,10 @@ async function markEvicted(target: Target, options: DeleteOptions): Promise<Stor
   });
 }
 
-/** Deletes the pod that was read. Throws 409 when there is another one, or it has changed and must not have. */
+/**
+ * Deletes the pod that was read. Throws 409 if it was replaced, or if it changed when the decision required that it not
+ * change.
+ */
 async function removePod(target: Target, pod: Stored, given: DeleteOptions, exactly: boolean): Promise<void> {
   const options = {
     ...given,
@@ -265,7 +268,7 @@ async function evict(target: Target): Promise<ApiResponse> {
   return created(representation, await evictPod(target, optionsOf(eviction, write.dryRun)));
 }
 
-/** Returns the Status to send. Starts again when the pod has changed so that the decision must be made anew. */
+/** Returns the Status to send. Retries if the pod changed in a way that invalidates the decision. */
 async function evictPod(target: Target, options: DeleteOptions): Promise<JsonObject> {
   for (let attempt = 1; ; attempt++) {
     const pod = await target.server.storage.get(storageOf(target), keyFor(target, target.name));

@@ -70,7 +70,7 @@ describe('eviction', () => {
     });
   });
 
-  test('a budget is used up, and its condition says so', async () => {
+  test('an eviction uses up a PDB and updates its condition', async () => {
     await makePod('spent', ready);
     await makeBudget('one', 'spent', { disruptionsAllowed: 1 });
     expect((await evict('spent')).status).toBe(201);
@@ -183,7 +183,7 @@ describe('eviction', () => {
   });
 });
 
-test('a binding names the state of the pod that it is for', async () => {
+test("a binding's preconditions apply to the pod", async () => {
   await makePod('changed');
   const bind = (metadata: object): Promise<Reply> =>
     server.ask('POST', `${pods}/changed/binding`, {

@@ -47,8 +47,8 @@ function replicasOf(scale: JsonObject): number {
 const unsetReplicas = -2_147_483_648;
 
 /**
- * Returns the custom object with the replicas of the Scale; the schema of the definition validates them. A
- * resourceVersion in the Scale is a precondition, as is a uid in an update.
+ * Returns the custom object with the Scale's replicas, which the CRD's schema validates. A resourceVersion in the Scale
+ * is a precondition, as is a UID in an update.
  */
 function withCustomScale(
   object: JsonObject,

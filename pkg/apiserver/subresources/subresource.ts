@@ -3,7 +3,7 @@ import type { Target } from '../objects/target.ts';
 
 type Verb = (target: Target) => Promise<ApiResponse>;
 
-/** The verbs of a subresource; a missing verb is answered with 405. */
+/** The verbs of a subresource. A missing verb gets 405. */
 export interface Subresource {
   readonly get?: Verb;
   readonly list?: Verb;

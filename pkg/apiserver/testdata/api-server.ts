@@ -33,7 +33,7 @@ export interface Ask {
 }
 
 const hourMs = 3_600_000;
-/** Ends a test whose condition never comes; slow machines need a part of it. */
+/** Fails a test whose condition is never met. Long enough for slow hosts. */
 const deadlineMs = 60_000;
 
 /** A complete API server on the memory store, with TLS on loopback. It reads the files in `files`. */
@@ -42,9 +42,9 @@ export class TestServer {
   readonly files = new Map<string, string>();
   readonly stop = new AbortController();
   readonly storage: Storage;
-  /** How it reaches others; several servers of a test reach one another by ports that only the test knows. */
+  /** The outbound transport. Servers in one test reach each other on ports that only the test knows. */
   outgoing: Outgoing = nodeOutgoing();
-  /** Made at the start; servers of one cluster share one. */
+  /** The CA, created at startup. Servers of one cluster share it. */
   authority!: KeyPair;
   admin!: KeyPair;
   port = 0;

@@ -19,7 +19,7 @@ export interface PeerResponse {
   readonly body: unknown;
 }
 
-/** An HTTPS server on loopback that plays the other end of a connection in tests. */
+/** A loopback HTTPS server that acts as the remote peer in tests. */
 export class HttpsPeer {
   readonly requests: PeerRequest[] = [];
   readonly authority: KeyPair;

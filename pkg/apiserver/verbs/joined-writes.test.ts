@@ -6,7 +6,7 @@ const nextTick = (): Promise<void> =>
     process.nextTick(resolve);
   });
 
-/** A client that takes everything until `full` is called, and then nothing until `drain` is. */
+/** A client that accepts all writes until `full` is called, and then none until `drain` is called. */
 function client(): {
   readonly got: string[];
   readonly writes: JoinedWrites;
@@ -31,7 +31,7 @@ function client(): {
   return { got, writes, full, drain: () => drain() };
 }
 
-test('the frames of one turn leave together, in order, and each client gets its own', async () => {
+test('frames of one turn are sent together and in order, separately for each client', async () => {
   const [a, b, c] = [client(), client(), client()];
   const frames = ['1', '2', '3'].map((text) => Buffer.from(text));
   for (const frame of frames) {
@@ -61,7 +61,7 @@ test('a writer waits as long as its client cannot receive more', async () => {
   expect(got.join('')).toBe('123');
 });
 
-test('much data leaves before the turn ends, and the writer hears that it must wait', async () => {
+test('a large batch is flushed before the turn ends, and the writer gets backpressure', async () => {
   const { got, writes, full } = client();
   full();
   let written = 0;
@@ -70,7 +70,7 @@ test('much data leaves before the turn ends, and the writer hears that it must w
   expect(got).toHaveLength(1);
 });
 
-test('what was written leaves before the end of the stream', async () => {
+test('pending frames are flushed before the stream ends', async () => {
   const { got, writes } = client();
   void writes.write(Buffer.from('last'));
   writes.flush();

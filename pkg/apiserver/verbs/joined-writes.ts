@@ -10,7 +10,7 @@ function writeWaiting(): void {
   for (const one of all) one.flush();
 }
 
-/** What watchers of the same objects are sent is joined once: the last result, and the frames in it. */
+/** The last joined buffer and its frames, reused for watchers of the same objects. */
 let lastFrames: readonly Buffer[] = [];
 let lastJoined = Buffer.alloc(0);
 
@@ -24,8 +24,8 @@ function join(frames: readonly Buffer[]): Buffer {
 }
 
 /**
- * Joins the frames that one client is sent in one turn of the event loop: a write costs several times what a frame
- * does, and after a burst of changes each watcher gets some of them at once.
+ * Coalesces the frames sent to one client in one event loop turn. A write costs several times as much as a frame, and
+ * after a burst of changes each watcher gets several frames at once.
  */
 export class JoinedWrites {
   readonly #send: (chunk: Buffer) => Promise<void> | undefined;
@@ -47,7 +47,7 @@ export class JoinedWrites {
     return this.#room;
   }
 
-  /** Sends what was written, whether or not the client has received what was sent before. */
+  /** Sends pending frames, ignoring backpressure. */
   flush(): void {
     if (this.#frames.length === 0) return;
     const chunk = join(this.#frames);

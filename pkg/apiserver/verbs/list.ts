@@ -70,7 +70,7 @@ export async function readPage(
   }
 }
 
-/** Whether a name selects one object: those of other namespaces may have the same. */
+/** Reports whether the name selects a single object. Objects in other namespaces may have the same name. */
 function isSingle(
   { served, namespace }: Target,
   selection: Selection,

@@ -51,7 +51,7 @@ async function openWebSocket(
   const request = exchange.request as IncomingMessage;
   if (!isWebSocket(request))
     throw badRequest('a watch can be a stream or a WebSocket, not another upgraded connection');
-  // Browsers accept only an answer with a protocol that they offered. It changes nothing about the messages.
+  // Browsers require the response to select a protocol that they offered. It does not affect the messages.
   const [protocol = '', ...others] = offeredProtocols(request);
   if (others.length > 0) throw badRequest('a watch over a WebSocket can be offered one subprotocol only');
   const client = await acceptWebSocket(request, socket, head, protocol);

@@ -1,10 +1,10 @@
 /**
- *   config    the URL of the configuration is wrong
- *   service   the Service does not exist, or has no such port or no address
- *   connect   no connection, or a certificate that is not trusted
- *   timeout   no answer in time
- *   status    an answer that is not 200
- *   body      an answer that cannot be read
+ * - config: the configured URL is invalid
+ * - service: the Service does not exist, or has no such port or no address
+ * - connect: the connection failed, or the certificate is not trusted
+ * - timeout: no response in time
+ * - status: the response status is not 200
+ * - body: the response cannot be parsed
  */
 export type WebhookErrorCode = 'config' | 'service' | 'connect' | 'timeout' | 'status' | 'body';
 

@@ -19,7 +19,7 @@ import { serviceAddress } from './service-address.ts';
 export interface WebhookTarget {
   readonly url?: string;
   readonly service?: ServiceReference & { readonly path?: string };
-  /** PEM in base64; absent: the authorities of the system. */
+  /** Base64-encoded PEM. Defaults to the system roots. */
   readonly caBundle?: string;
 }
 
@@ -39,7 +39,7 @@ interface Endpoint {
   readonly shown: string;
 }
 
-/** Credentials and trusted authorities of a connection. */
+/** The credentials and trusted CAs of a connection. */
 type Identity = ClientCredentials & { readonly ca?: string };
 
 const noUsers: ReadonlyMap<string, ClientCredentials> = new Map();
@@ -53,9 +53,9 @@ export interface WebhookDeps {
 }
 
 /**
- * Calls webhooks over HTTPS: sends a JSON object with POST and reads one. A Service is called at its cluster IP with
- * the server name NAME.NAMESPACE.svc. Connections are kept open and shared by calls with the same authority and
- * credentials. Redirects are not followed.
+ * Calls webhooks over HTTPS by POSTing a JSON object and reading one back. A Service is called at its cluster IP with
+ * the server name NAME.NAMESPACE.svc. Connections are kept open and shared by calls with the same CA and credentials.
+ * Redirects are not followed.
  */
 export class WebhookClient {
   readonly #storage: Storage;
@@ -102,7 +102,7 @@ export class WebhookClient {
     }
   }
 
-  /** Ends all connections, and the calls on them. */
+  /** Closes all connections and aborts their calls. */
   close(): void {
     this.#connections.close();
   }

@@ -39,7 +39,7 @@ export const kubernetesFunctions: ReadonlyMap<string, FunctionDeclaration> = joi
   listExtensionLibrary,
 ]);
 
-/** Libraries that environments must ask for: mutating policies use `jsonpatch`, device selectors `bindings`. */
+/** Libraries that an environment must opt in to: mutating policies use `jsonpatch`, device selectors `bindings`. */
 export type OptInLibrary = 'jsonpatch' | 'math' | 'encoders' | 'bindings';
 
 const optIn: Readonly<Record<OptInLibrary, Library>> = {

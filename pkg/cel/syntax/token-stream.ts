@@ -1,7 +1,7 @@
 import { type Token, type TokenKind, printable, tokenKinds } from './lexer.ts';
 import type { Problems } from './problems.ts';
 
-/** Thrown to stop the parser after an error from which it cannot recover. Caught within this folder. */
+/** Thrown to stop the parser after an unrecoverable error. Caught within this package. */
 export class SyntaxStop extends Error {}
 
 const order = new Map<TokenKind, number>(tokenKinds.map((kind, index) => [kind, index]));

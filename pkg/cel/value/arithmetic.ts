@@ -34,7 +34,7 @@ function duration(nanos: bigint): Outcome {
   return fitsInt64(nanos) ? new CelDuration(nanos) : durationOverflow;
 }
 
-/** Returns the time so much later, in the same time zone. */
+/** Returns the timestamp plus the duration, in the same time zone. */
 function later({ nanos, offsetMinutes }: CelTimestamp, by: bigint): Outcome {
   return isTimestamp(nanos + by) ? new CelTimestamp(nanos + by, offsetMinutes) : timestampOverflow;
 }

@@ -40,7 +40,7 @@ function objectAt(parent: JsonObject, key: string): JsonObject {
   return isJsonObject(value) ? value : {};
 }
 
-/** Puts the schemas that are referred to in the place of the references; undefined if one contains itself. */
+/** Inlines referenced schemas. Returns undefined if a schema is recursive. */
 function resolve(value: JsonValue, schemas: JsonObject, within: readonly string[]): JsonValue | undefined {
   if (Array.isArray(value)) {
     const items = (value as readonly JsonValue[]).map((item) => resolve(item, schemas, within));
@@ -55,7 +55,7 @@ function resolve(value: JsonValue, schemas: JsonObject, within: readonly string[
   const entries = Object.entries(own).map(([key, inner]) => [key, resolve(inner ?? null, schemas, within)] as const);
   if (entries.some(([, inner]) => inner === undefined)) return undefined;
   const resolved = Object.fromEntries(entries) as JsonObject;
-  // A reference that has a default or a description beside it is written as the only part of allOf.
+  // A reference with a default or description is wrapped in a single-element allOf.
   if (!Array.isArray(allOf) || own['type'] !== undefined) return resolved;
   const base = resolve((allOf as readonly JsonValue[])[0] ?? {}, schemas, within);
   return isJsonObject(base) ? { ...base, ...resolved } : undefined;

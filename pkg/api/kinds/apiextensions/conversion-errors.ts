@@ -68,7 +68,7 @@ function bundleProblem(bundle: JsonValue | undefined): string | undefined {
 const reviewVersions = ['v1', 'v1beta1'];
 const isReviewVersion = (version: string): boolean => reviewVersions.includes(version);
 
-/** `knewNone`: the definition named no version that we know before either. */
+/** `knewNone`: the old CRD did not list a supported version either. */
 function reviewVersionErrors(versions: readonly string[], field: string, knewNone: boolean): readonly FieldError[] {
   if (versions.length === 0) return [required(field)];
   const errors: FieldError[] = [];

@@ -67,14 +67,14 @@ test.each([
   ],
   ['no review version that we know', definition(text, review('v2')), definition(text, review('v1'))],
   ['nine selectable fields', definition(many, {}, selected(9)), definition(many, {}, selected(8))],
-])('an update may keep %s, but not bring it', (_, old, sound) => {
+])('an update may keep %s, but not introduce it', (_, old, sound) => {
   const errors = (next: JsonObject, before: JsonObject): number =>
     behavior?.validateUpdate?.(next, before).length ?? -1;
   expect([errors(old, old), errors(sound, old), errors(sound, sound)]).toEqual([0, 0, 0]);
   expect(errors(old, sound)).toBeGreaterThan(0);
 });
 
-test('a schema that is not structural must become so before fields are pruned', () => {
+test('a non-structural schema must be made structural before pruning is enabled', () => {
   const errors = behavior?.validateUpdate?.(definition({}), definition({}, loose)) ?? [];
   expect(errors.map(({ message }) => message)).toEqual([
     'Required value: must not be empty for specified object fields',

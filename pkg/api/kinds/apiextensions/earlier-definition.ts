@@ -26,7 +26,7 @@ const extensions = [
   'x-kubernetes-validations',
 ];
 
-/** Pruning, defaults and Kubernetes' keywords only work with structural schemas, whatever there was before. */
+/** Pruning, defaults and the x-kubernetes-* keywords require a structural schema, regardless of the old CRD. */
 function needsStructure(definition: JsonObject): boolean {
   const needs = (schema: JsonObject): boolean =>
     schema['default'] !== undefined || extensions.some((key) => schema[key] !== undefined && schema[key] !== false);
@@ -35,7 +35,7 @@ function needsStructure(definition: JsonObject): boolean {
   );
 }
 
-/** An update may keep what an earlier release has accepted, but not bring it. */
+/** An update may keep what an earlier release accepted, but not introduce it. */
 export function* strictnessFor(definition: JsonObject, old: JsonObject | undefined): Sliced<Strictness> {
   if (old === undefined) return strict;
   const before = schemasOf(old);

@@ -1,6 +1,6 @@
 /**
- * What is asked of the schemas of a definition. Earlier releases asked for less, and what they have accepted can still
- * be updated.
+ * The requirements on a CRD's schemas. Earlier releases required less, and CRDs that they accepted can still be
+ * updated.
  */
 export interface Strictness {
   /** Every version has a schema; otherwise only those that are served and pruned. */
@@ -10,7 +10,7 @@ export interface Strictness {
   readonly prunedDefaults: boolean;
   /** The items of sets are atomic. */
   readonly atomicSets: boolean;
-  /** The keys of map-like lists are always there. */
+  /** The keys of map-like lists must always be present. */
   readonly presentKeys: boolean;
 }
 

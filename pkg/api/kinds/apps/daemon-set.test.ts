@@ -12,7 +12,7 @@ test.each([
   ['0', '1'],
   ['7', '7'],
   ['seven', '1'],
-])('the number of the template is %p: %p', (given, expected) => {
+])('the template generation annotation %p: %p', (given, expected) => {
   expect(at(daemonSet.defaults?.(made(given)), 'metadata', 'annotations', note)).toBe(expected);
 });
 
@@ -21,7 +21,7 @@ test.each([
   ['7', 'b', '8'],
   ['NaN', 'a', '1'],
   ['NaN', 'b', '2'],
-])('after %p comes, with the image %s, %p', (before, image, expected) => {
+])('generation %p with image %s becomes %p', (before, image, expected) => {
   const changed = daemonSet.prepareForUpdate?.(made('1', image), made(before));
   expect(at(changed, 'metadata', 'annotations', note)).toBe(expected);
 });

@@ -18,7 +18,7 @@ const fields = new RegExp(
     .join('|'),
 );
 
-/** Lets updates of a pod, or of an object with a template, keep such values, but not bring them. */
+/** Lets an update of a pod or workload keep such values, but not introduce them. */
 export function keepingEarlierValues(behavior: KindBehavior): KindBehavior {
   const { validateUpdate } = behavior;
   return validateUpdate === undefined

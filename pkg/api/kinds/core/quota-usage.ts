@@ -37,11 +37,11 @@ const uncounted = new Set([
   'localsubjectaccessreviews.authorization.k8s.io',
 ]);
 
-/** What the usage depends on, besides the object. */
+/** The inputs for computing usage, other than the object. */
 export interface UsageContext {
   /** For ResourceClaims. */
   readonly classes?: readonly DeviceClass[];
-  /** Those that a ResourceClaim may belong to. */
+  /** The pods that a ResourceClaim may belong to. */
   readonly pods?: readonly Pod[];
   /** Needed for pods that are being deleted. */
   readonly nowMs?: number;
@@ -121,7 +121,9 @@ function serviceUsage({ spec }: Service): ResourceList {
   return usage;
 }
 
-/** Whole bytes, as quotas need them. A claim that has grown counts with what it got, also when less is asked for now. */
+/**
+ * Returns whole bytes, as quotas require. An expanded PVC counts with its allocated size, even if it now requests less.
+ */
 function claimedStorage({ spec, status }: PersistentVolumeClaim): string | undefined {
   const asked = spec?.resources?.requests?.['storage'] as string | undefined;
   if (asked === undefined) return undefined;

@@ -102,10 +102,10 @@ function validateUpdate(object: JsonObject, old: JsonObject): readonly FieldErro
   return [...errors, ...validate(object)];
 }
 
-/** Returns why a certificate and a key in PEM do not belong together. */
+/** Returns the reason if a PEM certificate and key do not match. */
 export type KeyPairCheck = (certificate: string, key: string) => readonly string[];
 
-/** The behavior with warnings about certificates. The check is given in, since it needs cryptography. */
+/** Returns the Secret behavior with certificate warnings. The check is injected because it needs cryptography. */
 export function secretWith(keyPairErrors: KeyPairCheck): KindBehavior {
   return {
     ...secret,

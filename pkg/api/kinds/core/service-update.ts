@@ -90,7 +90,7 @@ export function dropUnneeded(object: Service, old: Service): JsonObject {
     : mapMember(dropped, 'status', (status) => ({ ...status, loadBalancer: {} }));
 }
 
-/** The first step of an allocation: nothing is allocated for what the client has named, or the service has already. */
+/** The first step of allocation: keeps values that the client specified or the Service already has. */
 export function keepAllocatedValues(object: JsonObject, old: JsonObject | undefined): JsonObject {
   const before = (old as Service | undefined)?.spec;
   return mapMember(object, 'spec', (given) => {

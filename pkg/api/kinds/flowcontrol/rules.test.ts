@@ -43,7 +43,7 @@ test.each<readonly [JsonObject, readonly string[]]>([
     { kind: 'ServiceAccount', serviceAccount: { name: '*', namespace: '' } },
     ['serviceAccount.namespace: Required value: must specify namespace for service account'],
   ],
-])('the subject %j names somebody of its kind', (subject, expected) => {
+])('the subject %j must name a subject of its kind', (subject, expected) => {
   expect(faults(flowSchema, 's', schema(subject))).toEqual([
     ...expected.map((text) => `spec.rules[0].subjects[0].${text}`),
     namespaceProblem,

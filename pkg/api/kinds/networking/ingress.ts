@@ -77,7 +77,7 @@ function allowedErrorsOf(old: Ingress): AllowedErrors {
   };
 }
 
-/** Leading zeros make no name of an address. */
+/** An IP address with leading zeros is still an address, not a host name. */
 const isAddress = (host: string): boolean => parseIp(host.replace(/\b0+(?=\d)/g, '')) !== undefined;
 
 function ruleErrors(rule: IngressRule, field: string, tolerated: AllowedErrors): readonly FieldError[] {

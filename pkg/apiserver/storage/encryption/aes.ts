@@ -35,7 +35,7 @@ export function aesCbc(key: Buffer, random: Random): Transformer {
   };
 }
 
-/** AES-GCM: a random nonce, the ciphertext and its tag. The key of the value in the store is authenticated with it. */
+/** AES-GCM: a random nonce, the ciphertext and its tag. The etcd key is the additional authenticated data. */
 export function aesGcm(key: Buffer, random: Random): Transformer {
   return {
     encrypt: (plain, place) => sealGcm(key, random.bytes(nonceBytes), plain, place),

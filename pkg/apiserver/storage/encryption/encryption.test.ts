@@ -83,7 +83,7 @@ describe('values at rest', () => {
     expect(padded.subarray(0, -padding).toString()).toBe(plain);
   });
 
-  test('aesgcm is a nonce and a ciphertext, bound to its key in the store', async () => {
+  test('aesgcm is a nonce and a ciphertext, bound to its etcd key', async () => {
     const { codec } = await open(configText(['secrets'], { aesgcm: keys(['k', key1]) }));
     const value = codec.encode(secrets, place, object);
     expect(gunseal(key1, behind(value, 'k8s:enc:aesgcm:v1:k:'), place)).toBe(plain);

@@ -166,7 +166,7 @@ async function load(text: string, deps: EncryptionDeps): Promise<Loaded> {
   return { entries, plugins };
 }
 
-/** Creates a provider. Ciphers and the gRPC client are imported on demand: most servers need neither. */
+/** Creates a provider. Ciphers and the gRPC client are imported on demand, because most servers need neither. */
 async function build(
   provider: EncryptionProvider,
   plugins: KmsTransformer[],

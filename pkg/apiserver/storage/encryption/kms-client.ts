@@ -65,7 +65,7 @@ export class KmsClient {
           else
             reject(
               expired
-                ? new Error(`the key management plug-in did not answer ${method} within ${this.#timeoutMs} ms`)
+                ? new Error(`the KMS plugin did not respond to ${method} within ${this.#timeoutMs} ms`)
                 : (err ?? new Error('no response')),
             );
         },

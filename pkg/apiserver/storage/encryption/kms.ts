@@ -42,8 +42,8 @@ export class KmsTransformer implements Transformer {
   readonly #failures = new BoundedCache<string, string>(keysMax);
   /** The key for new values; undefined until the plug-in has given one. */
   #writing: Writing | undefined;
-  /** Why the plug-in does not serve; undefined: it is healthy. */
-  #health: string | undefined = 'the plug-in has not responded yet';
+  /** Why the plugin is unhealthy; undefined if it is healthy. */
+  #health: string | undefined = 'the plugin has not responded yet';
   #refreshing: Promise<void> | undefined;
   #timer: Timer | undefined;
   #closed = false;
@@ -87,7 +87,7 @@ export class KmsTransformer implements Transformer {
         (err: unknown) => {
           this.#health = errorMessage(err);
           if (!this.#closed)
-            this.#deps.logger.warn({ provider: this.name, cause: this.#health }, 'key management plug-in unhealthy');
+            this.#deps.logger.warn({ provider: this.name, cause: this.#health }, 'KMS plugin unhealthy');
         },
       )
       .finally(() => {
@@ -130,7 +130,7 @@ export class KmsTransformer implements Transformer {
     if (writing === undefined || !this.#usable())
       throw new EncryptionError(
         'kms',
-        `encryptedDEKSource with keyID hash "${hash(writing?.keyId ?? '')}" expired: the key management plug-in ${this.name} does not respond: ${this.#health ?? ''}`,
+        `encryptedDEKSource with keyID hash "${hash(writing?.keyId ?? '')}" expired: the KMS plugin ${this.name} is not responding: ${this.#health ?? ''}`,
       );
     const { keyId, ciphertext, annotations } = writing.key;
     return encodeKms('EncryptedObject', {
@@ -177,7 +177,7 @@ export class KmsTransformer implements Transformer {
     if (transformer === undefined)
       throw new EncryptionError(
         'unreadable',
-        `failed to decrypt DEK, error: ${this.#failures.get(known) ?? 'the key management plug-in was not called'}`,
+        `failed to decrypt DEK, error: ${this.#failures.get(known) ?? 'the KMS plugin was not called'}`,
       );
     const stale = object.keyId !== (this.#writing?.keyId ?? object.keyId) || object.keySourceKind !== seedKind;
     return { plain: transformer.decrypt(object.encryptedData, place).plain, stale };

@@ -24,8 +24,8 @@ function startsWith(value: Buffer, prefix: Buffer): boolean {
 }
 
 /**
- * Writes with the first member and reads with any member whose prefix matches; a value that another than the first
- * decrypts is stale. Used at two levels: for the providers of a resource, and for the keys of a provider.
+ * Writes with the first transformer and reads with any whose prefix matches. A value that is decrypted by any but the
+ * first is stale. Used at two levels: for the providers of a resource, and for the keys of a provider.
  */
 export class PrefixTransformers implements Transformer {
   readonly #members: readonly { readonly prefix: Buffer; readonly transformer: Transformer }[];
