@@ -70,7 +70,7 @@ export function formatRange({ first, last }: AddressRange, family: IpFamily): st
 
 const valueOf = (bytes: readonly number[]): bigint => bytes.reduce((sum, byte) => sum * 256n + BigInt(byte), 0n);
 
-/** Reads FIRST-LAST, a CIDR block or one address; undefined for any other text. */
+/** Reads FIRST-LAST, a CIDR block or one address; undefined for any other string. */
 export function parseRange(text: string): (AddressRange & { readonly family: IpFamily }) | undefined {
   const [from = '', to = from] = text.split('-').map((part) => part.trim());
   if (from.includes('/')) {

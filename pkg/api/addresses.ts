@@ -6,8 +6,8 @@ export const invalidIpMessage = 'must be a valid IP address, (e.g. 10.9.8.7 or 2
 export const invalidCidrMessage = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
 /**
- * Returns the four or sixteen bytes of an address; undefined when the text is no address. Leading zeros in IPv4 are
- * refused.
+ * Returns the four or sixteen bytes of an address; undefined when the string is not an address. Leading zeros in IPv4
+ * are rejected.
  */
 export function parseIp(text: string): readonly number[] | undefined {
   return text.includes(':') ? parseIpv6(text) : parseIpv4(text);
@@ -109,7 +109,8 @@ export function cidrContains(cidr: Cidr, address: string): boolean {
 }
 
 /**
- * Returns the errors of an address: leading zeros and IPv4-mapped IPv6 are refused; the spelling need not be canonical.
+ * Returns the errors of an address: leading zeros and IPv4-mapped IPv6 are rejected; the spelling need not be
+ * canonical.
  */
 export function checkIp(text: string): readonly string[] {
   const bytes = parseIp(text);

@@ -10,7 +10,7 @@ export const folderProvisioner = 'coxswain.local/folder';
 export const claimFoldersRoot = '/var/lib/coxswain/volumes';
 /** The PersistentVolume annotation that names the provisioner responsible for deleting it. */
 export const provisionedBy = 'pv.kubernetes.io/provisioned-by';
-/** Keeps a volume's object until its folder is removed. */
+/** Keeps a volume's object until its directory is removed. */
 export const folderFinalizer = folderProvisioner;
 
 const removalPrefix = 'remove.coxswain.local/';

@@ -45,7 +45,7 @@ export function unknownZoneError(zone: string): ScheduleError {
   return new ScheduleError(`provided bad location ${zone}: unknown time zone ${zone}`);
 }
 
-/** Parses five fields or a descriptor such as `@daily`. Throws ScheduleError if the text is invalid. */
+/** Parses five fields or a descriptor such as `@daily`. Throws ScheduleError if the string is invalid. */
 export function parseCron(text: string): CronExpression {
   const prefix = /^(?:CRON_)?TZ=([^ ]*)( ?)/.exec(text);
   // Upstream's parser panics on a zone without a schedule, and the recovered panic is the message.

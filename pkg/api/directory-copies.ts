@@ -18,7 +18,7 @@ export type CopyState =
   | { readonly kind: 'failed'; readonly message: string };
 
 export interface FolderCopy {
-  /** The name of the folder that is copied. */
+  /** The name of the directory that is copied. */
   readonly source: string;
   readonly state: CopyState;
 }
@@ -42,7 +42,7 @@ function parseCopy(text: string): FolderCopy {
   return { source, state: { kind: 'requested' } };
 }
 
-/** Returns the copies that a node makes or has made, by the name of the new folder. */
+/** Returns the copies that a node makes or has made, by the name of the new directory. */
 export function copiesOf(annotations: Readonly<Record<string, string>> | undefined): ReadonlyMap<string, FolderCopy> {
   return new Map(
     Object.entries(annotations ?? {}).flatMap(([key, value]) =>

@@ -1,9 +1,9 @@
-/** Members of features that are off by default in this version: they are accepted from a client and dropped. */
+/** Fields of features that are off by default in this version: they are accepted from a client and dropped. */
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { withMembers } from './strategy.ts';
 
 /**
- * The members of each kind, one row per feature; `*` is every item of a list and every value of a map. Members of pods
+ * The fields of each kind, one row per feature; `*` is every item of a list and every value of a map. Fields of pods
  * are not here: they occur in templates as well and are dropped where those get their defaults
  * (kinds/core/pod-defaults.ts).
  */
@@ -37,7 +37,7 @@ function without(value: JsonValue, path: Path): JsonValue {
   return withMembers(holder, { [step]: rest.length === 0 ? undefined : without(holder[step] ?? null, rest) });
 }
 
-/** Returns the object without these members. A feature that the old object already uses is kept. */
+/** Returns the object without these fields. A feature that the old object already uses is kept. */
 export function withoutDisabled(kind: keyof typeof features, object: JsonObject, old?: JsonObject): JsonObject {
   const unused = features[kind].filter((members) => !members.some((member) => has(old, member.split('.'))));
   return unused.flat().reduce((result, member) => without(result, member.split('.')) as JsonObject, object);

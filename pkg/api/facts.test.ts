@@ -226,7 +226,7 @@ const messagesOf = (message: string): readonly string[] => {
     .sort();
 };
 
-describe('recorded refusals', () => {
+describe('recorded rejections', () => {
   const scenarios = recordedScenarios<{ readonly name: string; readonly steps: readonly Step[] }>();
   const rows = scenarios
     .filter(({ name }) => name.startsWith('validation-'))

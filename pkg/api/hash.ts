@@ -4,7 +4,7 @@ import { compareUtf8 } from '../base/bytes.ts';
 /** Without vowels and characters that look alike, so that no hash spells a word. */
 const safeAlphabet = 'bcdfghjklmnpqrstvwxz2456789';
 
-/** Returns the 32-bit FNV-1a hash of the UTF-8 bytes of a text. */
+/** Returns the 32-bit FNV-1a hash of the UTF-8 bytes of a string. */
 export function fnv1a32(text: string): number {
   let hash = 0x811c9dc5;
   for (const byte of Buffer.from(text, 'utf8')) {
@@ -21,7 +21,7 @@ export function safeEncode(text: string): string {
   return out;
 }
 
-/** Returns JSON with sorted keys and without absent or null members: values that mean the same have the same text. */
+/** Returns JSON with sorted keys and without absent or null fields: values that mean the same have the same string. */
 export function canonicalJson(value: JsonValue | undefined): string {
   if (value === undefined || value === null) return 'null';
   if (Array.isArray(value)) return `[${value.map((item: JsonValue) => canonicalJson(item)).join(',')}]`;

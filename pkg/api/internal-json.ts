@@ -3,7 +3,7 @@ import { jsonPlanOf } from './decode/json-plan.ts';
 /** Types that exist in one form only in upstream keep their JSON names. */
 const sharedTypes = 'io.k8s.apimachinery.';
 
-/** Members whose Go name is not the JSON name with a capital letter. */
+/** Fields whose Go name is not the JSON name with a capital letter. */
 const spellings: Readonly<Record<string, string>> = {
   seLinuxOptions: 'SELinuxOptions',
   ip: 'IP',
@@ -17,7 +17,7 @@ const spellings: Readonly<Record<string, string>> = {
 };
 
 /**
- * Returns a struct as upstream's messages print its internal form: every member, capitalised, null for what is absent.
+ * Returns a struct as upstream's messages print its internal form: every field, capitalized, null for what is absent.
  * The result is ready for JSON.stringify; nested structs of the schema have the same form.
  */
 export function internalJson(typeName: string, value: object | undefined): object | null {

@@ -3,7 +3,7 @@
  * 2026-01-31.
  */
 export const lastUsedLabel = 'kubernetes.io/legacy-token-last-used';
-/** The API server refuses the token of a Secret with this label. */
+/** The API server rejects the token of a Secret with this label. */
 export const invalidSinceLabel = 'kubernetes.io/legacy-token-invalid-since';
 /** In kube-system; its field `since` is the day from which uses are recorded. */
 export const trackingConfigMap = 'kube-apiserver-legacy-service-account-token-tracking';

@@ -1,6 +1,6 @@
 import { spend } from '../base/work.ts';
 
-/** Sets a member. `__proto__` is a member like any other. */
+/** Sets a field. `__proto__` is a field like any other. */
 export function setMember<T>(map: Record<string, T>, key: string, value: T): void {
   if (key !== '__proto__') map[key] = value;
   else Object.defineProperty(map, key, { value, writable: true, enumerable: true, configurable: true });

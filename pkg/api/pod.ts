@@ -35,7 +35,7 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, nowMs: number)
   return !Number.isNaN(since) && since + minReadySeconds * 1000 <= nowMs;
 }
 
-/** Reports whether an init container keeps running beside the main containers. */
+/** Reports whether an init container keeps running alongside the main containers. */
 export function isSidecar(container: Pick<Container, 'restartPolicy'>): boolean {
   return container.restartPolicy === 'Always';
 }

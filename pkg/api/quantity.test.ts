@@ -53,7 +53,7 @@ describe('quantity', () => {
     ['1Kii', 'suffix'],
     ['--1', 'suffix'],
     ['1.2.3', 'format'],
-  ] as const)('%j is refused as %s', (text, code) => {
+  ] as const)('%j is rejected as %s', (text, code) => {
     expect(() => parseQuantity(text)).toThrow(
       expect.objectContaining({ name: 'QuantityError', code }) as QuantityError,
     );
@@ -80,7 +80,7 @@ describe('quantity', () => {
     .tuple(fc.bigInt({ min: -(10n ** 9n), max: 10n ** 9n }), fc.constantFrom('', 'm', 'k', 'Ki', 'Mi', 'G', 'u', 'n'))
     .map(([value, suffix]) => `${String(value)}${suffix}`);
 
-  test('formatting canonical text returns the same text, and keeps the value', () => {
+  test('formatting canonical text returns the same string, and keeps the value', () => {
     fc.assert(
       fc.property(quantity, (text) => {
         const canonical = canonicalQuantity(text);
@@ -100,7 +100,7 @@ describe('quantity', () => {
     );
   });
 
-  test('any text either parses or fails with QuantityError', () => {
+  test('any string either parses or fails with QuantityError', () => {
     fc.assert(
       fc.property(fc.string(), (text) => {
         try {

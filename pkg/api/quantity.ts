@@ -80,7 +80,7 @@ const suffixOfBits = ['', 'Ki', 'Mi', 'Gi', 'Ti', 'Pi', 'Ei'];
 const parsed = new BoundedCache<string, ParsedQuantity>(1000);
 const canonical = new BoundedCache<string, string>(1000);
 
-/** Throws QuantityError when the text is no quantity. */
+/** Throws QuantityError when the string is not a quantity. */
 export function parseQuantity(text: string | number): ParsedQuantity {
   const source = String(text);
   const known = parsed.get(source);
@@ -270,7 +270,7 @@ export function roundUpToMilli(text: string): string {
   return formatQuantity({ ...value, nano: ceilDivide(value.nano, 1_000_000n) * 1_000_000n });
 }
 
-/** Returns an approximate number, for utilisation and display. */
+/** Returns an approximate number, for utilization and display. */
 export function quantityToNumber(text: string | number): number {
   return Number(parseQuantity(text).nano) / 1e9;
 }

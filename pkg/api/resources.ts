@@ -61,8 +61,8 @@ export function hasPodLevelResources({ resources }: PodSpec, parts: readonly Par
 }
 
 /**
- * Returns the larger of two sums: that of containers and sidecars, and the highest one during initialisation. A started
- * sidecar keeps running, so the k-th init container runs beside the sidecars before it.
+ * Returns the larger of two sums: that of containers and sidecars, and the highest one during initialization. A started
+ * sidecar keeps running, so the k-th init container runs alongside the sidecars before it.
  */
 function sumContainers(spec: PodSpec, of: (container: Container) => Amounts): Sum {
   const running: Sum = new Map();

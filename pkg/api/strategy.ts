@@ -25,7 +25,7 @@ export function withMetadata(object: JsonObject, changes: JsonObject): JsonObjec
   return { ...object, metadata: { ...metadataOf(object), ...changes } };
 }
 
-/** Returns the object with these members set or, where the value is undefined, removed. */
+/** Returns the object with these fields set or, where the value is undefined, removed. */
 export function withMembers(object: JsonObject, members: Readonly<Record<string, JsonValue | undefined>>): JsonObject {
   const next = { ...object, ...members };
   for (const key in next)
@@ -34,13 +34,13 @@ export function withMembers(object: JsonObject, members: Readonly<Record<string,
   return next;
 }
 
-/** Returns the object with these members of its spec set or, where the value is undefined, removed. */
+/** Returns the object with these fields of its spec set or, where the value is undefined, removed. */
 export function withSpec(object: JsonObject, changes: Readonly<Record<string, unknown>>): JsonObject {
   const spec = isJsonObject(object['spec']) ? object['spec'] : {};
   return { ...object, spec: withMembers(spec, changes as Readonly<Record<string, JsonValue | undefined>>) };
 }
 
-/** Sets the members that are absent or null. */
+/** Sets the fields that are absent or null. */
 export function setAbsent(object: JsonObject | undefined, members: Readonly<Record<string, JsonValue>>): JsonObject {
   let next: Record<string, JsonValue | undefined> | undefined;
   for (const key in members) {
@@ -51,7 +51,7 @@ export function setAbsent(object: JsonObject | undefined, members: Readonly<Reco
   return next ?? object ?? {};
 }
 
-/** Applies a change to a member that is an object. An absent member stays absent. */
+/** Applies a change to a field that is an object. An absent field stays absent. */
 export function mapMember(object: JsonObject, key: string, change: (member: JsonObject) => JsonObject): JsonObject {
   const member = Object.hasOwn(object, key) ? object[key] : undefined;
   if (typeof member !== 'object' || member === null || Array.isArray(member)) return object;
@@ -59,7 +59,7 @@ export function mapMember(object: JsonObject, key: string, change: (member: Json
   return next === member ? object : { ...object, [key]: next };
 }
 
-/** Applies a change to every object in a member that is a list. */
+/** Applies a change to every object in a field that is a list. */
 export function mapItems(object: JsonObject, key: string, change: (item: JsonObject) => JsonObject): JsonObject {
   const list = Object.hasOwn(object, key) ? object[key] : undefined;
   if (!Array.isArray(list)) return object;

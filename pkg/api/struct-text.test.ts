@@ -43,7 +43,7 @@ test('fields of the v1 pod spec that upstream keeps in the security context are 
   expect(shown).not.toHaveProperty('HostNetwork');
 });
 
-test('the error for a refused change of a pod shows the diff; images and added tolerations are mutable', () => {
+test('the error for a rejected change of a pod shows the diff; images and added tolerations are mutable', () => {
   const pod = (more: object): never => ({ metadata: {}, spec: spec(more) }) as never;
   expect(
     validatePodUpdate(
@@ -56,7 +56,7 @@ test('the error for a refused change of a pod shows the diff; images and added t
   );
 });
 
-test('equal texts have no diff; distant hunks are separate; removed last lines', () => {
+test('equal strings have no diff; distant hunks are separate; removed last lines', () => {
   const lines = (from: number, to: number): string =>
     Array.from({ length: to - from }, (_, index) => `line ${String(index + from)}`).join('\n');
   expect(unifiedDiff('a\nb', 'a\nb')).toBe('');

@@ -27,7 +27,7 @@ export function structValue(typeName: string, value: unknown): JsonObject {
   return displayStruct(typeName, (value ?? {}) as JsonObject);
 }
 
-/** Returns the unified diff of these members of two structs, in this order. */
+/** Returns the unified diff of these fields of two structs, in this order. */
 export function membersDiff(typeName: string, members: readonly string[], before: unknown, after: unknown): string {
   const textOf = (value: unknown): string => {
     const shown = structValue(typeName, value);
@@ -72,7 +72,7 @@ const names: Readonly<Record<string, string>> = {
 
 const podSpec = 'io.k8s.api.core.v1.PodSpec';
 const podSecurity = 'io.k8s.api.core.v1.PodSecurityContext';
-/** Members of v1's pod spec that upstream's internal type has in its security context. */
+/** Fields of v1's pod spec that upstream's internal type has in its security context. */
 const movedToSecurity = ['hostNetwork', 'hostPID', 'hostIPC', 'shareProcessNamespace', 'hostUsers'] as const;
 
 /** Fields whose position differs from v1, each with the field that follows it. */
@@ -158,7 +158,7 @@ function displayItem({ type }: FieldRow, value: JsonValue | undefined): JsonValu
   }
   if (type.endsWith('.Quantity')) return value ?? '0';
   if (type.endsWith('.IntOrString')) return value ?? 0;
-  // Types of apimachinery keep their wire names and leave out empty members.
+  // Types of apimachinery keep their wire names and leave out empty fields.
   if (!type.startsWith('io.k8s.api.')) return value ?? null;
   return displayStruct(type, isJsonObject(value) ? value : {});
 }

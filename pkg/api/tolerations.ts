@@ -11,7 +11,7 @@ export function toleratesTaint(toleration: Toleration, taint: Taint): boolean {
   const taintValue = taint.value ?? '';
   if (operator === 'Exists') return true;
   if (operator === 'Lt' || operator === 'Gt') return compareIntegers(operator, taintValue, value);
-  // An empty operator means Equal. Validation refuses an empty key with Equal.
+  // An empty operator means Equal. Validation rejects an empty key with Equal.
   return (operator === 'Equal' || (operator as string) === '') && value === taintValue;
 }
 

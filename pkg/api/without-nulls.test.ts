@@ -1,6 +1,6 @@
 import { withoutNulls } from './without-nulls.ts';
 
-test('null members are removed at any depth, nulls in lists stay', () => {
+test('null fields are removed at any depth, nulls in lists stay', () => {
   expect(withoutNulls({ a: null, b: { c: null, d: [{ e: null }, null] } })).toEqual({ b: { d: [{}, null] } });
 });
 

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../base/json.ts';
 
 /**
- * Returns the object without null members, at any depth; nulls in lists stay. Returns the same object when there are
+ * Returns the object without null fields, at any depth; nulls in lists stay. Returns the same object when there are
  * none.
  */
 export function withoutNulls(object: JsonObject): JsonObject {

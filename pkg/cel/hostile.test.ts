@@ -34,7 +34,7 @@ describe('malicious expressions', () => {
     ['comparisons', `1${'==1'.repeat(20_000)}`],
     ['ternaries', `${'true?1:'.repeat(5000)}1`],
     ['calls', `${'size('.repeat(5000)}x${')'.repeat(5000)}`],
-  ])('%s nested without end are refused', (_, source) => expect(refusal(source)).toBe(tooDeep));
+  ])('%s nested without end are rejected', (_, source) => expect(refusal(source)).toBe(tooDeep));
 
   test('a type variable is never bound to itself', () => expect(refusal('[].filter(x, x)')).toBe('compiled'));
 
@@ -47,7 +47,7 @@ describe('malicious expressions', () => {
     expect(compile(`${'-'.repeat(20_001)}(1)`, environment).evaluate({})).toBe(-1n);
   });
 
-  test('more than 100000 code points are refused before parsing', () => {
+  test('more than 100000 code points are rejected before parsing', () => {
     expect(refusal(`'${'a'.repeat(100_000)}'`)).toBe(
       'ERROR: <input>:-1:0: expression code point size exceeds limit: size: 100002, limit 100000',
     );
@@ -150,7 +150,7 @@ describe('expensive evaluations', () => {
     expect(outcome.kind === 'error' ? outcome.code : 'value').toBe('runtime');
   });
 
-  test('lists.range refuses lists that do not fit into memory', () => {
+  test('lists.range rejects lists that do not fit into memory', () => {
     expect(compile('lists.range(9223372036854775807).size()', environment).tryEvaluate({})).toMatchObject({
       kind: 'error',
     });
@@ -219,7 +219,7 @@ describe('properties', () => {
     );
   });
 
-  test('the compiler throws only CelErrors, for any text', () => {
+  test('the compiler throws only CelErrors, for any string', () => {
     const piece = fc.constantFrom(
       'x',
       's',

@@ -13,7 +13,7 @@ const grpcModules = [
   { folder: 'kubelet', file: 'kubelet.ts', constant: 'kubeletDescriptor', mainPackage: 'v1beta1' },
 ] as const;
 
-/** Folders of pkg/generated that contain only generated files; any other file in them is stale. */
+/** Directories of pkg/generated that contain only generated files; any other file in them is stale. */
 export const generatedFolders = ['types'] as const;
 
 /**

@@ -45,7 +45,7 @@ function scalarProblem(scalar: ScalarShape, value: JsonValue): string | undefine
   }
 }
 
-/** Stops at the first member that the type does not have, as upstream does. */
+/** Stops at the first field that the type does not have, as upstream does. */
 function checkMembers(faults: string[], path: string, map: MapShape, value: JsonObject): void {
   for (const key of keysOf(value)) {
     const below = `${path}${elementText(fieldElement(key))}`;

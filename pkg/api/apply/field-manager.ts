@@ -107,7 +107,7 @@ export function* trackUpdate(
 }
 
 export interface AppliedResult {
-  /** Not decoded yet: emptied members are null. Absent when the live object does not change. */
+  /** Not decoded yet: emptied fields are null. Absent when the live object does not change. */
   readonly object?: JsonObject;
   readonly managedFields: ManagedFields;
 }

@@ -74,7 +74,7 @@ function withoutAnnotation(applied: JsonObject): JsonObject {
   };
 }
 
-/** Formats JSON as upstream does here: members sorted by name, and characters that HTML treats as markup escaped. */
+/** Formats JSON as upstream does here: fields sorted by name, and characters that HTML treats as markup escaped. */
 function sortedJson(value: JsonValue): string {
   return markupSafe(unescapedJson(value));
 }

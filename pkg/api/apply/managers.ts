@@ -96,7 +96,7 @@ export function decodeManagers(entries: JsonValue | undefined): Managers | undef
   return managers;
 }
 
-/** Returns undefined when there are no managers, so that the member is left out. */
+/** Returns undefined when there are no managers, so that the field is left out. */
 export function encodeManagers(managers: Managers): readonly JsonObject[] | undefined {
   if (managers.size === 0) return undefined;
   return [...managers.values()].sort(compareOwnerships).map(({ name, apiVersion, fields, time, stored }) => ({

@@ -161,7 +161,7 @@ describe('lists', () => {
     ]);
   });
 
-  test('values that do not fit the schema are refused with the messages of upstream', () => {
+  test('values that do not fit the schema are rejected with the messages of upstream', () => {
     expect(messageOf(() => applied(podType, undefined, pod([{ name: 'a' }, { name: 'a' }]), 'm'))).toBe(
       'internal: failed to create typed patch object (/p; /v1, Kind=Pod): .spec.containers: duplicate entries for key [name="a"]',
     );

@@ -1,5 +1,5 @@
 /**
- * One step of a path, as FieldsV1 writes it: `f:replicas` is a member, `k:{"name":"c"}` the list item with that key,
+ * One step of a path, as FieldsV1 writes it: `f:replicas` is a field, `k:{"name":"c"}` the list item with that key,
  * `v:"a"` an item of a set, `i:3` a position. Two elements are equal when their texts are.
  */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
@@ -74,7 +74,7 @@ function valueText(value: JsonValue): string {
   return typeof value === 'string' ? quoteAsGo(value) : jsonText(value);
 }
 
-/** Formats a value with sorted members, so that equal values have the same text. */
+/** Formats a value with sorted fields, so that equal values have the same string. */
 function valueJson(value: JsonValue): string {
   if (Array.isArray(value)) return `[${(value as readonly JsonValue[]).map(valueJson).join(',')}]`;
   if (!isJsonObject(value)) return jsonText(value);
@@ -108,7 +108,7 @@ export function canonicalElement(text: string): string | undefined {
 
 const ranks: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
 
-/** Sorts members first, then keys, values and positions, each by its text. */
+/** Sorts fields first, then keys, values and positions, each by its text. */
 export function compareElements(a: string, b: string): number {
   const rank = (ranks[a[0] ?? ''] ?? 4) - (ranks[b[0] ?? ''] ?? 4);
   return rank !== 0 ? rank : a < b ? -1 : a > b ? 1 : 0;

@@ -21,9 +21,9 @@ export interface ListShape {
 
 export interface MapShape {
   readonly atomic: boolean;
-  /** Returns the shape of a declared member; undefined for any other name. */
+  /** Returns the shape of a declared field; undefined for any other name. */
   readonly field: (name: string) => Shape | undefined;
-  /** The shape of all other members; undefined when no others are allowed. */
+  /** The shape of all other fields; undefined when no others are allowed. */
   readonly element: Shape | undefined;
 }
 
@@ -143,7 +143,7 @@ export function sameShape(a: Shape, b: Shape): boolean {
   return a.scalar === b.scalar && a.list === b.list && a.map === b.map;
 }
 
-/** Returns the shape of a declared member, else that of the map's elements. */
+/** Returns the shape of a declared field, else that of the map's elements. */
 export function memberShape(map: MapShape, name: string): Shape {
   return map.field(name) ?? map.element ?? anyShape;
 }

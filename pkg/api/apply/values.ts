@@ -9,7 +9,7 @@ export function keysOf(object: JsonObject): readonly string[] {
   return Object.keys(object).filter((key) => object[key] !== undefined);
 }
 
-/** Reads an own member, also one called __proto__. */
+/** Reads an own field, also one called __proto__. */
 export function memberOf(object: JsonObject | undefined, key: string): JsonValue | undefined {
   return object !== undefined && Object.hasOwn(object, key) ? object[key] : undefined;
 }

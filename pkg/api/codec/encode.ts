@@ -7,7 +7,7 @@ import { wrongType } from './special-forms.ts';
 import { parseGoDuration, parseWireTime } from './time.ts';
 import { type WireFieldPlan, type WirePlan, wirePlanOf } from './wire-plan.ts';
 
-/** Deeper messages are refused; schemas in use stay below 30 levels. */
+/** Deeper messages are rejected; schemas in use stay below 30 levels. */
 export const messageDepthMax = 500;
 
 const emptyObject: JsonObject = Object.freeze({});
@@ -138,7 +138,7 @@ function writeForm(
       if (value === undefined) return;
       if (typeof value !== 'string') throw wrongType(`${plan.name}.${field.name}`, 'string', value);
       const { seconds, nanos } = parseWireTime(value);
-      // Time has whole seconds; a fraction in the text is dropped.
+      // Time has whole seconds; a fraction in the string is dropped.
       writer.varint(field.form === 'date-time' ? 0 : Math.floor(nanos / 1000) * 1000);
       writer.varint(2 * 8);
       writer.varint(seconds);
@@ -187,7 +187,7 @@ function writeForm(
 }
 
 /**
- * Returns the message of a JSON schema member with several forms: `items: {...}` or `items: [...]`,
+ * Returns the message of a JSON schema field with several forms: `items: {...}` or `items: [...]`,
  * `additionalProperties: true` or `{...}`, `dependencies: [...]`.
  */
 function schemaUnion(field: WireFieldPlan, value: JsonValue | undefined): JsonObject {

@@ -83,7 +83,7 @@ export class ReverseWriter {
     this.#buffer.writeDoubleLE(value, this.#position);
   }
 
-  /** Writes a text without its length; returns the number of bytes. */
+  /** Writes a string without its length; returns the number of bytes. */
   text(value: string): number {
     const length = value.length;
     // Fast path: nearly all strings of the API are short and ASCII.

@@ -29,7 +29,7 @@ export function wrongType(field: string, expected: string, value: unknown): Code
   return new CodecError('invalid-value', `${field}: expected ${expected}, got ${got}`);
 }
 
-/** Sets an own member, also one called `__proto__`, which is a valid label key. */
+/** Sets an own field, also one called `__proto__`, which is a valid label key. */
 export function setKey(target: Record<string, JsonValue | undefined>, key: string, value: JsonValue): void {
   if (key === '__proto__')
     Object.defineProperty(target, key, { value, enumerable: true, configurable: true, writable: true });

@@ -40,7 +40,7 @@ export function formatWireTime(time: WireTime, micro: boolean): string {
   return micro ? `${whole}.${String(Math.floor(time.nanos / 1000)).padStart(6, '0')}Z` : `${whole}Z`;
 }
 
-/** Returns Go's error message for a text that is no duration; undefined when it is one. */
+/** Returns Go's error message for a string that is not a duration; undefined when it is one. */
 export function durationProblem(text: string): string | undefined {
   const read = readDuration(text);
   if (typeof read === 'bigint') return undefined;

@@ -3,8 +3,8 @@ import { CodecError } from './codec-error.ts';
 export type WireType = 0 | 1 | 2 | 5;
 
 /**
- * A cache of short ASCII texts, by a hash of their bytes. Thousands of objects share few names, labels and enum values,
- * so decoding them allocates no new strings. On a collision the newer text replaces the older.
+ * A cache of short ASCII strings, by a hash of their bytes. Thousands of objects share few names, labels and enum
+ * values, so decoding them allocates no new strings. On a collision the newer text replaces the older.
  */
 const internedBytesMax = 40;
 const internedTexts = new Array<string | undefined>(8192).fill(undefined);

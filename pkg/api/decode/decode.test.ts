@@ -49,7 +49,7 @@ describe('parseJson', () => {
 });
 
 describe('decodeTyped', () => {
-  test('reports unknown and repeated members with their paths', () => {
+  test('reports unknown and repeated fields with their paths', () => {
     const text =
       '{"metadata":{"name":"x","name":"y","labels":{"a":"1","a":"2"}},"spec":{"containers":[{"name":"c","imag":"z"}],"foo":1}}';
     expect(decode(pod, text).strict).toEqual([
@@ -156,7 +156,7 @@ describe('decodeTyped', () => {
     );
   });
 
-  test('the members of a schema are sorted by key', () => {
+  test('the fields of a schema are sorted by key', () => {
     const { object } = decode(
       'io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps',
       '{"default":{"b":{"d":1,"c":[{"f":1,"e":2}]},"a":1}}',

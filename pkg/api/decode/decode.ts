@@ -1,7 +1,7 @@
 /**
- * Turns a parsed body into the object that upstream would hold: unknown members pruned, types checked, quantities and
- * times in canonical form, schema defaults set, members in output order, and present or absent as upstream has them (an
- * empty list without `omit` is left out, a struct that is no pointer is always there). An absent member is undefined;
+ * Turns a parsed body into the object that upstream would hold: unknown fields pruned, types checked, quantities and
+ * times in canonical form, schema defaults set, fields in output order, and present or absent as upstream has them (an
+ * empty list without `omit` is left out, a struct that is no pointer is always there). An absent field is undefined;
  * canonicalObject writes the nulls that upstream writes for some of them.
  *
  *   decodeTyped('io.k8s.api.core.v1.Pod', parseJson('{"spec":{"foo":1,"hostNetwork":false}}'))
@@ -32,7 +32,7 @@ export interface Decoded {
 
 const none: ReadonlySet<string> = new Set();
 
-/** Decodes a body. Throws DecodeError when a member has the wrong type or an unreadable value. */
+/** Decodes a body. Throws DecodeError when a field has the wrong type or an unreadable value. */
 export function decodeTyped(typeName: string, parsed: ParsedJson): Decoded {
   const decoder = new Decoder(parsed, 'omit');
   const object = decoder.root(jsonPlanOf(typeName));
@@ -41,13 +41,13 @@ export function decodeTyped(typeName: string, parsed: ParsedJson): Decoded {
 
 /**
  * Returns a value built by code in the form that upstream would write, which is the form to store and to send. Unknown
- * members are dropped.
+ * fields are dropped.
  */
 export function canonicalObject(typeName: string, value: JsonObject): JsonObject {
   return new Decoder({ value, duplicates: undefined, hasRawNumbers: false }, 'write').root(jsonPlanOf(typeName));
 }
 
-/** `write`: absent members that upstream writes as null are null. `omit`: they are absent. */
+/** `write`: absent fields that upstream writes as null are null. `omit`: they are absent. */
 type Nulls = 'omit' | 'write';
 
 /**
@@ -74,7 +74,7 @@ class Decoder {
    */
   private typeError: DecodeError | undefined;
   /**
-   * The current path: members and map keys as text, list positions as numbers. Used in messages and to find raw
+   * The current path: fields and map keys as text, list positions as numbers. Used in messages and to find raw
    * extensions.
    */
   private readonly path: (string | number)[] = [];
@@ -301,7 +301,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof RawNumber);
 }
 
-/** The members read of a struct, by their position in the plan. */
+/** The fields read of a struct, by their position in the plan. */
 interface StructMembers {
   kind: JsonValue | undefined;
   apiVersion: JsonValue | undefined;
@@ -309,7 +309,7 @@ interface StructMembers {
 }
 
 /**
- * Lists and maps for which validation distinguishes empty from absent, by type. Validation refuses the empty ones, or
+ * Lists and maps for which validation distinguishes empty from absent, by type. Validation rejects the empty ones, or
  * the kind's defaults drop them, so that none is ever stored.
  */
 const meaningfulWhenEmpty: ReadonlyMap<string, string> = new Map([
@@ -335,7 +335,7 @@ function keptEmptyMember({ structName }: JsonPlan, around: readonly string[]): s
     : meaningfulWhenEmpty.get(structName);
 }
 
-/** Builds the object in output order, with the members that upstream adds and without those it leaves out. */
+/** Builds the object in output order, with the fields that upstream adds and without those it leaves out. */
 function emit(
   plan: JsonPlan,
   { kind, apiVersion, members }: StructMembers,
@@ -364,7 +364,7 @@ const absentByPlan = {
   write: new Map<JsonPlan, readonly (JsonValue | undefined)[]>(),
 };
 
-/** Returns the output of each absent member. Cached per plan, because most members of most objects are absent. */
+/** Returns the output of each absent field. Cached per plan, because most fields of most objects are absent. */
 function absentMembers(plan: JsonPlan, nulls: Nulls): readonly (JsonValue | undefined)[] {
   let absent = absentByPlan[nulls].get(plan);
   if (absent === undefined)
@@ -374,7 +374,7 @@ function absentMembers(plan: JsonPlan, nulls: Nulls): readonly (JsonValue | unde
 
 const noMembers: StructMembers = { kind: undefined, apiVersion: undefined, members: [] };
 
-/** Returns the output of a member; undefined when it is left out. */
+/** Returns the output of a field; undefined when it is left out. */
 function outputOf(field: JsonFieldPlan, present: JsonValue | undefined, nulls: Nulls): JsonValue | undefined {
   const { row } = field;
   const always = row.omit === 'never';

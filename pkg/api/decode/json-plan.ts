@@ -3,7 +3,7 @@ import type { FieldRow, JsonForm } from '../../generated/schema-types.ts';
 
 export type Scalar = 'string' | 'bool' | 'int32' | 'int64' | 'double' | 'bytes';
 
-/** One JSON member of a type, prepared for decoding and output. */
+/** One JSON field of a type, prepared for decoding and output. */
 export interface JsonFieldPlan {
   readonly row: FieldRow;
   /** The index in the type's `fields`. */
@@ -13,7 +13,7 @@ export interface JsonFieldPlan {
   readonly scalar: Scalar | undefined;
   /** The special JSON form of a type that is not an object with fields. */
   readonly form: JsonForm | undefined;
-  /** Go's type name of one item (`itemGoType`) and of the whole member (`goType`), as in upstream's messages. */
+  /** Go's type name of one item (`itemGoType`) and of the whole field (`goType`), as in upstream's messages. */
   readonly itemGoType: string;
   readonly goType: string;
 }

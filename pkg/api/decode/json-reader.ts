@@ -72,7 +72,7 @@ export class JsonReader {
       if (this.text[this.position] !== ':') throw this.unexpected('after object key');
       this.position++;
       if (Object.hasOwn(members, key)) {
-        // A repeated member has the position of its last value.
+        // A repeated field has the position of its last value.
         (repeated ??= new Set()).add(key);
         Reflect.deleteProperty(members, key);
       }

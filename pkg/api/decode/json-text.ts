@@ -23,9 +23,9 @@ export interface ParsedJson {
 }
 
 /**
- * Parses JSON. Most texts need only JSON.parse and one scan; those with repeated keys or unusual numbers are read again
- * by the slower JsonReader. Throws DecodeError with the messages of upstream's parser. Where work is limited (see
- * base/work.ts), throws TooLargeError before it parses a text beyond `objectLimits`.
+ * Parses JSON. Most strings need only JSON.parse and one scan; those with repeated keys or unusual numbers are read
+ * again by the slower JsonReader. Throws DecodeError with the messages of upstream's parser. Where work is limited (see
+ * base/work.ts), throws TooLargeError before it parses a string beyond `objectLimits`.
  */
 export function parseJson(text: string): ParsedJson {
   const found = isMetered() ? checkJsonLimits(text) : scan(text, Infinity);
@@ -51,12 +51,14 @@ export function parsedValue(value: unknown): ParsedJson {
 const quoteCode = 0x22;
 
 interface Scan extends ObjectSize {
-  /** Colons outside strings. Each belongs to one member, so the count shows whether JSON.parse dropped repeated keys. */
+  /** Colons outside strings. Each belongs to one field, so the count shows whether JSON.parse dropped repeated keys. */
   colons: number;
   oddNumber: boolean;
 }
 
-/** Measures a text before it is parsed. Throws TooLargeError beyond `objectLimits`, and DecodeError if it is too deep. */
+/**
+ * Measures a string before it is parsed. Throws TooLargeError beyond `objectLimits`, and DecodeError if it is too deep.
+ */
 export function checkJsonLimits(text: string): Scan {
   const found = scan(text, objectLimits.valuesMax);
   const fault = sizeProblem(found);
@@ -65,7 +67,7 @@ export function checkJsonLimits(text: string): Scan {
   return found;
 }
 
-/** Stops after `valuesMax` values. Throws DecodeError if the text is too deep. */
+/** Stops after `valuesMax` values. Throws DecodeError if the string is too deep. */
 function scan(text: string, valuesMax: number): Scan {
   const found: Scan = { ...noSize, colons: 0, oddNumber: false };
   /** The fields so far of each enclosing object. */
@@ -152,8 +154,8 @@ export function repeatedFields({ value, duplicates }: ParsedJson): readonly stri
 const longNumberDigits = 16;
 
 /**
- * Reports whether the JSON may have a whole number of sixteen or more digits; a few other texts match as well. A run of
- * sixteen digits includes an index divisible by sixteen, so only those indexes are checked.
+ * Reports whether the JSON may have a whole number of sixteen or more digits; a few other strings match as well. A run
+ * of sixteen digits includes an index divisible by sixteen, so only those indexes are checked.
  */
 function hasLongNumber(json: string): boolean {
   for (let at = 0; at < json.length; at += longNumberDigits) {
@@ -190,7 +192,7 @@ export function readJson(text: string): JsonValue {
 }
 
 /**
- * Returns the value with every RawNumber turned into a number, for members without a schema; the same value when there
+ * Returns the value with every RawNumber turned into a number, for fields without a schema; the same value when there
  * is none. As in upstream, a number written as a whole one stays exact up to 64 bits, as a bigint beyond 2^53; any
  * other is a double.
  */

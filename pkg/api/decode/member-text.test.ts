@@ -17,7 +17,7 @@ describe('memberText', () => {
     );
   });
 
-  test('returns the last of repeated members, and undefined for an absent one', () => {
+  test('returns the last of repeated fields, and undefined for an absent one', () => {
     expect(memberText('{"a":{"b":1},"a":{"b": [2 , 3.0]}}', ['a', 'b', 1])).toBe('3.0');
     expect(memberText('{"a":[1]}', ['a', 1])).toBeUndefined();
     expect(memberText('{"a":[1]}', ['b'])).toBeUndefined();

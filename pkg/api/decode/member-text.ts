@@ -1,8 +1,8 @@
 import { endOfString } from '../../base/json-text.ts';
 
 /**
- * Returns the text of one value in a JSON document, by its path of member names and list positions; undefined when
- * there is no such value. The JSON must be valid.
+ * Returns the text of one value in a JSON document, by its path of field names and list positions; undefined when there
+ * is no such value. The JSON must be valid.
  */
 export function memberText(json: string, path: readonly (string | number)[]): string | undefined {
   let start: number | undefined = afterBlanks(json, 0);
@@ -13,7 +13,7 @@ export function memberText(json: string, path: readonly (string | number)[]): st
   return json.slice(start, endOfValue(json, start));
 }
 
-/** The last one of repeated members counts. */
+/** The last one of repeated fields counts. */
 function memberStart(json: string, object: number, name: string): number | undefined {
   let found: number | undefined;
   let at = afterBlanks(json, object + 1);

@@ -30,7 +30,7 @@ function partsOf(kind: string): readonly [string, string, string] {
   return [parts.length === 3 ? (parts[0] as string) : '', parts.at(-2) as string, parts.at(-1) as string];
 }
 
-/** The object with the value at a path such as `spec.containers.0.name`; null removes the member. */
+/** The object with the value at a path such as `spec.containers.0.name`; null removes the field. */
 function changed(value: JsonValue | undefined, [head = '', ...rest]: readonly string[], to: JsonValue): JsonValue {
   if (Array.isArray(value))
     return value.map((item: JsonValue, index) =>
@@ -57,7 +57,7 @@ function errorsOf(row: Case, object: JsonObject): readonly string[] {
   return errors.map(({ field, message }) => `${field}: ${message}`);
 }
 
-/** The members that are not in the object as it was sent, by path. */
+/** The fields that are not in the object as it was sent, by path. */
 function added(value: JsonValue | undefined, sent: JsonValue | undefined, at = ''): JsonObject {
   if (Array.isArray(value) && Array.isArray(sent))
     return Object.assign({}, ...value.map((item: JsonValue, i) => added(item, sent[i] as JsonValue, `${at}.${i}`)));

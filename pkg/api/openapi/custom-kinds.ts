@@ -71,7 +71,7 @@ function described(schema: JsonObject, description: string, dialect: Dialect): J
 
 /**
  * Returns the schema of a custom object. A kind without a schema, and in v2 one that keeps unknown fields, lists no
- * fields: clients of v2 refuse fields that are not listed.
+ * fields: clients of v2 reject fields that are not listed.
  */
 function objectSchema(
   row: KindRow,

@@ -31,7 +31,7 @@ const zeros: Readonly<Record<string, JsonValue>> = {
 
 const typeMetaDocs = {
   apiVersion:
-    'APIVersion defines the group and version of this object. The server converts objects between versions and refuses unknown ones.',
+    'APIVersion defines the group and version of this object. The server converts objects between versions and rejects unknown ones.',
   kind: 'The kind of the object, in CamelCase. Immutable.',
 };
 

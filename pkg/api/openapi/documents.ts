@@ -187,7 +187,7 @@ const actionVerbs: Readonly<Record<string, string>> = {
   connect: 'Connects to',
 };
 
-/** Returns the members that v2 and v3 have in common. */
+/** Returns the fields that v2 and v3 have in common. */
 function commonMembers(operation: Operation): Record<string, JsonValue> {
   const { action, gvk } = operation;
   return {

@@ -298,7 +298,7 @@ describe('v2', () => {
     );
   });
 
-  test('a member that the encoder does not know is refused, not dropped', () => {
+  test('a field that the encoder does not know is rejected, not dropped', () => {
     expect(() => encodeOpenApiV2({ swagger: '2.0', host: 'x' })).toThrow(TypeError);
   });
 });

@@ -89,15 +89,15 @@ const docs: Readonly<Record<string, string>> = {
   command: 'The program to run and its arguments. It is not run in a shell.',
   container: 'The container of the pod; optional if there is only one.',
   continue:
-    'The continue token of the previous response, to get the next page. An expired token is refused with status 410.',
+    'The continue token of the previous response, to get the next page. An expired token is rejected with status 410.',
   dryRun: 'With the value All the request is processed completely, but nothing is stored.',
   fieldManager: 'The name under which field ownership is recorded. Server-side apply requires it.',
   fieldSelector: 'Selects objects by their fields, for example status.phase=Running.',
   fieldValidation:
-    'The handling of unknown or repeated fields: Ignore drops them, Warn (the default) warns, Strict refuses the request.',
+    'How to handle unknown or duplicate fields: Ignore drops them, Warn (the default) sends a warning, Strict rejects the request.',
   follow: 'Streams new lines as they are written.',
   force: 'Takes over fields that another manager owns. Server-side apply only.',
-  gracePeriodSeconds: 'Seconds until the object is deleted for good; 0 deletes it immediately.',
+  gracePeriodSeconds: 'Grace period in seconds before the object is deleted; 0 deletes it immediately.',
   ignoreStoreReadErrorWithClusterBreakingPotential:
     'Deletes an object that can no longer be decoded, without its finalizers. Dangerous.',
   insecureSkipTLSVerifyBackend: 'Does not check the certificate of the kubelet.',
@@ -119,15 +119,15 @@ const docs: Readonly<Record<string, string>> = {
   resourceVersionMatch: 'How resourceVersion is matched: NotOlderThan or Exact.',
   sendInitialEvents: 'Starts a watch with the existing objects, followed by a bookmark.',
   shardSelector: 'Selects the objects of one shard.',
-  sinceSeconds: 'Returns only lines of the last seconds, this many.',
+  sinceSeconds: 'Returns only lines from the last this many seconds.',
   stderr: 'Streams standard error.',
   stdin: 'Streams standard input.',
   stdout: 'Streams standard output.',
   stream: 'Which output to return: All, Stdout or Stderr.',
   tailLines: 'The number of lines to return from the end of the log.',
-  timeoutSeconds: 'Ends the request after this time, in any case.',
+  timeoutSeconds: 'Ends the request after this many seconds, regardless of activity.',
   timestamps: 'Prefixes each line with its time.',
-  tty: 'Allocates a terminal for the program.',
+  tty: 'Allocates a TTY for the command.',
   watch: 'Streams changes instead of returning a list.',
 };
 

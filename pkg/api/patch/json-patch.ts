@@ -9,13 +9,13 @@ import { mapOfKeys, setMember } from '../map-of.ts';
 import { objectLimits, sizeOfObject } from '../object-size.ts';
 import { sortedKeys } from '../text.ts';
 
-/** A patch with more operations is refused with 413. */
+/** A patch with more operations is rejected with 413. */
 export const jsonPatchOperationsMax = 10_000;
 /** The limit of what copy operations may add to the document in one patch, as in upstream. */
 const copiedBytesMax = 3 * 1024 * 1024;
 
 /**
- * Applies a JSON patch (RFC 6902) with upstream's exceptions: replacing an absent member of an object adds it, indexes
+ * Applies a JSON patch (RFC 6902) with upstream's exceptions: replacing an absent field of an object adds it, indexes
  * may be negative, and text before the first slash of a path is ignored. Returns a new document. Throws PatchError.
  */
 export function applyJsonPatch(document: JsonObject, patch: JsonValue): JsonObject {
@@ -55,7 +55,7 @@ function operationsOf(patch: JsonValue): readonly JsonObject[] {
 }
 
 /**
- * Returns the errors of strict field validation: repeated members, and `json patch unknown field "[0].x"` for members
+ * Returns the errors of strict field validation: repeated fields, and `json patch unknown field "[0].x"` for fields
  * that operations do not have.
  */
 export function strictJsonPatch(parsed: ParsedJson): readonly string[] {
@@ -112,7 +112,7 @@ function apply(draft: Draft, operation: JsonObject): void {
       return add(draft.parentOf(path), key, moved);
     }
     case 'copy': {
-      // Upstream copies an absent member as null.
+      // Upstream copies an absent field as null.
       const copied = draft.copy(find(draft.root, pointerOf(operation, 'from')) ?? null);
       return add(draft.parentOf(path), key, copied);
     }
@@ -185,7 +185,7 @@ class Draft {
   }
 
   /**
-   * Returns a copy of what was changed, with sorted members. Upstream patches Go maps, which are written sorted, and its
+   * Returns a copy of what was changed, with sorted fields. Upstream patches Go maps, which are written sorted, and its
    * messages show the result in that order.
    */
   sorted(value: JsonValue): JsonValue {
@@ -242,7 +242,7 @@ function existingIndex(list: readonly JsonValue[], key: string): number {
   return place;
 }
 
-/** Returns undefined when the last member is absent; throws when a container on the path is. */
+/** Returns undefined when the last field is absent; throws when a container on the path is. */
 function find(document: JsonValue, path: readonly string[]): JsonValue | undefined {
   let current: JsonValue | undefined = document;
   for (const key of path) {
@@ -258,7 +258,7 @@ function lookup(document: JsonValue, path: readonly string[]): JsonValue {
   return found;
 }
 
-/** In a test operation an absent member equals null. */
+/** In a test operation an absent field equals null. */
 function sameValue(found: JsonValue | undefined, wanted: JsonValue): boolean {
   return sameJson(found ?? null, wanted);
 }

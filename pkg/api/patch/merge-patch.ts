@@ -41,7 +41,7 @@ function withoutInnerNulls(value: JsonValue): JsonValue {
 }
 
 /**
- * Returns the merge patch that turns `source` into `target`. Null members of `target` cannot be expressed and are left
+ * Returns the merge patch that turns `source` into `target`. Null fields of `target` cannot be expressed and are left
  * out.
  */
 export function mergePatchBetween(source: JsonObject, target: JsonObject): JsonObject {

@@ -1,10 +1,10 @@
 import { type JsonFieldPlan, jsonPlanOf } from '../decode/json-plan.ts';
 import { PatchError } from './errors.ts';
 
-/** The patch strategies of an object's members. */
+/** The patch strategies of an object's fields. */
 export interface PatchSchema {
   readonly name: string;
-  /** Returns the schema and strategy of a member; throws PatchError when the type does not have it. */
+  /** Returns the schema and strategy of a field; throws PatchError when the type does not have it. */
   member(key: string): MemberSchema;
 }
 
@@ -17,7 +17,7 @@ export interface MemberSchema {
   readonly retainKeys?: boolean;
 }
 
-/** For map values and members without a schema: objects are merged, lists are replaced. */
+/** For map values and fields without a schema: objects are merged, lists are replaced. */
 const untypedSchema: PatchSchema = {
   name: 'map',
   member: () => ({ schema: untypedSchema, replace: false, mergeLists: false, mergeKey: '' }),

@@ -37,7 +37,7 @@ describe('merge patch', () => {
 });
 
 describe('JSON patch', () => {
-  test('an added member can be tested, and is absent after its removal', () => {
+  test('an added field can be tested, and is absent after its removal', () => {
     fc.assert(
       fc.property(document, name, leaf, (source, key, value) => {
         const pointer = `/${key.replaceAll('~', '~0').replaceAll('/', '~1')}`;
@@ -80,7 +80,7 @@ describe('JSON patch', () => {
     expect(() => applyJsonPatch({ a: 1 }, [{ op: 'test', path: '/a', value: null }])).toThrow('failed');
   });
 
-  test('unknown and repeated members of an operation are reported', () => {
+  test('unknown and repeated fields of an operation are reported', () => {
     expect(
       strictJsonPatch(parseJson('[{"op":"add","op":"add","path":"/a","value":{"x":1,"x":2}},{"op":"remove","why":1}]')),
     ).toEqual([
@@ -219,7 +219,7 @@ describe('strategic merge patch', () => {
       { metadata: { $deleteFromPrimitiveList: ['x'] } },
       'invalid patch format of primitive list',
     ],
-  ])('refused: %s', (_, patch, message) => {
+  ])('rejected: %s', (_, patch, message) => {
     expect(() => applyStrategicMergePatch(source, patch, pod)).toThrow(message);
   });
 
@@ -245,7 +245,7 @@ describe('strategic merge patch', () => {
     );
   });
 
-  test('an item without its key is refused', () => {
+  test('an item without its key is rejected', () => {
     expect(() => applyStrategicMergePatch(source, { spec: { containers: [{ image: 'x' }] } }, pod)).toThrow(
       'map: map[image:x] does not contain declared merge key: name',
     );

@@ -8,7 +8,7 @@ const pod = 'io.k8s.api.core.v1.Pod';
 const node = 'io.k8s.api.core.v1.Node';
 const text = fc.constantFrom('a', 'b', 'c', 'd');
 
-/** Generates documents in which each member is optional. */
+/** Generates documents in which each field is optional. */
 function some(members: Record<string, fc.Arbitrary<unknown>>): fc.Arbitrary<JsonObject> {
   return fc.record(members, { requiredKeys: [] }) as fc.Arbitrary<JsonObject>;
 }

@@ -14,7 +14,7 @@ import { sameTyped } from '../../base/same-json.ts';
 type Members = Record<string, JsonValue>;
 
 /**
- * Returns the patch that turns `source` into `target`; {} when they are equal. Null members count as absent. When items
+ * Returns the patch that turns `source` into `target`; {} when they are equal. Null fields count as absent. When items
  * share a merge key, which some lists allow (a node's two InternalIPs), the whole list is sent with `$patch: replace`,
  * and the server puts such items next to one another. Throws PatchError when an item of a merged list lacks its key, as
  * applying would.

@@ -5,7 +5,7 @@
  *   {"containers":[{"name":"a","image":"x"}]}              changes container a, leaves b
  *   {"containers":[{"name":"b","$patch":"delete"}]}        removes b
  *   {"containers":[{"name":"c"},{"$patch":"replace"}]}     replaces the list by c
- *   {"strategy":{"$retainKeys":["type"],"type":"Recreate"}}  removes members that are not listed
+ *   {"strategy":{"$retainKeys":["type"],"type":"Recreate"}}  removes fields that are not listed
  *   {"$deleteFromPrimitiveList/finalizers":["x"]}          removes from a list of scalars
  *   {"$setElementOrder/containers":[{"name":"b"},{"name":"a"}]}  sorts the list
  */
@@ -87,7 +87,7 @@ function mergeMember(
   }
 }
 
-/** Removes the members that $retainKeys does not list. */
+/** Removes the fields that $retainKeys does not list. */
 function retained(original: JsonObject, patch: JsonObject): JsonObject {
   const list = Object.hasOwn(patch, retainKeys) ? patch[retainKeys] : undefined;
   if (list === undefined) return original;

@@ -4,9 +4,9 @@ import { jsonKind, readBase64 } from '../decode/scalars.ts';
 import { jsonPlanOf, type JsonFieldPlan } from '../decode/json-plan.ts';
 
 /**
- * Returns the error of the first member whose value does not have the declared type, in the words of the converter that
- * upstream uses for strategic merge patches; undefined when there is none. Quantities and times are not checked here:
- * decoding reports them with the same messages.
+ * Returns the error of the first field whose value does not have the declared type, with the wording of the converter
+ * that upstream uses for strategic merge patches; undefined when there is none. Quantities and times are not checked
+ * here: decoding reports them with the same messages.
  */
 export function typeMismatch(typeName: string, object: JsonObject): string | undefined {
   for (const field of jsonPlanOf(typeName).fields) {

@@ -56,7 +56,7 @@ function matchesRequirement({ key, operator, values }: Requirement, labels: Labe
   }
 }
 
-/** Reports whether the text is a decimal integer of 64 bits. */
+/** Reports whether the string is a decimal integer of 64 bits. */
 export function isInt64(text: string): boolean {
   return /^[+-]?0*[0-9]{1,19}$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }

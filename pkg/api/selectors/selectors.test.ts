@@ -81,7 +81,7 @@ describe('label selectors', () => {
     expect(matchesLabels([{ key: 'constructor', operator: '!', values: [] }], {})).toBe(true);
   });
 
-  test('any text parses or fails with SelectorError', () => {
+  test('any string parses or fails with SelectorError', () => {
     fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', 'in', ' ', ',', '=', '!', '(', ')', '>', '<', '/', 'notin', '1') }),

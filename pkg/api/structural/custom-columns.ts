@@ -1,4 +1,4 @@
-/** The table of a custom kind: Name, then the columns of its definition, or Age when it defines none. */
+/** The table of a custom kind: Name, then the columns of its CRD, or Age when it defines none. */
 import { isJsonNumber, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { formatDouble } from '../../cel/value/text.ts';

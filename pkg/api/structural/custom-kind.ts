@@ -1,7 +1,4 @@
-/**
- * The behavior of a custom kind in one version, derived from its definition. Callers use it like that of a built-in
- * kind.
- */
+/** The behavior of a custom kind in one version, derived from its CRD. Callers use it like that of a built-in kind. */
 import type { JsonObject, JsonValue } from '../../base/json.ts';
 import type { FieldError, KindBehavior } from '../behavior.ts';
 import { invalid } from '../field-errors.ts';

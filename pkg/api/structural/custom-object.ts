@@ -55,8 +55,8 @@ export function decodeCustom(schema: StructuralSchema, parsed: ParsedJson): Deco
 }
 
 /**
- * Returns the object as the schema of its version has it: unknown members and forbidden nulls are dropped. `unknown`
- * lists first the unknown members of the object's metadata, then those of the object, then those of embedded metadata.
+ * Returns the object as the schema of its version has it: unknown fields and forbidden nulls are dropped. `unknown`
+ * lists first the unknown fields of the object's metadata, then those of the object, then those of embedded metadata.
  */
 export function coerced(
   schema: StructuralSchema,
@@ -129,7 +129,7 @@ function typedMetadata(value: JsonValue, path: string): Decoded {
   }
 }
 
-/** Returns the object with sorted members, as upstream writes values without a type. */
+/** Returns the object with sorted fields, as upstream writes values without a type. */
 export function canonicalCustom(object: JsonObject): JsonObject {
   const { metadata: _, ...rest } = object;
   const metadata = canonicalObject(metaType, metadataOf(object));

@@ -24,7 +24,7 @@ export function dropForbiddenNulls(value: JsonValue, schema: StructuralSchema | 
   });
 }
 
-/** Sets the default of members that are absent or a forbidden null, then the defaults inside those defaults. */
+/** Sets the default of fields that are absent or a forbidden null, then the defaults inside those defaults. */
 export function setSchemaDefaults(value: JsonValue, schema: StructuralSchema | undefined): JsonValue {
   if (schema === undefined) return value;
   if (Array.isArray(value)) {
@@ -48,7 +48,7 @@ function withAbsent(map: JsonObject, schema: StructuralSchema): JsonObject {
   for (const [name, own] of schema.properties) {
     if (own.default === undefined) continue;
     const member = Object.hasOwn(map, name) ? map[name] : undefined;
-    // A default below additionalProperties may have members that its own schema does not declare.
+    // A default below additionalProperties may have fields that its own schema does not declare.
     if (member === undefined || isForbiddenNull(member, own)) missing.push([name, pruneValue(own.default, own)]);
   }
   spend(6 * missing.length);

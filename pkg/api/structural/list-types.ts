@@ -67,7 +67,7 @@ function keysOf(item: JsonValue, mapKeys: readonly string[]): JsonObject {
   );
 }
 
-/** Sorts the keys of every map, so that equal values have the same text. */
+/** Sorts the keys of every map, so that equal values have the same string. */
 function sortKeysDeep(value: JsonValue): JsonValue {
   if (Array.isArray(value)) return (value as readonly JsonValue[]).map(sortKeysDeep);
   if (!isJsonObject(value)) return value;

@@ -1,4 +1,4 @@
-/** Removes members that a structural schema does not declare. */
+/** Removes fields that a structural schema does not declare. */
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { byteOrdered } from '../../base/bytes.ts';
 import { elementSchema, type StructuralSchema } from './schema.ts';
@@ -62,7 +62,7 @@ class Pruner {
     return changed ? objectFromEntries(entries) : map;
   }
 
-  /** Returns the pruned member; undefined when it is dropped. */
+  /** Returns the pruned field; undefined when it is dropped. */
   #member(key: string, member: JsonValue, schema: StructuralSchema | undefined, path: string): JsonValue | undefined {
     if (schema?.embeddedResource === true && metaFields.has(key)) return member;
     const own = schema?.properties.get(key);

@@ -1,6 +1,6 @@
 /**
- * Validates the rules of a schema before the definition is stored: they must compile, return a bool and stay within the
- * cost limits.
+ * Validates the rules of a schema before the CRD is stored: they must compile, return a bool and stay within the cost
+ * limits.
  */
 import type { JsonObject } from '../../base/json.ts';
 import type { FieldError } from '../behavior.ts';

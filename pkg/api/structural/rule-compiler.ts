@@ -1,4 +1,4 @@
-/** Compiles the rules of one schema, for the validation of definitions and for the evaluation on objects. */
+/** Compiles the rules of one schema, for the validation of CRDs and for the evaluation on objects. */
 import { compile } from '../../cel/compile.ts';
 import { declareEnvironment } from '../../cel/environment.ts';
 import { CelError } from '../../cel/errors.ts';

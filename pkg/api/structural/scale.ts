@@ -1,4 +1,4 @@
-/** The fields of a custom object that /scale reads and writes, by the simple paths of its definition. */
+/** The fields of a custom object that /scale reads and writes, by the simple paths of its CRD. */
 import { isJsonNumber, isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import type { FieldError } from '../behavior.ts';
 import { invalid } from '../field-errors.ts';

@@ -52,7 +52,7 @@ function additionalOf(value: JsonValue | undefined): StructuralSchema | boolean 
   return isJsonObject(value) ? structuralOf(value) : undefined;
 }
 
-/** Returns the schema of members that are not declared in `properties`. */
+/** Returns the schema of fields that are not declared in `properties`. */
 export function elementSchema(schema: StructuralSchema): StructuralSchema | undefined {
   return typeof schema.additionalProperties === 'object' ? schema.additionalProperties : undefined;
 }

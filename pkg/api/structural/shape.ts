@@ -43,7 +43,7 @@ function makeShape(schema: StructuralSchema): Shape {
 
 function mapShape(schema: StructuralSchema): MapShape {
   const element = elementSchema(schema);
-  // Members without a schema are kept when one of these keywords is set.
+  // Fields without a schema are kept when one of these keywords is set.
   const open = element === undefined && (schema.preserveUnknownFields || schema.additionalProperties === true);
   return {
     atomic: schema.mapType === 'atomic',
@@ -59,7 +59,7 @@ function mapShape(schema: StructuralSchema): MapShape {
   };
 }
 
-/** The shape of members without a schema: each member of a map is owned separately, a list as a whole. */
+/** The shape of fields without a schema: each field of a map is owned separately, a list as a whole. */
 const dynamicShape: Shape = {
   scalar: 'any',
   list: { atomic: true, keys: [], item: () => dynamicShape },

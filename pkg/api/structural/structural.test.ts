@@ -80,7 +80,7 @@ describe('pruning', () => {
   });
 });
 
-test('defaults replace absent members and nulls that are not allowed, at every depth', () => {
+test('defaults replace absent fields and nulls that are not allowed, at every depth', () => {
   const schema = structuralOf({
     type: 'object',
     properties: {
@@ -359,7 +359,7 @@ describe('rules', () => {
     );
   });
 
-  test('errors in rules are reported when the definition is written', () => {
+  test('errors in rules are reported when the CRD is written', () => {
     const of = (rule: JsonObject, more: JsonObject = {}): readonly string[] =>
       judge({
         type: 'object',

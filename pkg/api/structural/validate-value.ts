@@ -23,7 +23,7 @@ export interface ValueOptions {
   /** A prefix of the fields, but not of the messages. */
   readonly path?: string;
   /**
-   * The value is a default in a definition. For these, upstream takes any type where a number or a text is demanded, and
+   * The value is a default in a CRD. For these, upstream takes any type where a number or a string is demanded, and
    * does not drop formats that do not fit the type.
    */
   readonly isDefault?: boolean;
@@ -189,7 +189,7 @@ class ValueCheck {
   }
 
   #text(schema: JsonObject, value: string, name: string): Outcome {
-    // Only the first error of a text is reported, as upstream does.
+    // Only the first error of a string is reported, as upstream does.
     const [max, min, pattern] = [
       numberOf(schema['maxLength']),
       numberOf(schema['minLength']),

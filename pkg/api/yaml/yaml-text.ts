@@ -41,7 +41,7 @@ class YamlWriter {
   #endsLine = false;
   #pauseAt = charactersPerStep;
 
-  /** Writes a value at the current position; `indent` is the indentation of its members. */
+  /** Writes a value at the current position; `indent` is the indentation of its fields. */
   *node(value: JsonValue | undefined, indent: number): Sliced<void> {
     if (Array.isArray(value) && value.length > 0) yield* this.#list(value as readonly JsonValue[], indent);
     else if (isJsonObject(value) && !isEmpty(value)) yield* this.#map(value, indent);

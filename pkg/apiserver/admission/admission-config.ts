@@ -8,14 +8,14 @@ import type { TolerationRestriction } from './pod-tolerations.ts';
 import { textsOf } from '../../api/structural/schema.ts';
 import { configShapeProblem } from './config-shapes.ts';
 
-/** The contents of --admission-control-config-file by plug-in. Absent: the defaults of the plug-in. */
+/** The contents of --admission-control-config-file by plugin. Absent: the defaults of the plugin. */
 export interface AdmissionSettings {
   readonly tolerations?: TolerationRestriction;
   readonly nodeSelectors?: Readonly<Record<string, string>>;
   readonly eventLimits?: readonly EventLimit[];
   readonly podSecurity?: PodSecuritySettings;
   readonly limitedResources?: readonly LimitedResource[];
-  /** The credentials for calling webhooks: by plug-in, then by server. */
+  /** The credentials for calling webhooks: by plugin, then by server. */
   readonly webhookUsers?: Readonly<Partial<Record<WebhookPlugin, ReadonlyMap<string, ClientCredentials>>>>;
 }
 
@@ -53,7 +53,7 @@ const fail = (plugin: string, why: string): never => {
 
 /**
  * Reads the file and the files that it refers to. Throws AdmissionConfigError when one cannot be read, is invalid, or
- * configures a plug-in that has no configuration here.
+ * configures a plugin that has no configuration here.
  */
 export async function readAdmissionConfig(file: string, reader: Reader): Promise<AdmissionSettings> {
   const top = await readYaml(file, reader, 'unable to read admission control configuration from');

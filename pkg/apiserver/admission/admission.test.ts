@@ -464,7 +464,7 @@ describe('PodSecurity, compared with responses of a real server', () => {
 });
 
 describe('the plugin list', () => {
-  test("is in upstream's order and rejects missing plug-ins", async () => {
+  test("is in upstream's order and rejects missing plugins", async () => {
     const names = buildAdmission(config, { authorizer: allow }, testDeps()).map((plugin) => plugin.name);
     expect(names.indexOf('NamespaceLifecycle')).toBe(0);
     expect(names.indexOf('ResourceQuota')).toBe(names.length - 1);

@@ -89,7 +89,7 @@ const order = [
 ].map((text) => ({ name: text.replace('*', ''), default: text.endsWith('*') }));
 
 /**
- * Returns the enabled plug-ins in running order. Throws on an unknown name, and when a plug-in is enabled by name that
+ * Returns the enabled plugins in running order. Throws on an unknown name, and when a plugin is enabled by name that
  * upstream has and this server does not: an administrator must not rely on a check that never runs.
  */
 export function buildAdmission(

@@ -13,7 +13,7 @@ export const alwaysDeny: AdmissionPlugin = {
 };
 
 /**
- * Plug-ins that are on by default in upstream but have no effect there either: each checks kinds or fields of an alpha
+ * Plugins that are on by default in upstream but have no effect there either: each checks kinds or fields of an alpha
  * API (PodGroups, Workloads) whose feature gate is off. They are listed so that the flags accept their names.
  */
 export const inactivePlugins: readonly AdmissionPlugin[] = [

@@ -10,7 +10,7 @@ import { sameJson } from '../../base/same-json.ts';
 const group = 'certificates.k8s.io';
 const clientSigner = 'kubernetes.io/kube-apiserver-client';
 
-/** Tells whether the user has the verb on the signer, or on every signer of its domain (example.com/*). */
+/** Reports whether the user has the verb on the signer, or on every signer of its domain (example.com/*). */
 async function mayUseSigner(
   authorizer: Authorizer,
   user: User,
@@ -51,7 +51,7 @@ function withoutMaintenanceFields(object: JsonObject | undefined): JsonObject {
 }
 
 /**
- * Returns the plug-ins that check permissions on signers: `approve` for approving a request, `sign` for issuing a
+ * Returns the plugins that check permissions on signers: `approve` for approving a request, `sign` for issuing a
  * certificate, `attest` for trust bundles.
  */
 export function certificatePlugins(authorizer: Authorizer): readonly AdmissionPlugin[] {

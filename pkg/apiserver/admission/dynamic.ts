@@ -30,7 +30,7 @@ export interface DynamicParts {
   readonly webhookUsers?: AdmissionSettings['webhookUsers'];
 }
 
-/** Builds the plug-ins that API objects configure: webhooks and policies. */
+/** Builds the plugins that API objects configure: webhooks and policies. */
 export function buildDynamicAdmission(
   parts: DynamicParts,
   { storage, clock, random, logger }: ServerDeps,

@@ -17,7 +17,7 @@ const only = (names: (request: RequestAttributes) => boolean): Authorizer => ({
   authorize: (request) => Promise.resolve({ allowed: names(request) ? true : undefined, reason: '' }),
 });
 
-/** Runs a single plug-in as the server does. */
+/** Runs a single plugin as the server does. */
 async function run(
   deps: TestDeps,
   name: string,
@@ -364,7 +364,7 @@ describe('the file', () => {
     });
   const main = (plugins: string): string =>
     `apiVersion: apiserver.config.k8s.io/v1\nkind: AdmissionConfiguration\nplugins:\n${plugins}`;
-  test('configures plug-ins inline or by path', async () => {
+  test('configures plugins inline or by path', async () => {
     const settings = await read({
       '/c/main': main(
         '- {name: PodSecurity, path: ps}\n- name: EventRateLimit\n  configuration: {apiVersion: eventratelimit.admission.k8s.io/v1alpha1, kind: Configuration, limits: [{type: Server, qps: 1, burst: 2}]}\n',

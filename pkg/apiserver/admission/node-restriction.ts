@@ -213,8 +213,8 @@ function labelsOf(object: JsonObject | undefined): Readonly<Record<string, unkno
 }
 
 /**
- * Tells whether a kubelet may not set the label: labels that isolate nodes, and all prefixes of the Kubernetes project
- * except those for kubelets.
+ * Reports whether a kubelet may not set the label: labels that isolate nodes, and all prefixes of the Kubernetes
+ * project except those for kubelets.
  */
 function isRestricted(key: string): boolean {
   const slash = key.indexOf('/');

@@ -199,8 +199,8 @@ function ownerUid(object: JsonObject): string | undefined {
 }
 
 /**
- * Tells whether the update changes images, containers or AppArmor annotations; other fields that the checks read cannot
- * change.
+ * Reports whether the update changes images, containers or AppArmor annotations; other fields that the checks read
+ * cannot change.
  */
 function changesSecurity(object: JsonObject, old: JsonObject | undefined): boolean {
   if (old === undefined) return true;

@@ -23,7 +23,7 @@ export interface TolerationRestriction {
   readonly whitelist: readonly Toleration[];
 }
 
-/** Tells whether `wide` tolerates everything that `narrow` does. */
+/** Reports whether `wide` tolerates everything that `narrow` does. */
 function covers(wide: Toleration, narrow: Toleration): boolean {
   if (sameJson(wide as never, narrow as never)) return true;
   const { key = '', operator = 'Equal', effect = '', value = '', tolerationSeconds } = wide;

@@ -33,7 +33,7 @@ export class PriorityPlugin implements AdmissionPlugin {
     if (attributes.resource === 'priorityclasses') return attributes.object;
     const { spec } = podOf(attributes.object);
     if (attributes.operation === 'UPDATE') {
-      // An update may leave out the fields that this plug-in set when the pod was created.
+      // An update may leave out the fields that this plugin set when the pod was created.
       const missing = (['priority', 'preemptionPolicy'] as const).filter(
         (name) => spec[name] === undefined && at(attributes.oldObject, 'spec', name) !== undefined,
       );

@@ -42,7 +42,7 @@ function isExempt({ group, resource }: Pick<AdmissionAttributes, 'group' | 'reso
   return group === 'admissionregistration.k8s.io' && configurations.has(resource);
 }
 
-/** Tells whether the plug-in must run: something is configured, or it is not yet known. */
+/** Reports whether the plugin must run: something is configured, or it is not yet known. */
 export function isNeeded(
   source: { readonly all: readonly unknown[]; readonly synced: boolean },
   target: Pick<AdmissionAttributes, 'group' | 'resource'>,

@@ -55,7 +55,7 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
     return object;
   }
 
-  /** Runs again after all plug-ins that change the pod. */
+  /** Runs again after all plugins that change the pod. */
   async validate(attributes: AdmissionAttributes): Promise<void> {
     const pod = podOf(attributes.object ?? {});
     if (attributes.operation === 'CREATE' && isMirror(pod)) {

@@ -87,7 +87,7 @@ export class Aggregator implements Runnable {
     return registration?.service === undefined ? undefined : registration;
   }
 
-  /** Tells whether any version is handled by another server. */
+  /** Reports whether any version is handled by another server. */
   get hasRemote(): boolean {
     for (const { service } of this.#registrations.values()) if (service !== undefined) return true;
     return false;
@@ -267,7 +267,7 @@ export class Aggregator implements Runnable {
   }
 }
 
-/** Tells whether only the availability differs. */
+/** Reports whether only the availability differs. */
 function isSameRegistration(one: Registration, other: Registration): boolean {
   const condition = { available: true, markedLocal: true };
   return JSON.stringify({ ...one, ...condition }) === JSON.stringify({ ...other, ...condition });

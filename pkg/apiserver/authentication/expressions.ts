@@ -22,7 +22,7 @@ function environmentOf(over: 'claims' | 'user'): Environment {
   return environment;
 }
 
-/** Tells whether a result type is allowed for the use of an expression. */
+/** Reports whether a result type is allowed for the use of an expression. */
 function fits(type: CelType, use: 'string' | 'strings' | 'bool'): boolean {
   if (type.kind === 'dyn') return use !== 'bool';
   if (use === 'bool') return type.kind === 'bool';

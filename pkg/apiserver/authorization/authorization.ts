@@ -35,7 +35,7 @@ export interface Authorization {
   readonly authorizer: Authorizer;
   /** Services that watch roles, bindings and pods. They must run while the server is serving. */
   readonly services: readonly Runnable[];
-  /** Must run after all other mutating plug-ins. Present with RBAC. */
+  /** Must run after all other mutating plugins. Present with RBAC. */
   readonly escalationGuard?: AdmissionPlugin;
   /** Resolves once all roles, bindings and pods have been read. */
   waitForSync(): Promise<void>;

@@ -22,7 +22,7 @@ type WriteAttributes = AdmissionAttributes & { readonly object: JsonObject };
 /**
  * Prevents privilege escalation: users can only grant permissions that they have themselves. Checks every write of a
  * role or binding, unless the user is in system:masters or has the verb `escalate` (roles) or `bind` (bindings). Runs
- * after all other mutating plug-ins and changes nothing. Changes of finalizers and owners, as the garbage collector
+ * after all other mutating plugins and changes nothing. Changes of finalizers and owners, as the garbage collector
  * makes them, are allowed; any other change of a role with more permissions than the user has is rejected, even of a
  * label.
  */

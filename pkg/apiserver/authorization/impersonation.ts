@@ -24,7 +24,7 @@ export interface Impersonated {
 
 interface Mode {
   readonly name: 'associated-node' | 'arbitrary-node' | 'serviceaccount' | 'user-info' | 'legacy';
-  /** Tells whether the mode applies to this pair of users. */
+  /** Reports whether the mode applies to this pair of users. */
   readonly fits: (wanted: User, requester: User) => boolean;
 }
 

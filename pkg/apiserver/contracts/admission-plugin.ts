@@ -34,17 +34,17 @@ export interface AdmissionAttributes {
 
 /**
  * The state of reinvocation: a webhook or policy that changes the object can request a second round, in which all
- * mutating plug-ins run again. There are at most two rounds.
+ * mutating plugins run again. There are at most two rounds.
  */
 export interface MutationRounds {
   readonly round: 0 | 1;
   /** Set in round 0 to request round 1. */
   reinvoke: boolean;
-  /** State that a plug-in keeps from round 0 for round 1, by the name of the plug-in. */
+  /** State that a plugin keeps from round 0 for round 1, by the name of the plugin. */
   readonly state: Map<string, unknown>;
 }
 
-/** Plug-ins run in the order of their list. They throw ApiError to reject a request. `mutate` returns a new object. */
+/** Plugins run in the order of their list. They throw ApiError to reject a request. `mutate` returns a new object. */
 export interface AdmissionPlugin {
   readonly name: string;
   handles(

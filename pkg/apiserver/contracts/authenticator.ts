@@ -22,6 +22,6 @@ export interface RequestCredentials {
  */
 export interface Authenticator {
   authenticate(credentials: RequestCredentials, nowMs: number): Promise<User | undefined>;
-  /** Tells whether the header, in lower case, identifies a caller. Such headers are never forwarded. */
+  /** Reports whether the header, in lower case, identifies a caller. Such headers are never forwarded. */
   identifies?(header: string): boolean;
 }

@@ -63,7 +63,7 @@ export function pathError(url: string): { readonly status: 400 | 500; readonly t
 
 const malformedEscape = /%(?![0-9a-f]{2})/i;
 
-/** Tells whether the path has an invalid percent escape. */
+/** Reports whether the path has an invalid percent escape. */
 function isMalformedPath(url: string): boolean {
   const mark = url.indexOf('?');
   return malformedEscape.test(mark < 0 ? url : url.slice(0, mark));
@@ -185,7 +185,7 @@ function selectedName(query: URLSearchParams): string {
 /** Endpoints under this path belong to the embedding process and have no request timeout. */
 export const programPath = '/coxswain/';
 const streaming: ReadonlySet<string> = new Set(['attach', 'exec', 'log', 'portforward', 'proxy']);
-/** Tells whether the request has no time limit. */
+/** Reports whether the request has no time limit. */
 export function isLongRunning(info: RequestInfo): boolean {
   if (!info.resourceRequest)
     return (

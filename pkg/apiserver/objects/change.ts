@@ -262,7 +262,7 @@ function uidConflict(target: Target, wanted: string, stored: string): Error {
 }
 
 /**
- * Tells whether this write completes the deletion: the object is marked deleted, without finalizers and without grace
+ * Reports whether this write completes the deletion: the object is marked deleted, without finalizers and without grace
  * left.
  */
 function mayBeRemoved({ served }: Target, object: JsonObject): boolean {

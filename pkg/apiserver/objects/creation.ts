@@ -170,7 +170,7 @@ export function unreserved(object: JsonObject): Reservation {
 }
 
 /**
- * Creates an object. The steps, from the decoded object to the store:
+ * Creates an object. The steps, from the decoded object to storage:
  *
  *   default   the defaults of the kind
  *   track     managedFields: the caller owns what it sent

@@ -13,7 +13,7 @@ export interface ObjectContext {
   readonly table: ResourceTable;
   /** Used again by requests that need more than their own verb; see extra-authorization.ts. */
   readonly authorizer: Authorizer;
-  /** Admission plug-ins, in the order in which they run. */
+  /** Admission plugins, in the order in which they run. */
   readonly admission: readonly AdmissionPlugin[];
   /** Returns the side effects of a kind, such as the addresses that Services allocate. */
   readonly hooks: (group: string, resource: string) => KindHooks | undefined;

@@ -6,7 +6,7 @@ import { groupVersion } from '../contracts/stored-resources.ts';
 import type { ParsedBody } from './parse-body.ts';
 import { checkSize } from './check-size.ts';
 
-/** Tells whether the message is about a missing protobuf prefix; upstream adds nothing to that one. */
+/** Reports whether the message is about a missing protobuf prefix; upstream adds nothing to that one. */
 export function looksLikeProtobuf(message: string): boolean {
   return message.startsWith('provided data does not appear to be a protobuf message');
 }

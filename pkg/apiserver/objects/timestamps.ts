@@ -7,7 +7,7 @@ import type { ServedResource } from '../resources/served-resource.ts';
 /** Kinds whose new objects already have conditions. */
 const conditioned: ReadonlySet<string> = new Set(['pods', 'apiservices.apiregistration.k8s.io']);
 
-/** Sets the times in the status of a new object that the behaviour of its kind leaves out because it has no clock. */
+/** Sets the times in the status of a new object that the behavior of its kind leaves out because it has no clock. */
 export function setStatusTimes(served: ServedResource, object: JsonObject, nowMs: number): JsonObject {
   const { status } = object;
   if (!isJsonObject(status)) return object;
@@ -56,7 +56,7 @@ export function setChangedTimes(
 }
 
 /**
- * Sets `timeAdded` of device taints to now where the client did not. This default needs the clock, which the behaviour
+ * Sets `timeAdded` of device taints to now where the client did not. This default needs the clock, which the behavior
  * of a kind does not have.
  */
 export function setTaintTimes(served: ServedResource, object: JsonObject, nowMs: number): JsonObject {

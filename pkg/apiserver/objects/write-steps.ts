@@ -155,7 +155,7 @@ function refuse(served: ServedResource, object: JsonObject, errors: readonly Fie
   throw invalidObject(served.storage?.group ?? served.group, served.kind, metaText(object, 'name'), errors);
 }
 
-/** Runs validating admission on the object as it would be stored. A plug-in throws to reject it. */
+/** Runs validating admission on the object as it would be stored. A plugin throws to reject it. */
 export async function admit(server: ObjectContext, attributes: AdmissionAttributes): Promise<void> {
   const running = startStep(server.clock, 'validate', attributes.operation);
   for (const plugin of server.admission) {

@@ -156,7 +156,7 @@ export class JsonClient {
 
 const retry: BackoffOptions = { baseMs: 500, factor: 1.5, maxMs: 10_000, jitter: 0 };
 
-/** Tells whether the error is transient: the server did not respond, or is overloaded. */
+/** Reports whether the error is transient: the server did not respond, or is overloaded. */
 function isTransient(err: OutgoingError): boolean {
   return err.code === 'unreachable' || (err.code === 'status' && (err.status === 429 || (err.status ?? 0) >= 500));
 }

@@ -28,7 +28,7 @@ function setVersion(object: JsonObject, kind: string, apiVersion: string): JsonO
   return { kind, apiVersion, ...rest };
 }
 
-/** Tells whether the stored bytes can be served unchanged. */
+/** Reports whether the stored bytes can be served unchanged. */
 export function isServedAsStored(served: ServedResource, stored: Stored): boolean {
   return !served.convertible && stored.object['apiVersion'] === served.apiVersion;
 }

@@ -35,7 +35,7 @@ function annotations(object: JsonObject): Record<string, JsonValue | undefined> 
   return { ...objectAt(metadataOf(object), 'annotations') };
 }
 
-/** Tells whether the metric is CPU utilization, which has a field of its own in v1. */
+/** Reports whether the metric is CPU utilization, which has a field of its own in v1. */
 function isCpuUtilization(metric: JsonValue, holder: 'target' | 'current'): boolean {
   if (!isJsonObject(metric) || metric['type'] !== 'Resource') return false;
   const resource = objectAt(metric, 'resource');

@@ -37,7 +37,7 @@ export function isRetired(group: string, version: string, kind: string): boolean
 
 const eventGroups = ['', 'events.k8s.io'];
 
-/** Tells whether a kind of this name is the same kind in both groups. */
+/** Reports whether a kind of this name is the same kind in both groups. */
 export function shareKind(one: string, other: string, kind: string): boolean {
   return (
     one === other ||

@@ -161,7 +161,7 @@ function capitalised(value: JsonValue | undefined, names: readonly string[]): Js
 
 /**
  * Encodes the scaling behavior as upstream does in the annotation: the JSON of an internal Go struct, with every field
- * and capitalised names.
+ * and capitalized names.
  */
 export function behaviorText(behavior: JsonObject): string {
   const shown = (direction: string): JsonValue => {

@@ -158,7 +158,7 @@ export class ResourceTable {
     const all = new Set([...usual, ...served.toSorted(compareVersions)]);
     return [...all].filter((version) => this.#versions.has(groupVersion(group, version)));
   }
-  /** Tells whether the group has built-in resources. */
+  /** Reports whether the group has built-in resources. */
   hasGroup(group: string): boolean {
     return this.#groups.has(group);
   }

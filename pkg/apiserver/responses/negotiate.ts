@@ -134,7 +134,7 @@ function notAcceptable(produced: readonly string[]): ApiError {
   );
 }
 
-/** Tells whether JSON is indented: `pretty` decides, and without it browsers, curl and wget get indented JSON. */
+/** Reports whether JSON is indented: `pretty` decides, and without it browsers, curl and wget get indented JSON. */
 function prettyAsked(query: URLSearchParams, userAgent: string): boolean {
   const asked = query.get('pretty') ?? '';
   if (asked !== '') return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(asked);

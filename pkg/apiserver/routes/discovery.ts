@@ -121,7 +121,7 @@ export function aggregated(table: ResourceTable, legacy: boolean): JsonObject {
 const plainTypes: ReadonlySet<string> = new Set(['*/*', ...Object.values(mediaTypes)]);
 
 /**
- * Tells whether the client prefers the aggregated form. Its beta version is no longer supported: the next clause of
+ * Reports whether the client prefers the aggregated form. Its beta version is no longer supported: the next clause of
  * `Accept` is used instead.
  */
 function wantsAggregated(accept: string): boolean {

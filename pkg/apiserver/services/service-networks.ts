@@ -35,7 +35,7 @@ export class ServiceNetworks {
     return this.#ranges(objects.filter(isUsable)).filter((range) => range.family === family);
   }
 
-  /** Tells whether an address is in any network, ready or not. */
+  /** Reports whether an address is in any network, ready or not. */
   async covers(address: string): Promise<boolean> {
     const objects = await this.#objects();
     const ranges = objects.length === 0 ? this.configured : this.#ranges(objects);

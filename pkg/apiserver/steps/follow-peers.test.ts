@@ -43,7 +43,7 @@ const settle = async (): Promise<void> => {
 test.each([
   ['upstream', { status: 404 }, 'the peer does not serve /debug/steps; only Coxswain API servers do'],
   ['forbidden', { status: 403, body: '{"message":"eve cannot get path"}' }, 'the peer returned 403: eve cannot get path'],
-  ['half a line', { body: `${write(5)}{"write` }, 'its answer ended within a line'],
+  ['half a line', { body: `${write(5)}{"write` }, "the peer's response ended in the middle of a line"],
 ])('reports why a peer is unavailable: %s', async (_name, answer, says) => {
   const { peers, clock } = await cluster(() => answer);
   const { outcomes } = await queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);

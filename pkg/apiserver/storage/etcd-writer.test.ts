@@ -66,7 +66,7 @@ function setUp(cached: () => Stored | undefined = () => undefined): {
 
 const object = (value: string): JsonObject => ({ metadata: { name: 'a', uid: 'u' }, data: { value } });
 
-test('an update whose response was lost is recognised by its content', async () => {
+test('an update whose response was lost is recognized by its content', async () => {
   const { store, writer } = setUp();
   store.put(Buffer.from(JSON.stringify(object('old'))));
   await expect(writer.update(resource, key, () => object('new'))).resolves.toMatchObject({

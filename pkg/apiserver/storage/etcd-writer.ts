@@ -33,7 +33,7 @@ const attemptsMax = 1000;
  *
  * When an etcd member fails during a write, the outcome is unknown. The transaction is then repeated under the same
  * condition, so it cannot take effect twice. If the repetition fails, the first attempt may have succeeded: a create
- * recognises its object by the uid, an update by its content. In all other cases the write fails as unavailable, as
+ * recognizes its object by the uid, an update by its content. In all other cases the write fails as unavailable, as
  * upstream does.
  */
 export class EtcdWriter {
@@ -237,7 +237,7 @@ const commitTimeoutMs = 10_000;
 /** After this time the client tries another member. */
 const attemptTimeoutMs = 3_000;
 
-/** Tells whether both are states of the same object. */
+/** Reports whether both are states of the same object. */
 function isSame(object: JsonObject, found: JsonObject): boolean {
   return uidOf(object) !== undefined && uidOf(found) === uidOf(object);
 }

@@ -13,7 +13,7 @@ const probeKey = '/registry/health';
 const progressIntervalMs = 50;
 
 /**
- * Tells whether a cache contains everything that was written before the call, which makes reads from the cache
+ * Reports whether a cache contains everything that was written before the call, which makes reads from the cache
  * linearizable.
  *
  * The current revision comes from a linearizable read. If the cache is behind it, either events are still on their way,

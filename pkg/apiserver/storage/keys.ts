@@ -57,7 +57,7 @@ export function withoutRevision(object: JsonObject): JsonObject {
   return { ...object, metadata: rest };
 }
 
-/** Tells whether writing `next` over `current` would change nothing but the revision. */
+/** Reports whether writing `next` over `current` would change nothing but the revision. */
 export function sameContent(next: JsonObject, current: JsonObject): boolean {
   return next === current || sameJson(withoutRevision(next), withoutRevision(current));
 }

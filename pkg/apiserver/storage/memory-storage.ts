@@ -237,7 +237,7 @@ export class MemoryStorage implements Storage {
     for (const cache of this.#caches.values()) cache.trim(revision - 1);
   }
 
-  /** Sends a bookmark to every watcher that asked for bookmarks. */
+  /** Sends a bookmark to every watcher that requested bookmarks. */
   sendBookmarks(): void {
     for (const cache of this.#caches.values()) {
       cache.progress(this.#revision);

@@ -279,7 +279,7 @@ export class ResourceCache {
   }
 
   /**
-   * Sends a bookmark to every watcher that asked for bookmarks. A watcher with a full queue gets none: it is behind
+   * Sends a bookmark to every watcher that requested bookmarks. A watcher with a full queue gets none: it is behind
    * anyway.
    */
   sendBookmarks(): void {

@@ -15,7 +15,7 @@ export interface ValueCodec {
   encode(resource: StorageResource, storeKey: string, object: JsonObject): Buffer;
   /** Throws StorageError `corrupt`. */
   decode(resource: StorageResource, storeKey: string, value: Buffer): JsonObject;
-  /** Tells whether the value has an outdated encoding, so that an update that changes nothing rewrites it. */
+  /** Reports whether the value has an outdated encoding, so that an update that changes nothing rewrites it. */
   isStale?(resource: StorageResource, storeKey: string, value: Buffer): boolean;
   /**
    * Fetches the keys that are needed to decode these values; undefined: none are missing. Never rejects: `decode`

@@ -26,7 +26,7 @@ test.each([
   [`${page.prefix}-not/a`, `${page.prefix}${page.prefix}-not/a`],
 ])('the link %s leads to %s', (link, target) => expect(linkTarget(link, page)).toBe(target));
 
-/** Puts links in brackets, to show which text was recognised as a link. */
+/** Puts links in brackets, to show which text was recognized as a link. */
 function change(html: string, chunk: number): string {
   const links = new HtmlLinks((link) => `[${link}]`);
   let out = '';

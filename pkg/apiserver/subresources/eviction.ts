@@ -79,7 +79,7 @@ function protects(selector: JsonValue | undefined, labels: Labels | undefined): 
 }
 
 /**
- * Tells whether an unready pod can be evicted without using up the budget: its policy allows it, or enough pods are
+ * Reports whether an unready pod can be evicted without using up the budget: its policy allows it, or enough pods are
  * healthy.
  */
 function canEvictUnready(budget: JsonObject, pod: JsonObject): boolean {

@@ -21,7 +21,7 @@ export interface TokenRequestConfig {
 const defaultSeconds = 3600;
 const minSeconds = 600;
 /**
- * The lifetime that the injected volume requests. Upstream uses the odd number to recognise tokens that may be
+ * The lifetime that the injected volume requests. Upstream uses the odd number to recognize tokens that may be
  * extended.
  */
 const injectedSeconds = 3607;

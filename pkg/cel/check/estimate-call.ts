@@ -49,7 +49,7 @@ const fixed =
   (units: number): Rule =>
   () => ({ cost: exactly(units) });
 
-/** For functions that read a text `passes` times and return one that is no longer. */
+/** For functions that read a string `passes` times and return one that is no longer. */
 const readTarget =
   (passes: number): Rule =>
   ({ target }) =>

@@ -13,7 +13,7 @@ export const structCost = 40;
 /** Returns the cost of a finished call from its arguments (the target first) and its result. A Failure has size 1. */
 export type CallCost = (first: Outcome | undefined, second: Outcome | undefined, result: Outcome) => number;
 
-/** Returns the length of a text, list, map or address; 1 for every other value. */
+/** Returns the length of a string, list, map or address; 1 for every other value. */
 export function actualSize(value: Outcome | undefined): number {
   if (value === undefined || value instanceof Failure) return 1;
   if (value instanceof CelOpaque) {

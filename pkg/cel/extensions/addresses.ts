@@ -1,4 +1,4 @@
-/** Parses an address to its 4 or 16 bytes. Zones and leading zeros are refused. */
+/** Parses an address to its 4 or 16 bytes. Zones and leading zeros are rejected. */
 export function parseAddress(text: string): Uint8Array | undefined {
   if (text.length > 45) return undefined;
   return text.includes(':') ? parseV6(text) : parseV4(text);

@@ -16,7 +16,7 @@ export function matchesPattern(text: string, pattern: string): Outcome {
   return program instanceof Failure ? program : program.matcher(text).find();
 }
 
-/** Returns the first match; an empty text when there is none. */
+/** Returns the first match; an empty string when there is none. */
 export function findPattern(text: string, pattern: string): Outcome {
   const program = patternProgram(pattern, text);
   if (program instanceof Failure) return program;

@@ -43,7 +43,7 @@ class Amount {
   }
 }
 
-/** Returns the value of a quantity times 10^9, rounded away from zero; a Failure when the text is none. */
+/** Returns the value of a quantity times 10^9, rounded away from zero; a Failure when the string is invalid. */
 export function parseQuantityNano(text: string): bigint | Failure {
   const match = text.length > quantityTextMax ? null : shape.exec(text);
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match ?? [];

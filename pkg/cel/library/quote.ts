@@ -10,7 +10,7 @@ const escapes: Readonly<Record<string, string>> = {
   '"': '\\"',
 };
 
-/** Quotes a text, with every escape sequence of the language. */
+/** Quotes a string, with every escape sequence of the language. */
 export function quote(text: string): string {
   let quoted = '"';
   for (const char of Buffer.from(text, 'utf8').toString('utf8')) quoted += escapes[char] ?? char;

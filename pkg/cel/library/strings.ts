@@ -7,7 +7,7 @@ import { formatText } from './format-string.ts';
 import { quote } from './quote.ts';
 import { spend } from '../../base/work.ts';
 
-/** Returns a text that can be indexed by code points: the string itself when each is one UTF-16 unit. */
+/** Returns a string that can be indexed by code points: the string itself when each is one UTF-16 unit. */
 function points(text: string): string | readonly string[] {
   if (isSingleUnits(text)) return text;
   spend(text.length / 2);

@@ -45,7 +45,7 @@ export function parseRequestUri(text: string): UrlParts | UrlParseError {
   return problem === undefined ? { scheme: scheme.toLowerCase(), host, path, query } : fail(problem);
 }
 
-/** Like parseRequestUri, for a text that may end with a #fragment. */
+/** Like parseRequestUri, for a string that may end with a #fragment. */
 export function parseUrl(text: string): UrlParts | UrlParseError {
   const checked = parseRequestUri(text);
   const hash = text.indexOf('#');

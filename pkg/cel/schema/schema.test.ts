@@ -187,7 +187,7 @@ describe('mutation', () => {
     expect(() => compile('JSONPatch{nope: 1}', environment)).toThrow("undefined field 'nope'");
   });
 
-  test('values without a JSON form are refused by name', () => {
+  test('values without a JSON form are rejected by name', () => {
     expect(() => toJson(compile('{1: 2}', environment).evaluate({}))).toThrow('map key "1" is of type int, not string');
     expect(() => toJson(compile("quantity('1')", environment).evaluate({}))).toThrow(
       'a value of type kubernetes.Quantity cannot be JSON',

@@ -9,8 +9,8 @@ import { showValue } from '../value/show.ts';
 const depthMax = 1000;
 
 /**
- * Converts a CEL value to JSON. Throws CelError `runtime` for values that JSON does not have: keys that are no strings,
- * types, library values.
+ * Converts a CEL value to JSON. Throws CelError `runtime` for values that JSON does not have: keys that are not
+ * strings, types, library values.
  */
 export function toJson(value: CelValue): unknown {
   return convert(value, 0);

@@ -14,7 +14,7 @@ export function isTimestamp(nanos: bigint): boolean {
 const rfc3339 =
   /^(\d{4})-(\d{2})-(\d{2})[Tt](\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,18}))?(?:([Zz])|([+-])(\d{2}):(\d{2}))$/;
 
-/** Parses RFC 3339 to nanoseconds since 1970; undefined when the text is invalid. */
+/** Parses RFC 3339 to nanoseconds since 1970; undefined when the string is invalid. */
 export function parseTimestamp(text: string): bigint | undefined {
   if (text.length > 64) return undefined;
   const match = rfc3339.exec(text);
@@ -75,7 +75,7 @@ export function floorMod(value: bigint, modulus: bigint): bigint {
   return rest < 0n ? rest + modulus : rest;
 }
 
-/** Parses a duration such as `1h2m3.5s` to nanoseconds; undefined when the text is invalid. */
+/** Parses a duration such as `1h2m3.5s` to nanoseconds; undefined when the string is invalid. */
 export function parseDuration(text: string): bigint | undefined {
   const read = readDuration(text);
   return typeof read === 'bigint' ? read : undefined;

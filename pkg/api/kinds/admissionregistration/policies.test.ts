@@ -209,7 +209,7 @@ test('bindings', () => {
   ]);
 });
 
-test('rules refuse values that a wildcard already covers', () => {
+test('rules reject values that a wildcard already covers', () => {
   const errors = (resources: readonly string[]): readonly string[] =>
     (
       validatingWebhookConfiguration.validate?.({

@@ -49,7 +49,7 @@ function paramRef(object: JsonObject): string {
     : `${namespace === '' ? '*' : namespace}/${stringAt(ref, 'name')}`;
 }
 
-/** Validates a path, with or without a dot before its first member. */
+/** Validates a path, with or without a dot before its first field. */
 function fieldRefErrors(text: string, field: string): readonly FieldError[] {
   if (text === '') return [required(field)];
   try {

@@ -4,8 +4,8 @@ import { nameOf } from '../../columns.ts';
 const suffix = '.static.k8s.io';
 
 /**
- * Warns of names that upstream reserves for manifests read from files. The feature is off by default, so such names are
- * still allowed.
+ * Warns about names that upstream reserves for manifests read from files. The feature is off by default, so such names
+ * are still allowed.
  */
 export function staticNameWarnings(object: JsonObject): readonly string[] {
   return nameOf(object).endsWith(suffix)

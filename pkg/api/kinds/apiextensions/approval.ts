@@ -1,6 +1,6 @@
 /**
- * Groups below k8s.io and kubernetes.io belong to the Kubernetes community. A definition in one of them must state
- * whether its API was reviewed.
+ * Groups below k8s.io and kubernetes.io belong to the Kubernetes community. A CRD in one of them must state whether its
+ * API was reviewed.
  */
 import type { JsonObject } from '../../../base/json.ts';
 import { type FieldError, at } from '../../behavior.ts';
@@ -34,7 +34,7 @@ export function approvalOf(definition: JsonObject): Approval {
   return { state: 'invalid', reason: `${mustHave} with either a URL or a reason starting with "unapproved", ${see}` };
 }
 
-/** Returns the approval errors of a definition. An update may keep an invalid state. */
+/** Returns the approval errors of a CRD. An update may keep an invalid state. */
 export function approvalErrors(definition: JsonObject, old: JsonObject | undefined): readonly FieldError[] {
   const group = at(definition, 'spec', 'group');
   if (typeof group !== 'string' || !isProtectedGroup(group)) return [];

@@ -41,8 +41,8 @@ export function conversionErrors(spec: JsonObject, old: JsonObject | undefined):
 }
 
 /**
- * The CA bundle may be set after the definition is created. An invalid one is refused only when the definition is
- * established and had a valid one.
+ * The CA bundle may be set after the CRD is created. An invalid one is rejected only when the CRD is established and
+ * had a valid one.
  */
 function bundleErrors(bundle: JsonValue | undefined, old: JsonObject | undefined): readonly FieldError[] {
   const fault = bundleProblem(bundle);
@@ -50,7 +50,7 @@ function bundleErrors(bundle: JsonValue | undefined, old: JsonObject | undefined
   return [invalid(`${path}.webhookClientConfig.caBundle`, bundle, `unable to load root certificates: ${fault}`)];
 }
 
-/** Whether a definition's conversion webhook has a CA bundle without a certificate. An empty one is valid. */
+/** Whether a CRD's conversion webhook has a CA bundle without a certificate. An empty one is valid. */
 export function hasInvalidBundle(definition: JsonObject): boolean {
   return bundleProblem(at(specOf(definition), 'conversion', 'webhook', 'clientConfig', 'caBundle')) !== undefined;
 }

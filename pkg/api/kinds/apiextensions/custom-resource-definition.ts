@@ -43,7 +43,7 @@ function storageNames(object: JsonObject): readonly string[] {
     .slice(0, 1);
 }
 
-/** Returns the status of a new definition, whose storage version is its first stored version. */
+/** Returns the status of a new CRD, whose storage version is its first stored version. */
 function initialStatus(object: JsonObject): JsonObject {
   const stored = storageNames(object);
   return {

@@ -16,11 +16,11 @@ interface Surroundings {
   /** Returns the smallest resource that has the value at this place. */
   readonly wrap: (value: JsonValue) => JsonValue;
   readonly insideMeta: boolean;
-  /** Defaults must have no members that the schema does not know. */
+  /** Defaults must have no fields that the schema does not know. */
   readonly pruned: boolean;
 }
 
-/** `pruned: false` accepts defaults with members that the schema does not know. */
+/** `pruned: false` accepts defaults with fields that the schema does not know. */
 export function defaultErrors(source: JsonObject, path: string, pruned: boolean): readonly FieldError[] {
   const schema = { ...structuralOf(source), embeddedResource: true };
   return below(schema, path, newResource(schema, pruned));

@@ -150,8 +150,8 @@ function storedVersionErrors(object: JsonObject): readonly FieldError[] {
 }
 
 /**
- * Returns errors for changed immutable fields: the group and the plural, and once the definition is established the
- * scope and the kind.
+ * Returns errors for changed immutable fields: the group and the plural, and once the CRD is established the scope and
+ * the kind.
  */
 function changeErrors(object: JsonObject, old: JsonObject): readonly FieldError[] {
   const [next, before] = [specOf(object), specOf(old)];

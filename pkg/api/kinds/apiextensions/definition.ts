@@ -115,8 +115,8 @@ export interface ConditionText {
 }
 
 /**
- * Returns the definition's object with a condition set. The transition time changes only with the status. Returns the
- * same object when nothing changes.
+ * Returns the CRD's object with a condition set. The transition time changes only with the status. Returns the same
+ * object when nothing changes.
  */
 export function withCondition(
   object: JsonObject,

@@ -1,5 +1,5 @@
 /**
- * Validates that a schema is structural: every declared member has a type outside of allOf, anyOf, oneOf and not, and
+ * Validates that a schema is structural: every declared field has a type outside of allOf, anyOf, oneOf and not, and
  * those contain only value validation.
  */
 import { compilePattern } from '../../../cel/safe-pattern.ts';
@@ -120,7 +120,7 @@ function metaErrors(
   return errors;
 }
 
-/** Detects the two spellings of `integer or string` that are allowed beside x-kubernetes-int-or-string. */
+/** Detects the two spellings of `integer or string` that are allowed alongside x-kubernetes-int-or-string. */
 function intOrStringForms(schema: JsonObject): readonly [plainAnyOf: boolean, firstOfAllOf: boolean] {
   if (schema['x-kubernetes-int-or-string'] !== true) return [false, false];
   const isForm = (value: JsonValue | undefined): boolean =>
@@ -192,7 +192,7 @@ function nestedErrors(schema: JsonObject, skipAnyOf: boolean, path: string): rea
 }
 
 /**
- * Requires that every member in a combination is also declared outside of it. As in upstream, only combinations at the
+ * Requires that every field in a combination is also declared outside of it. As in upstream, only combinations at the
  * root are checked.
  */
 function combined(rules: JsonObject, schema: JsonObject, path: string, rulesPath: string): readonly FieldError[] {

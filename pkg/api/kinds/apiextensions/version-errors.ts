@@ -98,7 +98,7 @@ interface Place {
   readonly strictness: Strictness;
   /** The same parts before an update. */
   readonly before: JsonObject | undefined;
-  /** The error for selectable fields without a schema beside them. */
+  /** The error for selectable fields without a schema alongside them. */
   readonly noSchema: string;
 }
 

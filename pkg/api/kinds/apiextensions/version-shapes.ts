@@ -30,7 +30,7 @@ function pick(version: JsonObject, keys: readonly string[]): JsonObject {
   return Object.fromEntries(keys.map((key) => [key, version[key]]));
 }
 
-/** Formats versions for messages: every member under its Go name, without the shared parts. */
+/** Formats versions for messages: every field under its Go name, without the shared parts. */
 export function displayVersions(versions: readonly JsonObject[]): readonly JsonObject[] {
   const own = ownParts(versions);
   return versions.map((version, index) => ({

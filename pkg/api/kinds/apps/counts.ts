@@ -10,7 +10,7 @@ export function countErrors(value: IntOrString, field: string): FieldError[] {
   return value < 0 ? [invalid(field, value, 'must be greater than or equal to 0')] : [];
 }
 
-/** Reports whether a count is zero. A text that is neither a number nor a percentage counts as zero. */
+/** Reports whether a count is zero. A string that is neither a number nor a percentage counts as zero. */
 export function isZeroCount(value: IntOrString | undefined): boolean {
   return value === undefined || (scaledValue(value, 100, 'up') ?? integerValue(value) ?? 0) === 0;
 }

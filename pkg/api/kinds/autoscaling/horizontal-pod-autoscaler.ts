@@ -323,7 +323,7 @@ export const horizontalPodAutoscaler = behaviorFor<HorizontalPodAutoscaler>({
   row: (object, nowMs) => cellsOf(object, targetsCell(object), nowMs),
 });
 
-/** autoscaling/v1 has a field for one metric, CPU utilisation. Conversion stores the others in annotations. */
+/** autoscaling/v1 has a field for one metric, CPU utilization. Conversion stores the others in annotations. */
 export const horizontalPodAutoscalerV1 = behaviorFor<HorizontalPodAutoscaler>({
   ...strategy({ status: true, initialStatus: { currentReplicas: 0, desiredReplicas: 0 } }),
   allowUnconditionalUpdate: true,

@@ -187,7 +187,7 @@ export function validateApproval(object: JsonObject, old: JsonObject): readonly 
   return changeErrors(object as CertificateSigningRequest, old as CertificateSigningRequest, 'approval');
 }
 
-/** Restores the decisions that a write to /status changed. Validation refuses a write that adds or removes one. */
+/** Restores the decisions that a write to /status changed. Validation rejects a write that adds or removes one. */
 function keepDecisions(object: CertificateSigningRequest, old: CertificateSigningRequest): JsonObject {
   const kept = new Map<string, readonly object[]>(
     decisions

@@ -37,8 +37,8 @@ export function withAppArmorFields(object: JsonObject): JsonObject {
 }
 
 /**
- * Warns of annotations for which there is a field. The field is already set from them at this point, so a pod that was
- * sent with both gets the warning as well.
+ * Warns about annotations for which there is a field. The field is already set from them at this point, so a pod that
+ * was sent with both gets the warning as well.
  */
 export function appArmorWarnings(pod: Pod): readonly string[] {
   return containersOf(pod.spec, 'spec').flatMap(({ container }) => {

@@ -54,7 +54,7 @@ function read(
   }
 }
 
-/** Go matches member names regardless of case. */
+/** Go matches field names regardless of case. */
 function taintOf(value: JsonValue): Taint {
   const members = new Map(
     Object.entries(isJsonObject(value) ? value : {}).map(([name, member]) => [name.toLowerCase(), member]),

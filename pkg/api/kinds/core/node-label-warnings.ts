@@ -28,14 +28,14 @@ export function nodeLabelAdvice(label: string): string | undefined {
   return Object.hasOwn(others, label) ? others[label] : undefined;
 }
 
-/** Warns of a deprecated label in a field that contains only a label key. */
+/** Warns about a deprecated label in a field that contains only a label key. */
 export function nodeKeyWarnings(key: string, field: string): readonly string[] {
   const advice = nodeLabelAdvice(key);
   return advice === undefined ? [] : [`${field}: ${key} is ${advice}`];
 }
 
 /**
- * Warns of deprecated labels in a term. Values are checked only in preferred terms, which validation does not check.
+ * Warns about deprecated labels in a term. Values are checked only in preferred terms, which validation does not check.
  */
 export function nodeTermWarnings(
   term: NodeSelectorTerm | undefined,
@@ -53,7 +53,7 @@ export function nodeTermWarnings(
   });
 }
 
-/** Warns of deprecated labels in a selector for nodes. */
+/** Warns about deprecated labels in a selector for nodes. */
 export function nodeSelectorWarnings(
   { matchExpressions = [], matchLabels = {} }: LabelSelector,
   field: string,

@@ -16,7 +16,9 @@ export const seccompPrefix = 'container.seccomp.security.alpha.kubernetes.io/';
 const own = (annotations: Annotations, key: string): string | undefined =>
   Object.hasOwn(annotations, key) ? annotations[key] : undefined;
 
-/** Reports whether the text is a 32-bit integer without a plus sign or leading zeros. The empty text counts as 0. */
+/**
+ * Reports whether the string is a 32-bit integer without a plus sign or leading zeros. The empty string counts as 0.
+ */
 function isDeletionCost(text: string): boolean {
   return (
     text === '' || (/^(?:0|-?[1-9][0-9]*)$/.test(text) && Number(text) >= -2147483648 && Number(text) <= 2147483647)

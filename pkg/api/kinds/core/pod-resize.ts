@@ -14,7 +14,7 @@ const mutableMessage = 'only cpu and memory resources are mutable';
 
 /**
  * Returns the old spec with the new resources. When containers were added, removed or reordered, returns the new spec,
- * which validation refuses.
+ * which validation rejects.
  */
 export function resizedSpec(pod: Pod, old: Pod): JsonObject {
   const { spec } = pod;

@@ -64,7 +64,7 @@ export function podWarnings({ metadata, spec }: PodLike, prefix: string): readon
 
 const matchesNothing = 'a null labelSelector results in matching no pod';
 
-/** Warns of deprecated node labels, and of label selectors that match no pod. */
+/** Warns about deprecated node labels, and about label selectors that match no pod. */
 function placementWarnings(
   { nodeSelector, affinity, topologySpreadConstraints = [] }: PodSpec,
   field: string,
@@ -141,7 +141,7 @@ function annotationWarnings(annotations: Annotations, field: string): readonly s
 
 const seccompInstead = 'non-functional in v1.27+; use the "seccompProfile" field instead';
 
-/** Warns of a profile annotation when no field sets the same profile. */
+/** Warns about a profile annotation when no field sets the same profile. */
 function profileWarnings(
   annotations: Annotations,
   key: string,
@@ -201,7 +201,7 @@ function listWarnings({ hostAliases = [], imagePullSecrets = [] }: PodSpec, fiel
   ];
 }
 
-/** Warns of fractional bytes. */
+/** Warns about fractional bytes. */
 function byteWarnings(lists: Readonly<Record<string, object | undefined>>): readonly string[] {
   return ['memory', 'ephemeral-storage'].flatMap((name) =>
     Object.entries(lists).flatMap(([field, list]) => {

@@ -43,7 +43,7 @@ function initialStatus(pod: Pod): JsonObject {
 }
 
 /**
- * Adds the keys of matchLabelKeys and mismatchLabelKeys to the selector beside them, with the values of this pod's
+ * Adds the keys of matchLabelKeys and mismatchLabelKeys to the selector alongside them, with the values of this pod's
  * labels.
  */
 function resolveLabelKeys(pod: JsonObject): JsonObject {

@@ -144,7 +144,7 @@ function usage(object: ResourceQuota): readonly [string, string] {
 }
 
 /**
- * Warns of requests above the limits, which cannot be used. cpu and memory are short for requests.cpu and
+ * Warns about requests above the limits, which cannot be used. cpu and memory are short for requests.cpu and
  * requests.memory.
  */
 function warnings(object: ResourceQuota, old?: JsonObject): readonly string[] {

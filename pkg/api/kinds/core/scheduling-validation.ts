@@ -150,7 +150,7 @@ function affinityTermErrors(term: PodAffinityTerm, field: string): readonly Fiel
   ];
 }
 
-/** Requires a selector beside matchLabelKeys, which must not contain the same keys. */
+/** Requires a selector alongside matchLabelKeys, which must not contain the same keys. */
 function matchKeyErrors(
   term: Pick<PodAffinityTerm, 'matchLabelKeys' | 'mismatchLabelKeys' | 'labelSelector'>,
   field: string,

@@ -55,7 +55,7 @@ function keptPorts(spec: ServiceSpec, before: ServiceSpec): Members {
 
 /**
  * Drops fields that the new type does not have. A field that the client changed in the same request stays, and
- * validation refuses it.
+ * validation rejects it.
  */
 function droppedMembers(spec: ServiceSpec, before: ServiceSpec): Members {
   const lost = (holds: (of: ServiceSpec) => boolean, ...names: readonly (keyof ServiceSpec)[]): Members =>

@@ -62,7 +62,7 @@ const base = strategy({ status: true, initialStatus: { loadBalancer: {} } });
 
 /**
  * Drops a valid internalTrafficPolicy from an ExternalName service, which has none. An invalid one stays for validation
- * to refuse.
+ * to reject.
  */
 function withoutInternalPolicy(object: Service): JsonObject {
   const { type, internalTrafficPolicy: policy } = object.spec;

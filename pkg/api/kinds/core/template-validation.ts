@@ -91,7 +91,7 @@ export function immutableSelector(
   return immutable('spec.selector', selector, old);
 }
 
-/** Warns of workload names that are no DNS labels, because pod names and host names contain them. */
+/** Warns about workload names that are not DNS labels, because pod names and host names contain them. */
 export function podNameWarnings(name: string): readonly string[] {
   const messages = checkDns1123Label(name);
   return messages.length === 0

@@ -29,7 +29,7 @@ const retiredOrder = [
 ] as const;
 const retiredOfVolumes = ['cephfs', 'photonPersistentDisk', 'scaleIO', 'storageos', 'glusterfs', 'rbd'] as const;
 
-/** Warns of removed drivers in a volume of a pod, or in a PersistentVolume. */
+/** Warns about removed drivers in a volume of a pod, or in a PersistentVolume. */
 export function retiredSourceWarnings(source: object, field: string, persistent: boolean): readonly string[] {
   const order: readonly string[] = persistent ? retiredOfVolumes : retiredOrder;
   return order.flatMap((name) =>
@@ -102,7 +102,7 @@ function projectedFiles({
     : filesOf([bundle], `ClusterTrustBundle ${quoted(bundle.name ?? bundle.signerName)}`);
 }
 
-/** Warns of every file whose path equals, contains or is inside the path of an earlier one. */
+/** Warns about every file whose path equals, contains or is inside the path of an earlier one. */
 function collisions(files: readonly Placed[], title: string): readonly string[] {
   const trimmed = files.map(({ path, source }) => ({ path: withoutTrailingSlashes(path), source }));
   const shown = ({ path, source }: Placed): string => `${quoted(path)}${source === '' ? '' : ` (${source})`}`;

@@ -142,7 +142,7 @@ test('names that are not DNS labels cause a warning for workloads other than a S
   ).toEqual([1, 1, 0, 0]);
 });
 
-test('AppArmor annotations beside the profile of the pod', () => {
+test('AppArmor annotations alongside the profile of the pod', () => {
   const template = (annotation: string): JsonObject => ({
     metadata: { annotations: { 'container.apparmor.security.beta.kubernetes.io/c': annotation } },
     spec: { containers: [{ name: 'c' }], securityContext: { appArmorProfile: { type: 'RuntimeDefault' } } },

@@ -73,7 +73,7 @@ function verbErrors(list: readonly string[] | undefined, field: string): readonl
   return list?.every((verb) => verbs.includes(verb)) === true ? [] : [notSupported(field, list, verbs)];
 }
 
-/** Returns an error unless the text is a path, or a path prefix that ends with `/*`. */
+/** Returns an error unless the string is a path, or a path prefix that ends with `/*`. */
 function urlProblem(url: string): string | undefined {
   if (url === '') return 'must not be empty';
   if (url === '/') return undefined;

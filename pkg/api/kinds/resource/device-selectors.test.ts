@@ -22,7 +22,7 @@ test('a device expression must return a bool, or a dynamic value', () => {
   );
 });
 
-test('expressions that are too long, too many or too costly are refused', () => {
+test('expressions that are too long, too many or too costly are rejected', () => {
   expect(errors('x'.repeat(10 * 1024 + 1))).toEqual(['expression: Too long: may not be more than 10240 bytes']);
   const list = '[1, 2, 3, 4, 5, 6, 7, 8, 9, 10]';
   expect(errors([...'abcdefgh'].reduce((inner, name) => `${list}.all(${name}, ${inner})`, 'true'))).toEqual([

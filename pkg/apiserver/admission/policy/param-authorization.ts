@@ -29,7 +29,7 @@ interface Deps extends Pick<ServerDeps, 'storage'> {
 
 /**
  * A user who writes a policy with a paramKind, or a binding with a paramRef, needs permission to read those objects,
- * because messages of the policy can contain their contents. Runs before the other validating plug-ins: upstream checks
+ * because messages of the policy can contain their contents. Runs before the other validating plugins: upstream checks
  * this at the end of its own validation.
  */
 export class ParamAuthorization implements AdmissionPlugin {

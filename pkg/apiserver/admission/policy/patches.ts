@@ -99,7 +99,8 @@ export function applyPatchList(object: JsonObject, value: CelValue): JsonObject 
 }
 
 /**
- * Tells whether the parent of the path exists: a test of a missing field fails, one below a missing parent is an error.
+ * Reports whether the parent of the path exists: a test of a missing field fails, one below a missing parent is an
+ * error.
  */
 function hasParent(document: JsonObject, path: string): boolean {
   let parent: JsonValue | undefined = document;

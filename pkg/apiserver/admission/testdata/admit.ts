@@ -39,7 +39,7 @@ interface Write {
   readonly dryRun?: boolean;
 }
 
-/** Sends one write through all plug-ins, in the order of the server. */
+/** Sends one write through all plugins, in the order of the server. */
 export async function admit(
   deps: TestDeps,
   object: JsonObject,

@@ -191,7 +191,7 @@ function readKms(settings: JsonObject, path: string): EncryptionProvider {
   return { kind: 'kms', name, socket: endpoint.slice('unix://'.length), timeoutMs };
 }
 
-/** Tells whether a resource name or pattern of the configuration matches the resource. */
+/** Reports whether a resource name or pattern of the configuration matches the resource. */
 export function matchesResource(pattern: string, group: string, resource: string): boolean {
   if (pattern === '*.*') return true;
   if (pattern.startsWith('*.')) return pattern.slice(2) === group;

@@ -276,7 +276,7 @@ describe('kms v2', () => {
   const config = (): string =>
     configText(['secrets'], { kms: { name: 'vault', apiVersion: 'v2', endpoint: `unix://${directory}/kms.sock` } });
 
-  test('writes an envelope under a seed that the plug-in has encrypted once', async () => {
+  test('writes an envelope under a seed that the plugin has encrypted once', async () => {
     const { codec, encryption } = await open(config());
     await codec.readyToWrite?.(secrets);
     expect(encryption.healthChecks.map((check) => [check.name, check.check()])).toEqual([
@@ -301,7 +301,7 @@ describe('kms v2', () => {
     expect(gunseal(derived, data.subarray(32), place)).toBe(plain);
   });
 
-  test('another server calls the plug-in once per seed; a new key makes old values stale', async () => {
+  test('another server calls the plugin once per seed; a new key makes old values stale', async () => {
     const { codec: first } = await open(config());
     await first.readyToWrite?.(secrets);
     const value = first.encode(secrets, place, object);
@@ -322,7 +322,7 @@ describe('kms v2', () => {
     expect(encryption.healthChecks[0]?.check()).toBeUndefined();
   });
 
-  test('without its plug-in nothing can be written, and the health check reports the error', async () => {
+  test('without its plugin nothing can be written, and the health check reports the error', async () => {
     const { codec, encryption } = await open(
       configText(['secrets'], {
         kms: { name: 'gone', apiVersion: 'v2', endpoint: `unix://${directory}/none.sock`, timeout: '2s' },

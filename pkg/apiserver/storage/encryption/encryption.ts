@@ -38,7 +38,7 @@ export interface EncryptionDeps {
 /** Interval between reads of the file when reloading is enabled. */
 const reloadMs = 10_000;
 /**
- * Delay between activating a new configuration and closing the plug-in connections of the old one: requests in flight
+ * Delay between activating a new configuration and closing the plugin connections of the old one: requests in flight
  * may still use them.
  */
 const lingerMs = 60_000;
@@ -84,8 +84,7 @@ export class ConfiguredEncryption implements Encryption {
   }
 
   /**
-   * The checks for /healthz: one per plug-in, or one for all when the file is reloaded, because the plug-ins may
-   * change.
+   * The checks for /healthz: one per plugin, or one for all when the file is reloaded, because the plugins may change.
    */
   get healthChecks(): readonly { readonly name: string; check(): string | undefined }[] {
     if (this.#options.reload) {

@@ -14,7 +14,7 @@ export interface EncryptedKey {
   readonly annotations: KmsAnnotations;
 }
 
-/** A client of a key management plug-in (KMS v2) on its unix socket. Every call ends after the configured timeout. */
+/** A client of a KMS plugin (KMS v2) on its unix socket. Every call ends after the configured timeout. */
 export class KmsClient {
   readonly #client: Client;
   readonly #timeoutMs: number;

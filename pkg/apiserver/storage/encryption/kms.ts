@@ -12,10 +12,10 @@ import { EncryptionError, type Decrypted, type Transformer } from './transformer
 const aesKeyKind = 0;
 const seedKind = 1;
 const seedBytes = 32;
-/** Interval between status calls to a healthy and to an unhealthy plug-in. */
+/** Interval between status calls to a healthy and to an unhealthy plugin. */
 const pollHealthyMs = 60_000;
 const pollUnhealthyMs = 10_000;
-/** A seed may be used for writing this long after the plug-in last confirmed its key. */
+/** A seed may be used for writing this long after the plugin last confirmed its key. */
 const writeTtlMs = 3 * 60_000;
 const keysMax = 4096;
 const keyIdBytesMax = 1024;
@@ -29,18 +29,18 @@ interface Writing {
 }
 
 /**
- * Envelope encryption with a key management plug-in (KMS v2). The server generates a seed, has the plug-in encrypt it
- * once, and uses it for writing until the plug-in reports another key. Each value contains the encrypted seed, so any
- * server can read it. The plug-in is called once per seed, never per value.
+ * Envelope encryption with a KMS plugin (KMS v2). The server generates a seed, has the plugin encrypt it once, and uses
+ * it for writing until the plugin reports another key. Each value contains the encrypted seed, so any server can read
+ * it. The plugin is called once per seed, never per value.
  */
 export class KmsTransformer implements Transformer {
   readonly name: string;
   readonly #client: KmsClient;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger; readonly random: Random };
   readonly #keys = new BoundedCache<string, Transformer>(keysMax);
-  /** Why the plug-in did not decrypt a key, by cache key. */
+  /** Why the plugin did not decrypt a key, by cache key. */
   readonly #failures = new BoundedCache<string, string>(keysMax);
-  /** The key for new values; undefined until the plug-in has given one. */
+  /** The key for new values; undefined until the plugin has given one. */
   #writing: Writing | undefined;
   /** Why the plugin is unhealthy; undefined if it is healthy. */
   #health: string | undefined = 'the plugin has not responded yet';
@@ -58,7 +58,7 @@ export class KmsTransformer implements Transformer {
     void this.#poll();
   }
 
-  /** undefined: the plug-in responds and its key can be used for writing. */
+  /** undefined: the plugin responds and its key can be used for writing. */
   get health(): string | undefined {
     return this.#health;
   }
@@ -77,7 +77,7 @@ export class KmsTransformer implements Transformer {
       });
   }
 
-  /** Refreshes the state of the plug-in. Never rejects: the error is kept in `health`. */
+  /** Refreshes the state of the plugin. Never rejects: the error is kept in `health`. */
   #refresh(): Promise<void> {
     this.#refreshing ??= this.#confirm()
       .then(

@@ -5,10 +5,10 @@ export interface Decrypted {
 }
 
 /**
- * Converts between the bytes of an object and the value in the store. `place` is the full key of the value;
- * authenticated ciphers include it, so that a value copied to another key does not decrypt. Both directions are
- * synchronous, because the watch path is. Keys that must be fetched first, from a key management service, are fetched
- * by the two `ready` calls, which return undefined when nothing is missing.
+ * Converts between the bytes of an object and the value in storage. `place` is the full key of the value; authenticated
+ * ciphers include it, so that a value copied to another key does not decrypt. Both directions are synchronous, because
+ * the watch path is. Keys that must be fetched first, from a key management service, are fetched by the two `ready`
+ * calls, which return undefined when nothing is missing.
  */
 export interface Transformer {
   encrypt(plain: Buffer, place: string): Buffer;
