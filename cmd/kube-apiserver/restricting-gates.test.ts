@@ -17,7 +17,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   [
     'AuthorizePodWebsocketUpgradeCreatePermission',
     'pkg/apiserver/permissions.test.ts',
-    'need the verb create, also when a WebSocket asks',
+    'need the verb create, even for a WebSocket GET',
   ],
   [
     'ConstrainedImpersonation',
@@ -32,7 +32,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   [
     'DRAResourceClaimGranularStatusAuthorization',
     'pkg/apiserver/admission/claim-status-authorization.test.ts',
-    'who allocates devices needs the right to bind claims',
+    'allocating devices requires permission to bind claims',
   ],
   [
     'KubeletEnsureSecretPulledImages',

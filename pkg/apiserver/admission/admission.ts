@@ -138,7 +138,8 @@ export function checkPluginNames({ enable, disable }: Pick<AdmissionConfig, 'ena
 function checkNames({ enable, disable, settings }: AdmissionConfig, built: ReadonlyMap<string, AdmissionPlugin>): void {
   checkPluginNames({ enable, disable });
   for (const name of enable) {
-    if (!built.has(name)) throw new Error(`admission plugin ${name} is not supported; remove it from --enable-admission-plugins`);
+    if (!built.has(name))
+      throw new Error(`admission plugin ${name} is not supported; remove it from --enable-admission-plugins`);
   }
   if (enable.includes('EventRateLimit') && settings?.eventLimits === undefined)
     throw new Error(

@@ -122,7 +122,7 @@ export class PodSecurity implements AdmissionPlugin {
         ? levelsOfLabels(labelsOf(attributes.oldObject), this.#settings?.defaults)
         : undefined;
     // Labels that were already invalid do not block unrelated changes.
-    if (errors.length > 0 && !sameJson(errors, (before?.errors ?? [])))
+    if (errors.length > 0 && !sameJson(errors, before?.errors ?? []))
       throw invalidObject('', 'Namespace', nameFor(attributes), errors);
     if (before !== undefined && !isStricter(policy.enforce, before.policy.enforce)) return;
     if (this.#settings?.exemptions.namespaces.includes(nameFor(attributes)) === true)
@@ -133,8 +133,7 @@ export class PodSecurity implements AdmissionPlugin {
   #warnOfExemption(attributes: AdmissionAttributes, object: JsonObject, policy: LevelsByMode): void {
     const labels = labelsOf(object);
     const modes = (['enforce', 'audit', 'warn'] as const).filter((mode) => policy[mode].level !== 'privileged');
-    if (modes.length === 0 || sameJson(policy, levelsOfLabels({}, this.#settings?.defaults).policy))
-      return;
+    if (modes.length === 0 || sameJson(policy, levelsOfLabels({}, this.#settings?.defaults).policy)) return;
     const labeled = modes
       .filter((mode) => [mode, `${mode}-version`].some((label) => labels[`${keyPrefix}${label}`] !== undefined))
       .map((mode) => `${mode}=${policyText(policy[mode])}`);

@@ -89,7 +89,10 @@ async function parseConfig(file: string, readText: TextReader): Promise<JsonObje
 function refuse(file: string, part: JsonObject, ...fields: readonly string[]): void {
   const found = fields.find((field) => part[field] !== undefined);
   if (found !== undefined)
-    throw new OutgoingError('badConfig', `${file}: ${found} is not supported; specify a server, a certificate or a token`);
+    throw new OutgoingError(
+      'badConfig',
+      `${file}: ${found} is not supported; specify a server, a certificate or a token`,
+    );
 }
 
 async function pemOf(file: string, part: JsonObject, field: string, readText: TextReader): Promise<string | undefined> {

@@ -42,7 +42,11 @@ const settle = async (): Promise<void> => {
 
 test.each([
   ['upstream', { status: 404 }, 'the peer does not serve /debug/steps; only Coxswain API servers do'],
-  ['forbidden', { status: 403, body: '{"message":"eve cannot get path"}' }, 'the peer returned 403: eve cannot get path'],
+  [
+    'forbidden',
+    { status: 403, body: '{"message":"eve cannot get path"}' },
+    'the peer returned 403: eve cannot get path',
+  ],
   ['half a line', { body: `${write(5)}{"write` }, "the peer's response ended in the middle of a line"],
 ])('reports why a peer is unavailable: %s', async (_name, answer, says) => {
   const { peers, clock } = await cluster(() => answer);
@@ -55,7 +59,9 @@ test('a hanging peer delays a response by at most two seconds', async () => {
   const asked = queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   await settle();
   clock.advance(2_000);
-  expect((await asked).outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 2000, says: 'no response within 2000 ms' }]);
+  expect((await asked).outcomes).toEqual([
+    { name: '192.0.2.2:6443', tookMs: 2000, says: 'no response within 2000 ms' },
+  ]);
 });
 
 test("resumes from a peer's last revision after a disconnect, and stops querying a removed peer", async () => {

@@ -86,7 +86,7 @@ test('without a CA bundle for peers, the response reports that and contains only
   expect(status).toBe(200);
   expect(writesOf(linesOf(text), 'configmaps/default/early')).toHaveLength(1);
   expect(String(headers['warning'])).toContain(
-    'without 192.0.2.12:0: there is no ConfigMap kube-system/kube-root-ca.crt',
+    "without 192.0.2.12:0: cannot verify the peer's certificate: ConfigMap kube-system/kube-root-ca.crt not found",
   );
   await first.storage.create(
     storedAt('', 'configmaps'),
@@ -138,7 +138,7 @@ test('reports a server that cannot query and one that is down, and returns the r
   const told = await third.ask('GET', '/debug/steps');
   expect(told.status).toBe(200);
   expect(String(told.headers['warning'])).toContain(
-    'without 192.0.2.11:0: this API server has no --proxy-client-cert-file',
+    'without 192.0.2.11:0: cannot query other API servers without --proxy-client-cert-file',
   );
   ports.delete('192.0.2.13');
   const { text } = await first.ask('GET', '/debug/steps');

@@ -31,7 +31,9 @@ export function readSteps(text: string, user: string): readonly Step[] {
     throw badRequest('the request body must be a JSON list of steps');
   }
   if (!Array.isArray(steps) || steps.length > stepsMax || !steps.every(isStep))
-    throw badRequest(`the request body must list at most ${stepsMax} steps, each with at, tookMs, process, source and name`);
+    throw badRequest(
+      `the request body must list at most ${stepsMax} steps, each with at, tookMs, process, source and name`,
+    );
   const node = nodeNameOf(user);
   if (node !== undefined && steps.some(({ process }) => !process.endsWith(` ${node}`)))
     throw badRequest(`${user} can only report steps of its own node`);
