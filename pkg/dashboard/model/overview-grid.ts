@@ -94,8 +94,9 @@ export function overviewRows(
     .filter(
       ({ workload, problem }) => !problemsOnly || problem || workload.pods.some(({ state }) => state === 'failing'),
     )
-    .filter(({ workload: { kind, namespace, name, labels, object } }) =>
-      matches(`${kind} ${namespace} ${name}`, { ...object?.metadata.labels, ...labels }),
+    .filter(
+      ({ workload: { kind, namespace, name, labels, object } }) =>
+        filter === '' || matches(`${kind} ${namespace} ${name}`, { ...object?.metadata.labels, ...labels }),
     )
     .sort(byNamespace);
 }

@@ -77,7 +77,7 @@ export function Header({ store }: { readonly store: Store }) {
   useEffect(() => {
     const tab = document.querySelector<HTMLElement>('#top nav [aria-current]');
     tab?.parentElement?.scrollTo({ left: tab.offsetLeft - 100 });
-  }, [current]);
+  }, [current, innerWidth]);
   const Tools = store.source.tools;
   const search = store.t({ en: 'Search', ko: '검색' });
   return (

@@ -5,7 +5,7 @@ import { objectDiff } from '../../model/object-yaml.ts';
 import { formatTime } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import { richText } from '../rich-text.tsx';
-import { authorText, RoleIcon } from '../role-icon.tsx';
+import { authorText } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 import type { ObjectState } from './use-object.ts';
 
@@ -42,8 +42,7 @@ function Revision({
     <li>
       <details open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
         <summary>
-          <RoleIcon role={change.author.role} /> <em>{store.t(authorText(change.author))}</em>{' '}
-          {richText(store.t(describeChange(change)))}
+          <em>{store.t(authorText(change.author))}</em> {richText(store.t(describeChange(change)))}
           <small>
             {formatTime(change.at)} · {store.t(labels.revision)} {change.revision}
           </small>
