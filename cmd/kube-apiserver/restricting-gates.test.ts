@@ -37,7 +37,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   [
     'KubeletEnsureSecretPulledImages',
     'pkg/kubelet/images/image-puller.test.ts',
-    'is pulled again for a pod with other credentials, and refused without',
+    'is pulled again for a pod with other credentials, and denied without any',
   ],
   [
     'NodeDeclaredFeatures',

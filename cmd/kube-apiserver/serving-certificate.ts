@@ -72,9 +72,9 @@ function namesOf(options: Options, host: string): Names {
 
 async function makePair({ certFile, keyFile }: CertificateFiles, names: Names, nowMs: number): Promise<void> {
   const life = { notBeforeMs: nowMs - hourMs, notAfterMs: nowMs + yearMs };
-  const authority = await createCa(`${names.host}-ca`, life.notBeforeMs, life.notAfterMs);
+  const ca = await createCa(`${names.host}-ca`, life.notBeforeMs, life.notAfterMs);
   const { dnsNames, ipAddresses } = names;
-  const pair = await createCertificate(authority, {
+  const pair = await createCertificate(ca, {
     commonName: names.host,
     dnsNames,
     ipAddresses,
@@ -82,6 +82,6 @@ async function makePair({ certFile, keyFile }: CertificateFiles, names: Names, n
     ...life,
   });
   await mkdir(path.dirname(certFile), { recursive: true, mode: 0o755 });
-  await writeFile(certFile, pair.certPem + authority.certPem, { mode: 0o644 });
+  await writeFile(certFile, pair.certPem + ca.certPem, { mode: 0o644 });
   await writeFile(keyFile, pair.keyPem, { mode: 0o600 });
 }

@@ -5,13 +5,13 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../generated/types/core-v1.ts';
 
 /** The provisioner of the class `standard`. */
-export const folderProvisioner = 'coxswain.local/folder';
+export const directoryProvisioner = 'coxswain.local/folder';
 /** The parent directory of all provisioned volumes on a node. To use another disk, mount it here. */
-export const claimFoldersRoot = '/var/lib/coxswain/volumes';
+export const claimDirectoriesRoot = '/var/lib/coxswain/volumes';
 /** The PersistentVolume annotation that names the provisioner responsible for deleting it. */
 export const provisionedBy = 'pv.kubernetes.io/provisioned-by';
 /** Keeps a volume's object until its directory is removed. */
-export const folderFinalizer = folderProvisioner;
+export const directoryFinalizer = directoryProvisioner;
 
 const removalPrefix = 'remove.coxswain.local/';
 
@@ -43,20 +43,20 @@ export function removalsOf(annotations: Readonly<Record<string, string>> | undef
   );
 }
 
-export function folderVolumeName(claim: PersistentVolumeClaim): string {
+export function directoryVolumeName(claim: PersistentVolumeClaim): string {
   return `pvc-${claim.metadata.uid ?? ''}`;
 }
 
-/** Reports whether the name matches `folderVolumeName`. Nothing else under the root may be removed. */
-export function isFolderVolumeName(name: string): boolean {
+/** Reports whether the name matches `directoryVolumeName`. Nothing else under the root may be removed. */
+export function isDirectoryVolumeName(name: string): boolean {
   return /^pvc-[0-9a-zA-Z][0-9a-zA-Z-]{0,62}$/.test(name);
 }
 
-/** Reports whether `folderProvisioner` created the volume, in which case the kubelet creates its directory. */
-export function isFolderVolume({ metadata, spec }: PersistentVolume): boolean {
+/** Reports whether `directoryProvisioner` created the volume, in which case the kubelet creates its directory. */
+export function isDirectoryVolume({ metadata, spec }: PersistentVolume): boolean {
   return (
-    metadata.annotations?.[provisionedBy] === folderProvisioner &&
-    spec.local?.path === `${claimFoldersRoot}/${metadata.name ?? ''}` &&
-    isFolderVolumeName(metadata.name ?? '')
+    metadata.annotations?.[provisionedBy] === directoryProvisioner &&
+    spec.local?.path === `${claimDirectoriesRoot}/${metadata.name ?? ''}` &&
+    isDirectoryVolumeName(metadata.name ?? '')
   );
 }

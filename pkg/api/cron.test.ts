@@ -6,8 +6,8 @@ test.each([
   ['*/0 * * * *', 'step of range should be a positive number: */0'],
   ['TZ=0', 'invalid schedule format: runtime error: slice bounds out of range [:-1]'],
   ['TZ=Nope 0 0 * * *', 'provided bad location Nope: unknown time zone Nope'],
-])('the schedule %j gives the error: %s', (schedule, told) => {
-  expect(scheduleError(schedule)).toBe(told);
+])('the schedule %j gives the error: %s', (schedule, reported) => {
+  expect(scheduleError(schedule)).toBe(reported);
 });
 
 test.each([

@@ -104,8 +104,8 @@ export function isTimeZone(name: string): boolean {
 /** Rounds down to whole seconds, and to at least one. */
 function periodOf(spec: string): number {
   const text = spec.slice('@every '.length);
-  const fault = durationProblem(text);
-  if (fault !== undefined) throw new ScheduleError(`failed to parse duration ${spec}: ${fault}`);
+  const problem = durationProblem(text);
+  if (problem !== undefined) throw new ScheduleError(`failed to parse duration ${spec}: ${problem}`);
   return Math.max(1, Math.floor(parseGoDuration(text) / 1e9)) * 1000;
 }
 

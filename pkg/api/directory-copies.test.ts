@@ -2,12 +2,12 @@ import {
   copiesOf,
   copyAnnotation,
   copyText,
-  type FolderCopy,
+  type DirectoryCopy,
   parseSnapshotHandle,
   snapshotHandle,
 } from './directory-copies.ts';
 
-test.each<FolderCopy>([
+test.each<DirectoryCopy>([
   { source: 'pvc-1', state: { kind: 'requested' } },
   { source: 'pvc-1', state: { kind: 'done', atMs: 1_700_000_000_000 } },
   { source: 'snapshot-1', state: { kind: 'failed', message: 'cp: no space left\non device' } },

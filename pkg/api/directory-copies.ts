@@ -17,13 +17,13 @@ export type CopyState =
   | { readonly kind: 'done'; readonly atMs: number }
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface FolderCopy {
+export interface DirectoryCopy {
   /** The name of the directory that is copied. */
   readonly source: string;
   readonly state: CopyState;
 }
 
-export function copyText({ source, state }: FolderCopy): string {
+export function copyText({ source, state }: DirectoryCopy): string {
   switch (state.kind) {
     case 'requested':
       return `${source} requested`;
@@ -34,7 +34,7 @@ export function copyText({ source, state }: FolderCopy): string {
   }
 }
 
-function parseCopy(text: string): FolderCopy {
+function parseCopy(text: string): DirectoryCopy {
   const [, source = '', rest = ''] = /^(\S*) ?([^]*)$/.exec(text) ?? [];
   const atMs = rest.startsWith('done at ') ? parseTime(rest.slice('done at '.length)) : undefined;
   if (atMs !== undefined) return { source, state: { kind: 'done', atMs } };
@@ -43,7 +43,9 @@ function parseCopy(text: string): FolderCopy {
 }
 
 /** Returns the copies that a node makes or has made, by the name of the new directory. */
-export function copiesOf(annotations: Readonly<Record<string, string>> | undefined): ReadonlyMap<string, FolderCopy> {
+export function copiesOf(
+  annotations: Readonly<Record<string, string>> | undefined,
+): ReadonlyMap<string, DirectoryCopy> {
   return new Map(
     Object.entries(annotations ?? {}).flatMap(([key, value]) =>
       key.startsWith(copyPrefix) ? [[key.slice(copyPrefix.length), parseCopy(value)]] : [],
@@ -52,21 +54,21 @@ export function copiesOf(annotations: Readonly<Record<string, string>> | undefin
 }
 
 /** Snapshot directories are next to the volume directories, so that the file system can share their blocks. */
-export function isSnapshotFolderName(name: string): boolean {
+export function isSnapshotDirectoryName(name: string): boolean {
   return /^snapshot-[0-9a-zA-Z][0-9a-zA-Z-]{0,62}$/.test(name);
 }
 
 /** A directory on one node. Its string form is a snapshot handle: HOSTNAME/DIRECTORY. */
-export interface FolderPlace {
+export interface DirectoryLocation {
   /** The node's label kubernetes.io/hostname. */
   readonly hostname: string;
   readonly folder: string;
 }
 
-export const snapshotHandle = ({ hostname, folder }: FolderPlace): string => `${hostname}/${folder}`;
+export const snapshotHandle = ({ hostname, folder }: DirectoryLocation): string => `${hostname}/${folder}`;
 
 /** Returns undefined if the string is not a directory snapshot handle. */
-export function parseSnapshotHandle(handle: string): FolderPlace | undefined {
+export function parseSnapshotHandle(handle: string): DirectoryLocation | undefined {
   const [hostname = '', folder = '', ...more] = handle.split('/');
-  return hostname !== '' && isSnapshotFolderName(folder) && more.length === 0 ? { hostname, folder } : undefined;
+  return hostname !== '' && isSnapshotDirectoryName(folder) && more.length === 0 ? { hostname, folder } : undefined;
 }

@@ -40,8 +40,8 @@ export function shapeProblem(
     const below = path === '' ? name : `${path}.${name}`;
     if (own === undefined && unknownFields === 'reject')
       return { path: below, message: `unknown field; known are ${Object.keys(fields).join(', ')}` };
-    const fault = own === undefined || member === null ? undefined : shapeProblem(member, own, unknownFields, below);
-    if (fault !== undefined) return fault;
+    const problem = own === undefined || member === null ? undefined : shapeProblem(member, own, unknownFields, below);
+    if (problem !== undefined) return problem;
   }
   return undefined;
 }

@@ -3,8 +3,8 @@ import type { IntOrString } from '../generated/types/intstr.ts';
 const percentPattern = /^([0-9]+)%$/;
 
 /**
- * Returns the number itself, or that percentage of `total`, rounded as asked; undefined for a string that is no
- * percentage. Upstream treats such a string as an error of the object and never stores one.
+ * Returns the number itself, or that percentage of `total` with the given rounding; undefined for a string that is not
+ * a percentage. Upstream rejects such a string and never stores one.
  */
 export function scaledValue(value: IntOrString, total: number, rounding: 'up' | 'down'): number | undefined {
   if (typeof value === 'number') return value;

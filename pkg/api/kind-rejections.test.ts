@@ -12,7 +12,7 @@ type Case = readonly [
 ];
 
 /** `kind` is "GROUP/VERSION KIND", or "VERSION KIND" of the core group. */
-function refusals(kind: string, cases: readonly Case[]): void {
+function rejections(kind: string, cases: readonly Case[]): void {
   const [apiVersion = '', name = ''] = kind.split(' ');
   const [group = '', version = ''] = apiVersion.includes('/') ? apiVersion.split('/') : ['', apiVersion];
   describe(kind, () => {
@@ -33,7 +33,7 @@ const noted = (name: string, value: string): JsonObject => ({
   status: {},
 });
 const nodeStatus = (status: JsonObject): JsonObject => ({ spec: {}, status });
-refusals('v1 Node', [
+rejections('v1 Node', [
   ['taints in an annotation', noted('taints', '[{"key":"a","value":"b","effect":"NoSchedule"}]'), []],
   [
     'a taint in an annotation with an unknown effect',
@@ -80,7 +80,7 @@ const endpoint = (addressType: string, address: string, hints: JsonObject = {}):
   addressType,
   endpoints: [{ addresses: [address], hints }],
 });
-refusals('discovery.k8s.io/v1 EndpointSlice', [
+rejections('discovery.k8s.io/v1 EndpointSlice', [
   [
     'an IPv6 address that is not canonical',
     endpoint('IPv6', '2001:DB8::1'),
@@ -124,7 +124,7 @@ const topologies = (...terms: readonly JsonObject[][]): JsonObject => ({
   volumeBindingMode: 'Immediate',
   allowedTopologies: terms.map((matchLabelExpressions) => ({ matchLabelExpressions })),
 });
-refusals('storage.k8s.io/v1 StorageClass', [
+rejections('storage.k8s.io/v1 StorageClass', [
   [
     'one topology twice, in another order',
     topologies([{ key: 'zone', values: ['a', 'b'] }], [{ key: 'zone', values: ['b', 'a'] }]),
@@ -146,7 +146,7 @@ refusals('storage.k8s.io/v1 StorageClass', [
 ]);
 
 const toleration = { key: 'a', operator: 'Exists', effect: 'NoExecute' };
-refusals('node.k8s.io/v1 RuntimeClass', [
+rejections('node.k8s.io/v1 RuntimeClass', [
   [
     'one toleration twice, with another duration',
     { handler: 'h', scheduling: { tolerations: [toleration, { ...toleration, tolerationSeconds: 5 }] } },
@@ -161,7 +161,7 @@ refusals('node.k8s.io/v1 RuntimeClass', [
   ],
 ]);
 
-refusals('flowcontrol.apiserver.k8s.io/v1 FlowSchema', [
+rejections('flowcontrol.apiserver.k8s.io/v1 FlowSchema', [
   [
     'a distinguisher without a type',
     { spec: { matchingPrecedence: 2, priorityLevelConfiguration: { name: 'p' }, distinguisherMethod: {} } },
@@ -169,7 +169,7 @@ refusals('flowcontrol.apiserver.k8s.io/v1 FlowSchema', [
   ],
 ]);
 
-refusals('certificates.k8s.io/v1 CertificateSigningRequest', [
+rejections('certificates.k8s.io/v1 CertificateSigningRequest', [
   [
     'an unknown usage, twice',
     { spec: { signerName: 'a.b/c', usages: ['x', 'x'] } },
@@ -190,7 +190,7 @@ const classed = (spec: JsonObject): JsonObject => ({
 });
 const twoClasses = classed({ ingressClassName: 'b' });
 const invalidParts = classed({ tls: [{ secretName: 'Bad' }], rules: [{ host: '*.example.com', http: {} }] });
-refusals('networking.k8s.io/v1 Ingress', [
+rejections('networking.k8s.io/v1 Ingress', [
   [
     'a resource without kind and name',
     to({ resource: { apiGroup: 'a.example.com' } }),
@@ -233,7 +233,7 @@ refusals('networking.k8s.io/v1 Ingress', [
     invalidParts,
   ],
 ]);
-refusals('networking.k8s.io/v1 IngressClass', [
+rejections('networking.k8s.io/v1 IngressClass', [
   [
     'parameters without a kind',
     { spec: { controller: 'a.io/b', parameters: { name: 'n', scope: 'Cluster' } } },
@@ -243,7 +243,7 @@ refusals('networking.k8s.io/v1 IngressClass', [
 
 const ranges = (...cidrs: readonly string[]): JsonObject => ({ spec: { cidrs } });
 const clash = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
-refusals('networking.k8s.io/v1 ServiceCIDR', [
+rejections('networking.k8s.io/v1 ServiceCIDR', [
   [
     'two ranges of one family',
     ranges('10.0.0.0/24', '10.1.0.0/24'),
@@ -277,7 +277,7 @@ refusals('networking.k8s.io/v1 ServiceCIDR', [
   ],
 ]);
 
-refusals('coordination.k8s.io/v1 Lease', [
+rejections('coordination.k8s.io/v1 Lease', [
   [
     'a preferred holder without a strategy',
     { spec: { preferredHolder: 'a' } },
@@ -300,7 +300,7 @@ const candidate = (spec: JsonObject): JsonObject => ({
     ...spec,
   },
 });
-refusals('coordination.k8s.io/v1beta1 LeaseCandidate', [
+rejections('coordination.k8s.io/v1beta1 LeaseCandidate', [
   ['a complete one', candidate({}), []],
   [
     'an empty one',
@@ -341,7 +341,7 @@ const webhookTarget = (operation: string): JsonObject => ({
     },
   },
 });
-refusals('admissionregistration.k8s.io/v1 MutatingAdmissionPolicyBinding', [
+rejections('admissionregistration.k8s.io/v1 MutatingAdmissionPolicyBinding', [
   ['a match of UPDATE', webhookTarget('UPDATE'), []],
   [
     'a match of DELETE',
@@ -350,21 +350,21 @@ refusals('admissionregistration.k8s.io/v1 MutatingAdmissionPolicyBinding', [
   ],
 ]);
 
-refusals('scheduling.k8s.io/v1 PriorityClass', [
+rejections('scheduling.k8s.io/v1 PriorityClass', [
   [
     'an unknown preemption policy',
     { metadata: { name: 'p' }, value: 1, preemptionPolicy: 'Bogus' },
     [expect.stringMatching(/: Unsupported value: "Bogus": supported values: "PreemptLowerPriority", "Never"$/)],
   ],
 ]);
-refusals('v1 ResourceQuota', [
+rejections('v1 ResourceQuota', [
   [
     'a limit of plain storage',
     { spec: { hard: { storage: '1', 'requests.storage': '1' } } },
     [expect.stringMatching(/^spec\.hard\[storage\]: /)],
   ],
 ]);
-refusals('apps/v1 ControllerRevision', [
+rejections('apps/v1 ControllerRevision', [
   [
     'data that is no object',
     { revision: 1, data: 'x' },

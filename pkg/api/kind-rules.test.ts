@@ -397,7 +397,7 @@ test('an Ingress: its class is set in one place, its addresses are listed once a
 });
 
 /** Returns "field: message" for every error of a new object, or of a change. */
-function faults(
+function problems(
   kind: NonNullable<ReturnType<typeof behaviorOf>>,
   object: JsonObject,
   old?: JsonObject,
@@ -470,8 +470,8 @@ test('a stored StatefulSet with an invalid template may keep it', () => {
     const object = { metadata: {}, spec: { replicas, selector: { matchLabels: { a: 'b' } }, template } };
     return statefulSet.defaults?.(object) ?? object;
   };
-  expect(faults(statefulSet, of(''), of('i'))).toEqual(['spec.template.spec.containers[0].image: Required value']);
-  expect(faults(statefulSet, of('', 2), of(''))).toEqual([]);
+  expect(problems(statefulSet, of(''), of('i'))).toEqual(['spec.template.spec.containers[0].image: Required value']);
+  expect(problems(statefulSet, of('', 2), of(''))).toEqual([]);
 });
 
 test('a StatefulSet with an explicit update strategy gets no defaults for its details', () => {

@@ -100,8 +100,11 @@ class Shelf {
     object = behavior.defaults?.(object) ?? object;
     object = canonicalObject(typeName, behavior.prepareForCreate?.(object) ?? object);
     const live = decodeTyped(typeName, parsedValue(object)).object;
-    const refused = refusal(scope, object, [...validateObjectMeta(live, scope), ...(behavior.validate?.(live) ?? [])]);
-    if (refused !== undefined) return { message: refused };
+    const rejected = rejection(scope, object, [
+      ...validateObjectMeta(live, scope),
+      ...(behavior.validate?.(live) ?? []),
+    ]);
+    if (rejected !== undefined) return { message: rejected };
     if (!this.dryRun) this.objects.set(`${scope.kind}/${namespace}/${String(metadataOf(object)['name'])}`, object);
     return { object };
   }
@@ -131,8 +134,11 @@ class Shelf {
     const live = decodeTyped(typeName, parsedValue(next)).object;
     const before = decodeTyped(typeName, parsedValue(old)).object;
     const check = subresource === 'status' ? behavior.validateStatusUpdate : behavior.validateUpdate;
-    const refused = refusal(scope, next, [...validateObjectMetaUpdate(live, before), ...(check?.(live, before) ?? [])]);
-    if (refused !== undefined) return { message: refused };
+    const rejected = rejection(scope, next, [
+      ...validateObjectMetaUpdate(live, before),
+      ...(check?.(live, before) ?? []),
+    ]);
+    if (rejected !== undefined) return { message: rejected };
     if (!this.dryRun) this.objects.set(key, next);
     return { object: next };
   }
@@ -157,7 +163,7 @@ interface Scope {
   readonly namespaced: boolean;
 }
 
-function refusal(scope: Scope, object: JsonObject, errors: readonly FieldError[]): string | undefined {
+function rejection(scope: Scope, object: JsonObject, errors: readonly FieldError[]): string | undefined {
   if (errors.length === 0) return undefined;
   return `${scope.group === '' ? scope.kind : `${scope.kind}.${scope.group}`} ${JSON.stringify(metadataOf(object)['name'])} is invalid: ${formatFieldErrors(errors)}`;
 }
@@ -262,23 +268,23 @@ describe('recorded conversations', () => {
     const shelf = new Shelf();
     const wrong: string[] = [];
     for (const step of scenarios.get(name) ?? []) {
-      const answer = shelf.answer(step);
+      const response = shelf.answer(step);
       const expected = step.expect?.body;
       // Needs the tolerations that admission adds.
       if (name === 'update-pod' && step.id === 's05') continue;
-      if (answer === undefined || expected === undefined) continue;
+      if (response === undefined || expected === undefined) continue;
       if (expected['kind'] === 'Status' && expected['message'] === undefined) {
-        if (answer.message === undefined) wrong.push(`${step.id}: accepted`);
+        if (response.message === undefined) wrong.push(`${step.id}: accepted`);
       } else if (expected['kind'] === 'Status') {
         if (registry.test(String(expected['message']))) continue;
         // The in-memory store does not implement /resize and /ephemeralcontainers, so later differences in those
         // objects are ignored.
         const cut = (text: string): string => (name.startsWith('subresources-') ? text.replace(/\n@@.*/s, '') : text);
         const [mine, theirs] = [
-          sorted(cut(answer.message ?? 'accepted')),
+          sorted(cut(response.message ?? 'accepted')),
           sorted(cut(filled(String(expected['message'] ?? 'accepted')))),
         ];
-        const unreadable = (answer.message ?? '').startsWith('parsing time');
+        const unreadable = (response.message ?? '').startsWith('parsing time');
         const same =
           unreadable || (mine.length === theirs.length && mine.every((text, index) => text === theirs[index]));
         if (!same) wrong.push(`${step.id}: ${JSON.stringify(mine)} instead of ${JSON.stringify(theirs)}`);
@@ -287,11 +293,11 @@ describe('recorded conversations', () => {
         expected['metadata'] !== undefined &&
         !['Table', 'PartialObjectMetadata'].includes(String(expected['kind']))
       ) {
-        if (answer.message !== undefined) wrong.push(`${step.id}: ${answer.message}`);
-        else if (answer.object !== undefined && name !== 'update-job')
+        if (response.message !== undefined) wrong.push(`${step.id}: ${response.message}`);
+        else if (response.object !== undefined && name !== 'update-job')
           expect({
             step: step.id,
-            object: comparable({ kind: expected['kind'], apiVersion: expected['apiVersion'], ...answer.object }),
+            object: comparable({ kind: expected['kind'], apiVersion: expected['apiVersion'], ...response.object }),
           }).toEqual({
             step: step.id,
             object: comparable(JSON.parse(filled(JSON.stringify(expected)).replaceAll('<uid:1>', 'u-1')) as JsonObject),

@@ -32,11 +32,11 @@ describe('podRequests and podLimits', () => {
   });
 
   test('an infeasible resize does not count', () => {
-    const refused: Pod = {
+    const rejected: Pod = {
       ...resizing,
       status: { ...resizing.status, conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }] },
     };
-    expect(podRequests(refused, { withStatus: true })).toEqual({ cpu: '800m' });
+    expect(podRequests(rejected, { withStatus: true })).toEqual({ cpu: '800m' });
     const deferred: Pod = {
       ...resizing,
       status: { ...resizing.status, conditions: [{ type: 'PodResizePending', status: 'True', reason: 'Deferred' }] },

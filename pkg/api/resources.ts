@@ -111,11 +111,11 @@ function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): (co
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   if (!withStatus || containerStatuses.length + initContainerStatuses.length === 0)
     return (container) => amountsOf(partOf(container.resources, part));
-  const told = new Map([...containerStatuses, ...initContainerStatuses].map((status) => [status.name, status]));
+  const reported = new Map([...containerStatuses, ...initContainerStatuses].map((status) => [status.name, status]));
   const ended = new Set((pod.spec.initContainers ?? []).filter((container) => !isSidecar(container)));
   const infeasible = isInfeasible(pod.status);
   return (container) => {
-    const status = ended.has(container) ? undefined : told.get(container.name);
+    const status = ended.has(container) ? undefined : reported.get(container.name);
     const wanted = partOf(container.resources, part);
     if (status?.resources === undefined) return amountsOf(wanted);
     const granted = part === 'requests' ? (status.allocatedResources as ResourceList | undefined) : undefined;
@@ -129,12 +129,12 @@ function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): (co
 function podLevelAmounts(pod: CountedPod, part: Part, withStatus: boolean): Amounts {
   const wanted = partOf(pod.spec.resources, part);
   if (!withStatus || pod.status?.resources === undefined) return amountsOf(wanted);
-  const told = largest(
+  const reported = largest(
     partOf(pod.status.resources, part),
     part === 'requests' ? (pod.status.allocatedResources as ResourceList | undefined) : undefined,
   );
   const held = Object.fromEntries(
-    Object.entries(textsOf(told))
+    Object.entries(textsOf(reported))
       .filter(([name]) => Object.hasOwn(wanted, name))
       .map(([name, value]) => {
         const overhead = pod.spec.overhead?.[name] as string | undefined;

@@ -145,7 +145,7 @@ test('with it, a full level rejects requests and the others continue', async () 
   held.held = true;
   const asAnyone = (): Promise<Reply> => server.ask('GET', maps, { headers: { 'impersonate-user': 'alice' } });
   const all: Promise<Reply>[] = [];
-  let refused: Reply | undefined;
+  let rejected: Reply | undefined;
   // The change of the level arrives asynchronously.
   await server.until(async () => {
     const one = asAnyone();
@@ -162,15 +162,15 @@ test('with it, a full level rejects requests and the others continue', async () 
         ])),
     );
     if (held.waiting.length > before) return false;
-    refused = await one;
+    rejected = await one;
     return true;
   });
-  expect(refused).toMatchObject({
+  expect(rejected).toMatchObject({
     status: 429,
     text: 'Too many requests, please try again later.\n',
     headers: { 'retry-after': '1' },
   });
-  expect(refused?.headers['x-kubernetes-pf-prioritylevel-uid']).toMatch(/^[-0-9a-f]{36}$/);
+  expect(rejected?.headers['x-kubernetes-pf-prioritylevel-uid']).toMatch(/^[-0-9a-f]{36}$/);
   expect((await server.ask('GET', '/debug/api_priority_and_fairness/dump_priority_levels')).text).toMatch(
     /global-default, +0, +false/,
   );

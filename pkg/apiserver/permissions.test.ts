@@ -57,9 +57,9 @@ describe('creating by PUT or apply', () => {
   test('needs the verb create, with the name of the object', async () => {
     const writes = { apiGroups: ['', 'coordination.k8s.io'], resources: ['configmaps', 'leases'] };
     await grant('patcher', { ...writes, verbs: ['patch', 'update'] });
-    const refused =
+    const rejected =
       'configmaps "new" is forbidden: User "patcher" cannot create resource "configmaps" in API group "" in the namespace "team"';
-    expect(await apply('patcher', 'new')).toMatchObject({ status: 403, body: { message: refused } });
+    expect(await apply('patcher', 'new')).toMatchObject({ status: 403, body: { message: rejected } });
     expect((await apply('patcher', 'new', '&dryRun=All')).status).toBe(403);
     expect((await put('patcher', 'new')).status).toBe(403);
     await must('POST', `${team}/configmaps`, { metadata: { name: 'old' } });

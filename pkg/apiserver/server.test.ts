@@ -108,19 +108,19 @@ test('a patch may use another version of the kind', async () => {
 });
 
 test('versions that are no longer served are still known', async () => {
-  const refused = async (path: string, apiVersion: string, kind: string): Promise<unknown> =>
+  const rejected = async (path: string, apiVersion: string, kind: string): Promise<unknown> =>
     (await ask('POST', path, { body: { apiVersion, kind, metadata: { name: 'old' } } })).body['message'];
   const mismatch = (given: string, wanted: string): string =>
     `the API version in the data (${given}) does not match the expected API version (${wanted})`;
   const deployments = '/apis/apps/v1/namespaces/facts/deployments';
-  expect(await refused(deployments, 'apps/v1beta2', 'Deployment')).toBe(mismatch('apps/v1beta2', 'apps/v1'));
-  expect(await refused(deployments, 'extensions/v1beta1', 'Deployment')).toBe(
+  expect(await rejected(deployments, 'apps/v1beta2', 'Deployment')).toBe(mismatch('apps/v1beta2', 'apps/v1'));
+  expect(await rejected(deployments, 'extensions/v1beta1', 'Deployment')).toBe(
     mismatch('extensions/v1beta1', 'apps/v1'),
   );
-  expect(await refused(deployments, 'apps/v3', 'Deployment')).toContain(
+  expect(await rejected(deployments, 'apps/v3', 'Deployment')).toContain(
     'no kind "Deployment" is registered for version "apps/v3"',
   );
-  expect(await refused('/apis/events.k8s.io/v1/namespaces/facts/events', 'v1', 'Event')).toBe(
+  expect(await rejected('/apis/events.k8s.io/v1/namespaces/facts/events', 'v1', 'Event')).toBe(
     mismatch('v1', 'events.k8s.io/v1'),
   );
 });
@@ -230,25 +230,25 @@ test('reading a collection: versions, limits, names and formats', async () => {
   const single = await ask('GET', `${maps}?fieldSelector=metadata.name%3Dr1&limit=1`);
   expect(names(single)).toEqual(['r1']);
   expect(single.body['metadata']).not.toHaveProperty('continue');
-  const refused = async (url: string, accept = 'application/json'): Promise<unknown> =>
+  const rejected = async (url: string, accept = 'application/json'): Promise<unknown> =>
     (await ask('GET', url, { headers: { accept } })).body['message'];
-  expect(await refused(`${maps}?resourceVersion=999999&resourceVersionMatch=Exact`)).toMatch(
+  expect(await rejected(`${maps}?resourceVersion=999999&resourceVersionMatch=Exact`)).toMatch(
     /^Timeout: Too large resource version: 999999, current: \d+$/,
   );
-  expect(await refused(`${maps}?resourceVersion=18446744073709551616`)).toContain('value out of range');
-  expect(await refused('/api/v1/watch/namespaces/facts/configmaps/r1?fieldSelector=metadata.name%3Dr2')).toBe(
+  expect(await rejected(`${maps}?resourceVersion=18446744073709551616`)).toContain('value out of range');
+  expect(await rejected('/api/v1/watch/namespaces/facts/configmaps/r1?fieldSelector=metadata.name%3Dr2')).toBe(
     "fieldSelector metadata.name doesn't match requested name",
   );
-  expect(await refused('/api/v1/nodes?fieldSelector=metadata.namespace%3Dx')).toBe(
+  expect(await rejected('/api/v1/nodes?fieldSelector=metadata.namespace%3Dx')).toBe(
     'field label not supported: metadata.namespace',
   );
-  expect(await refused('/apis/batch/v1/jobs?fieldSelector=spec.x%3Dy')).toBe(
+  expect(await rejected('/apis/batch/v1/jobs?fieldSelector=spec.x%3Dy')).toBe(
     'field label "spec.x" not supported for batchv1.Job',
   );
-  expect(await refused('/api/v1/componentstatuses?watch=1')).toBe(
+  expect(await rejected('/api/v1/componentstatuses?watch=1')).toBe(
     'watch is not supported on resources of kind "componentstatuses"',
   );
-  expect(await refused(maps, 'application/json;as=Table;v=v2;g=meta.k8s.io')).toBe(
+  expect(await rejected(maps, 'application/json;as=Table;v=v2;g=meta.k8s.io')).toBe(
     'only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf',
   );
   const early = await ask(
@@ -285,15 +285,15 @@ test('discovery has the requested form, and group lists are served for every met
 
 test('OpenAPI documents are JSON by default, and their URL changes with their content', async () => {
   const apps = '/openapi/v3/apis/apps/v1';
-  const answers = async (target: string, accept = '*/*'): Promise<unknown> => {
+  const responses = async (target: string, accept = '*/*'): Promise<unknown> => {
     const { status, text, headers } = await ask('GET', target, { headers: { accept } });
     return [status, status === 200 ? headers['content-type'] : text];
   };
-  expect(await answers(apps)).toEqual([200, 'application/json']);
+  expect(await responses(apps)).toEqual([200, 'application/json']);
   expect([
-    await answers(apps, 'text/html'),
-    await answers('/openapi/v2', 'text/html'),
-    await answers(`${apps}beta1`),
+    await responses(apps, 'text/html'),
+    await responses('/openapi/v2', 'text/html'),
+    await responses(`${apps}beta1`),
   ]).toEqual([
     [406, ''],
     [406, ''],
@@ -302,7 +302,7 @@ test('OpenAPI documents are JSON by default, and their URL changes with their co
   const { serverRelativeURL } = (
     (await ask('GET', '/openapi/v3')).body['paths'] as Record<string, { readonly serverRelativeURL: string }>
   )['apis/apps/v1'] ?? { serverRelativeURL: '' };
-  expect(await answers(serverRelativeURL)).toEqual([200, 'application/json']);
+  expect(await responses(serverRelativeURL)).toEqual([200, 'application/json']);
   expect((await ask('GET', `${apps}?hash=old`)).headers.location).toBe(serverRelativeURL);
 });
 

@@ -57,7 +57,7 @@ import { zPages } from './routes/z-pages.ts';
 import { Journal } from './steps/journal.ts';
 import { RecordingStorage } from './steps/recording-storage.ts';
 import { Peers } from './steps/peers.ts';
-import { stepsEndpoint, wantedPage } from './steps/steps-endpoint.ts';
+import { stepsEndpoint, wantedEndpoint } from './steps/steps-endpoint.ts';
 import type { Storage } from './storage/storage.ts';
 import { storageMetrics } from './storage/storage-metrics.ts';
 import { hostCheck } from './streams/host-check.ts';
@@ -203,7 +203,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
       ? {}
       : await readAdmissionConfig(configFile, {
           readText: deps.readText,
-          resolve: (folderOf, file) => path.resolve(path.dirname(folderOf), file),
+          resolve: (directoryOf, file) => path.resolve(path.dirname(directoryOf), file),
         });
   const dynamic = buildDynamicAdmission(
     { table, authorizer: authorization.authorizer, client: webhooks, webhookUsers: settings.webhookUsers },
@@ -273,10 +273,10 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
         ...healthEndpoints(health.checks, logger),
         metricsEndpoint(deps.registry),
         stepsEndpoint({ journal, peers, clock }),
-        wantedPage(journal),
+        wantedEndpoint(journal),
         ...(deps.pages ?? []),
         ...guards.pages,
-        ...virtual.documents.map(documentPage),
+        ...virtual.documents.map(documentEndpoint),
         ...zPages({
           flags: config.flags ?? {},
           version: gitVersion.slice(1),
@@ -304,7 +304,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
       ...entrances,
       health,
     ],
-    answer: (incoming) => answer(incoming, context, metrics),
+    answer: (incoming) => response(incoming, context, metrics),
     journal,
     clientCas: authentication,
     watched,
@@ -314,7 +314,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
 
 const serverItself = { user: 'system:apiserver', agent: 'kube-apiserver' } as const;
 
-async function answer(incoming: Incoming, context: ServerContext, metrics: RequestMetrics): Promise<void> {
+async function response(incoming: Incoming, context: ServerContext, metrics: RequestMetrics): Promise<void> {
   const exchange = newExchange(incoming, context.clock);
   const { group, version, resource, subresource } = exchange.info;
   const served = context.table.find(group, version, resource);
@@ -340,7 +340,7 @@ async function answer(incoming: Incoming, context: ServerContext, metrics: Reque
   }
 }
 
-function documentPage({ path, contentType, headers, body }: DocumentHandler): RouteHandler {
+function documentEndpoint({ path, contentType, headers, body }: DocumentHandler): RouteHandler {
   return { path, answer: async () => ({ kind: 'bytes', status: 200, contentType, headers, body: await body() }) };
 }
 

@@ -28,16 +28,16 @@ export async function evaluateAuthorized({
   authorize,
   options,
 }: AuthorizedEvaluation): Promise<EvaluationOutcome> {
-  const answers = new Map<string, AuthorizationDecision>();
-  const bound = bindings((question) => answers.get(JSON.stringify(question)));
+  const responses = new Map<string, AuthorizationDecision>();
+  const bound = bindings((question) => responses.get(JSON.stringify(question)));
   for (;;) {
     try {
       return program.tryEvaluate(bound, options);
     } catch (thrown) {
       if (!(thrown instanceof PendingAuthorization)) throw thrown;
-      if (answers.size >= checksMax)
+      if (responses.size >= checksMax)
         return { kind: 'error', code: 'runtime', message: `more than ${checksMax} authorization checks`, cost: 0 };
-      answers.set(JSON.stringify(thrown.question), await authorize(thrown.question));
+      responses.set(JSON.stringify(thrown.question), await authorize(thrown.question));
     }
   }
 }

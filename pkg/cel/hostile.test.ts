@@ -12,7 +12,7 @@ const environment = declareEnvironment({
   libraries: ['bindings'],
 });
 
-function refusal(source: string): string {
+function rejection(source: string): string {
   try {
     compile(source, environment);
     return 'compiled';
@@ -34,9 +34,9 @@ describe('malicious expressions', () => {
     ['comparisons', `1${'==1'.repeat(20_000)}`],
     ['ternaries', `${'true?1:'.repeat(5000)}1`],
     ['calls', `${'size('.repeat(5000)}x${')'.repeat(5000)}`],
-  ])('%s nested without end are rejected', (_, source) => expect(refusal(source)).toBe(tooDeep));
+  ])('%s nested without end are rejected', (_, source) => expect(rejection(source)).toBe(tooDeep));
 
-  test('a type variable is never bound to itself', () => expect(refusal('[].filter(x, x)')).toBe('compiled'));
+  test('a type variable is never bound to itself', () => expect(rejection('[].filter(x, x)')).toBe('compiled'));
 
   test('a long chain of || is balanced, not nested', () => {
     expect(compile(`false${' || false'.repeat(5000)} || true`, environment).evaluate({})).toBe(true);
@@ -48,20 +48,20 @@ describe('malicious expressions', () => {
   });
 
   test('more than 100000 code points are rejected before parsing', () => {
-    expect(refusal(`'${'a'.repeat(100_000)}'`)).toBe(
+    expect(rejection(`'${'a'.repeat(100_000)}'`)).toBe(
       'ERROR: <input>:-1:0: expression code point size exceeds limit: size: 100002, limit 100000',
     );
   });
 
   test('unclosed quotes and stray characters are syntax errors', () => {
     for (const source of ["'abc", '"""abc', "r'abc", 'a\u0000b', '\\', '#', "'\\q'", 'b"', '`a`', 'x.`a b`', '\ud800'])
-      expect(refusal(source)).toMatch(/^ERROR: <input>:/);
+      expect(rejection(source)).toMatch(/^ERROR: <input>:/);
   });
 
   test('names of Object.prototype are ordinary names', () => {
     for (const name of ['constructor', '__proto__', 'toString', 'hasOwnProperty']) {
-      expect(refusal(name)).toContain(`undeclared reference to '${name}'`);
-      expect(refusal(`s.${name}()`)).toContain(`undeclared reference to '${name}'`);
+      expect(rejection(name)).toContain(`undeclared reference to '${name}'`);
+      expect(rejection(`s.${name}()`)).toContain(`undeclared reference to '${name}'`);
       expect(compile(`has(x.${name})`, environment).evaluate({ x: toCel({}) })).toBe(false);
       expect(compile(`x.${name} == 1`, environment).evaluate({ x: toCel(JSON.parse(`{"${name}": 1}`)) })).toBe(true);
     }
@@ -259,7 +259,7 @@ describe('properties', () => {
     );
     fc.assert(
       fc.property(fc.array(piece, { maxLength: 20 }), (pieces) => {
-        expect(typeof refusal(pieces.join(''))).toBe('string');
+        expect(typeof rejection(pieces.join(''))).toBe('string');
       }),
       { numRuns: 2000 },
     );

@@ -39,22 +39,22 @@ describe('generate', () => {
   });
 
   test('a syntax error names its file', () => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'protos-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'protos-'));
     try {
-      cpSync(protoRoot, folder, { recursive: true });
-      mkdirSync(path.join(folder, 'etcd'), { recursive: true });
-      writeFileSync(path.join(folder, 'etcd', 'zz-broken.proto'), 'syntax = "proto3";\nmessage A { strin }\n');
-      expect(() => generate(folder)).toThrow(/^etcd\/zz-broken\.proto: /);
+      cpSync(protoRoot, directory, { recursive: true });
+      mkdirSync(path.join(directory, 'etcd'), { recursive: true });
+      writeFileSync(path.join(directory, 'etcd', 'zz-broken.proto'), 'syntax = "proto3";\nmessage A { strin }\n');
+      expect(() => generate(directory)).toThrow(/^etcd\/zz-broken\.proto: /);
     } finally {
-      rmSync(folder, { recursive: true });
+      rmSync(directory, { recursive: true });
     }
   });
 
   test('--check names a stale file, and writes nothing', () => {
     const copy = mkdtempSync(path.join(tmpdir(), 'generate-'));
     try {
-      for (const folder of ['proto', 'proto/generator', 'pkg/generated'])
-        cpSync(path.join(repoRoot, folder), path.join(copy, folder), { recursive: true });
+      for (const directory of ['proto', 'proto/generator', 'pkg/generated'])
+        cpSync(path.join(repoRoot, directory), path.join(copy, directory), { recursive: true });
       writeFileSync(path.join(copy, 'package.json'), '{"type":"commonjs"}');
       const stale = path.join(copy, 'pkg/generated/schema.ts');
       writeFileSync(stale, '// changed\n');
@@ -121,7 +121,7 @@ describe.each([
   ['kubelet-plugin', ['kubelet', 'csi']],
 ] as const)('%s protos', (name, folders) => {
   const root = parseProtoFiles(
-    folders.flatMap((folder) => readProtoFiles(protoRoot, folder)),
+    folders.flatMap((directory) => readProtoFiles(protoRoot, directory)),
     'resolved',
   );
 
@@ -200,12 +200,12 @@ describe('gRPC descriptors', () => {
       TTL: '5',
     });
     const range = method(etcdDescriptor, 'etcdserverpb.KV', 'Range');
-    const answer = {
+    const response = {
       header: { cluster_id: '18446744073709551615', revision: '7' },
       kvs: [{ key: Buffer.from('a'), mod_revision: '7' }],
       count: '1',
     };
-    expect(range.responseDeserialize(range.responseSerialize(answer))).toEqual(answer);
+    expect(range.responseDeserialize(range.responseSerialize(response))).toEqual(response);
   });
 
   test('the log record is encoded as in etcd: with zero fields, and lists unpacked', () => {
@@ -234,8 +234,8 @@ describe('gRPC descriptors', () => {
     const request = { config: { dns_config: { servers: ['10.96.0.10'], options: ['ndots:5'] } } };
     expect(sandbox.requestDeserialize(sandbox.requestSerialize(request))).toMatchObject(request);
     const status = method(criDescriptor, 'runtime.v1.RuntimeService', 'PodSandboxStatus');
-    const answer = { status: { linux: { namespaces: { options: { network: 'NODE' } } } } };
-    expect(status.responseDeserialize(status.responseSerialize(answer))).toMatchObject(answer);
+    const response = { status: { linux: { namespaces: { options: { network: 'NODE' } } } } };
+    expect(status.responseDeserialize(status.responseSerialize(response))).toMatchObject(response);
     const user = method(etcdDescriptor, 'etcdserverpb.Auth', 'UserAdd');
     expect(user.requestDeserialize(user.requestSerialize({ name: 'a', options: { no_password: true } }))).toMatchObject(
       { name: 'a', options: { no_password: true } },
@@ -243,9 +243,11 @@ describe('gRPC descriptors', () => {
   });
 
   test('no module declares a name twice, which would merge two messages into one type', () => {
-    const folder = path.join(__dirname, '../../pkg/generated/grpc');
-    for (const file of readdirSync(folder)) {
-      const names = [...readFileSync(path.join(folder, file), 'utf8').matchAll(/^export (?:interface|type) (\w+)/gm)];
+    const directory = path.join(__dirname, '../../pkg/generated/grpc');
+    for (const file of readdirSync(directory)) {
+      const names = [
+        ...readFileSync(path.join(directory, file), 'utf8').matchAll(/^export (?:interface|type) (\w+)/gm),
+      ];
       expect(new Set(names.map(([, name]) => name)).size).toBe(names.length);
     }
   });

@@ -20,10 +20,10 @@ function compare(target: string, files: ReadonlyMap<string, string>): readonly D
     if (!existsSync(absolute)) differences.push({ file, state: 'missing' });
     else if (readFileSync(absolute, 'utf8') !== text) differences.push({ file, state: 'stale' });
   }
-  for (const folder of generatedFolders) {
-    const absolute = path.join(target, folder);
+  for (const directory of generatedFolders) {
+    const absolute = path.join(target, directory);
     for (const name of existsSync(absolute) ? readdirSync(absolute) : []) {
-      const file = path.posix.join(folder, name);
+      const file = path.posix.join(directory, name);
       if (!files.has(file)) differences.push({ file, state: 'left over' });
     }
   }

@@ -9,10 +9,10 @@ export interface ProtoFile {
 }
 
 /**
- * Reads every .proto file below proto/<folder>, sorted by path, so that the output does not depend on the order of the
- * disk.
+ * Reads every .proto file under a directory of proto/, sorted by path, so that the output does not depend on the file
+ * system's order.
  */
-export function readProtoFiles(protoRoot: string, folder: string): readonly ProtoFile[] {
+export function readProtoFiles(protoRoot: string, directory: string): readonly ProtoFile[] {
   const found: ProtoFile[] = [];
   const visit = (relative: string): void => {
     for (const entry of readdirSync(path.join(protoRoot, relative), { withFileTypes: true })) {
@@ -22,7 +22,7 @@ export function readProtoFiles(protoRoot: string, folder: string): readonly Prot
         found.push({ path: name, text: readFileSync(path.join(protoRoot, name), 'utf8') });
     }
   };
-  visit(folder);
+  visit(directory);
   return found.sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 

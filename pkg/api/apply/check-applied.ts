@@ -7,26 +7,26 @@ import { spend } from '../../base/work.ts';
 
 /** Returns undefined when the configuration is valid, else every error, one to a line when there are several. */
 export function appliedProblem(shape: Shape, object: JsonObject): string | undefined {
-  const faults: string[] = [];
-  check(faults, '', shape, object);
-  for (const fault of faults) spend(20 + fault.length / 4);
-  if (faults.length <= 1) return faults[0];
-  return ['errors:', ...faults.map((fault) => `  ${fault}`)].join('\n');
+  const problems: string[] = [];
+  check(problems, '', shape, object);
+  for (const problem of problems) spend(20 + problem.length / 4);
+  if (problems.length <= 1) return problems[0];
+  return ['errors:', ...problems.map((problem) => `  ${problem}`)].join('\n');
 }
 
-function check(faults: string[], path: string, open: Shape, value: JsonValue): void {
+function check(problems: string[], path: string, open: Shape, value: JsonValue): void {
   const shape = shapeFor(open, value);
-  const report = (text: string): void => void faults.push(path === '' ? text : `${path}: ${text}`);
+  const report = (text: string): void => void problems.push(path === '' ? text : `${path}: ${text}`);
   if (value === null) return;
   if (shape.map !== undefined) {
     if (!isJsonObject(value)) report(`expected map, got &{${goText(value)}}`);
-    else checkMembers(faults, path, shape.map, value);
+    else checkMembers(problems, path, shape.map, value);
   } else if (shape.scalar !== undefined) {
-    const fault = scalarProblem(shape.scalar, value);
-    if (fault !== undefined) report(fault);
+    const problem = scalarProblem(shape.scalar, value);
+    if (problem !== undefined) report(problem);
   } else if (shape.list !== undefined) {
     if (!Array.isArray(value)) report(`expected list, got &{${goText(value)}}`);
-    else checkItems(faults, path, shape.list, value as readonly JsonValue[]);
+    else checkItems(problems, path, shape.list, value as readonly JsonValue[]);
   }
 }
 
@@ -46,34 +46,34 @@ function scalarProblem(scalar: ScalarShape, value: JsonValue): string | undefine
 }
 
 /** Stops at the first field that the type does not have, as upstream does. */
-function checkMembers(faults: string[], path: string, map: MapShape, value: JsonObject): void {
+function checkMembers(problems: string[], path: string, map: MapShape, value: JsonObject): void {
   for (const key of keysOf(value)) {
     const below = `${path}${elementText(fieldElement(key))}`;
     const shape = map.field(key) ?? map.element;
     if (shape === undefined) {
-      faults.push(`${below}: field not declared in schema`);
+      problems.push(`${below}: field not declared in schema`);
       return;
     }
-    check(faults, below, shape, value[key] as JsonValue);
+    check(problems, below, shape, value[key] as JsonValue);
   }
 }
 
-function checkItems(faults: string[], path: string, list: ListShape, items: readonly JsonValue[]): void {
+function checkItems(problems: string[], path: string, list: ListShape, items: readonly JsonValue[]): void {
   const seen = new Set<string>();
   for (const [position, item] of items.entries()) {
     if (list.atomic) {
-      check(faults, `${path}[${String(position)}]`, list.item(), item);
+      check(problems, `${path}[${String(position)}]`, list.item(), item);
       continue;
     }
     const made = itemElement(list, item);
     if ('fault' in made) {
-      faults.push(`${path}: element ${String(position)}: ${made.fault}`);
+      problems.push(`${path}: element ${String(position)}: ${made.fault}`);
       return;
     }
     const text = elementText(made.element);
-    if (seen.has(made.element)) faults.push(`${path}: duplicate entries for key ${text}`);
+    if (seen.has(made.element)) problems.push(`${path}: duplicate entries for key ${text}`);
     seen.add(made.element);
-    check(faults, `${path}${text}`, list.item(), item);
+    check(problems, `${path}${text}`, list.item(), item);
   }
 }
 

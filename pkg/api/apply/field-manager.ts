@@ -163,10 +163,10 @@ function checkApplied({ kind, apiVersion, shape }: WriteScope, applied: JsonObje
   const { managedFields, namespace, name } = metadataOf(applied);
   if (managedFields !== undefined && managedFields !== null)
     throw new ApplyError('badRequest', 'metadata.managedFields must be nil');
-  const fault = appliedProblem(shape, applied);
-  if (fault === undefined) return;
+  const problem = appliedProblem(shape, applied);
+  if (problem === undefined) return;
   const where = `${typeof namespace === 'string' ? namespace : ''}/${typeof name === 'string' ? name : ''}; ${described}`;
-  throw new ApplyError('internal', `failed to create typed patch object (${where}): ${fault}`);
+  throw new ApplyError('internal', `failed to create typed patch object (${where}): ${problem}`);
 }
 
 /** Removes the managed fields, which are compared separately. */

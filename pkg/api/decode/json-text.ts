@@ -61,8 +61,8 @@ interface Scan extends ObjectSize {
  */
 export function checkJsonLimits(text: string): Scan {
   const found = scan(text, objectLimits.valuesMax);
-  const fault = sizeProblem(found);
-  if (fault !== undefined) throw new TooLargeError(`the body has ${fault}`);
+  const problem = sizeProblem(found);
+  if (problem !== undefined) throw new TooLargeError(`the body has ${problem}`);
   spend(2 * found.values);
   return found;
 }

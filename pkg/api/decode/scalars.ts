@@ -151,8 +151,8 @@ export function readBase64(text: string): string {
     if (character === '\n' || character === '\r') continue;
     if (inQuantum === 0) quantumStart = index;
     if (character === '=') {
-      const fault = paddingProblem(text, index, inQuantum);
-      if (fault !== undefined) throw base64Error(fault);
+      const problem = paddingProblem(text, index, inQuantum);
+      if (problem !== undefined) throw base64Error(problem);
       return Buffer.from(text, 'base64').toString('base64');
     }
     if (index === foreign) throw base64Error(index);

@@ -131,10 +131,10 @@ function passes(
   const options = { allowsMissing: true, budget };
   const lefts = evaluate([item], left, options);
   if (operator === 'exists') return lefts.length > 0;
-  const rights = evaluate([item], right, options);
-  if (lefts.length > 1 || rights.length > 1) throw new JsonPathError('can only compare one element at a time');
+  const permissions = evaluate([item], right, options);
+  if (lefts.length > 1 || permissions.length > 1) throw new JsonPathError('can only compare one element at a time');
   const [a] = lefts;
-  const [b] = rights;
+  const [b] = permissions;
   if (a === undefined || b === undefined) return false;
   if (a === null || b === null || (typeof a !== typeof b && !(isJsonNumber(a) && isJsonNumber(b)))) {
     if (operator === '!=' || operator === '==') throw new JsonPathError('incompatible types for comparison');

@@ -152,7 +152,10 @@ export function behaviorOf(group: string, version: string, kind: string): KindBe
   return Object.hasOwn(byKind, key) ? byKind[key] : undefined;
 }
 
-/** What an API server needs: `behaviorOf`, and Secrets whose certificates are compared with their keys. */
+/**
+ * Returns the behaviors for an API server: `behaviorOf`, plus Secrets whose certificates are checked against their
+ * keys.
+ */
 export function behaviorsWith(keyPairErrors: KeyPairCheck): typeof behaviorOf {
   const checked = secretWith(keyPairErrors);
   return (group, version, kind) => {

@@ -71,12 +71,12 @@ if (process.env['UPDATE'] !== undefined) {
   const documents = cases.map((row) => {
     const { metadata: _, ...shown } = defaulted(row, row.object);
     row.defaults = added(shown, row.object);
-    for (const refusal of row.refused) {
-      const object = Object.entries(refusal.change).reduce(
+    for (const rejection of row.refused) {
+      const object = Object.entries(rejection.change).reduce(
         (current, [where, to]) => changed(current, where.split('.'), to as JsonValue) as JsonObject,
         row.object,
       );
-      refusal.errors = errorsOf(row, object);
+      rejection.errors = errorsOf(row, object);
     }
     const { kind, name, object, defaults, refused } = row;
     const ordered = { kind, ...(name === undefined ? {} : { name }), object, defaults, refused };

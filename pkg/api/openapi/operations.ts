@@ -32,7 +32,7 @@ const deleteOptionsType = `${meta}.DeleteOptions`;
 const watchEventType = `${meta}.WatchEvent`;
 
 /** DELETE of these kinds returns the object; of any other kind it returns a Status. */
-const deleteAnswersObject = new Set([
+const deleteReturnsObject = new Set([
   'persistentvolumeclaims',
   'persistentvolumes',
   'pods',
@@ -238,7 +238,7 @@ function itemOperations({ prefix, scope, kind, gvk, type, item }: Naming): reado
       query: querySets.delete,
       body: deleteOptionsType,
       codes: [200, 202],
-      response: deleteAnswersObject.has(kind.plural) ? type : statusType,
+      response: deleteReturnsObject.has(kind.plural) ? type : statusType,
       consumes: mediaTypeLists.any,
       produces: mediaTypeLists.objects,
     });

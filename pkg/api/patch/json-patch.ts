@@ -38,17 +38,17 @@ const members: ReadonlySet<string> = new Set(['op', 'path', 'from', 'value']);
 
 /** Reads all operations before the first one is applied. */
 function operationsOf(patch: JsonValue): readonly JsonObject[] {
-  const refused = (what: string): PatchError =>
+  const rejected = (what: string): PatchError =>
     new PatchError('badRequest', `error decoding patch: json: cannot unmarshal ${what}`);
   if (patch === null) return [];
-  if (!Array.isArray(patch)) throw refused(`${jsonKind(patch)} into Go value of type []handlers.jsonPatchOp`);
+  if (!Array.isArray(patch)) throw rejected(`${jsonKind(patch)} into Go value of type []handlers.jsonPatchOp`);
   return (patch as readonly JsonValue[]).map((operation) => {
     if (operation === null) return {};
-    if (!isJsonObject(operation)) throw refused(`${jsonKind(operation)} into Go value of type handlers.jsonPatchOp`);
+    if (!isJsonObject(operation)) throw rejected(`${jsonKind(operation)} into Go value of type handlers.jsonPatchOp`);
     for (const member of ['op', 'path', 'from']) {
       const value = operation[member] ?? '';
       if (typeof value !== 'string')
-        throw refused(`${jsonKind(value)} into Go struct field jsonPatchOp.${member} of type string`);
+        throw rejected(`${jsonKind(value)} into Go struct field jsonPatchOp.${member} of type string`);
     }
     return operation;
   });

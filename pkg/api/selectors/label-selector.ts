@@ -122,13 +122,13 @@ export function isEmptySelector(selector: LabelSelector | undefined): boolean {
   return Object.keys(selector?.matchLabels ?? {}).length === 0 && (selector?.matchExpressions ?? []).length === 0;
 }
 
-function fault(field: string, value: string, messages: readonly string[]): readonly string[] {
+function problem(field: string, value: string, messages: readonly string[]): readonly string[] {
   return messages.length === 0 ? [] : [`${field}: Invalid value: ${quoteAsGo(value)}: ${messages.join('; ')}`];
 }
 
 /** Returns the first error of a label key; `field` is the path shown in the message. */
 export function keyProblem(field: string, key: string): string | undefined {
-  return fault(field, key, checkLabelKey(key))[0];
+  return problem(field, key, checkLabelKey(key))[0];
 }
 
 /**
@@ -136,9 +136,9 @@ export function keyProblem(field: string, key: string): string | undefined {
  */
 export function checkedRequirement(key: string, operator: LabelOperator, values: readonly string[]): Requirement {
   const errors = [
-    ...fault('key', key, checkLabelKey(key)),
+    ...problem('key', key, checkLabelKey(key)),
     ...countErrors(operator, values),
-    ...values.flatMap((value, index) => fault(`values[${String(index)}][${key}]`, value, checkLabelValue(value))),
+    ...values.flatMap((value, index) => problem(`values[${String(index)}][${key}]`, value, checkLabelValue(value))),
   ];
   if (errors.length === 1) throw new SelectorError('requirement', errors[0] ?? '');
   if (errors.length > 1) throw new SelectorError('requirement', `[${errors.join(', ')}]`);

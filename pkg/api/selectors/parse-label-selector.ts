@@ -105,8 +105,8 @@ class SelectorParser {
     }
     const key = this.asIdentifier(this.next());
     if (key.kind !== 'identifier') throw new SelectorError('syntax', `found '${key.text}', expected: identifier`);
-    const fault = keyProblem('<nil>', key.text);
-    if (fault !== undefined) throw new SelectorError('requirement', fault);
+    const problem = keyProblem('<nil>', key.text);
+    if (problem !== undefined) throw new SelectorError('requirement', problem);
     const following = this.peek().kind;
     if (absent || following === 'end' || following === ',')
       return checkedRequirement(key.text, absent ? '!' : 'exists', []);

@@ -24,9 +24,9 @@ const metaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta';
 /** Invalid metadata, apiVersion or kind of an embedded resource, with the path. */
 class EmbeddedProblem extends DecodeError {
   readonly fault: FieldError;
-  constructor(code: DecodeErrorCode, fault: FieldError) {
-    super(code, formatFieldError(fault));
-    this.fault = fault;
+  constructor(code: DecodeErrorCode, problem: FieldError) {
+    super(code, formatFieldError(problem));
+    this.fault = problem;
   }
 }
 

@@ -66,8 +66,8 @@ function kindErrors(kind: JsonValue | undefined, field: string): readonly FieldE
   if (kind === undefined) return [];
   if (typeof kind !== 'string') return [invalid(field, kind, 'must be a string')];
   if (kind === '') return [invalid(field, kind, 'must not be empty')];
-  const faults = checkDns1035Label(kind.toLowerCase());
-  return faults.length === 0
+  const problems = checkDns1035Label(kind.toLowerCase());
+  return problems.length === 0
     ? []
-    : [invalid(field, kind, `may have mixed case, but should otherwise match: ${faults.join(',')}`)];
+    : [invalid(field, kind, `may have mixed case, but should otherwise match: ${problems.join(',')}`)];
 }

@@ -64,7 +64,7 @@ function accessErrors(
   shown: JsonValue,
 ): readonly FieldError[] {
   const steps = stepsOf(path);
-  const refused = (count: number, value: JsonValue, expected: string): readonly FieldError[] => [
+  const rejected = (count: number, value: JsonValue, expected: string): readonly FieldError[] => [
     invalid(
       path,
       shown,
@@ -74,11 +74,11 @@ function accessErrors(
   let value: JsonValue = object;
   for (const [index, step] of steps.entries()) {
     if (value === null) return [];
-    if (!isJsonObject(value)) return refused(index + 1, value, 'map[string]interface{}');
+    if (!isJsonObject(value)) return rejected(index + 1, value, 'map[string]interface{}');
     if (!Object.hasOwn(value, step) || value[step] === undefined) return [];
     value = value[step];
   }
-  return goType(value) === wanted ? [] : refused(steps.length, value, wanted);
+  return goType(value) === wanted ? [] : rejected(steps.length, value, wanted);
 }
 
 function goType(value: JsonValue): string {

@@ -221,7 +221,7 @@ class ValueCheck {
           message: `Invalid value: "": ${text}`,
         }),
       ),
-      ...limits.map((fault) => invalid(this.#field(name), fault.value, fault.text)),
+      ...limits.map((problem) => invalid(this.#field(name), problem.value, problem.text)),
     ];
     return { errors, matches: 1 };
   }

@@ -16,7 +16,9 @@ const words = new Map<string, YamlScalar>(
   ).flatMap(([value, spellings]) => spellings.split(' ').map((word) => [word, value] as const)),
 );
 
-/** What Go's ParseInt reads with base 0. The digits are bounded because BigInt takes more than linear time. */
+/**
+ * The syntax that Go's ParseInt accepts with base 0. The digits are bounded because BigInt takes more than linear time.
+ */
 const integer = /^([-+]?)(?:0x0*([\da-f]{1,16})|0b0*([01]{1,64})|0o?0*([0-7]{1,22})|(0|[1-9]\d{0,19}))$/i;
 const float = /^[-+]?(?:\.\d+|\d+(?:\.\d*)?)(?:[eE][-+]?\d+)?$/;
 const timestamp =

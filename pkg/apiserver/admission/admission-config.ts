@@ -44,7 +44,7 @@ export class AdmissionConfigError extends Error {
 interface Reader {
   readonly readText: (path: string) => Promise<string>;
   /** Resolves a path in the file relative to the file's directory. */
-  readonly resolve: (folderOf: string, path: string) => string;
+  readonly resolve: (directoryOf: string, path: string) => string;
 }
 
 const fail = (plugin: string, why: string): never => {
@@ -92,8 +92,8 @@ export async function readAdmissionConfig(file: string, reader: Reader): Promise
 }
 
 function checkShape(plugin: string, value: JsonObject): void {
-  const fault = configShapeProblem(plugin, value);
-  if (fault !== undefined) fail(plugin, fault);
+  const problem = configShapeProblem(plugin, value);
+  if (problem !== undefined) fail(plugin, problem);
 }
 
 async function readYaml(file: string, { readText }: Reader, doing: string): Promise<JsonObject> {

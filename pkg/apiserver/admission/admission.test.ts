@@ -312,12 +312,12 @@ describe('NodeRestriction', () => {
   });
 
   test('cannot request pod certificates, whose feature gate is off', async () => {
-    const asked = admit(
+    const requested = admit(
       await namespaceWith(),
       { kind: 'PodCertificateRequest', metadata: { name: 'r' } },
       { as: w1, group: 'certificates.k8s.io', resource: 'podcertificaterequests' },
     );
-    await expect(asked).rejects.toMatchObject(
+    await expect(requested).rejects.toMatchObject(
       refusal(
         'podcertificaterequests.certificates.k8s.io "r" is forbidden: PodCertificateRequest feature gate is disabled',
       ),
@@ -388,15 +388,15 @@ describe('PodSecurity, compared with responses of a real server', () => {
       for (const step of scenario.steps.filter((candidate) => candidate.method === 'POST')) {
         const group = /^\/apis\/([^/]+)/.exec(step.path)?.[1] ?? '';
         const resource = /\/([a-z]+)(\?.*)?$/.exec(step.path)?.[1] ?? '';
-        const answer = await admit(deps, step.body as JsonObject, { group, resource }).then(
+        const response = await admit(deps, step.body as JsonObject, { group, resource }).then(
           ({ warnings }) => ({ status: 201, message: null, warnings }),
           (err: { status: number; message: string }) => ({ status: err.status, message: err.message, warnings: [] }),
         );
         expect([
           step.id,
-          answer.status,
-          answer.message,
-          answer.warnings.map((text) => `299 - ${JSON.stringify(text)}`),
+          response.status,
+          response.message,
+          response.warnings.map((text) => `299 - ${JSON.stringify(text)}`),
         ]).toEqual([step.id, step.expect.status, step.expect.body?.['/message'] ?? null, step.expect.warnings ?? []]);
       }
     });

@@ -12,10 +12,14 @@ const claim = (status: JsonObject): JsonObject => ({ metadata: { name: 'c', name
 const device = (driver: string, more: JsonObject = {}): JsonObject => ({ driver, pool: 'p', device: 'd', ...more });
 
 /** Writes as a pod on w1, and returns the rejection message. */
-async function refusal(rights: readonly string[], status: JsonObject, old: JsonObject): Promise<string | undefined> {
+async function rejection(
+  permissions: readonly string[],
+  status: JsonObject,
+  old: JsonObject,
+): Promise<string | undefined> {
   const authorizer = {
     authorize: ({ verb, subresource, namespace, name }: RequestAttributes) =>
-      Promise.resolve({ allowed: rights.includes(`${verb} ${subresource} ${namespace}/${name}`), reason: '' }),
+      Promise.resolve({ allowed: permissions.includes(`${verb} ${subresource} ${namespace}/${name}`), reason: '' }),
   } as unknown as Authorizer;
   const user = {
     name: 'system:serviceaccount:ns:driver',
@@ -35,11 +39,11 @@ async function refusal(rights: readonly string[], status: JsonObject, old: JsonO
 
 test('allocating devices requires permission to bind claims', async () => {
   const status = { allocation: onNode('w1') };
-  expect(await refusal([], status, {})).toBe(
+  expect(await rejection([], status, {})).toBe(
     'ResourceClaim.resource.k8s.io "c" is invalid: status.allocation: Forbidden: changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="update" permission: resourceclaims.resource.k8s.io is forbidden: User "system:serviceaccount:ns:driver" cannot update resource "resourceclaims/binding" in API group "resource.k8s.io" at the cluster scope',
   );
-  expect(await refusal(['update binding /'], status, {})).toBeUndefined();
-  expect(await refusal([], status, status)).toBeUndefined();
+  expect(await rejection(['update binding /'], status, {})).toBeUndefined();
+  expect(await rejection([], status, status)).toBeUndefined();
 });
 
 test('a driver updates only its own devices, and with the associated-node verb only on its own node', async () => {
@@ -49,8 +53,8 @@ test('a driver updates only its own devices, and with the associated-node verb o
     devices: [device('other.test'), device('own.test', { data: { ready: true } })],
   });
   const weak = ['associated-node:update driver ns/own.test'];
-  expect(await refusal(weak, after('w1'), before('w1'))).toBeUndefined();
-  expect(await refusal(weak, after('w2'), before('w2'))).toContain('verb="[arbitrary-node:update]" permission');
-  expect(await refusal(['arbitrary-node:update driver ns/own.test'], after('w2'), before('w2'))).toBeUndefined();
-  expect(await refusal(weak, { ...after('w1'), devices: [] }, after('w1'))).toContain('"other.test" is forbidden');
+  expect(await rejection(weak, after('w1'), before('w1'))).toBeUndefined();
+  expect(await rejection(weak, after('w2'), before('w2'))).toContain('verb="[arbitrary-node:update]" permission');
+  expect(await rejection(['arbitrary-node:update driver ns/own.test'], after('w2'), before('w2'))).toBeUndefined();
+  expect(await rejection(weak, { ...after('w1'), devices: [] }, after('w1'))).toContain('"other.test" is forbidden');
 });

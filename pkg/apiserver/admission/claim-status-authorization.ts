@@ -20,7 +20,7 @@ const serviceAccounts = 'system:serviceaccount:';
  */
 export function claimStatusAuthorization(authorizer: Authorizer): Required<Pick<KindHooks, 'checkStatus'>> {
   /** Returns undefined if any of the requests is allowed, otherwise the reason the first one was denied. */
-  const refusal = async (requests: readonly RequestAttributes[]): Promise<string | undefined> => {
+  const rejection = async (requests: readonly RequestAttributes[]): Promise<string | undefined> => {
     let first: string | undefined;
     for (const request of requests) {
       const { allowed, reason, error } = await authorizer.authorize(request);
@@ -38,7 +38,7 @@ export function claimStatusAuthorization(authorizer: Authorizer): Required<Pick<
   ): Promise<readonly FieldError[]> => {
     const isSame = (field: string): boolean => sameTyped(at(object, 'status', field), at(old, 'status', field));
     if (isSame('allocation') && isSame('reservedFor')) return [];
-    const why = await refusal([{ ...request, subresource: 'binding', namespace: '', name: '' }]);
+    const why = await rejection([{ ...request, subresource: 'binding', namespace: '', name: '' }]);
     const needed = `requires resource="resourceclaims/binding", verb="${request.verb}" permission`;
     return why === undefined
       ? []
@@ -54,22 +54,23 @@ export function claimStatusAuthorization(authorizer: Authorizer): Required<Pick<
     if (!isJsonObject(allocation)) return [];
     const places = [...(isOnNode(request.user, allocation) ? ['associated-node'] : []), 'arbitrary-node'];
     const verbs = places.map((place) => `${place}:${request.verb}`);
-    const faults: FieldError[] = [];
+    const problems: FieldError[] = [];
     for (const name of changedDrivers(object, old)) {
-      const why = await refusal(verbs.map((verb) => ({ ...request, subresource: 'driver', verb, name })));
+      const why = await rejection(verbs.map((verb) => ({ ...request, subresource: 'driver', verb, name })));
       const needed = `requires resource="resourceclaims/driver", verb="[${verbs.join(' ')}]" permission`;
-      if (why !== undefined) faults.push(forbidden('status.devices', `changing status.devices ${needed}: ${why}`));
+      if (why !== undefined) problems.push(forbidden('status.devices', `changing status.devices ${needed}: ${why}`));
     }
-    return faults;
+    return problems;
   };
 
   return {
     checkStatus: async (object, old, request) => {
-      const faults = [
+      const problems = [
         ...(await bindingProblems(object, old, request)),
         ...(await deviceProblems(object, old, request)),
       ];
-      if (faults.length > 0) throw invalidObject('resource.k8s.io', 'ResourceClaim', metaText(object, 'name'), faults);
+      if (problems.length > 0)
+        throw invalidObject('resource.k8s.io', 'ResourceClaim', metaText(object, 'name'), problems);
     },
   };
 }

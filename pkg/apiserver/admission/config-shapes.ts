@@ -47,6 +47,6 @@ const strict: ReadonlySet<string> = new Set([
 /** Returns `field: cause` for the first field of the wrong type. */
 export function configShapeProblem(name: string, value: unknown): string | undefined {
   const shape = Object.hasOwn(shapes, name) ? shapes[name] : undefined;
-  const fault = shapeProblem(value, shape ?? 'any', strict.has(name) ? 'reject' : 'ignore');
-  return fault === undefined ? undefined : `${fault.path}: ${fault.message}`;
+  const problem = shapeProblem(value, shape ?? 'any', strict.has(name) ? 'reject' : 'ignore');
+  return problem === undefined ? undefined : `${problem.path}: ${problem.message}`;
 }

@@ -90,9 +90,9 @@ export class Decisions {
       ...(fieldSelector === '' ? {} : { fieldSelector }),
       ...(labelSelector === '' ? {} : { labelSelector }),
     });
-    const answer = { allowed: allowed === true, reason, ...(error === undefined ? {} : { error }) };
-    this.#known.set(JSON.stringify(question), answer);
-    return answer;
+    const response = { allowed: allowed === true, reason, ...(error === undefined ? {} : { error }) };
+    this.#known.set(JSON.stringify(question), response);
+    return response;
   }
 }
 

@@ -41,11 +41,11 @@ export class LimitRanger implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     if (attributes.object === undefined || isBeingDeleted(attributes)) return;
     for (const range of await this.#ranges(attributes.namespace)) {
-      const faults =
+      const problems =
         attributes.resource === 'pods'
           ? podProblems(attributes.object, range)
           : claimProblems(attributes.object, range);
-      if (faults.length > 0) throw forbid(attributes, aggregateTexts(faults));
+      if (problems.length > 0) throw forbid(attributes, aggregateTexts(problems));
     }
   }
 

@@ -77,7 +77,7 @@ const pod = (spec: JsonObject = {}, metadata: JsonObject = {}): JsonObject => ({
   metadata: { name: 'p', ...metadata },
   spec: { containers: [{ name: 'c', image: 'x' }], ...spec },
 });
-const refusal = (message: string, status = 403) => ({ status, message });
+const rejection = (message: string, status = 403) => ({ status, message });
 const specOf = (object: JsonObject) => object['spec'] as Record<string, unknown>;
 
 describe('PodTolerationRestriction', () => {
@@ -96,7 +96,7 @@ describe('PodTolerationRestriction', () => {
     await expect(
       run(deps, 'PodTolerationRestriction', pod({ tolerations: [{ operator: 'Exists' }] })),
     ).rejects.toMatchObject(
-      refusal(
+      rejection(
         'pod tolerations (possibly merged with namespace default tolerations) conflict with its namespace whitelist',
         500,
       ),
@@ -139,10 +139,10 @@ test('PodNodeSelector merges selectors, rejects conflicts and selectors that the
     specOf(await run(deps, 'PodNodeSelector', pod({ nodeSelector: { disk: 'ssd' } }), { settings }))['nodeSelector'],
   ).toEqual({ env: 'dev', disk: 'ssd' });
   await expect(run(deps, 'PodNodeSelector', pod({ nodeSelector: { env: 'x' } }))).rejects.toMatchObject(
-    refusal('pods "p" is forbidden: pod node label selector conflicts with its namespace node label selector'),
+    rejection('pods "p" is forbidden: pod node label selector conflicts with its namespace node label selector'),
   );
   await expect(run(deps, 'PodNodeSelector', pod({ nodeSelector: { zone: 'a' } }), { settings })).rejects.toMatchObject(
-    refusal('pods "p" is forbidden: pod node label selector labels conflict with its namespace whitelist'),
+    rejection('pods "p" is forbidden: pod node label selector labels conflict with its namespace whitelist'),
   );
   expect(
     specOf(
@@ -155,7 +155,7 @@ test('PodNodeSelector merges selectors, rejects conflicts and selectors that the
 
 test('namespaces: NamespaceAutoProvision creates a missing one, but not in a dry run; NamespaceExists rejects the request', async () => {
   const deps = testDeps();
-  await expect(run(deps, 'NamespaceExists', pod())).rejects.toMatchObject(refusal('namespaces "ns" not found', 404));
+  await expect(run(deps, 'NamespaceExists', pod())).rejects.toMatchObject(rejection('namespaces "ns" not found', 404));
   const stored = () => deps.storage.get(storedAt('', 'namespaces'), { namespace: '', name: 'ns' });
   await run(deps, 'NamespaceAutoProvision', pod(), { dryRun: true });
   expect(await stored()).toBeUndefined();
@@ -169,7 +169,7 @@ test('namespaces: NamespaceAutoProvision creates a missing one, but not in a dry
 test("AlwaysDeny, DenyServiceExternalIPs and LimitPodHardAntiAffinityTopology reject with upstream's messages", async () => {
   const deps = testDeps();
   await expect(run(deps, 'AlwaysDeny', pod())).rejects.toMatchObject(
-    refusal('pods "p" is forbidden: admission control is denying all modifications'),
+    rejection('pods "p" is forbidden: admission control is denying all modifications'),
   );
   const service = (externalIPs: readonly string[]): JsonObject => ({
     kind: 'Service',
@@ -179,7 +179,7 @@ test("AlwaysDeny, DenyServiceExternalIPs and LimitPodHardAntiAffinityTopology re
   });
   await expect(
     run(deps, 'DenyServiceExternalIPs', service(['1.1.1.1']), { resource: 'services' }),
-  ).rejects.toMatchObject(refusal('services "s" is forbidden: Use of external IPs is denied by admission control'));
+  ).rejects.toMatchObject(rejection('services "s" is forbidden: Use of external IPs is denied by admission control'));
   await run(deps, 'DenyServiceExternalIPs', service(['1.1.1.1']), {
     resource: 'services',
     oldObject: service(['2.2.2.2', '1.1.1.1']),
@@ -188,7 +188,7 @@ test("AlwaysDeny, DenyServiceExternalIPs and LimitPodHardAntiAffinityTopology re
     affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } },
   });
   await expect(run(deps, 'LimitPodHardAntiAffinityTopology', apart)).rejects.toMatchObject(
-    refusal(
+    rejection(
       'pods "p" is forbidden: affinity.PodAntiAffinity.RequiredDuringScheduling has TopologyKey zone but only key kubernetes.io/hostname is allowed',
     ),
   );
@@ -200,14 +200,14 @@ test('OwnerReferencesPermissionEnforcement checks permissions to delete and to b
     pod({}, { ownerReferences: [{ apiVersion: 'apps/v1', kind, name: 'o', uid: 'u', ...extra }] });
   const name = 'OwnerReferencesPermissionEnforcement';
   await expect(run(deps, name, owned('ReplicaSet'), { authorizer: only(() => false) })).rejects.toMatchObject(
-    refusal('pods "p" is forbidden: cannot set an ownerRef on a resource you can\'t delete: , <nil>'),
+    rejection('pods "p" is forbidden: cannot set an ownerRef on a resource you can\'t delete: , <nil>'),
   );
   const deleter = only(({ verb }) => verb === 'delete');
   await run(deps, name, owned('ReplicaSet'), { authorizer: deleter });
   await expect(
     run(deps, name, owned('ReplicaSet', { blockOwnerDeletion: true }), { authorizer: deleter }),
   ).rejects.toMatchObject(
-    refusal(
+    rejection(
       'pods "p" is forbidden: cannot set blockOwnerDeletion if an ownerReference refers to a resource you can\'t set finalizers on: , <nil>',
     ),
   );
@@ -279,13 +279,13 @@ describe('pods on their nodes', () => {
     const deps = await withNode();
     const resize = { subresource: 'resize', oldObject: asking('1', 1) };
     await expect(run(deps, 'PodResizeValidator', asking('3', 2), resize)).rejects.toMatchObject(
-      refusal(
+      rejection(
         'pods "p" is forbidden: node didn\'t have enough allocatable resources: cpu, requested: 3000, allocatable: 2000',
       ),
     );
     await run(deps, 'PodResizeValidator', asking('2', 2), resize);
     await expect(run(deps, 'PodResizeValidator', asking('2', 2, 'gone'), resize)).rejects.toMatchObject(
-      refusal('pods "p" is forbidden: node "gone" not found'),
+      rejection('pods "p" is forbidden: node "gone" not found'),
     );
   });
   test('a node must declare the features that an update needs; CPU of a Guaranteed pod needs none since 1.36', async () => {
@@ -303,7 +303,7 @@ describe('pods on their nodes', () => {
     await expect(
       run(deps, 'NodeDeclaredFeatureValidator', whole, { subresource: 'resize', oldObject }),
     ).rejects.toMatchObject(
-      refusal(
+      rejection(
         'pods "p" is forbidden: pod update requires features InPlacePodLevelResourcesVerticalScaling which are not available on node "w1"',
       ),
     );
@@ -326,7 +326,7 @@ describe('pods on their nodes', () => {
     await expect(
       run(deps, 'NodeDeclaredFeatureValidator', init('2', 2), { subresource: 'resize', oldObject: init('1', 1) }),
     ).rejects.toMatchObject(
-      refusal(
+      rejection(
         'pods "p" is forbidden: pod update requires features InPlacePodVerticalScalingInitContainers which are not available on node "w1"',
       ),
     );
@@ -388,7 +388,7 @@ describe('the file', () => {
     const deps = await inNamespace();
     const busy = pod({ containers: [{ name: 'c', image: 'x', resources: { requests: { cpu: '1' } } }] });
     await expect(run(deps, 'ResourceQuota', busy, { settings })).rejects.toMatchObject(
-      refusal('pods "p" is forbidden: insufficient quota to consume: cpu,requests.cpu'),
+      rejection('pods "p" is forbidden: insufficient quota to consume: cpu,requests.cpu'),
     );
     await run(deps, 'ResourceQuota', pod(), { settings });
   });
@@ -443,7 +443,7 @@ test('LimitRanger also checks a claim that grows', async () => {
   await expect(
     run(deps, 'LimitRanger', claim('3Gi'), { resource: 'persistentvolumeclaims', oldObject: claim('1Gi') }),
   ).rejects.toMatchObject(
-    refusal(
+    rejection(
       'persistentvolumeclaims "c" is forbidden: maximum storage usage per PersistentVolumeClaim is 2Gi, but request is 3Gi',
     ),
   );

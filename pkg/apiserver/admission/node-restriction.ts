@@ -70,16 +70,16 @@ export class NodeRestriction implements AdmissionPlugin {
     const node = kubeletNodeOf(attributes.user);
     if (node === undefined) return;
     if (node.name === '') throw forbid(attributes, `could not determine node from user "${attributes.user.name}"`);
-    const fault = await this.#fault(node.name, attributes);
-    if (fault !== undefined) throw forbid(attributes, fault);
+    const problem = await this.#problem(node.name, attributes);
+    if (problem !== undefined) throw forbid(attributes, problem);
   }
 
-  async #fault(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
+  async #problem(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
     switch (attributes.resource) {
       case 'nodes':
         return nodeProblem(node, attributes);
       case 'pods':
-        return this.#podFault(node, attributes);
+        return this.#podProblem(node, attributes);
       case 'leases':
         return leaseProblem(node, attributes);
       case 'csinodes':
@@ -87,7 +87,7 @@ export class NodeRestriction implements AdmissionPlugin {
           ? undefined
           : 'can only access CSINode with the same name as the requesting node';
       case 'serviceaccounts':
-        return attributes.subresource === 'token' ? this.#tokenFault(node, attributes) : undefined;
+        return attributes.subresource === 'token' ? this.#tokenProblem(node, attributes) : undefined;
       case 'resourceslices':
         return sliceProblem(node, attributes);
       case 'persistentvolumeclaims':
@@ -101,10 +101,10 @@ export class NodeRestriction implements AdmissionPlugin {
     }
   }
 
-  async #podFault(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
+  async #podProblem(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
     const { operation, subresource, object, oldObject } = attributes;
     if (subresource === '') {
-      if (operation === 'CREATE') return this.#mirrorPodFault(node, object);
+      if (operation === 'CREATE') return this.#mirrorPodProblem(node, object);
       if (operation !== 'DELETE') return undefined;
       const pod = oldObject ?? (await this.#pod(attributes));
       return pod === undefined || at(pod, 'spec', 'nodeName') === node
@@ -131,7 +131,7 @@ export class NodeRestriction implements AdmissionPlugin {
     return `unexpected pod subresource "${subresource}", only 'status' and 'eviction' are allowed`;
   }
 
-  async #mirrorPodFault(node: string, object: JsonObject | undefined): Promise<string | undefined> {
+  async #mirrorPodProblem(node: string, object: JsonObject | undefined): Promise<string | undefined> {
     if (object === undefined) return undefined;
     if (at(object, 'metadata', 'annotations', 'kubernetes.io/config.mirror') === undefined)
       return `pod does not have "kubernetes.io/config.mirror" annotation, node "${node}" can only create mirror pods`;
@@ -154,7 +154,7 @@ export class NodeRestriction implements AdmissionPlugin {
     return named === undefined ? undefined : `node "${node}" can not create pods that reference ${named}`;
   }
 
-  async #tokenFault(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
+  async #tokenProblem(node: string, attributes: AdmissionAttributes): Promise<string | undefined> {
     const { object, namespace } = attributes;
     const reference = at(object, 'spec', 'boundObjectRef');
     if (
@@ -184,10 +184,10 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
   const name = nameFor(attributes);
   if (name !== node) return `node "${node}" is not allowed to modify node "${name}"`;
   if (operation === 'CREATE') {
-    const refused = Object.keys(labelsOf(object)).filter(isRestricted).sort();
-    return refused.length === 0
+    const rejected = Object.keys(labelsOf(object)).filter(isRestricted).sort();
+    return rejected.length === 0
       ? undefined
-      : `node "${node}" is not allowed to set the following labels: ${refused.join(', ')}`;
+      : `node "${node}" is not allowed to set the following labels: ${rejected.join(', ')}`;
   }
   if (operation !== 'UPDATE') return undefined;
   if (!sameJson(emptyAsAbsent(at(object, 'spec', 'taints')), emptyAsAbsent(at(oldObject, 'spec', 'taints'))))
@@ -197,10 +197,10 @@ function nodeProblem(node: string, attributes: AdmissionAttributes): string | un
   if (!sameJson(owners(object), owners(oldObject))) return `node "${node}" is not allowed to modify ownerReferences`;
   const before = labelsOf(oldObject);
   const after = labelsOf(object);
-  const refused = [...new Set([...Object.keys(before), ...Object.keys(after)])]
+  const rejected = [...new Set([...Object.keys(before), ...Object.keys(after)])]
     .filter((key) => before[key] !== after[key] && isRestricted(key))
     .sort();
-  return refused.length === 0 ? undefined : `is not allowed to modify labels: ${refused.join(', ')}`;
+  return rejected.length === 0 ? undefined : `is not allowed to modify labels: ${rejected.join(', ')}`;
 }
 
 function emptyAsAbsent(value: JsonObject[string]): JsonObject[string] {

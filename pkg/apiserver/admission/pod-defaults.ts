@@ -79,7 +79,7 @@ export const alwaysPullImages: AdmissionPlugin = {
   },
   // A webhook may have changed the policy after `mutate`.
   validate: (attributes) => {
-    const faults = hasNewImage(attributes)
+    const problems = hasNewImage(attributes)
       ? containerLists.flatMap((list) =>
           jsonObjects(at(attributes.object, 'spec', list)).flatMap((container, index) =>
             container['imagePullPolicy'] === 'Always'
@@ -92,9 +92,11 @@ export const alwaysPullImages: AdmissionPlugin = {
           ),
         )
       : [];
-    return faults.length === 0
+    return problems.length === 0
       ? Promise.resolve()
-      : Promise.reject(forbid(attributes, aggregateTexts(faults.map(({ field, message }) => `${field}: ${message}`))));
+      : Promise.reject(
+          forbid(attributes, aggregateTexts(problems.map(({ field, message }) => `${field}: ${message}`))),
+        );
   },
 };
 

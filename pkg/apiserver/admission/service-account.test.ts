@@ -63,10 +63,10 @@ describe('an account with enforced mountable Secrets', () => {
   });
 
   test('rejects other Secrets in an ephemeral container with status 500, like upstream', async () => {
-    const refused = (how: string) =>
+    const rejected = (how: string) =>
       refusal(`ephemeral container e with ${how} referencing secret.secretName="other" ${because} secret`, 500);
-    await expect(debug(byVariable('other'))).rejects.toMatchObject(refused('envVar P'));
-    await expect(debug(bySource('other'))).rejects.toMatchObject(refused('envFrom'));
+    await expect(debug(byVariable('other'))).rejects.toMatchObject(rejected('envVar P'));
+    await expect(debug(bySource('other'))).rejects.toMatchObject(rejected('envFrom'));
   });
 });
 

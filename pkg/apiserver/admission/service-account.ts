@@ -59,8 +59,8 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     const pod = podOf(attributes.object ?? {});
     if (attributes.operation === 'CREATE' && isMirror(pod)) {
-      const fault = mirrorProblem(attributes.object ?? {});
-      if (fault !== undefined) throw forbid(attributes, fault);
+      const problem = mirrorProblem(attributes.object ?? {});
+      if (problem !== undefined) throw forbid(attributes, problem);
       return;
     }
     const { serviceAccountName = '' } = pod.spec;
@@ -72,13 +72,13 @@ export class ServiceAccountPlugin implements AdmissionPlugin {
     const account = await this.#account(attributes, serviceAccountName);
     if (!parseBool(account.metadata.annotations?.[enforceAnnotation])) return;
     if (attributes.operation === 'CREATE') {
-      const fault = secretProblem(pod.spec, account);
-      if (fault !== undefined) throw forbid(attributes, fault);
+      const problem = secretProblem(pod.spec, account);
+      if (problem !== undefined) throw forbid(attributes, problem);
       return;
     }
     // Upstream rejects these with status 500 and only the reason.
-    const fault = environmentProblem('ephemeral container', pod.spec.ephemeralContainers, account);
-    if (fault !== undefined) throw plainError(fault);
+    const problem = environmentProblem('ephemeral container', pod.spec.ephemeralContainers, account);
+    if (problem !== undefined) throw plainError(problem);
   }
 
   async #account(attributes: AdmissionAttributes, name: string): Promise<ServiceAccount> {

@@ -370,8 +370,8 @@ describe('an unavailable server', () => {
       reason,
       message: expect.stringMatching(message) as unknown,
     });
-    const answer = await server.ask('GET', `/apis/${group}/v1/things`);
-    expect(answer).toMatchObject({ status: 503, text: 'service unavailable\n' });
+    const response = await server.ask('GET', `/apis/${group}/v1/things`);
+    expect(response).toMatchObject({ status: 503, text: 'service unavailable\n' });
     const items = (
       await server.ask('GET', '/apis', {
         headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },

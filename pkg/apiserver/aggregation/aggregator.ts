@@ -249,18 +249,18 @@ export class Aggregator implements Runnable {
   async fetch(registration: Registration, path: string, signal: AbortSignal): Promise<JsonObject> {
     const { service } = registration;
     if (service === undefined) throw new Error('the version is handled by this server');
-    const answer = await this.servers.send(registration, await this.servers.locate(service), {
+    const response = await this.servers.send(registration, await this.servers.locate(service), {
       method: 'GET',
       path,
       headers: { ...remoteHeaders(aggregatorUser), accept: 'application/json' },
       signal,
     });
     const text = await wholeBody(
-      answer,
+      response,
       documentBytesMax,
       () => new Error(`the document is larger than ${documentBytesMax} bytes`),
     );
-    if (answer.status !== 200) throw new Error(`${path} returned ${answer.status}`);
+    if (response.status !== 200) throw new Error(`${path} returned ${response.status}`);
     const parsed = JSON.parse(text) as JsonValue;
     if (!isJsonObject(parsed)) throw new Error(`${path} is not a JSON object`);
     return parsed;

@@ -35,14 +35,14 @@ afterAll(async () => {
   await peer.stop();
 });
 
-async function register(authority = peer.authority.certPem): Promise<void> {
+async function register(ca = peer.authority.certPem): Promise<void> {
   const spec = {
     group: 'far.example.com',
     version: 'v1',
     groupPriorityMinimum: 100,
     versionPriority: 10,
     service: { namespace: 'ns', name: 'api', port: Number(new URL(peer.url).port) },
-    caBundle: Buffer.from(authority).toString('base64'),
+    caBundle: Buffer.from(ca).toString('base64'),
   };
   const body = { kind: 'APIService', apiVersion: 'apiregistration.k8s.io/v1', metadata: { name }, spec };
   expect((await server.ask('POST', services, { body })).status).toBe(201);
@@ -64,16 +64,16 @@ test('a server whose certificate is signed by another CA is unavailable', async 
 });
 
 test('one successful response out of several is enough', async () => {
-  let asked = 0;
-  peer.answer = () => (++asked === 4 || asked > 5 ? { body: list } : { status: 500, body: {} });
+  let requested = 0;
+  peer.answer = () => (++requested === 4 || requested > 5 ? { body: list } : { status: 500, body: {} });
   await register();
   await server.until(async () => (await condition())['status'] !== undefined);
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
 });
 
 test('a request that hangs does not keep the others from being sent', async () => {
-  let asked = 0;
-  peer.answer = () => (++asked === 1 ? new Promise(() => undefined) : { body: list });
+  let requested = 0;
+  peer.answer = () => (++requested === 1 ? new Promise(() => undefined) : { body: list });
   await register();
   await server.until(async () => (await condition())['status'] !== undefined);
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
@@ -88,10 +88,10 @@ test('a request has the same id in the audit logs of both servers', async () => 
 });
 
 test('a response for an older registration with the same name is ignored', async () => {
-  let answer = (_: PeerResponse): void => undefined;
+  let response = (_: PeerResponse): void => undefined;
   peer.answer = () =>
     new Promise((resolve) => {
-      answer = resolve;
+      response = resolve;
     });
   await register();
   await server.until(() => Promise.resolve(peer.requests.length > 0));
@@ -108,7 +108,7 @@ test('a response for an older registration with the same name is ignored', async
   })().catch(() => undefined);
   const merge = { 'content-type': 'application/merge-patch+json' };
   await server.ask('PATCH', `${services}/${name}`, { body: { spec: { service: { name: 'none' } } }, headers: merge });
-  answer({ body: list });
+  response({ body: list });
   await until('False');
   stop.abort();
   await watching;

@@ -64,11 +64,11 @@ async function check(
   const stored = await deps.storage.get(storedAt('', 'services'), { namespace, name }, { match: 'any' });
   if (stored === undefined)
     return no('ServiceNotFound', `service/${name} in ${JSON.stringify(namespace)} is not present`);
-  const refusal =
+  const rejection =
     (at(stored.object, 'spec', 'type') ?? 'ClusterIP') === 'ClusterIP'
       ? await checkEndpoints(stored.object, registration, servers)
       : undefined;
-  if (refusal !== undefined) return refusal;
+  if (rejection !== undefined) return rejection;
   try {
     await anyResponse((own) => checkDiscovery(registration, servers, own), deps.clock, signal);
     return passed;
@@ -96,8 +96,8 @@ async function anyResponse(
   const first = ask(link.signal);
   const waited = sleep(clock, headStartMs, { signal: link.signal });
   try {
-    const isAnswered = await Promise.race([first.then(() => true), waited.then(() => false)]).catch(() => false);
-    if (isAnswered) return;
+    const hasResponded = await Promise.race([first.then(() => true), waited.then(() => false)]).catch(() => false);
+    if (hasResponded) return;
     await Promise.any([first, ...Array.from({ length: attemptsMax - 1 }, () => ask(link.signal))]);
   } catch (err) {
     throw err instanceof AggregateError ? err.errors.at(-1) : err;
@@ -138,8 +138,8 @@ const certificateProblems: Readonly<Record<string, string>> = {
 };
 
 function problemText(place: ReadyEndpoint, err: Error): string {
-  const fault = 'code' in err ? certificateProblems[String(err.code)] : undefined;
-  return fault === undefined ? dialText(place, err) : `tls: failed to verify certificate: x509: ${fault}`;
+  const problem = 'code' in err ? certificateProblems[String(err.code)] : undefined;
+  return problem === undefined ? dialText(place, err) : `tls: failed to verify certificate: x509: ${problem}`;
 }
 
 /** Throws with upstream's message. */
@@ -148,14 +148,14 @@ async function checkDiscovery(registration: Registration, servers: RemoteServers
   const path = registration.name === 'v1.' ? '/api/v1' : `/apis/${registration.group}/${registration.version}`;
   const url = `https://${place.host.includes(':') ? `[${place.host}]` : place.host}:${place.port}${path}`;
   try {
-    const answer = await servers.send(registration, place, {
+    const response = await servers.send(registration, place, {
       method: 'GET',
       path,
       headers: { ...remoteHeaders(aggregatorUser), accept: 'application/json' },
       signal,
     });
-    await readToEnd(answer);
-    const { status } = answer;
+    await readToEnd(response);
+    const { status } = response;
     if (status < 200 || status >= 300) throw new Error(`bad status from ${url}: ${status}`);
   } catch (err) {
     if (err instanceof Error && err.message.startsWith('bad status'))

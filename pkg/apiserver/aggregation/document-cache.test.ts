@@ -6,10 +6,10 @@ import { DocumentCache } from './document-cache.ts';
 
 test('a document is fetched again after a failure and after a minute, and the last one is served meanwhile', async () => {
   const registration = registrationOf({ metadata: { name: 'v1.a' } });
-  const answers: (JsonObject | undefined)[] = [undefined, { version: 1 }, undefined, { version: 2 }];
+  const responses: (JsonObject | undefined)[] = [undefined, { version: 1 }, undefined, { version: 2 }];
   const fetchShared = (): Promise<JsonObject> => {
-    const answer = answers.shift();
-    return answer === undefined ? Promise.reject(new Error('no answer')) : Promise.resolve(answer);
+    const response = responses.shift();
+    return response === undefined ? Promise.reject(new Error('no answer')) : Promise.resolve(response);
   };
   const clock = new VirtualClock();
   const cache = new DocumentCache(
@@ -25,7 +25,7 @@ test('a document is fetched again after a failure and after a minute, and the la
   expect(await after(0)).toBeUndefined();
   expect(await after(1000)).toEqual({ version: 1 });
   expect(await after(59_000)).toEqual({ version: 1 });
-  expect(answers).toHaveLength(2);
+  expect(responses).toHaveLength(2);
   expect(await after(1000)).toEqual({ version: 1 });
   expect(await after(1000)).toEqual({ version: 2 });
 });

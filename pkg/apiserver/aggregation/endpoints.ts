@@ -15,12 +15,12 @@ import { DocumentCache } from './document-cache.ts';
 /** Replaces the body of a response, and sets a matching ETag. */
 function withTag(
   exchange: Exchange,
-  answer: Extract<ApiResponse, { readonly kind: 'bytes' }>,
+  response: Extract<ApiResponse, { readonly kind: 'bytes' }>,
   body: Buffer | string,
 ): ApiResponse {
   const etag = `"${sha512Hex(body.toString('latin1' as never))}"`;
   const known = exchange.headers['if-none-match'] === etag;
-  return { ...answer, status: known ? 304 : 200, body: known ? '' : body, headers: { ...answer.headers, etag } };
+  return { ...response, status: known ? 304 : 200, body: known ? '' : body, headers: { ...response.headers, etag } };
 }
 
 /** Returns the exchange with a request for the complete document as JSON. */
@@ -29,10 +29,10 @@ function asJson(exchange: Exchange): Exchange {
   return { ...exchange, headers: { ...headers, accept: 'application/json' } };
 }
 
-function parsed(answer: ApiResponse | undefined): JsonObject | undefined {
-  if (answer?.kind === 'object') return answer.object;
-  if (answer?.kind !== 'bytes' || answer.body.length === 0) return undefined;
-  const value: unknown = JSON.parse(answer.body.toString());
+function parsed(response: ApiResponse | undefined): JsonObject | undefined {
+  if (response?.kind === 'object') return response.object;
+  if (response?.kind !== 'bytes' || response.body.length === 0) return undefined;
+  const value: unknown = JSON.parse(response.body.toString());
   return isJsonObject(value) ? value : undefined;
 }
 
@@ -46,7 +46,7 @@ export function aggregatedEndpoints(
 ): readonly RouteHandler[] {
   const documents = new RemoteDocuments(aggregator, deps);
   const wrap: Readonly<Record<string, (page: RouteHandler, exchange: Exchange) => Promise<ApiResponse | undefined>>> = {
-    '/apis': groupsPage(aggregator),
+    '/apis': groupsEndpoint(aggregator),
     '/openapi/v2': (page, exchange) => documents.swagger(page, exchange),
     '/openapi/v3': (page, exchange) => documents.index(page, exchange),
   };
@@ -61,20 +61,24 @@ export function aggregatedEndpoints(
   });
 }
 
-function groupsPage(
+function groupsEndpoint(
   aggregator: Aggregator,
 ): (page: RouteHandler, exchange: Exchange) => Promise<ApiResponse | undefined> {
   return async (page, exchange) => {
     const { 'if-none-match': _, ...headers } = exchange.headers;
-    const answer = await page.answer({ ...exchange, headers });
-    const own = parsed(answer);
-    if (answer === undefined || own === undefined) return answer;
+    const response = await page.answer({ ...exchange, headers });
+    const own = parsed(response);
+    if (response === undefined || own === undefined) return response;
     const priorityOf = (group: string): number => aggregator.priorityOf(group);
-    if (answer.kind === 'object')
-      return { ...answer, object: mergeGroupList(own, aggregator.remoteVersions, priorityOf) };
-    return answer.kind === 'bytes'
-      ? withTag(exchange, answer, `${JSON.stringify(mergeDiscoveryList(own, aggregator.remoteVersions, priorityOf))}\n`)
-      : answer;
+    if (response.kind === 'object')
+      return { ...response, object: mergeGroupList(own, aggregator.remoteVersions, priorityOf) };
+    return response.kind === 'bytes'
+      ? withTag(
+          exchange,
+          response,
+          `${JSON.stringify(mergeDiscoveryList(own, aggregator.remoteVersions, priorityOf))}\n`,
+        )
+      : response;
   };
 }
 
@@ -126,19 +130,20 @@ class RemoteDocuments {
       document === undefined ? [] : [{ document, group, version }],
     );
     if (present.length === 0) return page.answer(exchange);
-    const answer = await page.answer(asJson(exchange));
-    const own = parsed(answer);
-    if (answer?.kind !== 'bytes' || own === undefined) return answer;
+    const response = await page.answer(asJson(exchange));
+    const own = parsed(response);
+    if (response?.kind !== 'bytes' || own === undefined) return response;
     const merged = mergeSwagger(own, present);
-    if (!(exchange.headers.accept ?? '').includes('proto-openapi')) return withTag(exchange, answer, jsonText(merged));
+    if (!(exchange.headers.accept ?? '').includes('proto-openapi'))
+      return withTag(exchange, response, jsonText(merged));
     const { encodeOpenApiV2 } = await import('../../api/openapi/swagger-protobuf.ts');
-    return withTag(exchange, { ...answer, contentType: protobufType }, encodeOpenApiV2(merged));
+    return withTag(exchange, { ...response, contentType: protobufType }, encodeOpenApiV2(merged));
   }
 
   async index(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {
-    const answer = await page.answer(exchange);
-    const own = parsed(answer);
-    if (answer?.kind !== 'bytes' || own === undefined) return answer;
+    const response = await page.answer(exchange);
+    const own = parsed(response);
+    if (response?.kind !== 'bytes' || own === undefined) return response;
     const added: Record<string, JsonValue> = {};
     const remote = this.#remote;
     const indexes = await Promise.all(remote.map((registration) => this.#cache.get(registration, '/openapi/v3')));
@@ -149,7 +154,7 @@ class RemoteDocuments {
       if (row !== undefined) added[path] = row;
     }
     return Object.keys(added).length === 0
-      ? answer
-      : { ...answer, body: JSON.stringify(mergeOpenApiIndex(own, added)) };
+      ? response
+      : { ...response, body: JSON.stringify(mergeOpenApiIndex(own, added)) };
   }
 }

@@ -35,7 +35,7 @@ test('discovery does not wait for a server that hangs', async () => {
       status: { conditions: [{ type: 'Available', status: 'True' }] },
     });
     const request = Object.assign(Readable.from([]), { url: '/apis/g.example.com/v1', headers: {}, socket: {} });
-    const answer = proxyTo(
+    const response = proxyTo(
       registration,
       {
         request,
@@ -47,7 +47,7 @@ test('discovery does not wait for a server that hangs', async () => {
       } as unknown as Exchange,
       { servers, clock },
     );
-    const refused = expect(answer).rejects.toMatchObject({
+    const rejected = expect(response).rejects.toMatchObject({
       status: 503,
       message: 'error trying to reach service: context deadline exceeded',
     });
@@ -56,7 +56,7 @@ test('discovery does not wait for a server that hangs', async () => {
         setImmediate(resolve);
       });
     clock.advance(5000);
-    await refused;
+    await rejected;
     servers.close();
   } finally {
     await peer.stop();

@@ -62,19 +62,19 @@ export async function proxyTo(
     const kept = Object.fromEntries(
       Object.entries(request.headers).filter(([name, value]) => !identityHeaders.test(name) && value !== undefined),
     ) as Record<string, string | string[]>;
-    const asked = servers.upgrade(registration, place, {
+    const requested = servers.upgrade(registration, place, {
       method: info.method,
       path,
       headers: { ...kept, ...headersOf(exchange, place) },
       signal,
     });
-    const answer = await readUpgrade(asked, describe).catch((err: unknown) => {
+    const response = await readUpgrade(requested, describe).catch((err: unknown) => {
       throw unavailable(errorMessage(err));
     });
-    if (answer.kind === 'refused') writeErrorResponse(upgrade.socket, answer);
+    if (response.kind === 'refused') writeErrorResponse(upgrade.socket, response);
     else {
-      writeSwitchingProtocols(upgrade.socket, answer.rawHeaders);
-      await splice(upgrade.socket, upgrade.head, answer.socket, answer.head);
+      writeSwitchingProtocols(upgrade.socket, response.rawHeaders);
+      await splice(upgrade.socket, upgrade.head, response.socket, response.head);
     }
     return { kind: 'done' };
   }
@@ -126,19 +126,19 @@ async function pass(
     body: request,
     signal,
   });
-  const answer = await sending.catch((err: unknown) => {
+  const response = await sending.catch((err: unknown) => {
     throw unavailable(describe(err as Error), err);
   });
-  if (isRedirect(answer)) {
-    answer.cancel();
+  if (isRedirect(response)) {
+    response.cancel();
     writeHead(to, 502, { 'content-type': 'text/plain; charset=utf-8', 'audit-id': exchange.auditId });
     to.end('the backend attempted to redirect this request, which is not permitted');
     return;
   }
-  to.statusCode = answer.status;
-  for (const [name, value] of Object.entries({ ...endToEndHeaders(answer.headers), 'audit-id': exchange.auditId }))
+  to.statusCode = response.status;
+  for (const [name, value] of Object.entries({ ...endToEndHeaders(response.headers), 'audit-id': exchange.auditId }))
     to.setHeader(name, value);
-  await copyBody(answer.body, to, signal);
+  await copyBody(response.body, to, signal);
 }
 
 /**

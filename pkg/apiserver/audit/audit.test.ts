@@ -40,8 +40,8 @@ const page = (url: string, more: Partial<RequestAttributes> = {}): RequestAttrib
 const batch = { bufferMax: 10, batchMax: 2, waitMs: 0 };
 
 describe('the policy', () => {
-  const level = (rules: readonly object[], asked: RequestAttributes): string =>
-    readPolicy(policyOf(rules)).coverageOf(asked).level;
+  const level = (rules: readonly object[], requested: RequestAttributes): string =>
+    readPolicy(policyOf(rules)).coverageOf(requested).level;
   test.each([
     [
       'the first rule that matches decides',
@@ -113,8 +113,8 @@ describe('the policy', () => {
     ],
     ['a URL', [{ level: 'Request', nonResourceURLs: ['/healthz*'] }], page('/healthz/ping'), 'Request'],
     ['a URL is no resource', [{ level: 'Request', nonResourceURLs: ['*'] }], attributes(), 'None'],
-  ])('%s', (_, rules, asked, want) => {
-    expect(level(rules, asked)).toBe(want);
+  ])('%s', (_, rules, requested, want) => {
+    expect(level(rules, requested)).toBe(want);
   });
 
   test.each([
@@ -159,10 +159,10 @@ async function auditor(
   );
 }
 
-function begin(one: Auditor, asked: RequestAttributes = attributes()): AuditRecord {
+function begin(one: Auditor, requested: RequestAttributes = attributes()): AuditRecord {
   return one.begin({
     auditId: 'id-1',
-    attributes: asked,
+    attributes: requested,
     uri: '/api/v1/namespaces/ns/pods/p?x=1',
     headers: { 'user-agent': 'kubectl', 'x-forwarded-for': '192.0.2.1, nonsense' },
     remoteAddress: '::ffff:127.0.0.1',
@@ -392,12 +392,12 @@ describe('batches', () => {
 test('batches can be sent at the same time', async () => {
   const clock = new VirtualClock();
   const sent: string[] = [];
-  let answer = (): void => undefined;
+  let response = (): void => undefined;
   const sink = new BatchSink(
     (events) => {
       sent.push(events[0]?.auditID ?? '');
       return new Promise((resolve) => {
-        answer = resolve;
+        response = resolve;
       });
     },
     { bufferMax: 9, batchMax: 1, waitMs: 0, parallelMax: 2 },
@@ -406,7 +406,7 @@ test('batches can be sent at the same time', async () => {
   for (const auditID of ['1', '2', '3']) await sink.record({ auditID } as AuditEvent);
   await clock.advanceAsync(0);
   expect(sent).toEqual(['1', '2']);
-  answer();
+  response();
   await clock.advanceAsync(0);
   expect(sent).toEqual(['1', '2', '3']);
 });
@@ -414,8 +414,8 @@ test('batches can be sent at the same time', async () => {
 test('the webhook gets event lists, with retries until it accepts them', async () => {
   const peer = await HttpsPeer.start();
   try {
-    let refusals = 1;
-    peer.answer = () => (refusals-- > 0 ? { status: 404, body: {} } : { status: 202, body: {} });
+    let rejections = 1;
+    peer.answer = () => (rejections-- > 0 ? { status: 404, body: {} } : { status: 202, body: {} });
     const clock = new VirtualClock(startMs);
     const one = await auditor(
       [{ level: 'Metadata' }],

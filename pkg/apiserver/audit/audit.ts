@@ -101,9 +101,9 @@ async function webhookSink(options: NonNullable<AuditConfig['webhook']>, deps: A
     async (events) => {
       const body = { kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {}, items: events };
       for (let attempt = 1; ; attempt++) {
-        const fault = await problemOf(client.call('POST', { body }, { timeoutMs: webhookTimeoutMs }));
-        if (fault === undefined) return;
-        if (attempt === webhookAttemptsMax) throw fault;
+        const problem = await problemOf(client.call('POST', { body }, { timeoutMs: webhookTimeoutMs }));
+        if (problem === undefined) return;
+        if (attempt === webhookAttemptsMax) throw problem;
         await sleep(deps.clock, backoffMs(policy, attempt));
       }
     },

@@ -111,8 +111,8 @@ function urlMatches(pattern: string, path: string): boolean {
 export function readPolicy(parsed: unknown, warn: (text: string) => void = () => undefined): AuditPolicy {
   if (!isJsonObject(parsed) || parsed['kind'] !== 'Policy' || parsed['apiVersion'] !== 'audit.k8s.io/v1')
     throw bad('kind', 'the file must hold a Policy of audit.k8s.io/v1');
-  const fault = shapeProblem(parsed, policyShape, 'ignore');
-  if (fault !== undefined) throw bad(fault.path, fault.message);
+  const problem = shapeProblem(parsed, policyShape, 'ignore');
+  if (problem !== undefined) throw bad(problem.path, problem.message);
   const known = (object: JsonObject, path: string, fields: readonly string[]): void => {
     for (const field of Object.keys(object))
       if (!fields.includes(field)) warn(`${path}${field}: unknown field; known are ${fields.join(', ')}`);
@@ -202,9 +202,9 @@ function readRule(rule: JsonObject, path: string, omitStages: readonly Stage[], 
 
 function readResources(given: JsonObject, path: string): ResourceRule {
   const group = given['group'] ?? '';
-  const faults = typeof group === 'string' && group !== '' && group !== '*' ? checkDns1123Subdomain(group) : [];
-  if (typeof group !== 'string' || faults.length > 0)
-    throw bad(`${path}.group`, `Invalid value: ${JSON.stringify(group)}: ${faults.join(',')}`);
+  const problems = typeof group === 'string' && group !== '' && group !== '*' ? checkDns1123Subdomain(group) : [];
+  if (typeof group !== 'string' || problems.length > 0)
+    throw bad(`${path}.group`, `Invalid value: ${JSON.stringify(group)}: ${problems.join(',')}`);
   const resources = strings(given['resources']);
   const resourceNames = strings(given['resourceNames']);
   if (resourceNames.length > 0 && resources.length === 0)

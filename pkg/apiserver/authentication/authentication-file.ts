@@ -86,8 +86,8 @@ export function readAuthenticationFile(parsed: unknown, compile: CompileExpressi
   ) {
     throw bad('kind', 'the file must hold an AuthenticationConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeProblem(parsed, fileShape, 'reject');
-  if (fault !== undefined) throw bad(fault.path, fault.message);
+  const problem = shapeProblem(parsed, fileShape, 'reject');
+  if (problem !== undefined) throw bad(problem.path, problem.message);
   const rows = jsonObjects(parsed['jwt']);
   if (rows.length > issuersMax) throw bad('jwt', `Too many: ${rows.length}: must have at most ${issuersMax} items`);
   const issuers = rows.map((row, i) => readIssuer(row, `jwt[${i}]`, compile));

@@ -43,7 +43,7 @@ async function prepare(config: Partial<AuthenticationConfig> = {}) {
   return { deps, ca, built, ask, bearer };
 }
 
-const refused = { status: 401, message: 'Unauthorized', reason: 'Unauthorized' };
+const rejected = { status: 401, message: 'Unauthorized', reason: 'Unauthorized' };
 
 describe('tokens in secrets', () => {
   const at = { namespace: 'default', name: 'token' };
@@ -80,7 +80,7 @@ describe('tokens in secrets', () => {
 
   test('a token marked invalid is rejected, but its use is still recorded', async () => {
     const { answer, labelsNow } = await withSecret({ [invalidSinceLabel]: '2020-01-01' });
-    expect(answer).toMatchObject(refused);
+    expect(answer).toMatchObject(rejected);
     expect(await labelsNow()).toMatchObject({ labels: { [lastUsedLabel]: today } });
   });
 });
@@ -105,9 +105,9 @@ describe('client certificates', () => {
     expect(known).toMatchObject({ name: 'alice', groups: ['dev', 'qa', 'system:authenticated'] });
     expect(known?.extra['authentication.kubernetes.io/credential-id']?.[0]).toMatch(/^X509SHA256=[0-9a-f]{64}$/);
     deps.clock.advance(2 * hourMs);
-    await expect(ask({ certificate: good })).rejects.toMatchObject(refused);
+    await expect(ask({ certificate: good })).rejects.toMatchObject(rejected);
     const other = await createCa('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
-    await expect(ask({ certificate: await cert(other, startMs + 100 * hourMs) })).rejects.toMatchObject(refused);
+    await expect(ask({ certificate: await cert(other, startMs + 100 * hourMs) })).rejects.toMatchObject(rejected);
   });
 
   test('a certificate for servers only does not authenticate a client', async () => {
@@ -118,7 +118,7 @@ describe('client certificates', () => {
       notBeforeMs: startMs - hourMs,
       notAfterMs: startMs + hourMs,
     });
-    await expect(ask({ certificate: new X509Certificate(pair.certPem) })).rejects.toMatchObject(refused);
+    await expect(ask({ certificate: new X509Certificate(pair.certPem) })).rejects.toMatchObject(rejected);
   });
 });
 
@@ -162,7 +162,7 @@ describe('front proxy', () => {
     ).toEqual({ name: 'zed', uid: '', groups: ['g1', 'g2', 'system:authenticated'], extra: {} });
     await expect(
       authenticator.authenticate({ rawHeaders, certificate: await certificate('other') }, startMs),
-    ).rejects.toMatchObject(refused);
+    ).rejects.toMatchObject(rejected);
     expect(await authenticator.authenticate({ rawHeaders }, startMs)).toMatchObject({ name: 'system:anonymous' });
   });
 });
@@ -179,7 +179,7 @@ describe('tokens', () => {
     expect(await bearer('secret-b')).toMatchObject({ name: 'bob, jr', groups: ['system:authenticated'] });
     expect(await ask({})).toEqual({ name: 'system:anonymous', uid: '', groups: ['system:unauthenticated'], extra: {} });
     expect(await ask({ rawHeaders: ['Authorization', 'Basic YTpi'] })).toMatchObject({ name: 'system:anonymous' });
-    await expect(bearer('wrong')).rejects.toMatchObject(refused);
+    await expect(bearer('wrong')).rejects.toMatchObject(rejected);
   });
 
   test('a token in a subprotocol is not forwarded', async () => {
@@ -208,12 +208,12 @@ describe('tokens', () => {
     expect(await offer(good, 'binary.k8s.io')).toMatchObject({ name: 'alice' });
     expect(await offer('binary.k8s.io')).toMatchObject({ name: 'system:anonymous' });
     for (const refusedOffer of [[good], [good, good, 'x'], [token('?'), 'x'], [token('_w'), 'x'], [token('eA'), 'x']])
-      await expect(offer(...refusedOffer)).rejects.toMatchObject(refused);
+      await expect(offer(...refusedOffer)).rejects.toMatchObject(rejected);
   });
 
   test('anonymous requests can be disabled', async () => {
     const { ask } = await prepare({ anonymous: false });
-    await expect(ask({})).rejects.toMatchObject(refused);
+    await expect(ask({})).rejects.toMatchObject(rejected);
   });
 
   test('bootstrap tokens are valid until they expire', async () => {
@@ -237,9 +237,9 @@ describe('tokens', () => {
       name: 'system:bootstrap:abcdef',
       groups: ['system:bootstrappers', 'system:bootstrappers:kubeadm:default-node-token', 'system:authenticated'],
     });
-    await expect(bearer('abcdef.0123456789abcdee')).rejects.toMatchObject(refused);
+    await expect(bearer('abcdef.0123456789abcdee')).rejects.toMatchObject(rejected);
     deps.clock.advance(hourMs);
-    await expect(bearer('abcdef.0123456789abcdef')).rejects.toMatchObject(refused);
+    await expect(bearer('abcdef.0123456789abcdef')).rejects.toMatchObject(rejected);
   });
 });
 
@@ -296,17 +296,17 @@ describe('service account tokens', () => {
       uid,
       groups: ['system:serviceaccounts', 'system:serviceaccounts:ns', 'system:authenticated'],
     });
-    await expect(bearer(`${token.slice(0, -6)}AAAAAA`)).rejects.toMatchObject(refused);
+    await expect(bearer(`${token.slice(0, -6)}AAAAAA`)).rejects.toMatchObject(rejected);
     // The tolerance for clock differences is a minute.
     deps.clock.advance(hourMs + 59_000);
     await expect(bearer(token)).resolves.toBeDefined();
     deps.clock.advance(12_000);
-    await expect(bearer(token)).rejects.toMatchObject(refused);
+    await expect(bearer(token)).rejects.toMatchObject(rejected);
   });
 
   test('of another audience are rejected', async () => {
     const { deps, bearer } = await withAccount();
-    await expect(bearer(await tokenOf(request(deps, { audiences: ['vault'] })))).rejects.toMatchObject(refused);
+    await expect(bearer(await tokenOf(request(deps, { audiences: ['vault'] })))).rejects.toMatchObject(rejected);
   });
 
   test('bound to a pod become invalid with the pod, once the cache entry has expired', async () => {
@@ -333,7 +333,7 @@ describe('service account tokens', () => {
       name: 'p',
     });
     deps.clock.advance(11_000);
-    await expect(bearer(token)).rejects.toMatchObject(refused);
+    await expect(bearer(token)).rejects.toMatchObject(rejected);
   });
 
   test("requests are rejected with upstream's messages", async () => {

@@ -65,9 +65,9 @@ export async function buildAuthentication(
 ): Promise<Authentication> {
   const audiences = config.audiences ?? config.issuers;
   const serviceAccountKeys = loadVerificationKeys(await Promise.all(config.serviceAccountKeyFiles.map(deps.readText)));
-  const authorities = new Authorities(deps);
-  const clients = config.clientCaFile === undefined ? undefined : await authorities.add(config.clientCaFile);
-  const proxies = config.requestHeader === undefined ? undefined : await authorities.add(config.requestHeader.caFile);
+  const cas = new CaBundles(deps);
+  const clients = config.clientCaFile === undefined ? undefined : await cas.add(config.clientCaFile);
+  const proxies = config.requestHeader === undefined ? undefined : await cas.add(config.requestHeader.caFile);
   const issuers = await loadIssuers(config, deps);
 
   const tokenMembers: TokenAuthenticator[] = [];
@@ -100,14 +100,14 @@ export async function buildAuthentication(
     audiences,
     serviceAccountKeys,
     get clientCas() {
-      return authorities.pems;
+      return cas.pems;
     },
-    onCasChange: (listener) => authorities.onChange(listener),
+    onCasChange: (listener) => cas.onChange(listener),
   };
 }
 
 /** The CA bundles for verifying client certificates, reloaded when their files change. */
-class Authorities {
+class CaBundles {
   readonly #deps: AuthenticationDeps;
   readonly #pems = new Map<string, string>();
   readonly #listeners: (() => void)[] = [];

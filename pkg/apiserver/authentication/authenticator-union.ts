@@ -26,18 +26,18 @@ export class AuthenticatorUnion implements Authenticator {
   }
 
   async authenticate(credentials: RequestCredentials, nowMs: number): Promise<User> {
-    let refusal: unknown;
+    let rejection: unknown;
     for (const member of this.#members) {
       try {
         const user = await member.authenticate(credentials, nowMs);
         if (user !== undefined) return withAuthenticatedGroup(user);
       } catch (err) {
-        refusal ??= err;
+        rejection ??= err;
       }
     }
-    if (refusal !== undefined) {
-      this.#deps.logger.debug({ err: refusal }, 'credential rejected');
-      throw refusal as Error;
+    if (rejection !== undefined) {
+      this.#deps.logger.debug({ err: rejection }, 'credential rejected');
+      throw rejection as Error;
     }
     const { enabled, paths } = this.#anonymous();
     if (!enabled) throw unauthorized('anonymous requests are disabled');

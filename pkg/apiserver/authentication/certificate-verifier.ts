@@ -11,9 +11,9 @@ type Verified = BoundedCache<string, readonly ChainValidity[]>;
 /** Results by bundle, which control planes of one process share. */
 const verifiedBy = new WeakMap<readonly X509Certificate[], Verified>();
 
-function resultsFor(authorities: readonly X509Certificate[]): Verified {
-  const known = verifiedBy.get(authorities) ?? new BoundedCache(verifiedMax);
-  verifiedBy.set(authorities, known);
+function resultsFor(cas: readonly X509Certificate[]): Verified {
+  const known = verifiedBy.get(cas) ?? new BoundedCache(verifiedMax);
+  verifiedBy.set(cas, known);
   return known;
 }
 
@@ -23,17 +23,17 @@ function resultsFor(authorities: readonly X509Certificate[]): Verified {
  * call.
  */
 export class CertificateVerifier {
-  #authorities: readonly X509Certificate[];
+  #cas: readonly X509Certificate[];
   #verified: Verified;
-  constructor(authorities: readonly X509Certificate[]) {
-    this.#authorities = authorities;
-    this.#verified = resultsFor(authorities);
+  constructor(cas: readonly X509Certificate[]) {
+    this.#cas = cas;
+    this.#verified = resultsFor(cas);
   }
 
   /** Replaces the bundle, and with it the cached results. */
-  replace(authorities: readonly X509Certificate[]): void {
-    this.#authorities = authorities;
-    this.#verified = resultsFor(authorities);
+  replace(cas: readonly X509Certificate[]): void {
+    this.#cas = cas;
+    this.#verified = resultsFor(cas);
   }
 
   signed(certificate: X509Certificate): boolean {
@@ -57,7 +57,7 @@ export class CertificateVerifier {
 
   #read(certificate: X509Certificate): readonly ChainValidity[] {
     try {
-      return validChains(certificate, this.#authorities, { usage: clientAuthUsage, chainMax });
+      return validChains(certificate, this.#cas, { usage: clientAuthUsage, chainMax });
     } catch {
       // OpenSSL parsed it, but it does not conform to RFC 5280.
       return [];

@@ -27,16 +27,16 @@ export class TokenUnion implements TokenAuthenticator {
     audiences: readonly string[],
     nowMs: number,
   ): Promise<TokenIdentity | undefined> {
-    let refusal: unknown;
+    let rejection: unknown;
     for (const member of this.#members) {
       try {
         const identity = await member.authenticateToken(token, audiences, nowMs);
         if (identity !== undefined) return identity;
       } catch (err) {
-        refusal ??= err;
+        rejection ??= err;
       }
     }
-    if (refusal !== undefined) throw refusal;
+    if (rejection !== undefined) throw rejection;
     return undefined;
   }
 }

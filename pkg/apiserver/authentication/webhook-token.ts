@@ -16,7 +16,7 @@ export interface WebhookTokenOptions {
 }
 
 const callMs = 30_000;
-const answersMax = 4096;
+const decisionsMax = 4096;
 
 interface ReviewResult {
   readonly identity: TokenIdentity | undefined;
@@ -32,7 +32,7 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
   readonly #client: JsonClient;
   readonly #options: WebhookTokenOptions;
   readonly #salt: Buffer;
-  readonly #answers = new BoundedCache<string, ReviewResult>(answersMax);
+  readonly #answers = new BoundedCache<string, ReviewResult>(decisionsMax);
   constructor(client: JsonClient, options: WebhookTokenOptions, random: Random) {
     this.#client = client;
     this.#options = options;
@@ -45,16 +45,16 @@ export class WebhookTokenAuthenticator implements TokenAuthenticator {
     nowMs: number,
   ): Promise<TokenIdentity | undefined> {
     const key = hmacSha256(this.#salt, `${audiences.join('\0')}\0\0${token}`).toString('base64');
-    let answer = this.#answers.get(key);
-    if (answer === undefined || answer.expiresMs <= nowMs) {
-      answer = await this.#ask(token, audiences, nowMs);
-      if (this.#options.cacheTtlMs > 0) this.#answers.set(key, answer);
+    let response = this.#answers.get(key);
+    if (response === undefined || response.expiresMs <= nowMs) {
+      response = await this.#query(token, audiences, nowMs);
+      if (this.#options.cacheTtlMs > 0) this.#answers.set(key, response);
     }
-    if (answer.error !== undefined) throw new Error(answer.error);
-    return answer.identity;
+    if (response.error !== undefined) throw new Error(response.error);
+    return response.identity;
   }
 
-  async #ask(token: string, audiences: readonly string[], nowMs: number): Promise<ReviewResult> {
+  async #query(token: string, audiences: readonly string[], nowMs: number): Promise<ReviewResult> {
     const review = await this.#client.post(
       {
         kind: 'TokenReview',

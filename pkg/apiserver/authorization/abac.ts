@@ -46,8 +46,8 @@ export function parsePolicies(file: string, text: string): readonly Policy[] {
 
 function readPolicy(line: unknown): Policy {
   if (!isJsonObject(line)) throw new Error('not an object');
-  const fault = shapeProblem(line, lineShape, 'ignore');
-  if (fault !== undefined) throw new Error(`${fault.path}: ${fault.message}`);
+  const problem = shapeProblem(line, lineShape, 'ignore');
+  if (problem !== undefined) throw new Error(`${problem.path}: ${problem.message}`);
   const version = line['apiVersion'];
   if (version === undefined && line['kind'] === undefined) return unversioned(line);
   if (version !== apiVersion || line['kind'] !== 'Policy')

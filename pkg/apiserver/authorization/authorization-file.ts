@@ -65,8 +65,8 @@ export function readAuthorizationFile(parsed: unknown, compile: CompileCondition
   ) {
     throw bad('kind', 'the file must hold an AuthorizationConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeProblem(parsed, fileShape, 'reject');
-  if (fault !== undefined) throw bad(fault.path, fault.message);
+  const problem = shapeProblem(parsed, fileShape, 'reject');
+  if (problem !== undefined) throw bad(problem.path, problem.message);
   const list = parsed['authorizers'];
   if (!Array.isArray(list) || list.length === 0)
     throw bad('authorizers', 'Required value: at least one authorization mode must be defined');

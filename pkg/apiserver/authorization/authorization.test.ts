@@ -109,7 +109,7 @@ describe('RBAC', () => {
 
   test('reports an error instead of a denial while the roles have not been read', async () => {
     const { authorizer } = await buildAuthorization({ modes: ['RBAC'], nodeRules: nodeRules() }, testDeps());
-    const asked = {
+    const requested = {
       user: user('zed'),
       verb: 'list',
       resourceRequest: true,
@@ -121,11 +121,11 @@ describe('RBAC', () => {
       namespace: 'ns',
       name: '',
     };
-    expect(await authorizer.authorize(asked)).toMatchObject({
+    expect(await authorizer.authorize(requested)).toMatchObject({
       allowed: undefined,
       error: 'RBAC: roles have not been read from etcd yet',
     });
-    expect((await authorizer.authorize({ ...asked, user: user('admin', 'system:masters') })).allowed).toBe(true);
+    expect((await authorizer.authorize({ ...requested, user: user('admin', 'system:masters') })).allowed).toBe(true);
   });
 
   test('follows changes, and names missing roles', async () => {

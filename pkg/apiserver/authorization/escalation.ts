@@ -61,8 +61,8 @@ export class EscalationGuard implements AdmissionPlugin {
     const name = nameOf(object);
     // A create request has no role name in its path.
     if (await this.#allowed(user, 'escalate', resource, namespace, oldObject === undefined ? '' : name)) return;
-    const refusal = this.#escalation(user, resource, namespace, parseRules(object));
-    if (refusal !== undefined) throw forbiddenRequest(resourceName(group, resource), name, refusal);
+    const rejection = this.#escalation(user, resource, namespace, parseRules(object));
+    if (rejection !== undefined) throw forbiddenRequest(resourceName(group, resource), name, rejection);
     if (
       [object, oldObject].some((role) => isJsonObject(role?.['aggregationRule'])) &&
       this.#escalation(user, resource, namespace, everything) !== undefined
@@ -83,8 +83,8 @@ export class EscalationGuard implements AdmissionPlugin {
     if (await this.#allowed(user, 'bind', roles, namespace, binding.roleName)) return;
     const rules = this.#rbac.rulesOfRole(binding);
     if (rules === undefined) throw notFound(resourceName(group, resource), binding.roleName);
-    const refusal = this.#escalation(user, resource, namespace, rules);
-    if (refusal !== undefined) throw forbiddenRequest(resourceName(group, resource), nameOf(object), refusal);
+    const rejection = this.#escalation(user, resource, namespace, rules);
+    if (rejection !== undefined) throw forbiddenRequest(resourceName(group, resource), nameOf(object), rejection);
   }
 
   /** `resource` is the resource of the request: upstream uses its name in the message about missing roles. */

@@ -5,11 +5,11 @@ import { user } from '../authentication/testdata/deps.ts';
 import { Impersonation } from './impersonation.ts';
 
 /** The permissions, as VERB RESOURCE NAME. */
-function impersonation(...rights: readonly string[]): Impersonation {
+function impersonation(...permissions: readonly string[]): Impersonation {
   const authorizer: Authorizer = {
     authorize: ({ verb, resource, subresource, name }) =>
       Promise.resolve({
-        allowed: rights.includes(
+        allowed: permissions.includes(
           [verb, subresource === '' ? resource : `${resource}/${subresource}`, name].join(' ').trim(),
         )
           ? true

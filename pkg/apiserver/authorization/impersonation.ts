@@ -177,11 +177,11 @@ function checkGroups({ groups }: User, part: Part): void {
 
 function checkExtra({ extra }: User, part: Part): void {
   for (const [key, values] of Object.entries(extra)) {
-    const [fault] = checkDomainPath(key);
-    if (fault !== undefined)
+    const [problem] = checkDomainPath(key);
+    if (problem !== undefined)
       throw forbiddenError(
         part('userextras', ''),
-        `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(fault.value)}: ${fault.message}`,
+        `impersonating an invalid key in extra is not allowed: extra.key: Invalid value: ${JSON.stringify(problem.value)}: ${problem.message}`,
       );
     if (values.includes(''))
       throw forbiddenError(part('userextras', ''), 'impersonating the empty string value in extra is not allowed');

@@ -28,7 +28,7 @@ export interface WebhookOptions {
   readonly matchConditions: readonly RequestCondition[];
 }
 
-const answersMax = 8192;
+const decisionsMax = 8192;
 /** Clients control the length of the attributes; longer ones are not cached. */
 const keyCharsMax = 10_000;
 
@@ -37,7 +37,9 @@ export class WebhookAuthorizer implements Authorizer {
   readonly #client: JsonClient;
   readonly #options: WebhookOptions;
   readonly #deps: { readonly clock: Clock; readonly logger: Logger };
-  readonly #answers = new BoundedCache<string, { readonly decision: Decision; readonly expiresMs: number }>(answersMax);
+  readonly #answers = new BoundedCache<string, { readonly decision: Decision; readonly expiresMs: number }>(
+    decisionsMax,
+  );
   constructor(client: JsonClient, options: WebhookOptions, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#client = client;
     this.#options = options;
@@ -78,14 +80,14 @@ export class WebhookAuthorizer implements Authorizer {
     const nowMs = this.#deps.clock.monotonicMs();
     const known = this.#answers.get(key);
     if (known !== undefined && nowMs < known.expiresMs) return known.decision;
-    const decision = await this.#ask(spec);
+    const decision = await this.#query(spec);
     const ttlMs = decision.allowed === true ? this.#options.authorizedTtlMs : this.#options.unauthorizedTtlMs;
     if (ttlMs > 0 && key.length <= keyCharsMax) this.#answers.set(key, { decision, expiresMs: nowMs + ttlMs });
     return decision;
   }
 
-  async #ask(spec: JsonObject): Promise<Decision> {
-    const answer = await this.#client.post(
+  async #query(spec: JsonObject): Promise<Decision> {
+    const response = await this.#client.post(
       {
         kind: 'SubjectAccessReview',
         apiVersion: `authorization.k8s.io/${this.#options.version}`,
@@ -95,7 +97,7 @@ export class WebhookAuthorizer implements Authorizer {
       },
       { timeoutMs: this.#options.timeoutMs },
     );
-    const status = isJsonObject(answer['status']) ? answer['status'] : {};
+    const status = isJsonObject(response['status']) ? response['status'] : {};
     const reason = typeof status['reason'] === 'string' ? status['reason'] : '';
     if (status['allowed'] === true && status['denied'] === true)
       return {

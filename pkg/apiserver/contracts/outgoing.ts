@@ -48,7 +48,7 @@ export interface OutgoingResponse {
 export interface Upgraded {
   readonly kind: 'upgraded';
   readonly socket: Duplex;
-  /** What has been read from the connection after the headers. */
+  /** Bytes already read from the connection after the headers. */
   readonly head: Buffer;
   /** Alternating names and values, as the server sent them. */
   readonly rawHeaders: readonly string[];

@@ -45,14 +45,14 @@ const rename: Responder = ({ apiVersion, request }) => ({
 
 let server: LiveServer;
 let webhook: Server;
-let answer: Responder = rename;
+let result: Responder = rename;
 const calls: { readonly count: number; readonly to: string; readonly version: string }[] = [];
 
 beforeAll(async () => {
   const nowMs = Date.now();
   const life = { notBeforeMs: nowMs - 60_000, notAfterMs: nowMs + 3_600_000 };
-  const authority = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
-  const certificate = await createCertificate(authority, {
+  const ca = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
+  const certificate = await createCertificate(ca, {
     commonName: 'converter',
     ipAddresses: ['127.0.0.1'],
     usages: ['server auth'],
@@ -68,7 +68,7 @@ beforeAll(async () => {
         to: review.request.desiredAPIVersion,
         version: review.apiVersion,
       });
-      response.end(jsonText(answer(review)));
+      response.end(jsonText(result(review)));
     });
   });
   await new Promise<void>((resolve) => {
@@ -107,7 +107,7 @@ beforeAll(async () => {
             conversionReviewVersions: ['v9', 'v1'],
             clientConfig: {
               url: `https://127.0.0.1:${(webhook.address() as AddressInfo).port}/convert`,
-              caBundle: Buffer.from(authority.certPem).toString('base64'),
+              caBundle: Buffer.from(ca.certPem).toString('base64'),
             },
           },
         },
@@ -127,7 +127,7 @@ afterAll(async () => {
 });
 
 beforeEach(() => {
-  answer = rename;
+  result = rename;
   calls.length = 0;
 });
 
@@ -192,9 +192,9 @@ test('an invalid response is reported with its cause', async () => {
   await server.ask('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
   const failing = async (next: Responder, name: string): Promise<unknown> => {
     await server.ask('POST', v1, { body: thing(name, 'v1', { color: 'red' }) });
-    answer = next;
+    result = next;
     const reply = await server.ask('GET', `${v2}/${name}`);
-    answer = rename;
+    result = rename;
     return [reply.status, reply.body['message']];
   };
   const kind = `${group}/v1, Kind=Thing`;

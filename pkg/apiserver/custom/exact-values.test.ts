@@ -214,9 +214,9 @@ test.each([
 ])('spec.%s may be %j and not %j', async (name, good, bad) => {
   const ask = (value: unknown): Promise<Reply> =>
     server.ask('POST', `${samples}?dryRun=All`, { body: sample('x', { [name]: value }) });
-  const [taken, refused] = [await ask(good), await ask(bad)];
-  expect([taken.status, taken.body['message'], refused.status]).toEqual([201, undefined, 422]);
-  expect(refused.body['message']).toContain(`spec.${name}`);
+  const [taken, rejected] = [await ask(good), await ask(bad)];
+  expect([taken.status, taken.body['message'], rejected.status]).toEqual([201, undefined, 422]);
+  expect(rejected.body['message']).toContain(`spec.${name}`);
 });
 
 test('columns show the age of a date, and the first of several values', async () => {
@@ -237,11 +237,11 @@ test('the scale is read and written at its paths', async () => {
 });
 
 test('the status is validated separately', async () => {
-  const refused = await server.ask('PATCH', `${samples}/scaled/status`, {
+  const rejected = await server.ask('PATCH', `${samples}/scaled/status`, {
     body: { status: { phase: 5 } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
-  expect([refused.status, refused.body['message']]).toEqual([
+  expect([rejected.status, rejected.body['message']]).toEqual([
     422,
     expect.stringContaining('status.phase: Invalid value: "integer": phase in body must be of type string: "integer"'),
   ]);

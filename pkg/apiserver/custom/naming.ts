@@ -47,7 +47,7 @@ function grant(
     reason: 'NoConflicts',
     message: 'no conflicts found',
   };
-  const refuse = (reason: string, message: string): void => {
+  const reject = (reason: string, message: string): void => {
     condition = { type: 'NamesAccepted', status: 'False', reason, message };
   };
   const pick = (
@@ -55,20 +55,20 @@ function grant(
     names: ReadonlySet<string>,
     reason: string,
   ): string => {
-    const fault = conflict(requested[field], accepted[field], names);
-    if (fault === undefined) return requested[field];
-    refuse(reason, fault);
+    const problem = conflict(requested[field], accepted[field], names);
+    if (problem === undefined) return requested[field];
+    reject(reason, problem);
     return accepted[field];
   };
   const plural = pick('plural', taken.resources, 'PluralConflict');
   const singular = pick('singular', taken.resources, 'SingularConflict');
-  const faults = requested.shortNames
+  const problems = requested.shortNames
     .filter((name) => !isListed(accepted.shortNames, name))
     .map((name) => conflict(name, '', taken.resources))
-    .filter((fault) => fault !== undefined);
-  const shortNames = faults.length === 0 ? requested.shortNames : accepted.shortNames;
-  if (faults.length > 0)
-    refuse('ShortNamesConflict', faults.length === 1 ? (faults[0] as string) : `[${faults.join(', ')}]`);
+    .filter((problem) => problem !== undefined);
+  const shortNames = problems.length === 0 ? requested.shortNames : accepted.shortNames;
+  if (problems.length > 0)
+    reject('ShortNamesConflict', problems.length === 1 ? (problems[0] as string) : `[${problems.join(', ')}]`);
   const kind = pick('kind', taken.kinds, 'KindConflict');
   const listKind = pick('listKind', taken.kinds, 'ListKindConflict');
   const { categories } = requested;

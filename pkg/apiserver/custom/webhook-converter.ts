@@ -114,18 +114,18 @@ function checkedObject(
   kind: string,
   index: number,
 ): JsonObject {
-  const refuse = (what: string): ApiError =>
+  const reject = (what: string): ApiError =>
     internal(`conversion webhook for ${kind} returned invalid converted object at index ${String(index)}: ${what}`);
-  if (!isJsonObject(value)) throw refuse('not an object');
+  if (!isJsonObject(value)) throw reject('not an object');
   if (value['apiVersion'] !== apiVersion)
-    throw refuse(`invalid groupVersion (expected ${apiVersion}, received ${textOrEmpty(value['apiVersion'])})`);
+    throw reject(`invalid groupVersion (expected ${apiVersion}, received ${textOrEmpty(value['apiVersion'])})`);
   if (value['kind'] !== original['kind'])
-    throw refuse(`invalid kind (expected ${textOrEmpty(original['kind'])}, received ${textOrEmpty(value['kind'])})`);
-  if (!isJsonObject(value['metadata'])) throw refuse('invalid metadata of type nil in input object');
+    throw reject(`invalid kind (expected ${textOrEmpty(original['kind'])}, received ${textOrEmpty(value['kind'])})`);
+  if (!isJsonObject(value['metadata'])) throw reject('invalid metadata of type nil in input object');
   const [before, after] = [metadataOf(original), metadataOf(value)];
   for (const key of ['name', 'namespace', 'uid']) {
     if (after[key] !== undefined && after[key] !== before[key])
-      throw refuse(`invalid metadata in object: metadata.${key} must not change`);
+      throw reject(`invalid metadata in object: metadata.${key} must not change`);
   }
   return setMeta({ ...value, metadata: before }, { labels: after['labels'], annotations: after['annotations'] });
 }

@@ -64,9 +64,9 @@ async function rig(config: Partial<DelegatedAccessConfig> = {}) {
   );
   void access.run(stop.signal);
   await clock.advanceAsync(0);
-  const certificate = async (authority: typeof clients, commonName: string, organizations: readonly string[] = []) =>
+  const certificate = async (ca: typeof clients, commonName: string, organizations: readonly string[] = []) =>
     new X509Certificate(
-      (await createCertificate(authority, { commonName, organizations, usages: ['client auth'], ...life })).certPem,
+      (await createCertificate(ca, { commonName, organizations, usages: ['client auth'], ...life })).certPem,
     );
   const get = async (url: string, token?: string, certificate?: X509Certificate, rawHeaders: readonly string[] = []) =>
     (

@@ -9,7 +9,7 @@ export function pathMatcher(allowed: readonly string[]): (path: string) => boole
   const whole = new Set(plain.filter((path) => !path.endsWith('*')));
   const prefixes = plain.filter((path) => path.endsWith('*')).map((path) => path.slice(0, -1));
   return (path) => {
-    const asked = path.replace(/^\//, '');
-    return whole.has(asked) || prefixes.some((prefix) => asked.startsWith(prefix));
+    const requested = path.replace(/^\//, '');
+    return whole.has(requested) || prefixes.some((prefix) => requested.startsWith(prefix));
   };
 }

@@ -348,10 +348,10 @@ describe('the controller', () => {
     deps.clock.advance(10_000);
     expect(flows.levels.find(({ spec }) => spec.name === 'catch-all')?.set.limit).toBeGreaterThan(limit);
     const text = async (name: string): Promise<string> => {
-      const answer = await dumpEndpoints(flows)
+      const response = await dumpEndpoints(flows)
         .find(({ path }) => path.endsWith(name))
         ?.answer({ info: parseRequestInfo('GET', `/debug/x?includeRequestDetails=1`) } as never);
-      return (answer as { readonly body: string }).body;
+      return (response as { readonly body: string }).body;
     };
     expect(await text('dump_priority_levels')).toMatch(
       /^PriorityLevelName, +ActiveQueues, +IsIdle, +IsQuiescing, +WaitingRequests, +ExecutingRequests\n/,

@@ -9,7 +9,7 @@ import type { RejectionReason } from './queue-set.ts';
 export function flowMetrics(
   registry: Registry,
   flows: FlowController,
-): (level: string, schema: string, refusal: RejectionReason) => void {
+): (level: string, schema: string, rejection: RejectionReason) => void {
   const gauge = (name: string, help: string, value: (level: PriorityLevel) => number): void => {
     registry.register(
       reading('gauge', name, help, () =>

@@ -21,7 +21,7 @@ export interface QueuedRequest extends SeatRequest {
   readonly arrivedAtMs: number;
   readonly arrivedR: number;
   readonly queue: Queue;
-  readonly decide: (refusal: RejectionReason | undefined) => void;
+  readonly decide: (rejection: RejectionReason | undefined) => void;
 }
 
 export interface Queue {
@@ -132,10 +132,10 @@ export class QueueSet {
     }
     const { signal } = cancellation;
     return new Promise((resolve) => {
-      const decide = (refusal: RejectionReason | undefined): void => {
+      const decide = (rejection: RejectionReason | undefined): void => {
         timer.cancel();
         signal.removeEventListener('abort', gone);
-        resolve(refusal ?? this.#begin(work.seats, queue));
+        resolve(rejection ?? this.#begin(work.seats, queue));
       };
       const waiting: QueuedRequest = {
         ...work,
@@ -172,7 +172,7 @@ export class QueueSet {
     return best as Queue;
   }
 
-  #leave(waiting: QueuedRequest, refusal: RejectionReason): void {
+  #leave(waiting: QueuedRequest, rejection: RejectionReason): void {
     const { queue } = waiting;
     const at = queue.waiting.indexOf(waiting);
     if (at < 0) return;
@@ -181,7 +181,7 @@ export class QueueSet {
     this.#bound(queue);
     this.#rest(queue);
     this.#note();
-    waiting.decide(refusal);
+    waiting.decide(rejection);
   }
 
   #remove(queue: Queue, at: number): void {

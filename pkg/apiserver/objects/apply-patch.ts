@@ -205,10 +205,10 @@ function decodePatched(
 ): JsonObject {
   try {
     const decoded = expected.schema.decode(parsedValue(patched));
-    const faults = [...strict, ...decoded.strict];
-    if (faults.length > 0 && validation === 'Strict')
-      throw patchInvalid(shown(), `strict decoding error: ${faults.join(', ')}`);
-    if (validation === 'Warn') for (const text of faults) warn(exchange, text);
+    const problems = [...strict, ...decoded.strict];
+    if (problems.length > 0 && validation === 'Strict')
+      throw patchInvalid(shown(), `strict decoding error: ${problems.join(', ')}`);
+    if (validation === 'Warn') for (const text of problems) warn(exchange, text);
     return withKind(decoded.object, expected);
   } catch (err) {
     if (err instanceof DecodeError) throw patchInvalid(shown(), err.message);

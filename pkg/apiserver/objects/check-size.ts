@@ -8,13 +8,13 @@ import { spend } from '../../base/work.ts';
  */
 export function exceededLimit(object: unknown, old?: unknown): string | undefined {
   const size = sizeOfObject(object);
-  const fault = sizeProblem(size) === undefined ? undefined : sizeProblem(size, sizeOfObject(old));
-  if (fault === undefined) spend(size.values + size.text / 16);
-  return fault;
+  const problem = sizeProblem(size) === undefined ? undefined : sizeProblem(size, sizeOfObject(old));
+  if (problem === undefined) spend(size.values + size.text / 16);
+  return problem;
 }
 
 /** Throws TooLargeError for an object beyond `objectLimits`. */
 export function checkSize(object: unknown, old?: unknown): void {
-  const fault = exceededLimit(object, old);
-  if (fault !== undefined) throw new TooLargeError(`the object has ${fault}`);
+  const problem = exceededLimit(object, old);
+  if (problem !== undefined) throw new TooLargeError(`the object has ${problem}`);
 }

@@ -219,17 +219,17 @@ function planShorter(
   options: DeleteOptions,
   nowMs: number,
 ): Plan {
-  const { gracePeriodSeconds: asked } = options;
-  if (asked === undefined || asked >= before) return { object, remove: false };
+  const { gracePeriodSeconds: requested } = options;
+  if (requested === undefined || requested >= before) return { object, remove: false };
   const deletedMs = Date.parse(metaText(object, 'deletionTimestamp')) - spanMs(before);
-  const endMs = deletedMs + spanMs(asked < 0 ? 1 : asked);
+  const endMs = deletedMs + spanMs(requested < 0 ? 1 : requested);
   const isOver = endMs < nowMs;
   const next = setMeta(withFinalizers(object, finalizers), {
     deletionTimestamp: formatTime(isOver ? nowMs : endMs),
     // The kubelet or controller still completes the deletion; only a grace period of 0 removes the object immediately.
-    deletionGracePeriodSeconds: asked !== 0 && (isOver || asked < 0) ? 1 : asked,
+    deletionGracePeriodSeconds: requested !== 0 && (isOver || requested < 0) ? 1 : requested,
   });
-  return { object: next, remove: asked === 0 && finalizers.length === 0 };
+  return { object: next, remove: requested === 0 && finalizers.length === 0 };
 }
 
 /**
@@ -253,8 +253,8 @@ function withFinalizers(object: JsonObject, finalizers: readonly string[]): Json
  */
 function graceSeconds(served: ServedResource, object: JsonObject, options: DeleteOptions): number | bigint {
   const own = served.behavior.gracePeriodSeconds?.(object);
-  const asked = options.gracePeriodSeconds ?? own ?? 0;
-  return own === undefined ? 0 : asked < 0 ? 1 : asked;
+  const requested = options.gracePeriodSeconds ?? own ?? 0;
+  return own === undefined ? 0 : requested < 0 ? 1 : requested;
 }
 
 export function isDefinition(served: ServedResource): boolean {

@@ -11,8 +11,8 @@ import { invalidObject } from '../contracts/api-error.ts';
 const label = 'resource.kubernetes.io/admin-access';
 
 /**
- * Rejects claims that ask for admin access to devices, unless the namespace has the label that an administrator sets.
- * `requests` is the path to the device requests in an object of this kind.
+ * Rejects claims that request admin access to devices, unless the namespace has the admin access label. `requests` is
+ * the path to the device requests in an object of this kind.
  */
 export function deviceClaimHooks(storage: Storage, kind: string, ...requests: readonly string[]): KindHooks {
   return {

@@ -34,7 +34,7 @@ test('an object that fits in storage only without its managedFields is stored wi
     data: { large: 'a' },
   });
   await server.ask('POST', maps, { body: { metadata: { name: 'b' }, data: { a: 'a' } } });
-  const answers = [
+  const responses = [
     await server.ask('POST', maps, { body: large('a') }),
     await server.ask('PUT', `${maps}/b`, { body: large('b') }),
     await server.ask('PATCH', `${maps}/c?fieldManager=m`, {
@@ -43,5 +43,5 @@ test('an object that fits in storage only without its managedFields is stored wi
     }),
   ];
   await server.end();
-  expect(answers.map(({ status }) => status)).toEqual([201, 200, 413]);
+  expect(responses.map(({ status }) => status)).toEqual([201, 200, 413]);
 });

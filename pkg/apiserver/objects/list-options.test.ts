@@ -25,7 +25,7 @@ describe('continue tokens', () => {
 });
 
 describe('readListQuery', () => {
-  const refused = (text: string, watch: boolean): string => {
+  const rejected = (text: string, watch: boolean): string => {
     try {
       readListQuery(new URLSearchParams(text), watch);
       return '';
@@ -34,18 +34,20 @@ describe('readListQuery', () => {
     }
   };
   test('rejects invalid combinations', () => {
-    expect(refused('resourceVersionMatch=Exact', false)).toContain(
+    expect(rejected('resourceVersionMatch=Exact', false)).toContain(
       'resourceVersionMatch is forbidden unless resourceVersion is provided',
     );
-    expect(refused('resourceVersion=0&resourceVersionMatch=Exact', false)).toContain(
+    expect(rejected('resourceVersion=0&resourceVersionMatch=Exact', false)).toContain(
       'resourceVersionMatch "exact" is forbidden for resourceVersion "0"',
     );
-    expect(refused('sendInitialEvents=true', false)).toContain('sendInitialEvents is forbidden for list');
-    expect(refused('sendInitialEvents=true', true)).toContain(
+    expect(rejected('sendInitialEvents=true', false)).toContain('sendInitialEvents is forbidden for list');
+    expect(rejected('sendInitialEvents=true', true)).toContain(
       'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan',
     );
-    expect(refused('limit=x', false)).toBe('strconv.ParseInt: parsing "x": invalid syntax');
-    expect(refused('sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true', true)).toBe('');
+    expect(rejected('limit=x', false)).toBe('strconv.ParseInt: parsing "x": invalid syntax');
+    expect(rejected('sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true', true)).toBe(
+      '',
+    );
   });
   test('a limit of zero or less means no limit', () => {
     expect(readListQuery(new URLSearchParams('limit=-1'), false).limit).toBeUndefined();

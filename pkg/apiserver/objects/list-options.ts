@@ -89,16 +89,16 @@ function watchErrors({ match, initialEvents, continueToken }: ListQuery): readon
 /** Parses the resourceVersion of a list or get; undefined when absent. Throws 400. */
 export function parseVersion(text: string): number | undefined {
   if (text === '') return undefined;
-  const fault = versionProblem(text);
-  if (fault !== undefined) throw badRequest(`invalid resource version: ${fault}`);
+  const problem = versionProblem(text);
+  if (problem !== undefined) throw badRequest(`invalid resource version: ${problem}`);
   return Number(text);
 }
 
 /** Parses the resourceVersion of a watch. Throws a 500 without a reason, as upstream does. */
 export function parseWatchVersion(text: string): number | undefined {
   if (text === '') return undefined;
-  const fault = versionProblem(text);
-  if (fault !== undefined) throw plainError(fault);
+  const problem = versionProblem(text);
+  if (problem !== undefined) throw plainError(problem);
   return Number(text);
 }
 
@@ -106,10 +106,10 @@ export function parseWatchVersion(text: string): number | undefined {
 const versionMax = 2n ** 64n - 1n;
 
 function versionProblem(text: string): string | undefined {
-  const fault = !/^\d+$/.test(text) ? 'invalid syntax' : BigInt(text) > versionMax ? 'value out of range' : undefined;
-  return fault === undefined
+  const problem = !/^\d+$/.test(text) ? 'invalid syntax' : BigInt(text) > versionMax ? 'value out of range' : undefined;
+  return problem === undefined
     ? undefined
-    : `resourceVersion: Invalid value: ${JSON.stringify(text)}: strconv.ParseUint: parsing ${JSON.stringify(text)}: ${fault}`;
+    : `resourceVersion: Invalid value: ${JSON.stringify(text)}: strconv.ParseUint: parsing ${JSON.stringify(text)}: ${problem}`;
 }
 
 /** The position where a paginated list continues. `revision` -1: the current state. */

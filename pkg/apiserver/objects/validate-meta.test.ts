@@ -40,9 +40,9 @@ test.each([
   ['', 'events', 0],
   ['events.k8s.io', 'events', 1],
   ['', 'configmaps', 1],
-])('a name with a space in %s/%s has %i errors', (group, resource, faults) => {
+])('a name with a space in %s/%s has %i errors', (group, resource, problems) => {
   const served = must(new ResourceTable(behaviorOf).find(group, 'v1', resource), 'the resource is served');
-  expect(newMetaErrors(served, { metadata: { name: 'A b', namespace: 'n' } })).toHaveLength(faults);
+  expect(newMetaErrors(served, { metadata: { name: 'A b', namespace: 'n' } })).toHaveLength(problems);
 });
 
 test.each([
@@ -50,7 +50,7 @@ test.each([
   ['coordination.k8s.io', 'leases', 0],
   ['node.k8s.io', 'runtimeclasses', 0],
   ['storage.k8s.io', 'storageclasses', 1],
-])('a finalizer without a domain on %s/%s has %i errors', (group, resource, faults) => {
+])('a finalizer without a domain on %s/%s has %i errors', (group, resource, problems) => {
   const served = must(new ResourceTable(behaviorOf).find(group, 'v1', resource), 'the resource is served');
   const object = {
     metadata: {
@@ -61,9 +61,9 @@ test.each([
     },
   };
   expect(newMetaErrors(served, object).map(({ field }) => field)).toEqual(
-    Array.from({ length: faults }, () => 'metadata.finalizers[0]'),
+    Array.from({ length: problems }, () => 'metadata.finalizers[0]'),
   );
   expect(repeatedMetaErrors(served, object, { metadata: { ...object.metadata, finalizers: undefined } })).toHaveLength(
-    2 * faults,
+    2 * problems,
   );
 });

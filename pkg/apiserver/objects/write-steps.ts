@@ -67,7 +67,7 @@ export function* validateNew(served: ServedResource, stored: JsonObject): Sliced
   const own =
     validateInSteps === undefined ? (validate?.(object) ?? []) : yield* validateInSteps(object, undefined, 'object');
   yield;
-  refuse(served, object, own.length > 0 && !checksMetadata(served) ? own : [...newMetaErrors(served, object), ...own]);
+  reject(served, object, own.length > 0 && !checksMetadata(served) ? own : [...newMetaErrors(served, object), ...own]);
 }
 
 /**
@@ -83,7 +83,7 @@ export function* validateChanged(served: ServedResource, stored: JsonObject, bef
       ? (validateUpdate?.(object, old) ?? validate?.(object) ?? [])
       : yield* validateInSteps(object, old, 'object');
   yield;
-  refuse(served, object, [...repeatedMetaErrors(served, object, old), ...own]);
+  reject(served, object, [...repeatedMetaErrors(served, object, old), ...own]);
 }
 
 export function* validateStatus(served: ServedResource, stored: JsonObject, before: JsonObject): Sliced<void> {
@@ -111,7 +111,7 @@ export async function runValidation(
   } catch (err) {
     if (!(err instanceof WorkLimitError) || errors.length < fieldErrorsMax) throw err;
     // The last error indicates that validation was cut short.
-    refuse(served, object, [...errors, errors[0] as FieldError]);
+    reject(served, object, [...errors, errors[0] as FieldError]);
   }
 }
 
@@ -137,7 +137,7 @@ export function validatePart(
 ): void {
   const object = validationForm(served, stored);
   const old = validationForm(served, before);
-  refuse(served, object, [...partMetaErrors(served, object, old), ...(rules?.(object, old) ?? [])]);
+  reject(served, object, [...partMetaErrors(served, object, old), ...(rules?.(object, old) ?? [])]);
 }
 
 /**
@@ -150,7 +150,7 @@ export function validationForm(served: ServedResource, stored: JsonObject): Json
 }
 
 /** Events of either group are rejected under the name of the group that stores them. */
-function refuse(served: ServedResource, object: JsonObject, errors: readonly FieldError[]): void {
+function reject(served: ServedResource, object: JsonObject, errors: readonly FieldError[]): void {
   if (errors.length === 0) return;
   throw invalidObject(served.storage?.group ?? served.group, served.kind, metaText(object, 'name'), errors);
 }

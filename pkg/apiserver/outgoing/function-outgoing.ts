@@ -20,9 +20,9 @@ export function functionOutgoing(
     const link = linkSignal(request.signal);
     let isRead = false;
     try {
-      const answer = await Promise.race([serve(request), rejected(link.signal)]);
-      isRead = !('kind' in answer);
-      return 'kind' in answer ? answer : answerOf(answer, link);
+      const response = await Promise.race([serve(request), rejected(link.signal)]);
+      isRead = !('kind' in response);
+      return 'kind' in response ? response : responseOf(response, link);
     } finally {
       // Otherwise the response reader unlinks the signal when the body ends.
       if (!isRead) link.unlink();
@@ -31,9 +31,9 @@ export function functionOutgoing(
   const sender: Sender = {
     upgrade: ask,
     send: async (request) => {
-      const answer = await ask(request);
-      if ('kind' in answer) throw new Error(`${request.path}: unexpected protocol upgrade`);
-      return answer as OutgoingResponse;
+      const response = await ask(request);
+      if ('kind' in response) throw new Error(`${request.path}: unexpected protocol upgrade`);
+      return response as OutgoingResponse;
     },
   };
   return {
@@ -43,7 +43,7 @@ export function functionOutgoing(
   };
 }
 
-function answerOf({ status = 200, headers = {}, body = '' }: FunctionResponse, link: LinkedSignal): OutgoingResponse {
+function responseOf({ status = 200, headers = {}, body = '' }: FunctionResponse, link: LinkedSignal): OutgoingResponse {
   return {
     status,
     statusText: '',

@@ -64,7 +64,7 @@ export class JsonClient {
     try {
       if (this.#to.latest !== undefined)
         this.#to = { ...this.#to, ...(await this.#to.latest(this.#clock.monotonicMs())) };
-      const answer = await this.#send(
+      const response = await this.#send(
         method,
         path ?? `${cleanPath(this.#url.pathname)}${this.#url.search}`,
         body === undefined ? undefined : jsonText(body),
@@ -72,11 +72,11 @@ export class JsonClient {
         link.signal,
       );
       const text = await wholeBody(
-        answer,
+        response,
         responseBytesMax,
         () => new OutgoingError('badAnswer', `the response is longer than ${responseBytesMax} bytes`),
       );
-      return { status: answer.status, headers: answer.headers, body: parsed(text) };
+      return { status: response.status, headers: response.headers, body: parsed(text) };
     } catch (cause) {
       if (cause instanceof OutgoingError) throw cause;
       const why = link.signal.aborted ? errorMessage(link.signal.reason) : errorMessage(cause);
@@ -98,12 +98,12 @@ export class JsonClient {
     const { attempts = 5, policy = retry } = options;
     for (let attempt = 1; ; attempt++) {
       try {
-        const { status, body: answer } = await this.call('POST', { body }, options);
+        const { status, body: response } = await this.call('POST', { body }, options);
         if (status !== 200 && status !== 201)
           throw new OutgoingError('status', `POST ${this.url}: the server returned ${status}`, { status });
-        if (typeof answer !== 'object' || answer === null)
+        if (typeof response !== 'object' || response === null)
           throw new OutgoingError('badAnswer', `POST ${this.url}: the response is not a JSON object`);
-        return answer as Readonly<Record<string, unknown>>;
+        return response as Readonly<Record<string, unknown>>;
       } catch (err) {
         if (
           attempt >= attempts ||

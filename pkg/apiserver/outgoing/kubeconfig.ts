@@ -81,12 +81,12 @@ async function parseConfig(file: string, readText: TextReader): Promise<JsonObje
     });
   }
   if (!isJsonObject(config)) throw new OutgoingError('badConfig', `${file} is not a kubeconfig`);
-  const fault = shapeProblem(config, fileShape, 'ignore');
-  if (fault !== undefined) throw new OutgoingError('badConfig', `${file}: ${fault.path}: ${fault.message}`);
+  const problem = shapeProblem(config, fileShape, 'ignore');
+  if (problem !== undefined) throw new OutgoingError('badConfig', `${file}: ${problem.path}: ${problem.message}`);
   return config;
 }
 
-function refuse(file: string, part: JsonObject, ...fields: readonly string[]): void {
+function reject(file: string, part: JsonObject, ...fields: readonly string[]): void {
   const found = fields.find((field) => part[field] !== undefined);
   if (found !== undefined)
     throw new OutgoingError(
@@ -118,7 +118,7 @@ async function credentialsOf(file: string, user: JsonObject, readText: TextReade
 }
 
 async function readCredentials(file: string, user: JsonObject, readText: TextReader): Promise<ClientCredentials> {
-  refuse(file, user, 'exec', 'auth-provider');
+  reject(file, user, 'exec', 'auth-provider');
   const [clientCert, clientKey] = await Promise.all([
     pemOf(file, user, 'client-certificate', readText),
     pemOf(file, user, 'client-key', readText),
@@ -152,7 +152,7 @@ export async function readDestination(file: string, readText: TextReader): Promi
   const url = text(cluster['server']);
   if (url === undefined)
     throw new OutgoingError('badConfig', `${file}: the current context names no cluster with a server`);
-  refuse(file, cluster, 'proxy-url');
+  reject(file, cluster, 'proxy-url');
   const credentials = await credentialsOf(file, named(config['users'], text(context['user']) ?? '', 'user'), readText);
   const ca = await pemOf(file, cluster, 'certificate-authority', readText);
   const serverName = text(cluster['tls-server-name']);

@@ -17,9 +17,9 @@ test('in-flight calls survive hundreds of other identities and the renewal of th
   const ask = async (path: string, ca: string): Promise<number> => {
     const { hostname: host, port } = new URL(peer.url);
     const request = { host, port: Number(port), tls: { ca }, method: 'GET', path, headers: {} };
-    const answer = await connections.send(request);
-    await readToEnd(answer);
-    return answer.status;
+    const response = await connections.send(request);
+    await readToEnd(response);
+    return response.status;
   };
   const slow = ask('/slow', certPem);
   for (let i = 1; i <= 201; i++) expect(await ask('/', `${certPem}${'\n'.repeat(i)}`)).toBe(200);
@@ -42,9 +42,9 @@ test('a server is verified by its address, regardless of a forwarded Host header
     path: '/',
     headers: { host: 'api.example.com:6443' },
   };
-  const answer = await nodeOutgoing().send(request);
-  expect(answer.status).toBe(200);
-  await readToEnd(answer);
+  const response = await nodeOutgoing().send(request);
+  expect(response.status).toBe(200);
+  await readToEnd(response);
   await expect(nodeOutgoing().send({ ...request, tls: { ...tls, serverName: 'api.example.com' } })).rejects.toThrow(
     'not api.example.com',
   );

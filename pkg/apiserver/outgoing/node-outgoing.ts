@@ -56,12 +56,12 @@ function senderOn(agents: Agents | undefined): Sender {
     send: (request) =>
       new Promise<OutgoingResponse>((resolve, reject) => {
         const sent = begin(request, agents);
-        sent.once('response', (message) => resolve(answerOf(message)));
+        sent.once('response', (message) => resolve(responseOf(message)));
         sent.on('error', reject);
         // Node.js reports neither a response nor an error for an unrequested 101 status.
         sent.once('upgrade', (_, socket) => {
           socket.destroy();
-          reject(new Error('the server switched protocols without being asked to'));
+          reject(new Error('the server switched protocols without an upgrade request'));
         });
         sendBody(request.body, sent);
       }),
@@ -69,7 +69,7 @@ function senderOn(agents: Agents | undefined): Sender {
       new Promise<OutgoingResponse | Upgraded>((resolve, reject) => {
         const sent = begin(request, undefined);
         sent.once('upgrade', ({ rawHeaders }, socket, head) => resolve({ kind: 'upgraded', socket, head, rawHeaders }));
-        sent.once('response', (message) => resolve(answerOf(message)));
+        sent.once('response', (message) => resolve(responseOf(message)));
         sent.on('error', reject);
         sendBody(request.body, sent);
       }),
@@ -123,7 +123,7 @@ function sendBody(body: OutgoingRequest['body'], sent: ClientRequest): void {
   source.pipe(sent);
 }
 
-function answerOf(message: IncomingMessage): OutgoingResponse {
+function responseOf(message: IncomingMessage): OutgoingResponse {
   return {
     status: message.statusCode ?? 0,
     statusText: message.statusMessage ?? '',

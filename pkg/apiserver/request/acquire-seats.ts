@@ -20,14 +20,14 @@ export async function acquireSeats(exchange: Exchange, server: ServerContext): P
   if (flows === undefined) {
     if (watch) return nothing;
     // Members of system:masters are never rejected, so that an administrator can always get in.
-    return inFlight.enter(info.verb, user.groups.includes(mastersGroup), clock.monotonicMs()) ?? refuse();
+    return inFlight.enter(info.verb, user.groups.includes(mastersGroup), clock.monotonicMs()) ?? reject();
   }
   const { schemaUid, levelUid, level, release, refusal } = await flows.admit(user, info, exchange.cancellation);
   exchange.responseHeaders['x-kubernetes-pf-flowschema-uid'] = schemaUid;
   exchange.responseHeaders['x-kubernetes-pf-prioritylevel-uid'] = levelUid;
   if (release === undefined) {
     server.countRejected?.(level, schemaUid, refusal ?? 'cancelled');
-    return refuse();
+    return reject();
   }
   if (watch) {
     onResponseStart(exchange, release);
@@ -40,7 +40,7 @@ export async function acquireSeats(exchange: Exchange, server: ServerContext): P
   };
 }
 
-function refuse(): never {
+function reject(): never {
   const err = new ApiError(429, 'TooManyRequests', 'Too many requests, please try again later.', undefined, {
     'retry-after': '1',
     'x-content-type-options': 'nosniff',

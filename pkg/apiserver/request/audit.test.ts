@@ -46,8 +46,8 @@ test('the log records the submitted object with its defaults', async () => {
 
 test('a rejected credential produces one event with the response status', async () => {
   const headers = { authorization: 'Bearer wrong' };
-  const refused = await server.ask('GET', '/api/v1/namespaces/default/pods', { headers, admin: false });
-  expect(await eventsOf(refused, 'ResponseStarted')).toMatchObject([
+  const rejected = await server.ask('GET', '/api/v1/namespaces/default/pods', { headers, admin: false });
+  expect(await eventsOf(rejected, 'ResponseStarted')).toMatchObject([
     { responseStatus: { status: 'Failure', message: 'Unauthorized', code: 401 } },
   ]);
 });

@@ -56,24 +56,24 @@ function begin(exchange: Exchange, server: ServerContext): AuditRecord | undefin
 }
 
 /** Adds the response body to the record if the policy requires it. */
-export function auditResponse(exchange: Exchange, answer: ApiResponse): void {
+export function auditResponse(exchange: Exchange, response: ApiResponse): void {
   const record = exchange.audit;
   if (record === undefined) return;
-  if (answer.kind === 'object' && answer.object['kind'] === 'Status') record.status(answer.object);
+  if (response.kind === 'object' && response.object['kind'] === 'Status') record.status(response.object);
   else if (record.wantsResponse) {
-    const object = answeredObject(answer);
+    const object = responseObject(response);
     if (object !== undefined) record.response(object);
   }
 }
 
-function answeredObject(answer: ApiResponse): JsonObject | undefined {
-  switch (answer.kind) {
+function responseObject(response: ApiResponse): JsonObject | undefined {
+  switch (response.kind) {
     case 'object':
-      return answer.object;
+      return response.object;
     case 'stored':
-      return toServed(answer.served, answer.stored.object);
+      return toServed(response.served, response.stored.object);
     case 'list': {
-      const { list, served } = answer;
+      const { list, served } = response;
       return {
         kind: `${served.kind}List`,
         apiVersion: served.apiVersion,

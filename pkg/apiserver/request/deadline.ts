@@ -14,8 +14,8 @@ export function allowedMs({ info, upgrade }: Exchange, requestTimeoutMs: number)
   const most = requestTimeoutMs === 0 ? undefined : requestTimeoutMs;
   const given = info.query.get('timeout');
   if (given === null || given === '') return most;
-  const fault = durationProblem(given);
-  if (fault !== undefined) throw badRequest(`invalid timeout specified in the request URL - ${fault}`);
+  const problem = durationProblem(given);
+  if (problem !== undefined) throw badRequest(`invalid timeout specified in the request URL - ${problem}`);
   const ms = parseGoDuration(given) / 1e6;
   return ms <= 0 || (most !== undefined && ms > most) ? most : ms;
 }

@@ -4,7 +4,7 @@ import { impersonate } from './impersonate.ts';
 import type { ServerContext } from './server-context.ts';
 
 /** Returns the identity that the headers request, or undefined if they request none. */
-async function asked(...rawHeaders: readonly string[]): Promise<User | undefined> {
+async function requested(...rawHeaders: readonly string[]): Promise<User | undefined> {
   let wanted: User | undefined;
   const become = (user: User) => {
     wanted = user;
@@ -20,7 +20,7 @@ async function asked(...rawHeaders: readonly string[]): Promise<User | undefined
 
 test('each line of a header is one group or value; the first line names the user', async () => {
   expect(
-    await asked(
+    await requested(
       ...['Impersonate-User', 'cn=Smith, John', 'Impersonate-User', 'root', 'Impersonate-Group', 'x, system:masters'],
       ...['Impersonate-Extra-constructor', 'a, b'],
     ),
@@ -28,6 +28,6 @@ test('each line of a header is one group or value; the first line names the user
 });
 
 test('an empty user name means no impersonation, unless other headers are set', async () => {
-  expect(await asked('Impersonate-User', '')).toBeUndefined();
-  await expect(asked('Impersonate-User', '', 'Impersonate-Group', 'x')).rejects.toMatchObject({ status: 400 });
+  expect(await requested('Impersonate-User', '')).toBeUndefined();
+  await expect(requested('Impersonate-User', '', 'Impersonate-Group', 'x')).rejects.toMatchObject({ status: 400 });
 });

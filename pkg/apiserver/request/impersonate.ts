@@ -12,8 +12,8 @@ function wantedUser(rawHeaders: readonly string[]): User | undefined {
   const uid = headerLines(rawHeaders, 'impersonate-uid')[0] ?? '';
   const groups = headerLines(rawHeaders, 'impersonate-group');
   const extra = headersWithPrefix(rawHeaders, 'impersonate-extra-');
-  const asked = name !== '' || uid !== '' || groups.length > 0 || Object.keys(extra).length > 0;
-  return asked ? { name, uid, groups, extra } : undefined;
+  const requested = name !== '' || uid !== '' || groups.length > 0 || Object.keys(extra).length > 0;
+  return requested ? { name, uid, groups, extra } : undefined;
 }
 
 /** Prints the user as Go prints its struct: upstream's message for groups without a user name contains it. */

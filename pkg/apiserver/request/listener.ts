@@ -210,7 +210,7 @@ export class Listener implements Runnable {
     });
     server.on('request', (request, response) => {
       this.#latest.set(request.socket, { request, response });
-      void this.#take(request, response, request.socket)?.then(() => this.#countAnswer(response, request.socket));
+      void this.#take(request, response, request.socket)?.then(() => this.#countResponse(response, request.socket));
     });
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
       this.#takeUpgrade(request, socket, head);
@@ -221,7 +221,7 @@ export class Listener implements Runnable {
       if (err.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
     server.on('clientError', (err: Error & { readonly code?: string }, socket: Duplex) => {
-      this.#refuseRest(err, socket);
+      this.#rejectRest(err, socket);
     });
     return server;
   }
@@ -230,16 +230,16 @@ export class Listener implements Runnable {
    * Responds to unparsable data after the preceding requests have completed. For example, Node's client sends a DELETE
    * body without its length, so the body looks like the next request.
    */
-  #refuseRest(err: Error & { readonly code?: string }, socket: Duplex): void {
+  #rejectRest(err: Error & { readonly code?: string }, socket: Duplex): void {
     const { request, response } = this.#latest.get(socket) ?? {};
     if (request?.complete !== true || response === undefined || response.closed) {
-      answerMalformed(err, socket);
+      respondToMalformed(err, socket);
       return;
     }
     // This response closes the connection.
     if (!response.shouldKeepAlive) return;
     response.shouldKeepAlive = false;
-    response.on('close', () => answerMalformed(err, socket));
+    response.on('close', () => respondToMalformed(err, socket));
   }
 
   /** Without a certificate, handshakes fail until there is a new one. */
@@ -278,7 +278,7 @@ export class Listener implements Runnable {
    * Accounts for response bytes that an HTTP/1.1 client has not read when its request completes. HTTP/2 connections do
    * their own accounting.
    */
-  #countAnswer(response: ServerResponse, socket: Socket): void {
+  #countResponse(response: ServerResponse, socket: Socket): void {
     if (response.writableFinished || response.destroyed) return;
     const end = socket.bytesWritten - socket.writableLength + Number(response.getHeader('content-length') ?? 0);
     const holder = {
@@ -374,11 +374,13 @@ export class Listener implements Runnable {
 }
 
 /** Responds to malformed HTTP and unknown methods, which never reach the pipeline. */
-function answerMalformed(err: Error & { readonly code?: string }, socket: Duplex): void {
+function respondToMalformed(err: Error & { readonly code?: string }, socket: Duplex): void {
   if (socket.destroyed || !socket.writable) return;
   if (err.code !== 'HPE_INVALID_METHOD') {
-    const refusal = err.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request';
-    socket.end(`HTTP/1.1 ${refusal}\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${refusal}`);
+    const rejection = err.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request';
+    socket.end(
+      `HTTP/1.1 ${rejection}\r\ncontent-type: text/plain; charset=utf-8\r\nconnection: close\r\n\r\n${rejection}`,
+    );
     return;
   }
   const body = `${JSON.stringify({ kind: 'Status', apiVersion: 'v1', metadata: {}, status: 'Failure', message: 'the server does not allow this method on the requested resource', reason: 'MethodNotAllowed', details: {}, code: 405 })}\n`;

@@ -31,7 +31,7 @@ export async function serve(exchange: Exchange, server: ServerContext): Promise<
     await withinDeadline(exchange, server, () => stages(exchange, server, seats));
   } catch (err) {
     thrown = err;
-    await refuse(exchange, server, err);
+    await reject(exchange, server, err);
   } finally {
     seats.end();
     endStages(exchange, server, thrown !== undefined);
@@ -52,7 +52,7 @@ async function stages(exchange: Exchange, server: ServerContext, seats: Seats): 
   await impersonate(exchange, server);
   seats.hold(await acquireSeats(exchange, server));
   exchange.stages?.mark('seat');
-  const answer = await (server.intercept === undefined
+  const reply = await (server.intercept === undefined
     ? authorize(exchange, server).then(() => handle(exchange, server))
     : server.intercept({
         info: exchange.info,
@@ -61,8 +61,8 @@ async function stages(exchange: Exchange, server: ServerContext, seats: Seats): 
         authorize: () => authorize(exchange, server),
         handle: (storage) => handle(exchange, storage === server.storage ? server : { ...server, storage }),
       }));
-  auditResponse(exchange, answer);
-  await encode(exchange, server.clock, answer);
+  auditResponse(exchange, reply);
+  await encode(exchange, server.clock, reply);
 }
 
 async function handle(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
@@ -99,7 +99,7 @@ async function identified(exchange: Exchange, server: ServerContext): Promise<vo
 }
 
 /** Writes the error as a Status. When the response has already started, the connection is closed instead. */
-async function refuse(exchange: Exchange, server: ServerContext, thrown: unknown): Promise<void> {
+async function reject(exchange: Exchange, server: ServerContext, thrown: unknown): Promise<void> {
   const err = apiErrorOf(thrown);
   auditRejection(exchange, err);
   if (err.status >= 500 && !exchange.cancellation.aborted) {

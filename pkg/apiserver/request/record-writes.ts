@@ -38,9 +38,9 @@ export function startStages(exchange: Exchange, { journal, clock }: ServerContex
 }
 
 /** Records a step for a request that wrote something or was rejected. A rejected request has no revision. */
-export function endStages(exchange: Exchange, { journal }: ServerContext, isRefused: boolean): void {
+export function endStages(exchange: Exchange, { journal }: ServerContext, isRejected: boolean): void {
   const { stages, info, user, auditId, wrote = [] } = exchange;
-  if (stages === undefined || (wrote.length === 0 && !isRefused)) return;
+  if (stages === undefined || (wrote.length === 0 && !isRejected)) return;
   stages.mark('answer');
   const own = wrote.at(-1);
   const resource = info.group === '' ? info.resource : `${info.resource}.${info.group}`;

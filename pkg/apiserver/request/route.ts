@@ -52,17 +52,17 @@ export async function route(exchange: Exchange, server: ServerContext): Promise<
   if (!info.resourceRequest) return server.site.answer(exchange);
   const served = server.table.find(info.group, info.version, info.resource);
   if (served === undefined) {
-    if (!server.table.hasGroup(info.group)) return absentPage(exchange);
+    if (!server.table.hasGroup(info.group)) return pathNotFound(exchange);
     throw unknownResource();
   }
   if (emptySegment.test(info.path)) {
-    if (served.custom !== undefined || rootless.test(info.path)) return absentPage(exchange);
+    if (served.custom !== undefined || rootless.test(info.path)) return pathNotFound(exchange);
     throw unknownResource();
   }
   if (served.custom !== undefined) {
-    const refusal = customRefusal(exchange, served);
-    if (refusal === 'absent') return absentPage(exchange);
-    if (refusal !== undefined) throw refusal;
+    const rejection = customPathError(exchange, served);
+    if (rejection === 'absent') return pathNotFound(exchange);
+    if (rejection !== undefined) throw rejection;
   }
   // The request was authorized only for that namespace, but the object is cluster-scoped.
   if (info.inNamespace && !served.namespaced) throw unknownResource();
@@ -73,7 +73,7 @@ export async function route(exchange: Exchange, server: ServerContext): Promise<
 }
 
 /** A request for an upgrade gets errors only as a Status. */
-function absentPage({ upgrade }: Exchange): ApiResponse {
+function pathNotFound({ upgrade }: Exchange): ApiResponse {
   if (upgrade !== undefined) throw unknownResource();
   return Routes.notFound;
 }
@@ -82,7 +82,7 @@ function absentPage({ upgrade }: Exchange): ApiResponse {
  * Returns the error for a path that a custom kind does not serve. 'absent' means the plain-text 404 of an unknown path;
  * errors about subresources have a Status.
  */
-function customRefusal({ info }: Exchange, served: ServedResource): 'absent' | Error | undefined {
+function customPathError({ info }: Exchange, served: ServedResource): 'absent' | Error | undefined {
   const inNamespace = info.namespace !== '';
   const acrossNamespaces = info.verb === 'list' || info.verb === 'watch';
   if (inNamespace !== served.namespaced && !(served.namespaced && acrossNamespaces)) return 'absent';
@@ -128,17 +128,17 @@ function hasTable(served: ServedResource, subresource: string): boolean {
 function checkTransform(
   served: ServedResource,
   verb: string,
-  asked: string | undefined,
+  requested: string | undefined,
   fits: ReadonlySet<string>,
 ): void {
-  if (asked === undefined || fits.has(asked)) return;
+  if (requested === undefined || fits.has(requested)) return;
   const group = served.group === '' ? 'core' : (served.group.split('.')[0] ?? '');
   const type = served.custom === undefined ? `${group}.${served.kind}` : 'unstructured.Unstructured';
   const list = verb === 'list' || verb === 'deletecollection';
   throw new ApiError(
     406,
     'NotAcceptable',
-    `you requested ${asked}, but the requested object is ${list ? 'a list' : 'not a list'} (*${type}${list ? 'List' : ''})`,
+    `you requested ${requested}, but the requested object is ${list ? 'a list' : 'not a list'} (*${type}${list ? 'List' : ''})`,
   );
 }
 

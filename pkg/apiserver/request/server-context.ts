@@ -26,7 +26,7 @@ export interface ServerContext extends ObjectContext {
   readonly connect: readonly ConnectHandler[];
   /** Priority and fairness; absent with --enable-priority-and-fairness=false: the in-flight limits apply then. */
   readonly flows?: FlowController;
-  readonly countRejected?: (level: string, schema: string, refusal: RejectionReason) => void;
+  readonly countRejected?: (level: string, schema: string, rejection: RejectionReason) => void;
   readonly inFlight: InFlight;
   /** Serves everything that is not a resource: discovery, OpenAPI, health, metrics, version. */
   readonly site: Routes;

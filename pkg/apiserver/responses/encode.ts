@@ -28,27 +28,27 @@ import { inSlices, isHeavy, pause } from './slices.ts';
 const caching = { 'cache-control': 'no-cache, private' };
 
 /** Encodes the response in the negotiated format and writes it. Throws only if nothing has been written yet. */
-export async function encode(exchange: Exchange, clock: Clock, answer: ApiResponse): Promise<void> {
-  if (isHeavy(exchange) && answer.kind !== 'done') await pause(exchange);
-  switch (answer.kind) {
+export async function encode(exchange: Exchange, clock: Clock, response: ApiResponse): Promise<void> {
+  if (isHeavy(exchange) && response.kind !== 'done') await pause(exchange);
+  switch (response.kind) {
     case 'done':
       return;
     case 'bytes':
-      return writeResponse(exchange, answer.status, answer.contentType, answer.body, answer.headers);
+      return writeResponse(exchange, response.status, response.contentType, response.body, response.headers);
     case 'object':
-      return encodeOne(exchange, clock, answer.status, answer.object, answer.representation, answer.served);
+      return encodeOne(exchange, clock, response.status, response.object, response.representation, response.served);
     case 'stored': {
-      const { stored, served, representation } = answer;
+      const { stored, served, representation } = response;
       if (representation.transform !== undefined || representation.format === 'yaml' || representation.pretty)
-        return encodeOne(exchange, clock, answer.status, toServed(served, stored.object), representation, served);
+        return encodeOne(exchange, clock, response.status, toServed(served, stored.object), representation, served);
       const bytes =
         representation.format === 'protobuf'
           ? envelopeOf(served, stored)
           : Buffer.concat([objectJson(served, stored), newline]);
-      return writeResponse(exchange, answer.status, mediaTypes[representation.format], bytes);
+      return writeResponse(exchange, response.status, mediaTypes[representation.format], bytes);
     }
     case 'list':
-      return encodeList(exchange, clock, answer.list, answer.served, answer.representation);
+      return encodeList(exchange, clock, response.list, response.served, response.representation);
   }
 }
 

@@ -98,7 +98,7 @@ export function negotiate(
   options: NegotiationOptions = {},
 ): Representation {
   const formats = options.formats ?? allFormats;
-  const pretty = prettyAsked(query, userAgent);
+  const pretty = wantsPretty(query, userAgent);
   if (accept === undefined || accept.trim() === '') return { format: formats[0] ?? 'json', pretty };
   const clauses = parseAccept(accept);
   const produced = [...allTypes, ...(options.collection === true ? streamTypes : [])];
@@ -135,9 +135,9 @@ function notAcceptable(produced: readonly string[]): ApiError {
 }
 
 /** Reports whether JSON is indented: `pretty` decides, and without it browsers, curl and wget get indented JSON. */
-function prettyAsked(query: URLSearchParams, userAgent: string): boolean {
-  const asked = query.get('pretty') ?? '';
-  if (asked !== '') return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(asked);
+function wantsPretty(query: URLSearchParams, userAgent: string): boolean {
+  const requested = query.get('pretty') ?? '';
+  if (requested !== '') return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(requested);
   return userAgent.startsWith('curl') || userAgent.startsWith('Wget') || userAgent.startsWith('Mozilla/5.0');
 }
 

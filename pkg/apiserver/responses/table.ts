@@ -14,12 +14,12 @@ export interface TableOptions {
 }
 
 export function readIncludeObject(query: URLSearchParams): IncludeObject {
-  const asked = query.get('includeObject') ?? '';
-  if (!['', 'None', 'Metadata', 'Object'].includes(asked))
+  const requested = query.get('includeObject') ?? '';
+  if (!['', 'None', 'Metadata', 'Object'].includes(requested))
     throw badRequest(
-      `Unable to convert to Table as requested: includeObject: Invalid value: ${JSON.stringify(asked)}: must be 'Metadata', 'Object', 'None', or empty`,
+      `Unable to convert to Table as requested: includeObject: Invalid value: ${JSON.stringify(requested)}: must be 'Metadata', 'Object', 'None', or empty`,
     );
-  return asked === 'None' || asked === 'Object' ? asked : 'Metadata';
+  return requested === 'None' || requested === 'Object' ? requested : 'Metadata';
 }
 
 /** An annotation that upstream shows on a whole DaemonSet, but not in its metadata alone. */

@@ -45,16 +45,16 @@ export interface BodyResponse {
   readonly headOnly?: boolean;
 }
 
-export async function writeBody(response: HttpResponse, answer: BodyResponse): Promise<void> {
-  const bytes = typeof answer.body === 'string' ? Buffer.from(answer.body) : answer.body;
-  const zip = bytes.length >= gzipBytesMin && acceptsGzip(answer.acceptEncoding);
+export async function writeBody(response: HttpResponse, reply: BodyResponse): Promise<void> {
+  const bytes = typeof reply.body === 'string' ? Buffer.from(reply.body) : reply.body;
+  const zip = bytes.length >= gzipBytesMin && acceptsGzip(reply.acceptEncoding);
   const body = zip ? await gzipAsync(bytes, { level: 1 }) : bytes;
-  writeHead(response, answer.status, {
-    ...answer.headers,
+  writeHead(response, reply.status, {
+    ...reply.headers,
     ...(zip ? { 'content-encoding': 'gzip', vary: 'Accept-Encoding' } : {}),
     'content-length': String(body.length),
   });
-  if (answer.headOnly === true) {
+  if (reply.headOnly === true) {
     response.end();
     return;
   }
@@ -69,22 +69,22 @@ export async function writeBody(response: HttpResponse, answer: BodyResponse): P
  */
 export async function writeSlices(
   response: HttpResponse,
-  answer: Omit<BodyResponse, 'body'>,
+  reply: Omit<BodyResponse, 'body'>,
   slices: Iterable<Buffer>,
 ): Promise<void> {
   const iterator = slices[Symbol.iterator]();
   const first = iterator.next();
   let second = first.done === true ? first : iterator.next();
   if (first.done === true || second.done === true) {
-    await writeBody(response, { ...answer, body: first.done === true ? '' : first.value });
+    await writeBody(response, { ...reply, body: first.done === true ? '' : first.value });
     return;
   }
-  const zip = acceptsGzip(answer.acceptEncoding);
-  writeHead(response, answer.status, {
-    ...answer.headers,
+  const zip = acceptsGzip(reply.acceptEncoding);
+  writeHead(response, reply.status, {
+    ...reply.headers,
     ...(zip ? { 'content-encoding': 'gzip', vary: 'Accept-Encoding' } : {}),
   });
-  if (answer.headOnly === true) {
+  if (reply.headOnly === true) {
     response.end();
     return;
   }

@@ -12,9 +12,9 @@ const group = 'authorization.k8s.io';
 
 /** Handles SubjectAccessReview and its Self and Local forms: returns the authorizer's decision for the spec. */
 export function accessReviews(authorizer: Authorizer): readonly VirtualResource[] {
-  const answer = async (body: JsonObject, user: User, namespace?: string): Promise<JsonObject> => {
+  const response = async (body: JsonObject, user: User, namespace?: string): Promise<JsonObject> => {
     const { allowed, reason, error } = await authorizer.authorize(attributesFrom(specOf(body), user));
-    const faults = [...(error === undefined ? [] : [error]), ...selectorProblems(specOf(body))];
+    const problems = [...(error === undefined ? [] : [error]), ...selectorProblems(specOf(body))];
     const metadata = isJsonObject(body['metadata']) ? body['metadata'] : {};
     return {
       kind: body['kind'],
@@ -25,7 +25,7 @@ export function accessReviews(authorizer: Authorizer): readonly VirtualResource[
         allowed: allowed === true,
         ...(allowed === false ? { denied: true } : {}),
         ...(reason === '' ? {} : { reason }),
-        ...(faults.length === 0 ? {} : { evaluationError: faults.join('; ') }),
+        ...(problems.length === 0 ? {} : { evaluationError: problems.join('; ') }),
       },
     };
   };
@@ -38,15 +38,15 @@ export function accessReviews(authorizer: Authorizer): readonly VirtualResource[
   return [
     review('subjectaccessreviews', ({ body }) => {
       checkReview(body, { needsSubject: true });
-      return answer(body, subjectOf(specOf(body)));
+      return response(body, subjectOf(specOf(body)));
     }),
     review('selfsubjectaccessreviews', ({ body, attributes }) => {
       checkReview(body, { needsSubject: false });
-      return answer(body, attributes.user);
+      return response(body, attributes.user);
     }),
     review('localsubjectaccessreviews', ({ body, attributes }) => {
       checkReview(body, { needsSubject: true, namespace: attributes.namespace });
-      return answer(body, subjectOf(specOf(body)), attributes.namespace);
+      return response(body, subjectOf(specOf(body)), attributes.namespace);
     }),
     review('selfsubjectrulesreviews', (request) => rulesReview(request, authorizer)),
   ];

@@ -53,10 +53,10 @@ export function identityReviews(deps: IdentityReviewDeps): readonly VirtualResou
 
 async function reviewToken(
   token: string,
-  asked: unknown,
+  requested: unknown,
   { tokens, audiences, clock }: IdentityReviewDeps,
 ): Promise<JsonObject> {
-  const wanted = Array.isArray(asked) && asked.length > 0 ? (asked as readonly string[]) : audiences;
+  const wanted = Array.isArray(requested) && requested.length > 0 ? (requested as readonly string[]) : audiences;
   try {
     const identity = await tokens.authenticateToken(token, wanted, clock.nowMs());
     if (identity === undefined) return { user: {}, error: 'invalid bearer token' };

@@ -13,7 +13,7 @@ import type { RouteHandler } from './routes.ts';
 /** The address ADDRESS:PORT that discovery gives to clients. */
 export type ServerAddress = string;
 
-function answerObject(exchange: Exchange, object: JsonObject): ApiResponse {
+function objectResponse(exchange: Exchange, object: JsonObject): ApiResponse {
   const representation: Representation = negotiate(
     exchange.headers.accept,
     exchange.headers['user-agent'] ?? '',
@@ -158,7 +158,8 @@ class DiscoveryRoot implements RouteHandler {
 
   answer(exchange: Exchange): Promise<ApiResponse> {
     if (this.path === '/api') onlyGet(exchange);
-    if (!wantsAggregated(exchange.headers.accept ?? '')) return Promise.resolve(answerObject(exchange, this.#plain()));
+    if (!wantsAggregated(exchange.headers.accept ?? ''))
+      return Promise.resolve(objectResponse(exchange, this.#plain()));
     const { revision } = this.#table;
     let made = this.#made;
     if (made === undefined || made.revision !== revision) {
@@ -194,7 +195,7 @@ export function discoveryEndpoints(table: ResourceTable, address: ServerAddress)
     path,
     answer: (exchange) => {
       onlyGet(exchange);
-      return Promise.resolve(answerObject(exchange, object()));
+      return Promise.resolve(objectResponse(exchange, object()));
     },
   });
   return [
@@ -216,19 +217,19 @@ export function discoveryEndpoints(table: ResourceTable, address: ServerAddress)
       {
         path: `/apis/${group.group}`,
         answer: (exchange: Exchange) =>
-          Promise.resolve(answerObject(exchange, { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(group) })),
+          Promise.resolve(objectResponse(exchange, { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(group) })),
       },
       ...group.versions.map((version) =>
         page(`/apis/${group.group}/${version}`, () => resourceList(table, group.group, version)),
       ),
       unknownBelow(`/apis/${group.group}`),
     ]),
-    new CustomGroupPages(table),
+    new CustomGroupEndpoints(table),
   ];
 }
 
 /** Serves /apis/GROUP and /apis/GROUP/VERSION of groups that only have custom resources. */
-class CustomGroupPages implements RouteHandler {
+class CustomGroupEndpoints implements RouteHandler {
   readonly path = '/apis/*';
   readonly listed = false;
   readonly #table: ResourceTable;
@@ -247,7 +248,7 @@ class CustomGroupPages implements RouteHandler {
     if (group === undefined || more.length > 0 || (version !== undefined && !group.versions.includes(version)))
       return Promise.resolve(undefined);
     return Promise.resolve(
-      answerObject(
+      objectResponse(
         exchange,
         version === undefined
           ? { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(group) }

@@ -44,7 +44,7 @@ function documentOf(body: Buffer): Document {
   return { body, etag: `"${sha512Hex(body)}"` };
 }
 
-function answerDocument(exchange: Exchange, { body, etag }: Document, contentType: string): ApiResponse {
+function serveDocument(exchange: Exchange, { body, etag }: Document, contentType: string): ApiResponse {
   const forEver = { 'cache-control': 'public, immutable', expires: httpDateAfter(yearMs) };
   const headers = { etag, vary: 'Accept', ...(exchange.info.query.has('hash') ? forEver : {}) };
   const known = exchange.headers['if-none-match'] === etag;
@@ -118,9 +118,9 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
           return buildOpenApiV2(custom, table.builtInGroups);
         };
         if (!protobufTypes.has(wanted))
-          return answerDocument(exchange, await keep('v2', build, json), 'application/json');
+          return serveDocument(exchange, await keep('v2', build, json), 'application/json');
         const { encodeOpenApiV2 } = await import('../../api/openapi/swagger-protobuf.ts');
-        return answerDocument(
+        return serveDocument(
           exchange,
           await keep('v2 protobuf', build, encodeOpenApiV2),
           'application/com.github.proto-openapi.spec.v2.v1.0+protobuf',
@@ -163,16 +163,16 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
         refresh();
         const isBinary = protobufV3Types.has(wanted);
         const encode = isBinary ? (await import('../../api/openapi/openapi-v3-protobuf.ts')).encodeOpenApiV3 : json;
-        const answer = async (key: string, build: Parameters<typeof keep>[1]): Promise<ApiResponse> =>
-          answerDocument(
+        const response = async (key: string, build: Parameters<typeof keep>[1]): Promise<ApiResponse> =>
+          serveDocument(
             exchange,
             await keep(isBinary ? `${key} protobuf` : key, build, encode),
             isBinary ? 'application/com.github.proto-openapi.spec.v3.v1.0+protobuf' : 'application/json',
           );
         const custom = (): ReturnType<typeof resourcesAt> => resourcesAt(table.customResources, path);
         if (custom().length > 0)
-          return answer(`custom ${path}`, async (rest) => buildCustomOpenApiV3(await customDocument(custom(), rest)));
-        return answer(path, () =>
+          return response(`custom ${path}`, async (rest) => buildCustomOpenApiV3(await customDocument(custom(), rest)));
+        return response(path, () =>
           must(buildOpenApiV3Document(path, table.builtInGroups), 'a path of the index has a document'),
         );
       },

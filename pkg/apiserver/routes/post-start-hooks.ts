@@ -63,11 +63,11 @@ export function healthChecks({
   const loopback: ReadyCheck = { name: 'loopback-serving-certificate', check: () => undefined };
   // Share one probe between a request's two etcd checks, because each probe wakes all etcd members.
   let underWay: Promise<string | undefined> | undefined;
-  const askEtcd = (): Promise<string | undefined> =>
+  const probeEtcd = (): Promise<string | undefined> =>
     (underWay ??= storage.health().finally(() => {
       underWay = undefined;
     }));
-  const etcd: ReadyCheck = { name: 'etcd', check: askEtcd };
+  const etcd: ReadyCheck = { name: 'etcd', check: probeEtcd };
   const poststart = hooks.map((hook): ReadyCheck => {
     const name = hook === 'autoregister-completion' ? hook : `poststarthook/${hook}`;
     return bootstrap.find((check) => check.name === name) ?? { name, check: informersSynced };
@@ -77,7 +77,7 @@ export function healthChecks({
     ping,
     log,
     etcd,
-    { name: 'etcd-readiness', check: askEtcd },
+    { name: 'etcd-readiness', check: probeEtcd },
     { name: 'informer-sync', check: informersSynced },
     ...extra,
     ...poststart,

@@ -21,7 +21,7 @@ const methods: ReadonlySet<string> = new Set(['POST', 'PUT', 'PATCH', 'DELETE', 
 /** Status codes with which the server sheds load. */
 const terminations: ReadonlySet<number> = new Set([429, 504]);
 /** Status codes for clients that may not use the API at all. */
-const refusals: ReadonlySet<number> = new Set([401, 403]);
+const rejections: ReadonlySet<number> = new Set([401, 403]);
 /** Non-resource paths that have their own series. */
 const pages: ReadonlySet<string> = new Set(['/healthz', '/livez', '/readyz', '/api', '/apis']);
 const streams: ReadonlySet<string> = new Set(['log', 'exec', 'portforward', 'attach', 'proxy']);
@@ -144,13 +144,13 @@ export class RequestMetrics {
   }
 
   #finish(series: Series, { receivedMs, response }: Exchange, status: number, nowMs: number): void {
-    (series.answers.get(status) ?? this.#firstAnswer(series, status)).value++;
+    (series.answers.get(status) ?? this.#firstResponse(series, status)).value++;
     series.durations.observe((nowMs - receivedMs) / 1000);
     series.sizes?.observe(response?.bodyBytes ?? 0);
     if (terminations.has(status)) this.#terminations.add([...withoutDryRun(series.labels), String(status)]);
-    if (series.deprecated !== undefined && !refusals.has(status)) this.#deprecated.set(series.deprecated, 1);
+    if (series.deprecated !== undefined && !rejections.has(status)) this.#deprecated.set(series.deprecated, 1);
   }
-  #firstAnswer({ labels, answers }: Series, status: number): CounterSeries {
+  #firstResponse({ labels, answers }: Series, status: number): CounterSeries {
     const cell = this.#requests.cell([...labels, String(status)]);
     answers.set(status, cell);
     return cell;

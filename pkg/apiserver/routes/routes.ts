@@ -40,9 +40,9 @@ export class Routes {
   }
 
   async answer(exchange: Exchange): Promise<ApiResponse> {
-    const asked = exchange.info.path;
-    if (roots.has(asked) && exchange.upgrade === undefined) return this.#root();
-    const path = literalPaths.test(asked) ? asked : withoutTrailingSlashes(asked);
+    const requested = exchange.info.path;
+    if (roots.has(requested) && exchange.upgrade === undefined) return this.#root();
+    const path = literalPaths.test(requested) ? requested : withoutTrailingSlashes(requested);
     if (exchange.upgrade !== undefined && this.#pages.get(path)?.upgrades !== true) throw methodNotAllowed();
     const page = this.#pages.get(path) ?? this.#below.find((candidate) => path.startsWith(candidate.path.slice(0, -1)));
     return (await page?.answer(exchange)) ?? notFound;

@@ -76,8 +76,8 @@ function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => 
   return {
     path,
     answer: (exchange): Promise<ApiResponse> => {
-      const asked = wanted(exchange, kind);
-      if (asked === undefined)
+      const requested = wanted(exchange, kind);
+      if (requested === undefined)
         return Promise.resolve({
           kind: 'bytes',
           status: 200,
@@ -86,7 +86,7 @@ function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => 
         });
       const body = JSON.stringify({
         kind,
-        apiVersion: `config.k8s.io/${asked}`,
+        apiVersion: `config.k8s.io/${requested}`,
         metadata: { name: component },
         ...object(),
       });

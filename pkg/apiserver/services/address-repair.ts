@@ -92,12 +92,12 @@ export class AddressRepair {
       return;
     }
     const shown = `[${family}]: ${address}`;
-    const fault = (reason: string, note: string): RepairProblem => ({ reason, action: 'ClusterIPAllocation', note });
+    const problem = (reason: string, note: string): RepairProblem => ({ reason, action: 'ClusterIPAllocation', note });
     if (!(await allocator.networks.covers(address))) {
       await this.#report(
         service,
         'outOfRange',
-        fault(
+        problem(
           'ClusterIPOutOfRange',
           `Cluster IP ${shown} is not within any configured Service CIDR; please recreate service`,
         ),
@@ -109,7 +109,7 @@ export class AddressRepair {
       await this.#report(
         service,
         'repair',
-        fault('ClusterIPNotAllocated', `Cluster IP ${shown} is not allocated; repairing`),
+        problem('ClusterIPNotAllocated', `Cluster IP ${shown} is not allocated; repairing`),
       );
       await allocator.record(family, address, name);
       return;
@@ -130,14 +130,14 @@ export class AddressRepair {
       await this.#report(
         service,
         'repair',
-        fault('ClusterIPNotAllocated', `the ClusterIP ${shown} for Service ${own} has a wrong reference; repairing`),
+        problem('ClusterIPNotAllocated', `the ClusterIP ${shown} for Service ${own} has a wrong reference; repairing`),
       );
       await allocator.replace(family, address, name);
     } else if (clusterIps(asService(owner).spec).includes(address)) {
       await this.#report(
         service,
         'duplicate',
-        fault(
+        problem(
           'ClusterIPAlreadyAllocated',
           `Cluster IP [${family}]:${address} was assigned to multiple services; please recreate service`,
         ),
@@ -145,9 +145,9 @@ export class AddressRepair {
     }
   }
 
-  async #report(service: JsonObject, kind: AddressProblem, fault: RepairProblem): Promise<void> {
+  async #report(service: JsonObject, kind: AddressProblem, problem: RepairProblem): Promise<void> {
     this.#parts.metrics.addressRepaired(kind);
-    await this.#parts.events.warn(component, service, fault);
+    await this.#parts.events.warn(component, service, problem);
   }
 }
 

@@ -197,7 +197,7 @@ describe('updates of ports', () => {
   });
   test('a health check port cannot be a node port of the same service, nor one that it releases', async () => {
     const { create, update, ports } = setUp();
-    const refused = {
+    const rejected = {
       status: 500,
       message:
         'Internal error occurred: failed to allocate requested HealthCheck NodePort 30200: provided port is already allocated',
@@ -205,12 +205,12 @@ describe('updates of ports', () => {
     const balancer = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', healthCheckNodePort: 30200 };
     await expect(
       create({ ...balancer, ports: [{ port: 80, protocol: 'TCP', nodePort: 30200 }] }),
-    ).rejects.toMatchObject(refused);
+    ).rejects.toMatchObject(rejected);
     expect((await ports.taken()).size).toBe(0);
     const old = await create({ type: 'NodePort', ports: [{ port: 80, protocol: 'TCP', nodePort: 30200 }] });
     await expect(
       update(old, { ...balancer, ports: [{ port: 80, protocol: 'TCP', nodePort: 30201 }] }),
-    ).rejects.toMatchObject(refused);
+    ).rejects.toMatchObject(rejected);
   });
 });
 

@@ -85,11 +85,11 @@ describe('ServiceHooks', () => {
   });
 
   test('an address outside the range is rejected', async () => {
-    const refused = setUp().hooks.beforeCreate(
+    const rejected = setUp().hooks.beforeCreate(
       service('out', { clusterIP: '10.97.0.1', clusterIPs: ['10.97.0.1'] }),
       real,
     );
-    await expect(refused).rejects.toMatchObject({
+    await expect(rejected).rejects.toMatchObject({
       message: expect.stringContaining('the provided network does not match the current range'),
     });
   });

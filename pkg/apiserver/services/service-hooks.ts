@@ -60,7 +60,7 @@ export class ServiceHooks implements KindHooks {
       this.#families,
       old,
     );
-    if (errors.length > 0) throw refused(object, errors);
+    if (errors.length > 0) throw rejected(object, errors);
     try {
       const addressed = await this.#reserveAddresses(shaped, old, dryRun, undo);
       const done = await this.#reservePorts(addressed, old, dryRun, undo);
@@ -131,7 +131,7 @@ export class ServiceHooks implements KindHooks {
         if (!dryRun) undo.rollback.push(() => this.#addresses.release(taken, service));
         if (address === '') list[index] = taken;
       } catch (err) {
-        if (err instanceof AllocationError) throw addressRefused(object, list, address, err);
+        if (err instanceof AllocationError) throw addressRejected(object, list, address, err);
         throw err;
       }
     }
@@ -152,7 +152,7 @@ export class ServiceHooks implements KindHooks {
         ? shareNodePorts(spec.ports ?? [])
         : { ports: spec.ports ?? [], clash: undefined };
     if (clash !== undefined)
-      throw refused(object, [
+      throw rejected(object, [
         {
           reason: 'FieldValueInvalid',
           field: `spec.ports[${clash}].nodePort`,
@@ -216,7 +216,7 @@ export class ServiceHooks implements KindHooks {
         );
       if (index < 0)
         throw internalError(`failed to allocate requested HealthCheck NodePort ${String(bad)}: ${err.message}`);
-      throw refused(object, [
+      throw rejected(object, [
         {
           reason: 'FieldValueInvalid',
           field: `spec.ports[${String(index)}].nodePort`,
@@ -231,16 +231,16 @@ function nameOf(object: JsonObject): ServiceName {
   return { namespace: metaText(object, 'namespace'), name: metaText(object, 'name') };
 }
 
-function refused(object: JsonObject, errors: readonly FieldError[]): Error {
+function rejected(object: JsonObject, errors: readonly FieldError[]): Error {
   return invalidObject('', 'Service', metaText(object, 'name'), errors);
 }
 
-function addressRefused(object: JsonObject, given: readonly string[], address: string, err: AllocationError): Error {
+function addressRejected(object: JsonObject, given: readonly string[], address: string, err: AllocationError): Error {
   if (address === '')
     return internalError(
       `failed to allocate a serviceIP for Service ${JSON.stringify(metaText(object, 'name'))}: ${err.message}`,
     );
-  return refused(object, [
+  return rejected(object, [
     {
       reason: 'FieldValueInvalid',
       field: 'spec.clusterIPs',

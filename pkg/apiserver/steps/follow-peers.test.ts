@@ -48,18 +48,18 @@ test.each([
     'the peer returned 403: eve cannot get path',
   ],
   ['half a line', { body: `${write(5)}{"write` }, "the peer's response ended in the middle of a line"],
-])('reports why a peer is unavailable: %s', async (_name, answer, says) => {
-  const { peers, clock } = await cluster(() => answer);
+])('reports why a peer is unavailable: %s', async (_name, response, says) => {
+  const { peers, clock } = await cluster(() => response);
   const { outcomes } = await queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   expect(outcomes).toEqual([{ name: '192.0.2.2:6443', tookMs: 0, says }]);
 });
 
 test('a hanging peer delays a response by at most two seconds', async () => {
   const { peers, clock } = await cluster(() => new Promise(() => undefined));
-  const asked = queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
+  const requested = queryPeers(peers, { user, since: 0, signal: new AbortController().signal }, clock);
   await settle();
   clock.advance(2_000);
-  expect((await asked).outcomes).toEqual([
+  expect((await requested).outcomes).toEqual([
     { name: '192.0.2.2:6443', tookMs: 2000, says: 'no response within 2000 ms' },
   ]);
 });
@@ -79,32 +79,32 @@ test("resumes from a peer's last revision after a disconnect, and stops querying
     }
     return { body: body() };
   });
-  const heard: TraceEvent[] = [];
+  const received: TraceEvent[] = [];
   const stop = new AbortController();
-  const hear = async (news: readonly TraceEvent[]): Promise<void> => void heard.push(...news);
+  const hear = async (entries: readonly TraceEvent[]): Promise<void> => void received.push(...entries);
   const following = followPeers({ user, since: 3, signal: stop.signal }, { peers, journal: clock, clock, hear });
-  const told = (): readonly unknown[] =>
-    heard.splice(0).map((one) => ('write' in one ? one.write.revision : (one.step.parts?.[0]?.says ?? 'answers')));
+  const reported = (): readonly unknown[] =>
+    received.splice(0).map((one) => ('write' in one ? one.write.revision : (one.step.parts?.[0]?.says ?? 'answers')));
   const nextLook = async (): Promise<void> => {
     clock.advance(10_000);
     await settle();
   };
   await settle();
-  expect(told()).toEqual(['answers', 7]);
+  expect(reported()).toEqual(['answers', 7]);
   isUp = false;
   end();
   await settle();
   await nextLook();
   await nextLook();
-  expect(told()).toEqual(['the peer closed the stream', 'connection refused']);
+  expect(reported()).toEqual(['the peer closed the stream', 'connection refused']);
   isUp = true;
   await nextLook();
-  expect(told()).toEqual(['answers', 10]);
+  expect(reported()).toEqual(['answers', 10]);
   expect(paths).toEqual([3, 7, 7, 7].map((since) => `/debug/steps?own=1&since=${since}&watch=1`));
   await listPeers();
   await nextLook();
   await nextLook();
-  expect([told(), paths.length]).toEqual([[], 4]);
+  expect([reported(), paths.length]).toEqual([[], 4]);
   stop.abort();
   await following;
 });

@@ -24,7 +24,7 @@ interface Follower {
   readonly journal: Pick<Journal, 'nowMs'>;
   readonly clock: Clock;
   /** Reading from peers continues after this resolves, so a slow client applies backpressure. */
-  readonly hear: (news: readonly TraceEvent[]) => Promise<void>;
+  readonly hear: (entries: readonly TraceEvent[]) => Promise<void>;
 }
 
 /**
@@ -32,10 +32,10 @@ interface Follower {
  * Emits a step whenever a peer starts or stops responding.
  */
 export async function followPeers(
-  question: Omit<PeerQuery, 'watch'>,
+  query: Omit<PeerQuery, 'watch'>,
   { peers, journal, clock, hear }: Follower,
 ): Promise<void> {
-  const { signal } = question;
+  const { signal } = query;
   const followed = new Map<string, Followed>();
   const tell = async (state: Followed, name: string, tookMs: number, says = ''): Promise<void> => {
     if (state.told === says || signal.aborted) return;
@@ -48,10 +48,10 @@ export async function followPeers(
     try {
       await peers.hear(
         peer,
-        { ...question, since: state.since, watch: true, signal: connection.signal },
-        async (news) => {
-          for (const one of news) if ('write' in one) state.since = Math.max(state.since, one.write.revision);
-          await hear(news);
+        { ...query, since: state.since, watch: true, signal: connection.signal },
+        async (entries) => {
+          for (const one of entries) if ('write' in one) state.since = Math.max(state.since, one.write.revision);
+          await hear(entries);
         },
         () => void tell(state, name, tookMs()),
       );
@@ -69,7 +69,7 @@ export async function followPeers(
     const present = new Map(listed?.map((peer) => [peerName(peer), peer]));
     for (const [name, { connection }] of followed) if (listed !== undefined && !present.has(name)) connection?.abort();
     for (const [name, peer] of present) {
-      const state = followed.get(name) ?? { since: question.since };
+      const state = followed.get(name) ?? { since: query.since };
       followed.set(name, state);
       if (state.connection !== undefined) continue;
       state.connection = linkSignal(signal);

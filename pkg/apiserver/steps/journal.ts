@@ -3,7 +3,7 @@ import { HighResolutionTime } from '../../base/high-resolution-time.ts';
 import { stopTracing } from '../../base/step-scope.ts';
 import { Ring } from '../../base/ring.ts';
 import type { Step, StepRecorder, WriteRecord } from '../../base/step.ts';
-import { newsLine } from './outbox.ts';
+import { entryLine } from './outbox.ts';
 
 /** How many writes are kept, and how many steps: a few minutes of a busy cluster. */
 const keptMax = 20_000;
@@ -47,13 +47,13 @@ export class Journal implements StepRecorder {
 
   wrote(made: Omit<WriteRecord, 'at'>): void {
     const write = { ...made, at: this.nowMs() };
-    const line = newsLine({ write });
+    const line = entryLine({ write });
     this.#writes.push({ line, at: write.at, revision: write.revision }, line.length);
     for (const listener of this.#listeners) listener(line);
   }
 
   note(step: Step): void {
-    const line = newsLine({ step });
+    const line = entryLine({ step });
     if (line.length > stepBytesMax) return;
     this.#steps.push({ line, at: step.at + step.tookMs }, line.length);
     for (const listener of this.#listeners) listener(line);
@@ -71,11 +71,11 @@ export class Journal implements StepRecorder {
   listen(listener: Listener, signal: AbortSignal): void {
     if (signal.aborted) return;
     this.#listeners.add(listener);
-    if (this.#listeners.size === 1) this.#tellWanted();
+    if (this.#listeners.size === 1) this.#notifyWanted();
     signal.addEventListener(
       'abort',
       () => {
-        if (this.#listeners.delete(listener) && this.#listeners.size === 0) this.#tellWanted();
+        if (this.#listeners.delete(listener) && this.#listeners.size === 0) this.#notifyWanted();
       },
       { once: true },
     );
@@ -95,7 +95,7 @@ export class Journal implements StepRecorder {
     listener(this.wanted);
   }
 
-  #tellWanted(): void {
+  #notifyWanted(): void {
     if (!this.wanted) stopTracing();
     for (const listener of this.#wantedListeners) listener(this.wanted);
   }

@@ -10,7 +10,7 @@ const enoughBytes = 512 * 1024;
 /** Maximum size of one batch, which is sent as one WebSocket message. */
 const batchBytes = 128 * 1024;
 
-export const newsLine = (news: TraceEvent): string => `${JSON.stringify(news)}\n`;
+export const entryLine = (entries: TraceEvent): string => `${JSON.stringify(entries)}\n`;
 
 /** The lines that one client has not been sent yet, in order. */
 export class Outbox {
@@ -38,12 +38,12 @@ export class Outbox {
   };
 
   /** Queues entries that are buffered elsewhere. Resolves when the client has read most of the earlier lines. */
-  async addLater(news: readonly TraceEvent[]): Promise<void> {
+  async addLater(entries: readonly TraceEvent[]): Promise<void> {
     while (this.#bytes > enoughBytes && !this.#closed)
       await new Promise<void>((resolve) => {
         this.#hasRoom.push(resolve);
       });
-    for (const one of news) this.add(newsLine(one));
+    for (const one of entries) this.add(entryLine(one));
   }
 
   /** The next lines to send; none when the outbox is closed. */

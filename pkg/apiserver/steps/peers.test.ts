@@ -32,10 +32,10 @@ const linesOf = (text: string): readonly TraceEvent[] =>
     .split('\n')
     .filter((line) => line !== '')
     .map((line) => JSON.parse(line) as TraceEvent);
-const writesOf = (news: readonly TraceEvent[], prefix: string): readonly WriteRecord[] =>
-  news.flatMap((one) => ('write' in one && one.write.object.startsWith(prefix) ? [one.write] : []));
-const askedOf = (news: readonly TraceEvent[]): readonly Step[] =>
-  news.flatMap((one) => ('step' in one && one.step.name === 'ask other API servers' ? [one.step] : []));
+const writesOf = (entries: readonly TraceEvent[], prefix: string): readonly WriteRecord[] =>
+  entries.flatMap((one) => ('write' in one && one.write.object.startsWith(prefix) ? [one.write] : []));
+const queryStepsOf = (entries: readonly TraceEvent[]): readonly Step[] =>
+  entries.flatMap((one) => ('step' in one && one.step.name === 'query other API servers' ? [one.step] : []));
 
 const maps = '/api/v1/namespaces/default/configmaps';
 const write = (server: TestServer, name: string): Promise<Reply> =>
@@ -104,13 +104,13 @@ test('one server returns the writes of all servers in order, and queries each pe
   for (const [i, server] of [first, second, third, second, first].entries()) await write(server, `order-${i}`);
   sent.length = 0;
   const { text, headers } = await first.ask('GET', '/debug/steps');
-  const news = linesOf(text);
-  expect(writesOf(news, 'configmaps/default/order-').map(({ object, user, agent }) => [object, user, agent])).toEqual(
-    [0, 1, 2, 3, 4].map((i) => [`configmaps/default/order-${i}`, 'admin', 'kubectl']),
-  );
-  const revisions = writesOf(news, '').map(({ revision }) => revision);
+  const entries = linesOf(text);
+  expect(
+    writesOf(entries, 'configmaps/default/order-').map(({ object, user, agent }) => [object, user, agent]),
+  ).toEqual([0, 1, 2, 3, 4].map((i) => [`configmaps/default/order-${i}`, 'admin', 'kubectl']));
+  const revisions = writesOf(entries, '').map(({ revision }) => revision);
   expect(revisions).toEqual(revisions.toSorted((a, b) => a - b));
-  expect(askedOf(news)[0]?.parts).toEqual([
+  expect(queryStepsOf(entries)[0]?.parts).toEqual([
     { name: '192.0.2.12:0', tookMs: expect.any(Number) },
     { name: '192.0.2.13:0', tookMs: expect.any(Number) },
   ]);
@@ -135,17 +135,20 @@ test('peers authorize the original user', async () => {
 });
 
 test('reports a server that cannot query and one that is down, and returns the rest', async () => {
-  const told = await third.ask('GET', '/debug/steps');
-  expect(told.status).toBe(200);
-  expect(String(told.headers['warning'])).toContain(
+  const reported = await third.ask('GET', '/debug/steps');
+  expect(reported.status).toBe(200);
+  expect(String(reported.headers['warning'])).toContain(
     'without 192.0.2.11:0: cannot query other API servers without --proxy-client-cert-file',
   );
   ports.delete('192.0.2.13');
   const { text } = await first.ask('GET', '/debug/steps');
   ports.set('192.0.2.13', third.port);
-  const news = linesOf(text);
-  expect(writesOf(news, 'configmaps/default/order-')).toHaveLength(4);
-  expect(askedOf(news)[0]?.parts?.[1]).toMatchObject({ name: '192.0.2.13:0', says: 'nobody listens at 192.0.2.13' });
+  const entries = linesOf(text);
+  expect(writesOf(entries, 'configmaps/default/order-')).toHaveLength(4);
+  expect(queryStepsOf(entries)[0]?.parts?.[1]).toMatchObject({
+    name: '192.0.2.13:0',
+    says: 'nobody listens at 192.0.2.13',
+  });
 });
 
 test('a watch streams entries from all servers, and each step names its server', async () => {
@@ -154,18 +157,18 @@ test('a watch streams entries from all servers, and each step names its server',
     const options = { host: '127.0.0.1', port: first.port, path: '/debug/steps?watch=1', ca, cert, key, agent: false };
     request(options, resolve).once('error', reject).end();
   });
-  const heard: TraceEvent[] = [];
+  const received: TraceEvent[] = [];
   let rest = '';
   response.on('data', (chunk: Buffer) => {
     const lines = (rest + chunk.toString()).split('\n');
     rest = lines.pop() ?? '';
-    heard.push(...linesOf(lines.join('\n')));
+    received.push(...linesOf(lines.join('\n')));
   });
   response.on('error', () => undefined);
-  await first.until(async () => askedOf(heard).length === 2);
+  await first.until(async () => queryStepsOf(received).length === 2);
   for (const [i, server] of servers.entries()) await write(server, `watched-${i}`);
   const steps = (): readonly string[] =>
-    heard.flatMap((one) =>
+    received.flatMap((one) =>
       'step' in one && one.step.object?.startsWith('configmaps/default/watched-') === true
         ? [`${one.step.object.at(-1) ?? ''} ${one.step.process}`]
         : [],
@@ -176,7 +179,7 @@ test('a watch streams entries from all servers, and each step names its server',
     '1 kube-apiserver 192.0.2.12',
     '2 kube-apiserver 192.0.2.13',
   ]);
-  expect(writesOf(heard, 'configmaps/default/watched-')).toHaveLength(3);
+  expect(writesOf(received, 'configmaps/default/watched-')).toHaveLength(3);
   response.destroy();
   // With no watchers left, components connected to the other servers stop reporting too.
   await first.until(async () => (await second.ask('GET', '/debug/steps/wanted')).text === '{"wanted":false}\n');

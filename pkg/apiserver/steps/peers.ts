@@ -10,7 +10,7 @@ import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-
 import type { Storage } from '../storage/storage.ts';
 
 /** A healthy server responds immediately, because its journal is in memory. */
-const answerMs = 2_000;
+const responseTimeoutMs = 2_000;
 /** Each line holds one write or step. The longest are the scheduler's results for 200 nodes. */
 const lineLengthMax = 4 * 1024 * 1024;
 const errorLengthMax = 4096;
@@ -50,22 +50,22 @@ export class Peers {
    */
   async hear(
     peer: ReadyEndpoint,
-    question: PeerQuery,
-    hear: (news: readonly TraceEvent[]) => Promise<void> | void,
+    query: PeerQuery,
+    hear: (entries: readonly TraceEvent[]) => Promise<void> | void,
     began: () => void = () => undefined,
   ): Promise<void> {
-    const link = linkSignal(question.signal);
-    const late = (): void => link.abort(new Error(`no response within ${answerMs} ms`));
-    const timer = this.#deps.clock.after(answerMs, late);
+    const link = linkSignal(query.signal);
+    const late = (): void => link.abort(new Error(`no response within ${responseTimeoutMs} ms`));
+    const timer = this.#deps.clock.after(responseTimeoutMs, late);
     try {
-      const answer = await this.#send(peer, question, link.signal);
-      if (answer.status !== 200) throw await refusal(answer);
+      const response = await this.#send(peer, query, link.signal);
+      if (response.status !== 200) throw await rejection(response);
       // The timeout covers the whole response, except for a watch.
-      if (question.watch) timer.cancel();
+      if (query.watch) timer.cancel();
       began();
-      for await (const lines of linesOf(answer.body)) {
-        const news = lines.map((line) => JSON.parse(line) as TraceEvent);
-        await hear(news.map((one) => namedAfter(peer, one)));
+      for await (const lines of linesOf(response.body)) {
+        const entries = lines.map((line) => JSON.parse(line) as TraceEvent);
+        await hear(entries.map((one) => namedAfter(peer, one)));
       }
     } catch (err) {
       throw link.signal.aborted ? link.signal.reason : err;
@@ -88,7 +88,7 @@ export class Peers {
       host,
       port,
       tls: {
-        ca: await this.#authority(),
+        ca: await this.#ca(),
         clientCert: identity.cert,
         clientKey: identity.key,
         serverName: 'kubernetes.default.svc',
@@ -102,7 +102,7 @@ export class Peers {
   }
 
   /** Returns the root CA that is published in every namespace for verifying the `kubernetes` Service. */
-  async #authority(): Promise<string> {
+  async #ca(): Promise<string> {
     const key = { namespace: 'kube-system', name: 'kube-root-ca.crt' };
     const stored = await this.#deps.storage.get(storedAt('', 'configmaps'), key, { match: 'any' });
     const pem = stored && at(stored.object, 'data', 'ca.crt');
@@ -113,13 +113,13 @@ export class Peers {
 }
 
 /** Every API server calls itself `kube-apiserver`, so add the host to tell them apart. */
-function namedAfter({ host }: ReadyEndpoint, news: TraceEvent): TraceEvent {
-  return 'step' in news && news.step.process === 'kube-apiserver'
-    ? { step: { ...news.step, process: `kube-apiserver ${host}` } }
-    : news;
+function namedAfter({ host }: ReadyEndpoint, entries: TraceEvent): TraceEvent {
+  return 'step' in entries && entries.step.process === 'kube-apiserver'
+    ? { step: { ...entries.step, process: `kube-apiserver ${host}` } }
+    : entries;
 }
 
-async function refusal({ status, body }: OutgoingResponse): Promise<Error> {
+async function rejection({ status, body }: OutgoingResponse): Promise<Error> {
   if (status === 404) return new Error('the peer does not serve /debug/steps; only Coxswain API servers do');
   let text = '';
   for await (const chunk of body) {

@@ -22,7 +22,7 @@ export function requestedStep(parts: readonly Outcome[], time: Time): Step {
     tookMs,
     process: 'kube-apiserver',
     source: 'pkg/apiserver/steps/query-peers.ts#queryPeers',
-    name: 'ask other API servers',
+    name: 'query other API servers',
     parts,
   };
 }
@@ -30,7 +30,7 @@ export function requestedStep(parts: readonly Outcome[], time: Time): Step {
 /** Queries all peers in parallel for their current entries. Never rejects: failures are reported in the outcomes. */
 export async function queryPeers(
   peers: Peers,
-  question: Omit<PeerQuery, 'watch'>,
+  query: Omit<PeerQuery, 'watch'>,
   time: Time,
 ): Promise<{ readonly news: readonly TraceEvent[]; readonly outcomes: readonly Outcome[] }> {
   const news: TraceEvent[] = [];
@@ -41,7 +41,7 @@ export async function queryPeers(
     listed.map(async (peer): Promise<Outcome> => {
       const [name, began] = [peerName(peer), time.nowMs()];
       try {
-        await peers.hear(peer, { ...question, watch: false }, (some) => void news.push(...some));
+        await peers.hear(peer, { ...query, watch: false }, (some) => void news.push(...some));
         return { name, tookMs: time.nowMs() - began };
       } catch (err) {
         return { name, tookMs: time.nowMs() - began, says: errorMessage(err) };

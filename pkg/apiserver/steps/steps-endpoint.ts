@@ -10,7 +10,7 @@ import { openSink } from '../verbs/watch-sink.ts';
 import { requestedStep, queryPeers, inOrder } from './query-peers.ts';
 import { followPeers } from './follow-peers.ts';
 import type { Journal } from './journal.ts';
-import { newsLine, Outbox } from './outbox.ts';
+import { entryLine, Outbox } from './outbox.ts';
 import type { Peers } from './peers.ts';
 
 interface StepSources {
@@ -38,13 +38,13 @@ export function stepsEndpoint(sources: StepSources): Page {
       if (!Number.isSafeInteger(since) || since < 0) throw badRequest('the since parameter must be a revision');
       if (queryBool(query, 'watch')) return stream(exchange, sources, since);
       if (exchange.upgrade !== undefined) throw badRequest('a WebSocket request requires watch=1');
-      const lines = queryBool(query, 'own') ? journal.since(since) : await newsOfAll(exchange, sources, since);
+      const lines = queryBool(query, 'own') ? journal.since(since) : await entriesOfAll(exchange, sources, since);
       return { kind: 'bytes', status: 200, contentType: 'application/json', body: lines.join('') };
     },
   };
 }
 
-async function newsOfAll(
+async function entriesOfAll(
   exchange: Exchange,
   { journal, peers }: StepSources,
   since: number,
@@ -54,7 +54,7 @@ async function newsOfAll(
   if (outcomes.length === 0) return journal.since(since);
   for (const { name, says } of outcomes) if (says !== undefined) warn(exchange, `without ${name}: ${says}`);
   const own = journal.since(since).map((line) => JSON.parse(line) as TraceEvent);
-  return [...inOrder([...own, ...news]), { step: requestedStep(outcomes, journal) }].map(newsLine);
+  return [...inOrder([...own, ...news]), { step: requestedStep(outcomes, journal) }].map(entryLine);
 }
 
 /** Receives a batch of steps from a component. */
@@ -68,7 +68,7 @@ async function take(exchange: Exchange, journal: Journal): Promise<ApiResponse> 
  * GET /debug/steps/wanted?watch=1 streams whether any client is watching steps. Components use it to start and stop
  * reporting.
  */
-export function wantedPage(journal: Journal): Page {
+export function wantedEndpoint(journal: Journal): Page {
   return {
     path: '/debug/steps/wanted',
     listed: false,

@@ -16,7 +16,9 @@ const linesOf = (text: string): readonly TraceEvent[] =>
 async function writesOf(object: string, since = 0): Promise<readonly WriteRecord[]> {
   const { status, text } = await server.ask('GET', `/debug/steps?since=${since}`);
   expect(status).toBe(200);
-  return linesOf(text).flatMap((news) => ('write' in news && news.write.object === object ? [news.write] : []));
+  return linesOf(text).flatMap((entries) =>
+    'write' in entries && entries.write.object === object ? [entries.write] : [],
+  );
 }
 
 const maps = '/api/v1/namespaces/default/configmaps';
@@ -48,12 +50,12 @@ test("the server's own writes are attributed to the server", async () => {
 test('a WebSocket streams new entries', async () => {
   const { ca, cert, key } = { ca: server.authority.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
   const socket = new WebSocket(`wss://127.0.0.1:${server.port}/debug/steps?watch=1`, { ca, cert, key });
-  const heard: TraceEvent[] = [];
-  socket.on('message', (data: Buffer) => heard.push(...linesOf(data.toString())));
+  const received: TraceEvent[] = [];
+  socket.on('message', (data: Buffer) => received.push(...linesOf(data.toString())));
   await once(socket, 'open');
   await server.ask('POST', maps, { body: { metadata: { name: 'later' } }, headers });
   await server.until(async () =>
-    heard.some((one) => 'write' in one && one.write.object === 'configmaps/default/later'),
+    received.some((one) => 'write' in one && one.write.object === 'configmaps/default/later'),
   );
   socket.close();
   await once(socket, 'close');

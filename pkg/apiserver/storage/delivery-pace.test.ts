@@ -12,12 +12,12 @@ async function settle(): Promise<void> {
 test('delivers the first change immediately, and batches the next ones for as long as that took', async () => {
   const clock = new VirtualClock(0);
   const channel = new Channel<number>(10, new DeliveryPace(clock).schedule);
-  const heard: number[][] = [];
+  const received: number[][] = [];
   const consumer = (async () => {
     let now: number[] = [];
     for await (const item of channel) {
       if (now.push(item) === 1) {
-        heard.push(now);
+        received.push(now);
         setImmediate(() => {
           now = [];
         });
@@ -33,16 +33,16 @@ test('delivers the first change immediately, and batches the next ones for as lo
     channel.push(item);
     await settle();
   }
-  expect(heard).toEqual([[1]]);
+  expect(received).toEqual([[1]]);
   await clock.advance(19);
   await settle();
-  expect(heard).toEqual([[1]]);
+  expect(received).toEqual([[1]]);
   await clock.advance(1);
   await settle();
-  expect(heard).toEqual([[1], [2, 3, 4]]);
+  expect(received).toEqual([[1], [2, 3, 4]]);
   channel.push(5);
   await settle();
-  expect(heard.at(-1)).toEqual([5]);
+  expect(received.at(-1)).toEqual([5]);
   channel.close();
   await consumer;
   expect(clock.pendingTimers).toBe(0);

@@ -79,7 +79,7 @@ export class Freshness {
     });
     try {
       while (!met && !link.signal.aborted) {
-        if (await this.#ask(feed, revision)) met = true;
+        if (await this.#query(feed, revision)) met = true;
         else await sleep(clock, progressIntervalMs, { signal: link.signal }).catch(() => undefined);
       }
       return met;
@@ -91,7 +91,7 @@ export class Freshness {
   }
 
   /** Returns true when the cache is up to date although it has not reached `revision`. */
-  async #ask(feed: ResourceFeed, revision: number): Promise<boolean> {
+  async #query(feed: ResourceFeed, revision: number): Promise<boolean> {
     const { client } = this.#context;
     if (!feed.cache.ready) return false;
     if (client.progressOnRequest) {

@@ -10,17 +10,17 @@ class SlowStore {
   readonly #answers: (() => void)[] = [];
   refusal: EtcdError | undefined;
   range({ key }: { readonly key: string }): Promise<RangeResult> {
-    return this.#ask([key], undefined).then((items) => ({ items, more: false, count: items.length, revision: 1 }));
+    return this.#query([key], undefined).then((items) => ({ items, more: false, count: items.length, revision: 1 }));
   }
   readKeys(keys: readonly string[]): Promise<readonly KeyValue[]> {
-    return this.#ask(keys, this.refusal);
+    return this.#query(keys, this.refusal);
   }
-  #ask(keys: readonly string[], refusal: EtcdError | undefined): Promise<readonly KeyValue[]> {
+  #query(keys: readonly string[], rejection: EtcdError | undefined): Promise<readonly KeyValue[]> {
     this.asked.push([...keys]);
     return new Promise((resolve, reject) => {
       this.#answers.push(() => {
-        if (refusal === undefined) resolve(keys.filter((key) => !key.startsWith('no')).map(item));
-        else reject(refusal);
+        if (rejection === undefined) resolve(keys.filter((key) => !key.startsWith('no')).map(item));
+        else reject(rejection);
       });
     });
   }

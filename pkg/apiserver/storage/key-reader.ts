@@ -40,14 +40,14 @@ export class KeyReader {
     while (this.#calls < callsMax && this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, this.#keysMax);
       this.#calls++;
-      void this.#ask(batch).finally(() => {
+      void this.#query(batch).finally(() => {
         this.#calls--;
         this.#next();
       });
     }
   }
 
-  async #ask(batch: readonly Waiting[]): Promise<void> {
+  async #query(batch: readonly Waiting[]): Promise<void> {
     // Concurrent reads of the same key share a result.
     const keys = [...new Set(batch.map(({ key }) => key))];
     try {

@@ -307,8 +307,8 @@ function deepFreeze(value: JsonObject): JsonObject {
 const slicedLength = 256 * 1024;
 
 /**
- * Copies through JSON: later changes by the caller do not reach the store, and undefined fields disappear as they do in
- * etcd. The event loop runs between the steps for a large object.
+ * Copies through JSON, so that later changes by the caller do not affect the stored object, and undefined fields
+ * disappear as they do in etcd. Yields to the event loop between steps for a large object.
  */
 function copyOf(object: JsonObject): JsonObject | Promise<JsonObject> {
   const text = jsonText(withoutRevision(object));

@@ -10,11 +10,11 @@ const object = (name: string): JsonObject => ({ kind: 'Pod', apiVersion: 'v1', m
 test('a written value is decoded for the first reader, and reused for the second', () => {
   const codec = decodingWritesOnce(createValueCodec('application/json'));
   const value = codec.encode(pods, '/a', object('a'));
-  const [answer, event, other] = [1, 2, 3].map(() => codec.decode(pods, '/a', Buffer.from(value)));
-  expect(answer).toEqual(object('a'));
-  expect(event).toBe(answer);
-  expect(other).toEqual(answer);
-  expect(other).not.toBe(answer);
+  const [response, event, other] = [1, 2, 3].map(() => codec.decode(pods, '/a', Buffer.from(value)));
+  expect(response).toEqual(object('a'));
+  expect(event).toBe(response);
+  expect(other).toEqual(response);
+  expect(other).not.toBe(response);
 });
 
 test('another value under the same key is decoded', () => {

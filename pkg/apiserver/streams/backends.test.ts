@@ -23,14 +23,14 @@ test('a tag may have the name of a method of objects', () => {
   expect(links.write(page) + links.end()).toBe(page);
 });
 
-async function answerTo(response: string): Promise<number> {
+async function responseTo(response: string): Promise<number> {
   const server = createServer((socket) =>
     socket.on('error', () => undefined).once('data', () => socket.end(response)),
   ).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   try {
-    const answer = await nodeOutgoing().send({
+    const reply = await nodeOutgoing().send({
       host: '127.0.0.1',
       port,
       tls: 'none',
@@ -38,8 +38,8 @@ async function answerTo(response: string): Promise<number> {
       path: '/',
       headers: {},
     });
-    answer.cancel();
-    return answer.status;
+    reply.cancel();
+    return reply.status;
   } finally {
     server.close();
   }
@@ -47,10 +47,10 @@ async function answerTo(response: string): Promise<number> {
 
 test('an unrequested protocol switch by a backend is an error', async () => {
   await expect(
-    answerTo('HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: a\r\n\r\n'),
+    responseTo('HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: a\r\n\r\n'),
   ).rejects.toThrow('switched protocols');
 });
 
 test('a backend may send long headers', async () => {
-  expect(await answerTo(`HTTP/1.1 200 OK\r\nset-cookie: ${'a'.repeat(50_000)}\r\n\r\n`)).toBe(200);
+  expect(await responseTo(`HTTP/1.1 200 OK\r\nset-cookie: ${'a'.repeat(50_000)}\r\n\r\n`)).toBe(200);
 });

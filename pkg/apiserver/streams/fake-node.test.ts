@@ -74,9 +74,9 @@ class Page {
   text = '';
   statusCode = 0;
   ended = false;
-  #told: () => void = () => undefined;
+  #reported: () => void = () => undefined;
   readonly begun = new Promise<void>((resolve) => {
-    this.#told = resolve;
+    this.#reported = resolve;
   });
   setHeader(): void {}
   flushHeaders(): void {}
@@ -84,7 +84,7 @@ class Page {
   off(): void {}
   write(chunk: Buffer): boolean {
     this.text += chunk.toString();
-    this.#told();
+    this.#reported();
     return true;
   }
   end(): void {

@@ -37,19 +37,19 @@ const originHeaders = [
  * the proxy; pages with an encoding other than gzip and br are not changed.
  */
 export async function forwardResponse(
-  answer: OutgoingResponse,
+  reply: OutgoingResponse,
   response: HttpResponse,
   page: PageLocation & { readonly method: string },
   signal: AbortSignal,
 ): Promise<void> {
-  response.statusCode = answer.status;
-  for (const [name, value] of Object.entries(endToEndHeaders(answer.headers)))
+  response.statusCode = reply.status;
+  for (const [name, value] of Object.entries(endToEndHeaders(reply.headers)))
     if (!originHeaders.includes(name)) response.setHeader(name, value);
-  const { location } = answer.headers;
-  const encoded = (answer.headers['content-encoding'] ?? '').toLowerCase();
+  const { location } = reply.headers;
+  const encoded = (reply.headers['content-encoding'] ?? '').toLowerCase();
   const encoding = Object.hasOwn(encodings, encoded) ? encodings[encoded] : undefined;
-  const isPage = (answer.headers['content-type'] ?? '').split(';')[0]?.trim() === 'text/html';
-  let body: AsyncIterable<Buffer> = answer.body;
+  const isPage = (reply.headers['content-type'] ?? '').split(';')[0]?.trim() === 'text/html';
+  let body: AsyncIterable<Buffer> = reply.body;
   if (location !== undefined) response.setHeader('location', linkTarget(location, page));
   else if (isPage && (encoded === '' || encoding !== undefined)) {
     response.removeHeader('content-length');

@@ -4,7 +4,7 @@ import { checkAddress, hostCheck } from './host-check.ts';
 import { WatchedFiles } from '../files/watched-files.ts';
 import { streamHandlers } from './stream-handlers.ts';
 
-const refused = [
+const rejected = [
   '127.0.0.1',
   '127.9.9.9',
   '::1',
@@ -21,7 +21,7 @@ const refused = [
   'ff02::1',
 ];
 
-test.each([...refused, 'localhost', ''])('nothing is proxied to a pod at %j', (host) => {
+test.each([...rejected, 'localhost', ''])('nothing is proxied to a pod at %j', (host) => {
   expect(() => checkAddress(host)).toThrow('address not allowed');
 });
 
@@ -47,7 +47,7 @@ describe('the host of a node', () => {
   test('is looked up, and all its addresses count', async () => {
     await expect(check('node-1')).resolves.toBeUndefined();
     await expect(check('192.168.1.10')).resolves.toBeUndefined();
-    for (const host of [...refused, 'localhost', 'two-faced'])
+    for (const host of [...rejected, 'localhost', 'two-faced'])
       await expect(check(host)).rejects.toMatchObject({ status: 400, message: 'address not allowed' });
     await expect(check('empty')).rejects.toMatchObject({ status: 400, message: 'no addresses for hostname' });
     await expect(check('absent')).rejects.toMatchObject({ status: 400, message: 'lookup absent: no such host' });

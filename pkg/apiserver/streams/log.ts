@@ -39,30 +39,30 @@ export class LogHandler implements ConnectHandler {
     }
     const endpoint = await this.#transport.locate(pod.spec.nodeName as string);
     const path = `/containerLogs/${namespace}/${name}/${container}${kubeletQuery === '' ? '' : `?${kubeletQuery}`}`;
-    const answer = await this.#transport
+    const reply = await this.#transport
       .send(endpoint, { method: 'GET', path, headers: {}, signal }, isSet(query, 'insecureSkipTLSVerifyBackend'))
       .catch((err: unknown) => {
         const url = `https://${endpoint.host}:${endpoint.port}${path}`;
         throw new ApiError(500, '', `Get "${url}": ${dialText(endpoint, err as Error)}`);
       });
-    if (answer.status !== 200) throw backendError(answer.status, await bodyText(answer.body));
+    if (reply.status !== 200) throw backendError(reply.status, await bodyText(reply.body));
     if (upgrade !== undefined && protocol !== undefined)
-      await sendLog(answer, request as IncomingMessage, upgrade, protocol);
-    else if (response !== undefined) await writeLog(answer, response, signal);
+      await sendLog(reply, request as IncomingMessage, upgrade, protocol);
+    else if (response !== undefined) await writeLog(reply, response, signal);
   }
 }
 
-async function writeLog(answer: OutgoingResponse, response: HttpResponse, signal: AbortSignal): Promise<void> {
+async function writeLog(reply: OutgoingResponse, response: HttpResponse, signal: AbortSignal): Promise<void> {
   response.statusCode = 200;
   response.setHeader('content-type', 'text/plain');
   response.flushHeaders();
   try {
-    await copyBody(answer.body, response, signal);
+    await copyBody(reply.body, response, signal);
   } catch {
     // The kubelet or the client disconnected. Destroy the connection so that the client does not treat the log as
     // complete.
     response.destroy();
   } finally {
-    answer.cancel();
+    reply.cancel();
   }
 }

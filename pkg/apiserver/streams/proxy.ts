@@ -82,10 +82,10 @@ async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing:
   if (upgrade !== undefined) {
     const { socket, head } = upgrade;
     const upgraded = { ...headers, connection: 'Upgrade', upgrade: incoming.headers.upgrade ?? '' };
-    const answer = await readUpgrade(outgoing.upgrade({ ...forwarded, headers: upgraded }), describe);
-    if (answer.kind === 'refused') return writeErrorResponse(socket, answer);
-    writeSwitchingProtocols(socket, answer.rawHeaders);
-    return splice(socket, head, answer.socket, answer.head);
+    const reply = await readUpgrade(outgoing.upgrade({ ...forwarded, headers: upgraded }), describe);
+    if (reply.kind === 'refused') return writeErrorResponse(socket, reply);
+    writeSwitchingProtocols(socket, reply.rawHeaders);
+    return splice(socket, head, reply.socket, reply.head);
   }
   if (response === undefined) return undefined;
   // Without the trailing slash, the page's relative links would resolve outside the proxy path.
@@ -95,7 +95,7 @@ async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing:
     response.end();
     return undefined;
   }
-  const answer = await outgoing.send({ ...forwarded, body: incoming }).catch((err: unknown) => {
+  const reply = await outgoing.send({ ...forwarded, body: incoming }).catch((err: unknown) => {
     throw new ApiError(503, 'ServiceUnavailable', describe(err as Error));
   });
   const { host, port, scheme } = where;
@@ -106,7 +106,7 @@ async function proxy(request: ConnectRequest, { where, tls }: Backend, outgoing:
     requestHost: headers.host ?? '',
     backendHosts: [`${name}:${port}`, ...(port === (scheme === 'https' ? 443 : 80) ? [name] : [])],
   };
-  return forwardResponse(answer, response, page, signal);
+  return forwardResponse(reply, response, page, signal);
 }
 
 /** The credentials of the client, which the backend must not see. */

@@ -85,12 +85,12 @@ async function runCommand(
   }
   const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, protocol);
   try {
-    const answer = await spdyUpgrade(request, transport, endpoint, path, spdyProtocol);
-    if (answer.kind === 'upgraded') {
-      await translateCommand(client, answer, options);
+    const response = await spdyUpgrade(request, transport, endpoint, path, spdyProtocol);
+    if (response.kind === 'upgraded') {
+      await translateCommand(client, response, options);
       return;
     }
-    sendFailure(client, `error sending request: unable to upgrade connection: ${answer.body.trim()}`);
+    sendFailure(client, `error sending request: unable to upgrade connection: ${response.body.trim()}`);
   } catch (err) {
     sendFailure(client, errorMessage(err));
   }
@@ -125,14 +125,14 @@ async function passThrough(
   { socket, head }: Upgrade,
 ): Promise<void> {
   const headers = forwardedHeaders(request.request as IncomingMessage);
-  const asked = transport.upgrade(endpoint, { method: request.method, path, headers, signal: request.signal });
-  const answer = await readUpgrade(asked, (err) => dialText(endpoint, err));
-  if (answer.kind === 'refused') {
-    writeErrorResponse(socket, answer);
+  const requested = transport.upgrade(endpoint, { method: request.method, path, headers, signal: request.signal });
+  const response = await readUpgrade(requested, (err) => dialText(endpoint, err));
+  if (response.kind === 'refused') {
+    writeErrorResponse(socket, response);
     return;
   }
-  writeSwitchingProtocols(socket, answer.rawHeaders);
-  await splice(socket, head, answer.socket, answer.head);
+  writeSwitchingProtocols(socket, response.rawHeaders);
+  await splice(socket, head, response.socket, response.head);
 }
 
 /** Port forwarding uses SPDY. Newer clients wrap it in WebSocket messages, which are unwrapped here. */
@@ -148,13 +148,13 @@ async function forwardPorts(
     await passThrough(request, transport, endpoint, path, upgrade);
     return;
   }
-  const answer = await spdyUpgrade(request, transport, endpoint, path, 'portforward.k8s.io');
-  if (answer.kind === 'refused') {
-    writeErrorResponse(upgrade.socket, answer);
+  const response = await spdyUpgrade(request, transport, endpoint, path, 'portforward.k8s.io');
+  if (response.kind === 'refused') {
+    writeErrorResponse(upgrade.socket, response);
     return;
   }
   const client = await acceptWebSocket(incoming, upgrade.socket, upgrade.head, tunnelProtocol);
-  const { socket, head } = answer;
+  const { socket, head } = response;
   const toClient = (chunk: Buffer): void => {
     client.send(chunk, () => {
       if (client.bufferedAmount < tunnelBufferedBytesMax) socket.resume();

@@ -289,7 +289,7 @@ describe('remote commands over WebSocket', () => {
         'sec-websocket-protocol': 'SPDY/3.1+portforward.k8s.io',
       },
     });
-    const answer = await new Promise<{ readonly protocol: unknown; readonly frame: Buffer }>((resolve, reject) => {
+    const reply = await new Promise<{ readonly protocol: unknown; readonly frame: Buffer }>((resolve, reject) => {
       request.on('error', reject);
       request.on('upgrade', (response, socket) => {
         // One masked binary message of four bytes, the mask all zero.
@@ -301,7 +301,7 @@ describe('remote commands over WebSocket', () => {
       });
       request.end();
     });
-    expect(answer).toEqual({
+    expect(reply).toEqual({
       protocol: 'SPDY/3.1+portforward.k8s.io',
       frame: Buffer.concat([Buffer.from([0x82, 4]), Buffer.from('ping')]),
     });

@@ -19,14 +19,14 @@ export type UpgradeResponse =
  * reached; `describe` formats the cause as Go does.
  */
 export async function readUpgrade(
-  asked: Promise<OutgoingResponse | Upgraded>,
+  requested: Promise<OutgoingResponse | Upgraded>,
   describe: (err: Error) => string,
 ): Promise<UpgradeResponse> {
-  const answer = await asked.catch((err: unknown) => {
+  const response = await requested.catch((err: unknown) => {
     throw new ApiError(500, '', `error dialing backend: ${describe(err as Error)}`);
   });
-  if ('kind' in answer) return answer as Upgraded;
-  const { status, statusText, headers, body } = answer as OutgoingResponse;
+  if ('kind' in response) return response as Upgraded;
+  const { status, statusText, headers, body } = response as OutgoingResponse;
   return {
     kind: 'refused',
     status,

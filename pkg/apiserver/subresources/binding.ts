@@ -51,9 +51,12 @@ function assignNode(pod: JsonObject, binding: JsonObject, now: string): JsonObje
   const wanted = metadataOf(binding);
   const preconditions = { uid: 'UID', resourceVersion: 'ResourceVersion' } as const;
   for (const [field, text] of Object.entries(preconditions)) {
-    const [asked, own] = [metaText(binding, field), metaText(pod, field)];
-    if (asked !== '' && asked !== own)
-      throw conflict(name, `Precondition failed: ${text} in precondition: ${asked}, ${text} in object meta: ${own}`);
+    const [requested, own] = [metaText(binding, field), metaText(pod, field)];
+    if (requested !== '' && requested !== own)
+      throw conflict(
+        name,
+        `Precondition failed: ${text} in precondition: ${requested}, ${text} in object meta: ${own}`,
+      );
   }
   if (typeof metadataOf(pod)['deletionTimestamp'] === 'string')
     throw conflict(name, `pod ${name} is being deleted, cannot be assigned to a host`);

@@ -32,7 +32,7 @@ async function probe(port: number, { clock, outgoing }: Target['server'], signal
   const link = linkSignal(signal);
   const timer = clock.after(probeTimeoutMs, () => link.abort(new Error('context deadline exceeded')));
   try {
-    const answer = await outgoing.send({
+    const response = await outgoing.send({
       host: '127.0.0.1',
       port,
       tls: { insecure: true },
@@ -41,7 +41,7 @@ async function probe(port: number, { clock, outgoing }: Target['server'], signal
       headers: {},
       signal: link.signal,
     });
-    return { healthy: answer.status === 200, message: await wholeBody(answer, messageBytesMax, tooLong) };
+    return { healthy: response.status === 200, message: await wholeBody(response, messageBytesMax, tooLong) };
   } catch (err) {
     const { code, message } = (link.signal.aborted ? link.signal.reason : err) as NodeJS.ErrnoException;
     const cause = code === 'ECONNREFUSED' ? `dial tcp 127.0.0.1:${String(port)}: connect: connection refused` : message;

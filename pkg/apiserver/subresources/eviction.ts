@@ -44,7 +44,7 @@ const disruptedPodsMax = 2000;
 const unreadable = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 /** Matches upstream. An attempt fails only if another client has changed the pod. */
 const attemptsMax = 20;
-const refusal = "Cannot evict pod as it would violate the pod's disruption budget.";
+const rejection = "Cannot evict pod as it would violate the pod's disruption budget.";
 
 function numberAt(object: JsonObject, ...path: readonly string[]): number {
   const value = at(object, ...path);
@@ -90,7 +90,7 @@ function canEvictUnready(budget: JsonObject, pod: JsonObject): boolean {
 }
 
 function stillProcessed(budget: string): ApiError {
-  return tooManyRequests(refusal, 10, [
+  return tooManyRequests(rejection, 10, [
     { reason: 'DisruptionBudget', message: `The disruption budget ${budget} is still being processed by the server.` },
   ]);
 }
@@ -125,7 +125,7 @@ function takeDisruption(budget: JsonObject, podName: string, now: string): JsonO
     );
   }
   if (allowed === 0)
-    throw tooManyRequests(refusal, 0, [{ reason: 'DisruptionBudget', message: disruptionRefusedText(budget, name) }]);
+    throw tooManyRequests(rejection, 0, [{ reason: 'DisruptionBudget', message: disruptionDeniedText(budget, name) }]);
   const status: JsonObject = {
     ...(budget['status'] as JsonObject),
     disruptionsAllowed: allowed - 1,
@@ -142,7 +142,7 @@ const conditionsOf = (object: JsonObject, ...path: readonly string[]): readonly 
  * Returns why the budget allows no disruption. After a failed sync its numbers are not up to date and are not
  * mentioned.
  */
-function disruptionRefusedText(budget: JsonObject, name: string): string {
+function disruptionDeniedText(budget: JsonObject, name: string): string {
   const [desired, current] = [
     numberAt(budget, 'status', 'desiredHealthy'),
     numberAt(budget, 'status', 'currentHealthy'),
@@ -153,11 +153,11 @@ function disruptionRefusedText(budget: JsonObject, name: string): string {
     message = '',
   } = findCondition(conditionsOf(budget, 'status', 'conditions'), allowedCondition) ?? {};
   const hasMessage = status === 'False' && message !== '';
-  const refused = `The disruption budget ${name} does not allow evicting pods currently`;
-  if (hasMessage && reason === 'SyncFailed') return `${refused} because it failed sync: ${message}`;
+  const rejected = `The disruption budget ${name} does not allow evicting pods currently`;
+  if (hasMessage && reason === 'SyncFailed') return `${rejected} because it failed sync: ${message}`;
   if (current <= desired)
     return `The disruption budget ${name} needs ${String(desired)} healthy pods and has ${String(current)} currently`;
-  return hasMessage ? `${refused} (${reason}): ${message}` : refused;
+  return hasMessage ? `${rejected} (${reason}): ${message}` : rejected;
 }
 
 function exhausted(status: JsonObject, now: string): JsonValue {
@@ -176,12 +176,12 @@ function exhausted(status: JsonObject, now: string): JsonValue {
  * Why a pod may be evicted. With `exactly`, the decision holds only for the pod as it was read, since it may become
  * ready a moment later.
  */
-type Leave =
+type EvictionGrant =
   | { readonly kind: 'granted'; readonly exactly: boolean; readonly budget?: string }
   | { readonly kind: 'severalBudgets' };
 
 /** Takes a disruption from the budget of the pod if it needs one. Throws 403 and 429. */
-async function leaveFor(target: Target, { object: pod }: Stored, dryRun: boolean): Promise<Leave> {
+async function grantEviction(target: Target, { object: pod }: Stored, dryRun: boolean): Promise<EvictionGrant> {
   if (needsNoBudget(pod))
     return { kind: 'granted', exactly: at(pod, 'status', 'phase') === 'Pending' && !isLeaving(pod) };
   const [budget, ...others] = await budgetsOf(target, pod);
@@ -274,7 +274,7 @@ async function evictPod(target: Target, options: DeleteOptions): Promise<JsonObj
     const pod = await target.server.storage.get(storageOf(target), keyFor(target, target.name));
     if (pod === undefined) throw notFound(target.served, target.name);
     checkPreconditions(target.served, target.name, pod, options);
-    const leave = await leaveFor(target, pod, options.dryRun);
+    const leave = await grantEviction(target, pod, options.dryRun);
     if (leave.kind === 'severalBudgets') return multipleBudgets;
     try {
       await removePod(target, pod, options, leave.exactly);

@@ -92,7 +92,7 @@ function checkUid({ served: { group, resource, custom }, name }: Target, scale: 
 }
 
 /** A Scale has table columns of its own; those of custom kinds include the age. */
-function answerOf({ served, representation }: Target, scale: JsonObject): ApiResponse {
+function responseOf({ served, representation }: Target, scale: JsonObject): ApiResponse {
   return {
     kind: 'object',
     status: 200,
@@ -121,7 +121,7 @@ async function change(
       return setMeta(scaled, { managedFields: parentFields });
     },
   });
-  return answerOf(target, scaleOf('stored' in written ? written.stored.object : written.object, paths));
+  return responseOf(target, scaleOf('stored' in written ? written.stored.object : written.object, paths));
 }
 
 export function scaleSubresource(): Subresource {
@@ -129,7 +129,7 @@ export function scaleSubresource(): Subresource {
     get: async (target) => {
       const stored = await target.server.storage.get(storageOf(target), keyFor(target, target.name));
       if (stored === undefined) throw notFound(target.served, target.name);
-      return answerOf(target, scaleOf(stored.object, target.served.custom?.scale));
+      return responseOf(target, scaleOf(stored.object, target.served.custom?.scale));
     },
     update: async (target) => {
       const options = parseWriteOptions(target.exchange.info.query, 'UpdateOptions');

@@ -26,16 +26,16 @@ export class HttpsPeer {
   readonly url: string;
   readonly server: Server;
   answer: (request: PeerRequest) => PeerResponse | Promise<PeerResponse> = () => ({ status: 404, body: {} });
-  constructor(authority: KeyPair, server: Server) {
-    this.authority = authority;
+  constructor(ca: KeyPair, server: Server) {
+    this.authority = ca;
     this.server = server;
     this.url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
 
   static async start(): Promise<HttpsPeer> {
     const life = { notBeforeMs: Date.now() - 3_600_000, notAfterMs: Date.now() + 3_600_000 };
-    const authority = await createCa('peer-ca', life.notBeforeMs, life.notAfterMs);
-    const serving = await createCertificate(authority, {
+    const ca = await createCa('peer-ca', life.notBeforeMs, life.notAfterMs);
+    const serving = await createCertificate(ca, {
       commonName: 'peer',
       dnsNames: ['localhost', 'api.ns.svc'],
       ipAddresses: ['127.0.0.1'],
@@ -51,7 +51,7 @@ export class HttpsPeer {
     await new Promise<void>((resolve) => {
       server.listen(0, '127.0.0.1', resolve);
     });
-    const peer = new HttpsPeer(authority, server);
+    const peer = new HttpsPeer(ca, server);
     server.on('request', (request, response) => {
       const chunks: Buffer[] = [];
       request.on('data', (chunk: Buffer) => chunks.push(chunk));

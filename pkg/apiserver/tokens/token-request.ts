@@ -157,7 +157,7 @@ function checkAccount(body: JsonObject, { name, uid }: { readonly name: string; 
 }
 
 function checkLifetime(seconds: number): void {
-  const refuse = (detail: string): ApiError =>
+  const reject = (detail: string): ApiError =>
     invalidObject(group, kind, '', [
       {
         reason: 'FieldValueInvalid',
@@ -165,8 +165,8 @@ function checkLifetime(seconds: number): void {
         message: `Invalid value: ${seconds}: ${detail}`,
       },
     ]);
-  if (seconds < minSeconds) throw refuse('may not specify a duration less than 10 minutes');
-  if (seconds > 2 ** 32) throw refuse('may not specify a duration larger than 2^32 seconds');
+  if (seconds < minSeconds) throw reject('may not specify a duration less than 10 minutes');
+  if (seconds > 2 ** 32) throw reject('may not specify a duration larger than 2^32 seconds');
 }
 
 function identity(object: JsonObject): { readonly name: string; readonly uid: string } {

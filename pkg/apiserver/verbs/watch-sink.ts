@@ -9,7 +9,7 @@ import { JoinedWrites } from './joined-writes.ts';
 import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/web-socket.ts';
 
 /** The watching client, and its format. */
-type Asker = Pick<Target, 'exchange' | 'representation'>;
+type WatchClient = Pick<Target, 'exchange' | 'representation'>;
 
 /** The receiver of the frames of one watch. */
 export interface WatchSink {
@@ -22,11 +22,11 @@ export interface WatchSink {
  * Opens a streaming response, or a WebSocket with one message per event, as Java clients use by default and browsers
  * must.
  */
-export async function openSink(target: Asker): Promise<WatchSink> {
+export async function openSink(target: WatchClient): Promise<WatchSink> {
   return target.exchange.upgrade === undefined ? openStream(target) : openWebSocket(target, target.exchange.upgrade);
 }
 
-function openStream({ exchange, representation }: Asker): WatchSink {
+function openStream({ exchange, representation }: WatchClient): WatchSink {
   const response = must(exchange.response, 'a request without an upgrade has a response');
   const stream = representation.format === 'protobuf' ? ';stream=watch' : '';
   writeHead(response, 200, headOf(exchange, 200, `${mediaTypes[representation.format]}${stream}`).headers);
@@ -45,7 +45,7 @@ function openStream({ exchange, representation }: Asker): WatchSink {
 const lengthBytes = 4;
 
 async function openWebSocket(
-  { exchange, representation }: Asker,
+  { exchange, representation }: WatchClient,
   { socket, head }: NonNullable<Target['exchange']['upgrade']>,
 ): Promise<WatchSink> {
   const request = exchange.request as IncomingMessage;

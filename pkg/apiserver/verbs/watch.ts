@@ -223,8 +223,8 @@ function emptyObject({ served }: Target): JsonObject {
 }
 
 function wantsBookmarks(query: URLSearchParams): boolean {
-  const asked = query.get('allowWatchBookmarks');
-  return asked !== null && asked.toLowerCase() !== 'false' && asked !== '0';
+  const requested = query.get('allowWatchBookmarks');
+  return requested !== null && requested.toLowerCase() !== 'false' && requested !== '0';
 }
 
 /** An object that stops matching is sent in its last matching state, with the revision of the change. */

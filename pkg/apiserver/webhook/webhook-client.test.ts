@@ -15,25 +15,25 @@ const clock = new SystemClock();
 const storage = new MemoryStorage();
 const client = new WebhookClient({ storage, clock, outgoing: nodeOutgoing() });
 const seen: { readonly url: string | undefined; readonly host: string | undefined; readonly socket: object }[] = [];
-let answer: (request: IncomingMessage, response: ServerResponse) => void;
+let reply: (request: IncomingMessage, response: ServerResponse) => void;
 let server: Server;
 let port = 0;
 let caBundle = '';
 
 beforeAll(async () => {
   const life = { notBeforeMs: clock.nowMs() - 60_000, notAfterMs: clock.nowMs() + 3_600_000 };
-  const authority = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
-  const certificate = await createCertificate(authority, {
+  const ca = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
+  const certificate = await createCertificate(ca, {
     commonName: 'hook',
     dnsNames: ['hook.n.svc'],
     ipAddresses: ['127.0.0.1'],
     usages: ['server auth'],
     ...life,
   });
-  caBundle = Buffer.from(authority.certPem).toString('base64');
+  caBundle = Buffer.from(ca.certPem).toString('base64');
   server = createServer({ cert: certificate.certPem, key: certificate.keyPem }, (request, response) => {
     seen.push({ url: request.url, host: request.headers.host, socket: request.socket });
-    request.resume().on('end', () => answer(request, response));
+    request.resume().on('end', () => reply(request, response));
   });
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
@@ -65,7 +65,7 @@ afterAll(async () => {
 
 beforeEach(() => {
   seen.length = 0;
-  answer = (_request, response) => {
+  reply = (_request, response) => {
     response.end('{"ok":true}');
   };
 });
@@ -103,15 +103,15 @@ test('the path is sent as Go cleans it: servers redirect from other forms', asyn
 });
 
 test('an invalid response is an error with its cause', async () => {
-  answer = (_request, response) => {
+  reply = (_request, response) => {
     response.writeHead(302, { location: 'https://127.0.0.1/' }).end();
   };
   await expect(post()).rejects.toMatchObject({ code: 'status', message: 'redirects are not followed' });
-  answer = (_request, response) => {
+  reply = (_request, response) => {
     response.end('no json');
   };
   await expect(post()).rejects.toMatchObject({ code: 'body' });
-  answer = (_request, response) => {
+  reply = (_request, response) => {
     response.end(`{"a":"${'x'.repeat(4 * 1024 * 1024)}"}`);
   };
   await expect(post()).rejects.toMatchObject({ code: 'body' });
@@ -122,7 +122,7 @@ test('an invalid response is an error with its cause', async () => {
 });
 
 test('a call ends at its timeout, or when the caller aborts', async () => {
-  answer = () => undefined;
+  reply = () => undefined;
   await expect(
     client.call({ url: `https://127.0.0.1:${port}/x`, caBundle }, {}, { ...options, timeoutMs: 50 }),
   ).rejects.toMatchObject({ code: 'timeout' });
@@ -159,7 +159,7 @@ test.each([
 
 test('credentials are sent only to the server that they are configured for', async () => {
   const callers: (string | undefined)[] = [];
-  answer = (request, response) => {
+  reply = (request, response) => {
     callers.push(request.headers.authorization);
     response.end('{}');
   };

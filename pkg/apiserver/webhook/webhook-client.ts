@@ -88,7 +88,7 @@ export class WebhookClient {
       const configured = credentialsFor(users, endpoint.serverName, endpoint.port);
       const credentials =
         configured?.latest === undefined ? configured : await configured.latest(this.#clock.monotonicMs());
-      return await this.#post(endpoint, { ...authorities(target), ...credentials }, jsonText(body), link.signal);
+      return await this.#post(endpoint, { ...cas(target), ...credentials }, jsonText(body), link.signal);
     } catch (err) {
       if (late)
         throw new WebhookError('timeout', `Post ${JSON.stringify(shown)}: context deadline exceeded`, { cause: err });
@@ -141,7 +141,7 @@ export class WebhookClient {
 
   async #post(endpoint: Endpoint, identity: Identity, body: string, signal: AbortSignal): Promise<JsonObject> {
     const { host, port, serverName, path } = endpoint;
-    const answer = await this.#connections
+    const response = await this.#connections
       .send({
         tls: { ...identity, serverName },
         host,
@@ -162,34 +162,34 @@ export class WebhookClient {
       .catch((cause: unknown) => {
         throw new WebhookError('connect', connectText(cause, `${host}:${String(port)}`), { cause });
       });
-    return readAnswer(answer, endpoint);
+    return readResponse(response, endpoint);
   }
 }
 
-function authorities({ caBundle = '' }: WebhookTarget): { readonly ca?: string } {
+function cas({ caBundle = '' }: WebhookTarget): { readonly ca?: string } {
   return caBundle === '' ? {} : { ca: Buffer.from(caBundle, 'base64').toString() };
 }
 
-async function readAnswer(answer: OutgoingResponse, endpoint: Endpoint): Promise<JsonObject> {
+async function readResponse(response: OutgoingResponse, endpoint: Endpoint): Promise<JsonObject> {
   const text = await wholeBody(
-    answer,
+    response,
     responseBytesMax,
     () =>
       new WebhookError('body', `the response of ${endpoint.shown} is larger than ${String(responseBytesMax)} bytes`),
   );
-  const { status } = answer;
-  const type = answer.headers['content-type'] ?? '';
+  const { status } = response;
+  const type = response.headers['content-type'] ?? '';
   if (status < 200 || status > 299) {
     // Only a text body is useful in an error message.
-    const told = type === '' || type.startsWith('text/') ? text.trim().slice(0, 1024) : '';
+    const reported = type === '' || type.startsWith('text/') ? text.trim().slice(0, 1024) : '';
     throw new WebhookError(
       'status',
       status >= 300 && status < 400
         ? 'redirects are not followed'
-        : told === ''
+        : reported === ''
           ? `the server responded with the status code ${String(status)} but did not return more information`
-          : told,
-      { status, body: told },
+          : reported,
+      { status, body: reported },
     );
   }
   if (text === '')

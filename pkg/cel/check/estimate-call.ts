@@ -39,10 +39,10 @@ function sizeOf(node: CallNode | undefined): Bounds {
 export function estimateCall(question: CallInput): CallEstimate {
   const rule =
     overloadRules[question.overloadId] ?? sortRule(question.overloadId) ?? functionRules[question.functionName];
-  const answer: StandardEstimate = rule?.(question) ?? standardCall(question);
-  return answer.includesArguments === true
-    ? answer
-    : { cost: plus(answer.cost, ...question.argCosts), size: answer.size };
+  const response: StandardEstimate = rule?.(question) ?? standardCall(question);
+  return response.includesArguments === true
+    ? response
+    : { cost: plus(response.cost, ...question.argCosts), size: response.size };
 }
 
 const fixed =

@@ -16,19 +16,19 @@ const environment = declareEnvironment({
 
 describe('authorizer', () => {
   test('the builder methods make one authorization check', () => {
-    const asked: AuthorizationCheck[] = [];
+    const requested: AuthorizationCheck[] = [];
     const program = compile(
       "authorizer.serviceAccount('ns', 'sa').group('apps').resource('deployments').subresource('scale').namespace('n').name('x').labelSelector('a=b').check('get').allowed()",
       environment,
     );
     const value = program.evaluate({
       authorizer: authorizerValue((question) => {
-        asked.push(question);
+        requested.push(question);
         return { allowed: true, reason: '' };
       }),
     });
     expect(value).toBe(true);
-    expect(asked).toEqual([
+    expect(requested).toEqual([
       {
         verb: 'get',
         serviceAccount: { namespace: 'ns', name: 'sa' },
@@ -69,7 +69,7 @@ describe('authorizer', () => {
   });
 
   test('an asynchronous authorizer is called once per check', async () => {
-    const asked: string[] = [];
+    const requested: string[] = [];
     const program = compile(
       "authorizer.requestResource.check('update').allowed() && authorizer.path('/a').check('get').reason() == 'no' && authorizer.path('/a').check('get').errored()",
       environment,
@@ -81,7 +81,7 @@ describe('authorizer', () => {
         'authorizer.requestResource': requestResourceValue(host, { group: '', resource: 'pods' }),
       }),
       authorize: (question) => {
-        asked.push(question.path ?? question.resource?.resource ?? '');
+        requested.push(question.path ?? question.resource?.resource ?? '');
         return Promise.resolve(
           question.path === undefined
             ? { allowed: true, reason: '' }
@@ -90,6 +90,6 @@ describe('authorizer', () => {
       },
     });
     expect(outcome).toMatchObject({ kind: 'value', value: true });
-    expect(asked).toEqual(['pods', '/a']);
+    expect(requested).toEqual(['pods', '/a']);
   });
 });

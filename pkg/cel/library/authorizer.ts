@@ -127,12 +127,12 @@ function narrow(name: keyof ResourceCheck, id: string): FunctionDeclaration {
 
 function ask({ host, ...question }: Check, verb: string): Outcome {
   const full: AuthorizationCheck = { ...question, verb };
-  const answer = host(full);
-  if (answer === undefined) throw new PendingAuthorization(full);
-  return new CelOpaque(decisionType.name, answer);
+  const response = host(full);
+  if (response === undefined) throw new PendingAuthorization(full);
+  return new CelOpaque(decisionType.name, response);
 }
 
-function answerOf(value: CelValue | undefined): AuthorizationDecision {
+function responseOf(value: CelValue | undefined): AuthorizationDecision {
   return (value as CelOpaque).content as AuthorizationDecision;
 }
 
@@ -188,18 +188,18 @@ export const authorizerLibrary: Library = [
   ),
   declare(
     'errored',
-    memberOverload('decision_errored', [decisionType], boolType, (value) => answerOf(value).error !== undefined),
+    memberOverload('decision_errored', [decisionType], boolType, (value) => responseOf(value).error !== undefined),
   ),
   declare(
     'error',
-    memberOverload('decision_error', [decisionType], stringType, (value) => answerOf(value).error ?? ''),
+    memberOverload('decision_error', [decisionType], stringType, (value) => responseOf(value).error ?? ''),
   ),
   declare(
     'allowed',
-    memberOverload('decision_allowed', [decisionType], boolType, (value) => answerOf(value).allowed),
+    memberOverload('decision_allowed', [decisionType], boolType, (value) => responseOf(value).allowed),
   ),
   declare(
     'reason',
-    memberOverload('decision_reason', [decisionType], stringType, (value) => answerOf(value).reason),
+    memberOverload('decision_reason', [decisionType], stringType, (value) => responseOf(value).reason),
   ),
 ];

@@ -70,13 +70,13 @@ const twoVariables: Readonly<Record<string, Macro | undefined>> = Object.assign(
 function expandHas(scope: Scope, argument: Expr): Expr | undefined {
   if (argument.kind === 'select' && !argument.testOnly)
     return { ...argument, position: scope.position, testOnly: true };
-  return refuse(scope, argument, 'invalid argument to has() macro');
+  return reject(scope, argument, 'invalid argument to has() macro');
 }
 
 function expandBind(scope: Scope, args: readonly Expr[]): Expr | undefined {
   const [variable, init, body] = args as [Expr, Expr, Expr];
   if (variable.kind !== 'ident' || variable.name.startsWith('.')) {
-    return refuse(scope, variable, `cel.bind() variable names must be simple identifiers`);
+    return reject(scope, variable, `cel.bind() variable names must be simple identifiers`);
   }
   return bind(scope, variable.name, init, body);
 }
@@ -84,7 +84,7 @@ function expandBind(scope: Scope, args: readonly Expr[]): Expr | undefined {
 function expandOptMap(scope: Scope, target: Expr, args: readonly Expr[], wrap: boolean): Expr | undefined {
   const [variable, body] = args as [Expr, Expr];
   if (variable.kind !== 'ident' || variable.name.startsWith('.')) {
-    return refuse(scope, variable, `${wrap ? 'optMap' : 'optFlatMap'}() variable name must be a simple identifier`);
+    return reject(scope, variable, `${wrap ? 'optMap' : 'optFlatMap'}() variable name must be a simple identifier`);
   }
   const mapped = bind(scope, variable.name, member(scope, target, 'value'), body);
   return global(
@@ -192,14 +192,14 @@ function filtered(scope: Scope, args: readonly Expr[], variables: number, step: 
 function variableNames(scope: Scope, args: readonly Expr[], message: string): string[] | undefined {
   const names: string[] = [];
   for (const argument of args) {
-    if (argument.kind !== 'ident' || argument.name.startsWith('.')) return refuse(scope, argument, message);
-    if (names.includes(argument.name)) return refuse(scope, argument, `duplicate variable name: ${argument.name}`);
+    if (argument.kind !== 'ident' || argument.name.startsWith('.')) return reject(scope, argument, message);
+    if (names.includes(argument.name)) return reject(scope, argument, `duplicate variable name: ${argument.name}`);
     names.push(argument.name);
   }
   return names;
 }
 
-function refuse(scope: Scope, argument: Expr, message: string): undefined {
+function reject(scope: Scope, argument: Expr, message: string): undefined {
   scope.problems.report(argument.position, message);
   return undefined;
 }

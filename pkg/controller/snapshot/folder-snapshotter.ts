@@ -1,8 +1,8 @@
-import { folderProvisioner, isFolderVolume } from '../../api/claim-directories.ts';
+import { directoryProvisioner, isDirectoryVolume } from '../../api/claim-directories.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import {
-  type FolderPlace,
-  isSnapshotFolderName,
+  type DirectoryLocation,
+  isSnapshotDirectoryName,
   parseSnapshotHandle,
   snapshotHandle,
 } from '../../api/directory-copies.ts';
@@ -29,7 +29,7 @@ import { FolderRequests, workOn } from '../volume/folder-requests.ts';
 import { volumeHostname } from '../volume/folder-volume.ts';
 import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
-const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === folderProvisioner;
+const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === directoryProvisioner;
 
 /** The snapshot controller decides when a bound content may be deleted. An unbound one needs no permission. */
 function isDeletable({ metadata, spec }: VolumeSnapshotContent): boolean {
@@ -38,7 +38,7 @@ function isDeletable({ metadata, spec }: VolumeSnapshotContent): boolean {
 }
 
 /** The directory of a snapshot, and the volume that it is copied from unless it is pre-provisioned. */
-interface SnapshotLocation extends FolderPlace {
+interface SnapshotLocation extends DirectoryLocation {
   readonly volume?: PersistentVolume;
 }
 
@@ -61,7 +61,7 @@ class FolderSnapshotter {
     this.#volumes = context.informers.informer(persistentVolumes);
     const nodeInformer = context.informers.informer(nodes);
     this.#requests = new FolderRequests(context.client, nodeInformer);
-    this.#events = context.recorder(folderProvisioner);
+    this.#events = context.recorder(directoryProvisioner);
     this.informers = [this.#contents, this.#classes, this.#volumes, nodeInformer];
   }
 
@@ -90,13 +90,13 @@ class FolderSnapshotter {
       return location;
     }
     const volume = this.#volumes.get(volumeHandle);
-    if (volume === undefined || !isFolderVolume(volume))
-      throw new SnapshotInputError(`${folderProvisioner} has no volume ${volumeHandle}`);
+    if (volume === undefined || !isDirectoryVolume(volume))
+      throw new SnapshotInputError(`${directoryProvisioner} has no volume ${volumeHandle}`);
     return { hostname: volumeHostname(volume) ?? '', folder: `snapshot-${spec.volumeSnapshotRef.uid ?? ''}`, volume };
   }
 
   /** Prefers the handle in the status, because the source volume may have been deleted. */
-  #knownLocation(content: VolumeSnapshotContent): FolderPlace | undefined {
+  #knownLocation(content: VolumeSnapshotContent): DirectoryLocation | undefined {
     const location =
       parseSnapshotHandle(content.status?.snapshotHandle ?? '') ?? catchInputError(() => this.#locate(content));
     return location instanceof SnapshotInputError ? undefined : location;
@@ -106,7 +106,7 @@ class FolderSnapshotter {
   async #create(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
     const [parameter] = Object.keys(this.#classes.get(content.spec.volumeSnapshotClassName ?? '')?.parameters ?? {});
     if (parameter !== undefined)
-      throw new SnapshotInputError(`unknown parameter "${parameter}": ${folderProvisioner} takes none`);
+      throw new SnapshotInputError(`unknown parameter "${parameter}": ${directoryProvisioner} takes none`);
     const location = this.#locate(content);
     const { hostname, folder, volume } = location;
     const node = this.#requests.nodeOf(hostname);
@@ -210,11 +210,11 @@ class FolderSnapshotter {
       else addFolder(directory);
     });
     this.#classes.onChange(({ object }) => {
-      if (object.driver !== folderProvisioner) return;
+      if (object.driver !== directoryProvisioner) return;
       for (const content of this.#contents.list()) if (isOurs(content)) addContent(content.metadata.name);
     });
     this.#requests.watch((directory) => {
-      if (!isSnapshotFolderName(directory)) return;
+      if (!isSnapshotDirectoryName(directory)) return;
       const owner = this.#contents.list().find((content) => isOurs(content) && folderOf(content) === directory);
       if (owner === undefined) addFolder(directory);
       else addContent(owner.metadata.name);

@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-directories.ts';
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { parseSnapshotHandle } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import { type FolderSource, sizeOf, SourceError } from '../volume/folder-sources.ts';
@@ -18,7 +18,7 @@ export const snapshotFolders: FolderSource = {
     const content = await client.get(volumeSnapshotContents, { name: contentName }, { signal });
     if (!pointsTo(content, snapshot))
       throw new SourceError(`snapshotContent ${contentName} for snapshot ${name} is not bound to it`);
-    if (content.spec.driver !== folderProvisioner)
+    if (content.spec.driver !== directoryProvisioner)
       throw new SourceError(
         `snapshotContent ${contentName} for snapshot ${name} belongs to the driver ${content.spec.driver}`,
       );

@@ -1,4 +1,4 @@
-import { folderProvisioner, isFolderVolume } from '../../api/claim-directories.ts';
+import { directoryProvisioner, isDirectoryVolume } from '../../api/claim-directories.ts';
 import type { Informer } from '../../client/informer.ts';
 import type { Persisted } from '../../client/resource.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -16,7 +16,7 @@ export interface SnapshotSource {
 function driverOf(volume: Persisted<PersistentVolume>): Omit<SnapshotSource, 'volume'> | undefined {
   const { csi } = volume.spec;
   if (csi !== undefined) return { driver: csi.driver, handle: csi.volumeHandle };
-  return isFolderVolume(volume) ? { driver: folderProvisioner, handle: volume.metadata.name } : undefined;
+  return isDirectoryVolume(volume) ? { driver: directoryProvisioner, handle: volume.metadata.name } : undefined;
 }
 
 /** Returns the volume of the PVC that a snapshot names. Throws SnapshotInputError if there is no usable one. */

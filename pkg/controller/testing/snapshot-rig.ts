@@ -1,4 +1,4 @@
-import { folderProvisioner, provisionedBy, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
+import { directoryProvisioner, provisionedBy, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
 import { copiesOf, copyAnnotation, copyText } from '../../api/directory-copies.ts';
 import type { Resource } from '../../client/resource.ts';
 import {
@@ -80,7 +80,7 @@ export function seedBoundClaim(rig: ControllerRig, name: string, volumeSpec?: ob
     kind: 'PersistentVolume',
     metadata: {
       name: volume,
-      ...(volumeSpec === undefined && { annotations: { [provisionedBy]: folderProvisioner } }),
+      ...(volumeSpec === undefined && { annotations: { [provisionedBy]: directoryProvisioner } }),
     },
     spec: { ...common, capacity: { storage: size }, claimRef, ...(volumeSpec ?? directory) },
     status: { phase: 'Bound' },
@@ -108,7 +108,7 @@ export function seedSnapshotClass(rig: ControllerRig, name: string, more: object
     apiVersion: 'snapshot.storage.k8s.io/v1',
     kind: 'VolumeSnapshotClass',
     metadata: { name, annotations: { [defaultClassAnnotation]: 'true' } },
-    driver: folderProvisioner,
+    driver: directoryProvisioner,
     deletionPolicy: 'Delete',
     ...more,
   });
@@ -139,7 +139,7 @@ export async function withSnapshots(body: (rig: ControllerRig) => Promise<void>)
       apiVersion: 'storage.k8s.io/v1',
       kind: 'StorageClass',
       metadata: { name: 'standard' },
-      provisioner: folderProvisioner,
+      provisioner: directoryProvisioner,
       reclaimPolicy: 'Delete',
       volumeBindingMode: 'WaitForFirstConsumer',
     });

@@ -1,5 +1,5 @@
 import type { Runnable } from '../../base/lifecycle.ts';
-import { folderProvisioner, provisionedBy } from '../../api/claim-directories.ts';
+import { directoryProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { defaultClass, storageClassMarkers } from '../../api/default-class.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import {
@@ -143,7 +143,7 @@ class Binder {
 
   async #requestProvisioning(claim: PersistentVolumeClaim, provisioner: string, signal: AbortSignal): Promise<void> {
     // This process is the provisioner itself, which records its own events.
-    if (provisioner !== folderProvisioner)
+    if (provisioner !== directoryProvisioner)
       this.#recorder.record(claim, {
         type: 'Normal',
         reason: 'ExternalProvisioning',

@@ -1,4 +1,4 @@
-import { folderProvisioner, provisionedBy } from '../../api/claim-directories.ts';
+import { directoryProvisioner, provisionedBy } from '../../api/claim-directories.ts';
 import { compareQuantities } from '../../api/quantity.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, persistentVolumes } from '../../client/resources.ts';
@@ -22,7 +22,7 @@ export const expanderController: ControllerFactory = (context) => {
       if (
         claim !== undefined &&
         volume !== undefined &&
-        volume.metadata.annotations?.[provisionedBy] !== folderProvisioner &&
+        volume.metadata.annotations?.[provisionedBy] !== directoryProvisioner &&
         compareQuantities(sizeOf(claim), String(claim.status.capacity?.['storage'] ?? '0')) > 0
       )
         events.record(claim, {

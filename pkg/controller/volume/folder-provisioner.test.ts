@@ -1,4 +1,4 @@
-import { folderProvisioner, removalAnnotation } from '../../api/claim-directories.ts';
+import { directoryProvisioner, removalAnnotation } from '../../api/claim-directories.ts';
 import { bindCompleted, selectedNodeAnnotation } from '../../api/volumes.ts';
 import { nodes, persistentVolumeClaims, persistentVolumes, storageClasses } from '../../client/resources.ts';
 import type { Node, PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
@@ -24,7 +24,7 @@ function seed(rig: ControllerRig, spec: object = {}, storageClass: object = {}):
     apiVersion: 'storage.k8s.io/v1',
     kind: 'StorageClass',
     metadata: { name: 'standard' },
-    provisioner: folderProvisioner,
+    provisioner: directoryProvisioner,
     reclaimPolicy: 'Delete',
     volumeBindingMode: 'WaitForFirstConsumer',
     allowVolumeExpansion: true,

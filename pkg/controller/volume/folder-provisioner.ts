@@ -1,9 +1,9 @@
 import {
-  folderFinalizer,
-  folderProvisioner,
-  folderVolumeName,
-  isFolderVolume,
-  isFolderVolumeName,
+  directoryFinalizer,
+  directoryProvisioner,
+  directoryVolumeName,
+  isDirectoryVolume,
+  isDirectoryVolumeName,
 } from '../../api/claim-directories.ts';
 import { compareQuantities } from '../../api/quantity.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -46,7 +46,7 @@ class FolderProvisioner {
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#classes = context.informers.informer(storageClasses);
     this.#nodes = context.informers.informer(nodes);
-    this.#events = context.recorder(folderProvisioner);
+    this.#events = context.recorder(directoryProvisioner);
     this.#requests = new FolderRequests(context.client, this.#nodes);
     this.#sources = new FolderSources(context, this.#claims, this.#volumes, sources);
     this.informers = [this.#volumes, this.#claims, this.#classes, this.#nodes];
@@ -58,7 +58,7 @@ class FolderProvisioner {
     if (claim !== undefined) await this.#sources.release(claim, signal);
     if (claim === undefined || claim.metadata.deletionTimestamp !== undefined) return;
     if (claim.metadata.annotations?.[bindCompleted] !== undefined) await this.#expand(claim, signal);
-    else if ((claim.spec.volumeName ?? '') === '' && storageClass?.provisioner === folderProvisioner)
+    else if ((claim.spec.volumeName ?? '') === '' && storageClass?.provisioner === directoryProvisioner)
       await this.#provision(claim, storageClass, signal);
   }
 
@@ -67,7 +67,7 @@ class FolderProvisioner {
     const isDelayed = storageClass.volumeBindingMode === 'WaitForFirstConsumer';
     const hasSource = dataSourceOf(claim) !== undefined;
     if (selected === undefined && isDelayed && !hasSource) return;
-    if (this.#volumes.get(folderVolumeName(claim)) !== undefined) return;
+    if (this.#volumes.get(directoryVolumeName(claim)) !== undefined) return;
     const rejection = isDelayed
       ? unsupportedClaimReason(claim, storageClass)
       : 'the class requires volumeBindingMode: WaitForFirstConsumer, because the volume is a directory on the node of its first pod';
@@ -93,7 +93,7 @@ class FolderProvisioner {
 
   /** Requests the copy, then creates the volume. Throws while the source is not ready, so that the claim is retried. */
   async #restore(claim: PersistentVolumeClaim, storageClass: StorageClass, signal: AbortSignal): Promise<void> {
-    const name = folderVolumeName(claim);
+    const name = directoryVolumeName(claim);
     const [requested] = this.#requests.nodesWith(name);
     if (requested === undefined) {
       await this.#requestCopy(claim, name, signal);
@@ -132,7 +132,7 @@ class FolderProvisioner {
     this.#events.record(claim, {
       type: 'Normal',
       reason: 'ProvisioningSucceeded',
-      message: `Successfully provisioned volume ${folderVolumeName(claim)}`,
+      message: `Successfully provisioned volume ${directoryVolumeName(claim)}`,
     });
   }
 
@@ -147,7 +147,7 @@ class FolderProvisioner {
   async #expand(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const volume = this.#volumes.get(claim.spec.volumeName ?? '');
     const storage = claim.spec.resources?.requests?.['storage'];
-    if (volume === undefined || storage === undefined || !isFolderVolume(volume)) return;
+    if (volume === undefined || storage === undefined || !isDirectoryVolume(volume)) return;
     // Any claim can name any volume, and carry the annotation of a completed binding.
     if (claim.status.phase !== 'Bound' || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
     const { client } = this.#context;
@@ -175,7 +175,7 @@ class FolderProvisioner {
       await this.#tidy(name, signal);
       return;
     }
-    if (!isFolderVolume(volume)) return;
+    if (!isDirectoryVolume(volume)) return;
     // The copy that a restored claim requested is now its volume.
     for (const node of this.#requests.nodesWith(name))
       if (workOn(node, name).copy !== undefined) await this.#requests.clear(node, name, signal);
@@ -202,7 +202,7 @@ class FolderProvisioner {
 
   /** Cancels node requests for a volume that does not exist. Its claim may have been deleted during the copy. */
   async #tidy(name: string, signal: AbortSignal): Promise<void> {
-    const isClaimed = this.#claims.list().some((claim) => folderVolumeName(claim) === name);
+    const isClaimed = this.#claims.list().some((claim) => directoryVolumeName(claim) === name);
     for (const node of this.#requests.nodesWith(name)) {
       const { removal } = workOn(node, name);
       if (removal?.kind === 'done') await this.#requests.clear(node, name, signal);
@@ -225,7 +225,7 @@ class FolderProvisioner {
 
   async #letGo(volume: Persisted<PersistentVolume>, signal: AbortSignal): Promise<void> {
     const before = volume.metadata.finalizers ?? [];
-    const finalizers = before.filter((finalizer) => finalizer !== folderFinalizer);
+    const finalizers = before.filter((finalizer) => finalizer !== directoryFinalizer);
     if (finalizers.length < before.length)
       await this.#context.client.update(
         persistentVolumes,
@@ -236,23 +236,23 @@ class FolderProvisioner {
 
   watch(claimQueue: (key: string) => void, volumeQueue: (name: string) => void): void {
     this.#claims.onChange(({ object, kind }) => {
-      if (kind === 'deleted') volumeQueue(folderVolumeName(object));
+      if (kind === 'deleted') volumeQueue(directoryVolumeName(object));
       else claimQueue(keyOf(object));
       const cloned = cloneOf(object);
       if (cloned !== undefined) claimQueue(cloned);
     });
     this.#volumes.onChange(({ object }) => {
-      if (isFolderVolume(object)) volumeQueue(object.metadata.name);
+      if (isDirectoryVolume(object)) volumeQueue(object.metadata.name);
     });
     this.#requests.watch((folder) => {
-      if (!isFolderVolumeName(folder)) return;
+      if (!isDirectoryVolumeName(folder)) return;
       volumeQueue(folder);
-      for (const claim of this.#claims.list()) if (folderVolumeName(claim) === folder) claimQueue(keyOf(claim));
+      for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === folder) claimQueue(keyOf(claim));
     });
     this.#nodes.onChange(({ kind }) => {
       // Requeue volumes that wait for the removal of a directory on the deleted node.
       if (kind === 'deleted')
-        for (const volume of this.#volumes.list()) if (isFolderVolume(volume)) volumeQueue(volume.metadata.name);
+        for (const volume of this.#volumes.list()) if (isDirectoryVolume(volume)) volumeQueue(volume.metadata.name);
     });
   }
 }

@@ -1,5 +1,5 @@
 import { type Removal, removalAnnotation, removalsOf } from '../../api/claim-directories.ts';
-import { copiesOf, copyAnnotation, copyText, type FolderCopy } from '../../api/directory-copies.ts';
+import { copiesOf, copyAnnotation, copyText, type DirectoryCopy } from '../../api/directory-copies.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
@@ -8,7 +8,7 @@ import { hostnameLabel } from './folder-volume.ts';
 
 /** The pending or finished requests for one directory on a node. */
 export interface FolderWork {
-  readonly copy: FolderCopy | undefined;
+  readonly copy: DirectoryCopy | undefined;
   readonly removal: Removal | undefined;
 }
 

@@ -1,5 +1,5 @@
-import { isFolderVolume } from '../../api/claim-directories.ts';
-import type { FolderPlace } from '../../api/directory-copies.ts';
+import { isDirectoryVolume } from '../../api/claim-directories.ts';
+import type { DirectoryLocation } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
@@ -44,7 +44,7 @@ export interface FolderSource {
     name: string,
     context: ControllerContext,
     signal: AbortSignal,
-  ): Promise<FolderPlace>;
+  ): Promise<DirectoryLocation>;
 }
 
 export const sizeOf = ({ spec }: PersistentVolumeClaim): bigint =>
@@ -69,7 +69,7 @@ export class FolderSources {
   }
 
   /** Rejects with a SourceError that has upstream's message. */
-  async find(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<FolderPlace> {
+  async find(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<DirectoryLocation> {
     const { kind = '', name = '', apiGroup = '' } = dataSourceOf(claim) ?? {};
     if ((claim.spec.dataSourceRef?.namespace ?? '') !== '')
       throw new SourceError(`data source ${kind} "${name}" of another namespace is not supported`);
@@ -84,7 +84,7 @@ export class FolderSources {
     }
   }
 
-  #clone(claim: PersistentVolumeClaim, name: string): FolderPlace {
+  #clone(claim: PersistentVolumeClaim, name: string): DirectoryLocation {
     const source = this.#claims.get(`${claim.metadata.namespace ?? ''}/${name}`);
     if (source === undefined)
       throw new SourceError(
@@ -100,7 +100,7 @@ export class FolderSources {
         `error, new PVC request must be greater than or equal in size to the specified PVC data source, requested ${wanted} but source is ${least}`,
       );
     const volume = this.#volumes.get(source.spec.volumeName ?? '');
-    if (volume === undefined || !isFolderVolume(volume) || volume.spec.claimRef?.uid !== source.metadata.uid)
+    if (volume === undefined || !isDirectoryVolume(volume) || volume.spec.claimRef?.uid !== source.metadata.uid)
       throw new SourceError('claim in dataSource not bound or invalid');
     return { hostname: volumeHostname(volume) ?? '', folder: volume.metadata.name };
   }
@@ -116,7 +116,7 @@ export class FolderSources {
   async release(source: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const finalizers = source.metadata.finalizers ?? [];
     const volume = this.#volumes.get(source.spec.volumeName ?? '');
-    if (!finalizers.includes(cloneFinalizer) || volume === undefined || !isFolderVolume(volume)) return;
+    if (!finalizers.includes(cloneFinalizer) || volume === undefined || !isDirectoryVolume(volume)) return;
     const isAwaited = this.#claims
       .list(source.metadata.namespace)
       .some((claim) => claim.status.phase === 'Pending' && cloneOf(claim) === keyOf(source));

@@ -1,8 +1,8 @@
 import {
-  claimFoldersRoot,
-  folderFinalizer,
-  folderProvisioner,
-  folderVolumeName,
+  claimDirectoriesRoot,
+  directoryFinalizer,
+  directoryProvisioner,
+  directoryVolumeName,
   provisionedBy,
 } from '../../api/claim-directories.ts';
 import { classOf } from '../../api/volumes.ts';
@@ -19,7 +19,7 @@ export function unsupportedClaimReason(
   { parameters }: StorageClass,
 ): string | undefined {
   const [parameter] = Object.keys(parameters ?? {});
-  if (parameter !== undefined) return `unknown parameter "${parameter}": ${folderProvisioner} takes none`;
+  if (parameter !== undefined) return `unknown parameter "${parameter}": ${directoryProvisioner} takes none`;
   const mode = spec.accessModes?.find((each) => !modes.includes(each));
   if (mode !== undefined)
     return `access mode ${mode} is not supported: the volume is a directory on one node; use ReadWriteOnce or ReadWriteOncePod`;
@@ -37,12 +37,12 @@ export function folderVolume(
   node: Node,
 ): NewObject<PersistentVolume> {
   const { namespace, name: claimName, uid, resourceVersion } = claim.metadata;
-  const name = folderVolumeName(claim);
+  const name = directoryVolumeName(claim);
   const hostname = node.metadata.labels?.[hostnameLabel] ?? node.metadata.name ?? '';
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolume',
-    metadata: { name, annotations: { [provisionedBy]: folderProvisioner }, finalizers: [folderFinalizer] },
+    metadata: { name, annotations: { [provisionedBy]: directoryProvisioner }, finalizers: [directoryFinalizer] },
     spec: {
       capacity: { storage: claim.spec.resources?.requests?.['storage'] ?? '0' },
       accessModes: claim.spec.accessModes,
@@ -58,7 +58,7 @@ export function folderVolume(
         uid,
         resourceVersion,
       },
-      local: { path: `${claimFoldersRoot}/${name}` },
+      local: { path: `${claimDirectoriesRoot}/${name}` },
       nodeAffinity: {
         required: {
           nodeSelectorTerms: [{ matchExpressions: [{ key: hostnameLabel, operator: 'In', values: [hostname] }] }],

@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-directories.ts';
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { classOf } from '../../api/volumes.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
@@ -47,7 +47,7 @@ export class FakeProvisioner implements Runnable {
       const provisioner = object.metadata.annotations?.[provisionerAnnotation];
       const isWanted = kind !== 'deleted' && (object.spec.volumeName ?? '') === '' && provisioner !== undefined;
       // The built-in provisioner runs in this control plane.
-      if (!isWanted || provisioner === folderProvisioner) return;
+      if (!isWanted || provisioner === directoryProvisioner) return;
       void this.#client.create(persistentVolumes, volumeFor(object, provisioner), { signal }).catch((err: unknown) => {
         if (!signal.aborted && !hasCode(err, 'alreadyExists'))
           this.#deps.logger.warn({ err, claim: object.metadata.name }, 'failed to provision a volume');

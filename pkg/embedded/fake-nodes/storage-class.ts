@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-directories.ts';
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import type { AdmissionPlugin } from '../../apiserver/contracts/admission-plugin.ts';
 import { storedAt } from '../../apiserver/contracts/stored-resources.ts';
@@ -21,7 +21,7 @@ export async function createFakeStorageClass(storage: Storage): Promise<void> {
         creationTimestamp: formatTime(0),
         annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' },
       },
-      provisioner: folderProvisioner,
+      provisioner: directoryProvisioner,
       reclaimPolicy: 'Delete',
       volumeBindingMode: 'WaitForFirstConsumer',
       allowVolumeExpansion: true,

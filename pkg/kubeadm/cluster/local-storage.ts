@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-directories.ts';
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { serviceAccountRbac } from './service-account-rbac.ts';
 
@@ -17,7 +17,7 @@ export const standardClass: JsonObject = {
   apiVersion: 'storage.k8s.io/v1',
   kind: 'StorageClass',
   metadata: { name: 'standard', annotations: { 'storageclass.kubernetes.io/is-default-class': 'true' } },
-  provisioner: folderProvisioner,
+  provisioner: directoryProvisioner,
   reclaimPolicy: 'Delete',
   volumeBindingMode: 'WaitForFirstConsumer',
   allowVolumeExpansion: true,

@@ -1,4 +1,4 @@
-import { folderProvisioner } from '../../api/claim-directories.ts';
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { serviceAccountRbac } from './service-account-rbac.ts';
 
@@ -38,6 +38,6 @@ export const standardSnapshotClass: JsonObject = {
   apiVersion: `${group}/v1`,
   kind: 'VolumeSnapshotClass',
   metadata: { name: 'standard', annotations: { 'snapshot.storage.kubernetes.io/is-default-class': 'true' } },
-  driver: folderProvisioner,
+  driver: directoryProvisioner,
   deletionPolicy: 'Delete',
 };

@@ -3,7 +3,7 @@ import { chmod, mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removalAnnotation } from '../../api/claim-directories.ts';
-import { copiesOf, copyAnnotation, type FolderCopy } from '../../api/directory-copies.ts';
+import { copiesOf, copyAnnotation, type DirectoryCopy } from '../../api/directory-copies.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { VirtualClock } from '../../base/clock.ts';
@@ -52,7 +52,7 @@ async function request(...names: readonly string[]): Promise<readonly (string | 
   return names.map((name) => responses[removalAnnotation(name)]);
 }
 
-async function copy(source: string, target: string): Promise<FolderCopy | undefined> {
+async function copy(source: string, target: string): Promise<DirectoryCopy | undefined> {
   return copiesOf(await answersTo({ [copyAnnotation(target)]: `${source} requested` })).get(target);
 }
 

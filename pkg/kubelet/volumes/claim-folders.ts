@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import path from 'node:path';
 import {
-  claimFoldersRoot,
-  isFolderVolumeName,
+  claimDirectoriesRoot,
+  isDirectoryVolumeName,
   type Removal,
   removalAnnotation,
   removalsOf,
@@ -13,7 +13,7 @@ import {
   copyAnnotation,
   type CopyState,
   copyText,
-  isSnapshotFolderName,
+  isSnapshotDirectoryName,
 } from '../../api/directory-copies.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { removeTree } from '../../base/file-tree.ts';
@@ -29,7 +29,7 @@ interface RunningCopy {
   readonly done: Promise<void>;
 }
 
-const isFolderName = (name: string): boolean => isFolderVolumeName(name) || isSnapshotFolderName(name);
+const isFolderName = (name: string): boolean => isDirectoryVolumeName(name) || isSnapshotDirectoryName(name);
 
 /**
  * Copies and removes the directories of PVCs and snapshots when a Node annotation requests it, and responds in the same
@@ -41,7 +41,7 @@ export class ClaimFolders {
   readonly #removing = new Set<string>();
   readonly #copying = new Map<string, RunningCopy>();
   readonly #turns = new KeyedMutex();
-  constructor(logger: Logger, root = claimFoldersRoot) {
+  constructor(logger: Logger, root = claimDirectoriesRoot) {
     this.#logger = logger;
     this.#root = root;
   }
@@ -107,7 +107,7 @@ export class ClaimFolders {
       const found = await stat(to).catch(ifMissing);
       if (found !== undefined) return { kind: 'done', atMs: found.ctimeMs };
       // A claim's directory is created by its first pod. Before that, the volume is empty.
-      if (isFolderVolumeName(source)) await makeClaimFolder(from);
+      if (isDirectoryVolumeName(source)) await makeClaimFolder(from);
       await copyDirectory(from, to, signal);
       return { kind: 'done', atMs: (await stat(to)).ctimeMs };
     } catch (err) {

@@ -1,6 +1,6 @@
 import { mkdir, stat } from 'node:fs/promises';
 import path from 'node:path';
-import { isFolderVolume } from '../../api/claim-directories.ts';
+import { isDirectoryVolume } from '../../api/claim-directories.ts';
 import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type {
@@ -86,7 +86,7 @@ export class ClaimVolumes {
       const found = await this.#local(pod, volume, local, use);
       const hasFileSystem = volumeMode === 'Filesystem' && (await stat(local.path)).isBlockDevice();
       // Directories of the built-in storage class are managed by their provisioner.
-      if (!use.readOnly && !isFolderVolume(volume))
+      if (!use.readOnly && !isDirectoryVolume(volume))
         await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
       return found;
     }
@@ -123,7 +123,7 @@ export class ClaimVolumes {
     const { path: source } = local;
     const name = volume.metadata.name ?? '';
     const options = [...(volume.spec.mountOptions ?? []), ...(readOnly ? ['ro'] : [])];
-    if (isFolderVolume(volume)) await this.#turns.take(source, async () => makeClaimFolder(source));
+    if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimFolder(source));
     const found = await stat(source).catch((err: unknown) => {
       if (isNotFound(err)) throw new KubeletError('volume', `path "${source}" does not exist`);
       throw err;

@@ -64,10 +64,10 @@ function paramKindErrors(kind: JsonObject, field: string): readonly FieldError[]
   const errors: FieldError[] = [...versionErrors(apiVersion, `${field}.apiVersion`)];
   if (name === '') errors.push(required(`${field}.kind`));
   else {
-    const faults = checkDns1035Label(name.toLowerCase());
-    if (faults.length > 0)
+    const problems = checkDns1035Label(name.toLowerCase());
+    if (problems.length > 0)
       errors.push(
-        invalid(`${field}.kind`, name, `may have mixed case, but should otherwise match: ${faults.join(',')}`),
+        invalid(`${field}.kind`, name, `may have mixed case, but should otherwise match: ${problems.join(',')}`),
       );
   }
   return errors;

@@ -54,16 +54,16 @@ export function typeCheck(
         ['messageExpression', messageExpression],
       ] as const
     ).flatMap(([field, source]) => {
-      const faults =
+      const problems =
         source === ''
           ? []
           : environments.flatMap(({ name, environment }) => {
               const { fault } = compileExpression(source, environment);
               return fault === undefined ? [] : [`${name}: ${fault}\n`];
             });
-      return faults.length === 0
+      return problems.length === 0
         ? []
-        : [{ fieldRef: `spec.validations[${String(index)}].${field}`, warning: faults.join('\n') }];
+        : [{ fieldRef: `spec.validations[${String(index)}].${field}`, warning: problems.join('\n') }];
     }),
   );
 }

@@ -45,9 +45,9 @@ export function conversionErrors(spec: JsonObject, old: JsonObject | undefined):
  * had a valid one.
  */
 function bundleErrors(bundle: JsonValue | undefined, old: JsonObject | undefined): readonly FieldError[] {
-  const fault = bundleProblem(bundle);
-  if (fault === undefined || old === undefined || !isEstablished(old) || hasInvalidBundle(old)) return [];
-  return [invalid(`${path}.webhookClientConfig.caBundle`, bundle, `unable to load root certificates: ${fault}`)];
+  const problem = bundleProblem(bundle);
+  if (problem === undefined || old === undefined || !isEstablished(old) || hasInvalidBundle(old)) return [];
+  return [invalid(`${path}.webhookClientConfig.caBundle`, bundle, `unable to load root certificates: ${problem}`)];
 }
 
 /** Whether a CRD's conversion webhook has a CA bundle without a certificate. An empty one is valid. */
@@ -76,8 +76,8 @@ function reviewVersionErrors(versions: readonly string[], field: string, knewNon
     if (firstIndex(versions, version) < index)
       errors.push(invalid(`${field}[${String(index)}]`, version, 'duplicate version'));
     else
-      for (const fault of checkDns1035Label(version))
-        errors.push(invalid(`${field}[${String(index)}]`, version, fault));
+      for (const problem of checkDns1035Label(version))
+        errors.push(invalid(`${field}[${String(index)}]`, version, problem));
   });
   if (!knewNone && !versions.some(isReviewVersion))
     errors.push(invalid(field, versions, `must include at least one of ${reviewVersions.join(', ')}`));

@@ -85,14 +85,14 @@ function versionListErrors(versions: readonly JsonObject[]): readonly FieldError
     );
   // Upstream also stores the name of the first version as the spec's own version.
   const [first = ''] = names;
-  const faults = first === '' ? [] : checkDns1035Label(first);
-  return faults.length === 0 ? errors : [...errors, invalid('spec.version', first, faults.join(','))];
+  const problems = first === '' ? [] : checkDns1035Label(first);
+  return problems.length === 0 ? errors : [...errors, invalid('spec.version', first, problems.join(','))];
 }
 
 function groupErrors(group: string): readonly FieldError[] {
   if (group === '') return [required('spec.group')];
-  const faults = checkDns1123Subdomain(group);
-  if (faults.length > 0) return [invalid('spec.group', group, faults.join(','))];
+  const problems = checkDns1123Subdomain(group);
+  if (problems.length > 0) return [invalid('spec.group', group, problems.join(','))];
   return group.includes('.') ? [] : [invalid('spec.group', group, 'should be a domain with at least one dot')];
 }
 
@@ -100,13 +100,13 @@ function namesErrors(value: JsonValue | undefined, path: string): readonly Field
   const names = isJsonObject(value) ? value : {};
   const errors: FieldError[] = [];
   const check = (field: string, text: string, mixed = false): void => {
-    const faults = text === '' ? [] : checkDns1035Label(mixed ? text.toLowerCase() : text);
-    if (faults.length > 0)
+    const problems = text === '' ? [] : checkDns1035Label(mixed ? text.toLowerCase() : text);
+    if (problems.length > 0)
       errors.push(
         invalid(
           `${path}.${field}`,
           text,
-          `${mixed ? 'may have mixed case, but should otherwise match: ' : ''}${faults.join(',')}`,
+          `${mixed ? 'may have mixed case, but should otherwise match: ' : ''}${problems.join(',')}`,
         ),
       );
   };

@@ -149,9 +149,9 @@ function valueRuleErrors(
   );
   if (isJsonObject(schema['not'])) errors.push(...nestedErrors(schema['not'], false, `${path}.not`));
   const pattern = textOrEmpty(schema['pattern']);
-  const fault = pattern === '' ? undefined : patternProblem(pattern);
-  if (fault !== undefined)
-    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${fault}`));
+  const problem = pattern === '' ? undefined : patternProblem(pattern);
+  if (problem !== undefined)
+    errors.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${problem}`));
   return errors;
 }
 

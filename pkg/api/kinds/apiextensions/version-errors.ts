@@ -28,9 +28,9 @@ export function* versionErrors(
   for (const [index, version] of versions.entries()) {
     const path = `spec.versions[${String(index)}]`;
     const name = textOrEmpty(version['name']);
-    const faults = checkDns1035Label(name);
+    const problems = checkDns1035Label(name);
     errors.push(
-      ...(faults.length === 0 ? [] : [invalid(`${path}.name`, name, faults.join(','))]),
+      ...(problems.length === 0 ? [] : [invalid(`${path}.name`, name, problems.join(','))]),
       ...warningErrors(version, `${path}.deprecationWarning`),
       ...(yield* partErrors(own[index] ?? {}, {
         path,
@@ -133,8 +133,8 @@ function scaleErrors(scale: JsonValue | undefined, path: string): readonly Field
   const check = (key: string, under: readonly string[], where: string): readonly FieldError[] => {
     const [field, text] = [`${path}.${key}`, textOrEmpty(scale[key])];
     if (text === '') return key === 'labelSelectorPath' ? [] : [required(field)];
-    const faults = simplePathErrors(text, field);
-    if (faults.length > 0) return faults;
+    const problems = simplePathErrors(text, field);
+    if (problems.length > 0) return problems;
     return under.some((prefix) => text.startsWith(prefix))
       ? []
       : [invalid(field, text, `should be a json path under ${where}`)];

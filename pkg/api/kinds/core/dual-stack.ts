@@ -12,13 +12,13 @@ function familyErrors(
   sizes: readonly (number | undefined)[],
   shown: unknown,
   word: 'IP' | 'CIDR',
-  fault: (index: number) => string,
+  problem: (index: number) => string,
 ): readonly FieldError[] {
   if (sizes.length < 2) return [];
   const unread = sizes.indexOf(undefined);
   const isPair = unread < 0 && sizes.length === 2 && sizes[0] !== sizes[1];
   return [
-    ...(unread < 0 ? [] : [internalFieldError(field, fault(unread))]),
+    ...(unread < 0 ? [] : [internalFieldError(field, problem(unread))]),
     ...(isPair ? [] : [invalid(field, shown, `may specify no more than one ${word} for each IP family`)]),
   ];
 }

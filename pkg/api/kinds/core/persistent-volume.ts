@@ -134,8 +134,8 @@ function sourceErrors(spec: PersistentVolumeSpec, path: string, name: string): r
 }
 
 function portalErrors({ iscsi }: PersistentVolumeSpec, path: string, name: string): readonly FieldError[] {
-  const fault = portalProblem(name, iscsi);
-  return fault === undefined ? [] : [invalid(`${path}.iscsi.targetportal`, iscsi?.targetPortal, fault)];
+  const problem = portalProblem(name, iscsi);
+  return problem === undefined ? [] : [invalid(`${path}.iscsi.targetportal`, iscsi?.targetPortal, problem)];
 }
 
 function capacityErrors(capacity: Readonly<Record<string, string>> | undefined): readonly FieldError[] {

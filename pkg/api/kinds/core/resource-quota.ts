@@ -154,10 +154,10 @@ function warnings(object: ResourceQuota, old?: JsonObject): readonly string[] {
       [`requests.${name}`, ...(name === 'cpu' || name === 'memory' ? [name] : [])].find((key) =>
         Object.hasOwn(hard, key),
       ) ?? '';
-    const [asked, limit] = [hard[request], hard[`limits.${name}`]];
-    return asked === undefined || limit === undefined || compareQuantities(asked, limit) <= 0
+    const [requested, limit] = [hard[request], hard[`limits.${name}`]];
+    return requested === undefined || limit === undefined || compareQuantities(requested, limit) <= 0
       ? []
-      : [`ResourceQuota ${request} (${asked}) should be less than limits.${name} (${limit})`];
+      : [`ResourceQuota ${request} (${requested}) should be less than limits.${name} (${limit})`];
   });
 }
 

@@ -102,13 +102,13 @@ export function clusterIpErrors(spec: ServiceSpec): readonly FieldError[] {
   else if (list.length > 0 && list[0] !== spec.clusterIP)
     errors.push(invalid('spec.clusterIPs', list, 'first value must match `clusterIP`'));
   errors.push(...familyErrors(spec));
-  const faults = addressProblems(list);
-  errors.push(...faults);
+  const problems = addressProblems(list);
+  errors.push(...problems);
   if (isHeadless(spec) && (spec.type === 'NodePort' || spec.type === 'LoadBalancer'))
     errors.push(invalid('spec.clusterIPs[0]', 'None', `may not be set to 'None' for ${spec.type} services`));
   if (list.length > 2) errors.push(invalid('spec.clusterIPs', list, 'may only hold up to 2 values'));
   // Invalid addresses have no IP family to compare.
-  return faults.length > 0 ? errors : [...errors, ...familyMatchErrors(spec, list)];
+  return problems.length > 0 ? errors : [...errors, ...familyMatchErrors(spec, list)];
 }
 
 function addressProblems(list: readonly string[]): readonly FieldError[] {

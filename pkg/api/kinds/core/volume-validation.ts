@@ -249,8 +249,8 @@ function volumeNameErrors(volume: Volume, field: string, podName: string): reado
       invalid(`${field}.name`, name, `PVC name ${JSON.stringify(claim)}: ${message}`),
     );
   }
-  const fault = portalProblem(name, iscsi);
-  return fault === undefined ? [] : [invalid(`${field}.name`, name, fault)];
+  const problem = portalProblem(name, iscsi);
+  return problem === undefined ? [] : [invalid(`${field}.name`, name, problem)];
 }
 
 /**

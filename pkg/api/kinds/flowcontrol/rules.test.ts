@@ -4,7 +4,7 @@ import { mandatoryLevels, mandatorySchemas } from './mandatory.ts';
 import { priorityLevelConfiguration } from './priority-level.ts';
 
 type Behavior = typeof flowSchema;
-const faults = (behavior: Behavior, name: string, spec: JsonValue | undefined): readonly string[] =>
+const problems = (behavior: Behavior, name: string, spec: JsonValue | undefined): readonly string[] =>
   (behavior.validate?.({ metadata: { name }, spec: spec ?? null }) ?? []).map(
     ({ field, message }) => `${field}: ${message}`,
   );
@@ -44,7 +44,7 @@ test.each<readonly [JsonObject, readonly string[]]>([
     ['serviceAccount.namespace: Required value: must specify namespace for service account'],
   ],
 ])('the subject %j must name a subject of its kind', (subject, expected) => {
-  expect(faults(flowSchema, 's', schema(subject))).toEqual([
+  expect(problems(flowSchema, 's', schema(subject))).toEqual([
     ...expected.map((text) => `spec.rules[0].subjects[0].${text}`),
     namespaceProblem,
   ]);
@@ -55,18 +55,18 @@ test('mandatory flow control objects are immutable', () => {
     [flowSchema, mandatorySchemas],
     [priorityLevelConfiguration, mandatoryLevels],
   ] as const) {
-    for (const [name, spec] of specs) expect([name, faults(behavior, name, spec)]).toEqual([name, []]);
+    for (const [name, spec] of specs) expect([name, problems(behavior, name, spec)]).toEqual([name, []]);
   }
-  expect(faults(flowSchema, 'catch-all', { ...mandatorySchemas.get('catch-all'), matchingPrecedence: 9 })).toEqual([
+  expect(problems(flowSchema, 'catch-all', { ...mandatorySchemas.get('catch-all'), matchingPrecedence: 9 })).toEqual([
     expect.stringMatching(
       /^spec: Invalid value: \{"PriorityLevelConfiguration":\{"Name":"catch-all"\},"MatchingPrecedence":9,.*"APIGroups".*: spec of 'catch-all' must equal the fixed value$/,
     ),
   ]);
-  expect(faults(flowSchema, 'mine', mandatorySchemas.get('exempt'))).toEqual([
+  expect(problems(flowSchema, 'mine', mandatorySchemas.get('exempt'))).toEqual([
     "spec.matchingPrecedence: Invalid value: 1: only the schema named 'exempt' may have matchingPrecedence 1",
   ]);
   expect(
-    faults(priorityLevelConfiguration, 'exempt', {
+    problems(priorityLevelConfiguration, 'exempt', {
       type: 'Exempt',
       exempt: { nominalConcurrencyShares: 7, lendablePercent: 101 },
     }),
@@ -78,8 +78,8 @@ test('the shuffle sharding of a priority level fits into one hash', () => {
     type: 'Limited',
     limited: { limitResponse: { type: 'Queue', queuing: { queues, handSize, queueLengthLimit: 5 } } },
   });
-  expect(faults(priorityLevelConfiguration, 'a', level(128, 8))).toEqual([]);
-  expect(faults(priorityLevelConfiguration, 'a', level(512, 8))).toEqual([
+  expect(problems(priorityLevelConfiguration, 'a', level(128, 8))).toEqual([]);
+  expect(problems(priorityLevelConfiguration, 'a', level(512, 8))).toEqual([
     'spec.limited.limitResponse.queuing.handSize: Invalid value: 8: required entropy bits of deckSize 512 and handSize 8 should not be greater than 60',
   ]);
 });

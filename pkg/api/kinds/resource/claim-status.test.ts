@@ -56,13 +56,15 @@ test.each([
     'AC051fac-2ead-46d9-b8b4-4e0fbeb7455d',
     'uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters',
   ],
-])('the id of a share: %s', (shareID, fault) => {
+])('the id of a share: %s', (shareID, problem) => {
   const found = resourceClaimStatusErrors(
     claim({ allocation: { devices: { results: [{ ...result, shareID }] } } }),
     claim({}),
   );
   expect(texts(found)).toEqual(
-    fault === undefined ? [] : [`status.allocation.devices.results[0].shareID: Invalid value: "${shareID}": ${fault}`],
+    problem === undefined
+      ? []
+      : [`status.allocation.devices.results[0].shareID: Invalid value: "${shareID}": ${problem}`],
   );
 });
 

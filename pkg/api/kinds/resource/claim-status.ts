@@ -128,8 +128,8 @@ function placeErrors(device: JsonObject, field: string): readonly FieldError[] {
 function shareErrors(device: JsonObject, field: string): readonly FieldError[] {
   const id = device['shareID'];
   if (typeof id !== 'string') return [];
-  const fault = uuidProblem(id);
-  if (fault !== undefined) return [invalid(`${field}.shareID`, id, `error validating uid: ${fault}`)];
+  const problem = uuidProblem(id);
+  if (problem !== undefined) return [invalid(`${field}.shareID`, id, `error validating uid: ${problem}`)];
   return plainUuid.test(id)
     ? []
     : [

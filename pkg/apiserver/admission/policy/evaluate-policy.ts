@@ -93,19 +93,19 @@ async function annotated(
 ): Promise<PolicyResult> {
   const budget: Budget = { remaining: runtimeCostBudget };
   const published: { readonly key: string; readonly value: string }[] = [];
-  const faults: string[] = [];
+  const problems: string[] = [];
   for (const { key, source, compiled } of annotations) {
     const result = await evaluation.run(compiled, source, budget);
     if (result.kind === 'exhausted') return failure(budgetExhausted);
     if (result.kind === 'error') {
-      if (failurePolicy === 'Fail') faults.push(result.message);
+      if (failurePolicy === 'Fail') problems.push(result.message);
     } else if (typeof result.value === 'string') {
       if (result.value.trim() !== '') published.push({ key, value: result.value.trim() });
     } else if (result.value !== null) {
-      faults.push(
+      problems.push(
         `valueExpression '${source}' resulted in unsupported return type: ${runtimeTypeName(result.value)}. Return type must be either string or null.`,
       );
     }
   }
-  return { denials, annotations: published, annotationProblems: faults };
+  return { denials, annotations: published, annotationProblems: problems };
 }

@@ -28,7 +28,7 @@ interface Invocation {
   readonly params: JsonObject | null;
 }
 
-interface Refusal {
+interface Rejection {
   readonly message: string;
   /** '' for the default, Forbidden. */
   readonly reason: string;
@@ -65,25 +65,25 @@ export class MutatingPolicies implements AdmissionPlugin {
     let subject = new ReviewedRequest(attributes, this.#deps);
     const answers = new Decisions(this.#deps.authorizer, attributes.user);
     const memory = Reinvocation.of(this.name, attributes.rounds, attributes.object);
-    const refusals: Refusal[] = [];
+    const rejections: Rejection[] = [];
     const invocations: Invocation[] = [];
-    for (const bound of this.#source.all) invocations.push(...(await this.#invocations(bound, subject, refusals)));
+    for (const bound of this.#source.all) invocations.push(...(await this.#invocations(bound, subject, rejections)));
     for (const invocation of invocations) {
       if (!memory.mayRun(invocation.id)) continue;
       const before = subject;
-      subject = await this.#invoke(invocation, subject, answers, refusals);
+      subject = await this.#invoke(invocation, subject, answers, rejections);
       if (subject !== before && !sameJson(subject.attributes.object, before.attributes.object)) memory.changed();
       if (invocation.policy.compiled().body.reinvoked) memory.markInvoked(invocation.id);
     }
     memory.setOutput(subject.attributes.object);
-    if (refusals.length > 0) throw denied(attributes, refusals);
+    if (rejections.length > 0) throw denied(attributes, rejections);
     return subject;
   }
 
   async #invocations(
     { policy, bindings }: BoundPolicy<MutatingBody>,
     subject: ReviewedRequest,
-    refusals: Refusal[],
+    rejections: Rejection[],
   ): Promise<readonly Invocation[]> {
     const match = await matching(policy.criteria, subject);
     if (match === undefined) return [];
@@ -111,8 +111,8 @@ export class MutatingPolicies implements AdmissionPlugin {
     } catch (err) {
       if (!(err instanceof ConfigurationProblem)) throw err;
       if (policy.failurePolicy === 'Fail')
-        refusals.push({
-          message: refusalText(policy.name, named, `failed to configure ${about}: ${err.message}`),
+        rejections.push({
+          message: rejectionText(policy.name, named, `failed to configure ${about}: ${err.message}`),
           reason: '',
         });
     }
@@ -123,12 +123,12 @@ export class MutatingPolicies implements AdmissionPlugin {
     { policy, binding, match, params }: Invocation,
     subject: ReviewedRequest,
     answers: Decisions,
-    refusals: Refusal[],
+    rejections: Rejection[],
   ): Promise<ReviewedRequest> {
     const { conditions, variables, body } = policy.compiled();
-    const refuseWith = (message: string): void => {
+    const rejectWith = (message: string): void => {
       if (policy.failurePolicy === 'Fail')
-        refusals.push({ message: refusalText(policy.name, binding, message), reason: 'Invalid' });
+        rejections.push({ message: rejectionText(policy.name, binding, message), reason: 'Invalid' });
     };
     if (conditions.length > 0) {
       const verdict = await evaluateConditions(
@@ -138,14 +138,14 @@ export class MutatingPolicies implements AdmissionPlugin {
       );
       if (verdict === 'unmet') return subject;
       if (verdict !== 'met') {
-        refuseWith(verdict.error);
+        rejectWith(verdict.error);
         return subject;
       }
     }
     let current = subject;
     if (current.attributes.object === undefined) return current;
     if (current.attributes.operation === 'CONNECT') {
-      refuseWith(
+      rejectWith(
         'policies cannot change the options of a connection on this server; remove CONNECT from the operations of the policy',
       );
       return current;
@@ -163,7 +163,7 @@ export class MutatingPolicies implements AdmissionPlugin {
         current = await mutated(mutation, current, match, evaluation);
       } catch (err) {
         if (!(err instanceof MutationProblem)) throw err;
-        refuseWith(err.message);
+        rejectWith(err.message);
       }
     }
     return current;
@@ -212,7 +212,7 @@ function schemaOf(subject: ReviewedRequest, match: ReviewedResource): KindSchema
   return typeName === undefined ? undefined : builtInSchema(typeName);
 }
 
-function refusalText(policy: string, binding: string | undefined, message: string): string {
+function rejectionText(policy: string, binding: string | undefined, message: string): string {
   return binding === undefined
     ? `policy ${JSON.stringify(policy)} denied request: ${message}`
     : `policy '${policy}' with binding '${binding}' denied request: ${message}`;
@@ -222,12 +222,12 @@ function refusalText(policy: string, binding: string | undefined, message: strin
  * Returns an error with the first denial as its message and all denials as causes. The status is always 403, regardless
  * of the reason.
  */
-function denied(attributes: AdmissionAttributes, refusals: readonly Refusal[]): ApiError {
-  const [first] = refusals;
+function denied(attributes: AdmissionAttributes, rejections: readonly Rejection[]): ApiError {
+  const [first] = rejections;
   const plain = forbid(
     attributes,
     '',
-    refusals.map(({ message }) => ({ message })),
+    rejections.map(({ message }) => ({ message })),
   );
   return new ApiError(
     plain.status,

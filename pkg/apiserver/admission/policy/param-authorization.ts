@@ -55,15 +55,15 @@ export class ParamAuthorization implements AdmissionPlugin {
     const { user, resource, object, oldObject, kind } = attributes;
     if (user.groups.includes(mastersGroup) || !isJsonObject(object?.['spec'])) return;
     const policies = policiesOf[resource];
-    const [field, refusal] =
+    const [field, rejection] =
       policies === undefined
-        ? ['paramKind', await this.#kindRefusal(user, object['spec'], oldObject)]
-        : ['paramRef', await this.#refRefusal(user, object['spec'], policies)];
-    if (refusal !== undefined)
-      throw invalidObject(group, kind, nameFor(attributes), [forbidden(`spec.${field}`, refusal)]);
+        ? ['paramKind', await this.#kindDenial(user, object['spec'], oldObject)]
+        : ['paramRef', await this.#refDenial(user, object['spec'], policies)];
+    if (rejection !== undefined)
+      throw invalidObject(group, kind, nameFor(attributes), [forbidden(`spec.${field}`, rejection)]);
   }
 
-  async #kindRefusal(user: User, spec: JsonObject, old: JsonObject | undefined): Promise<string | undefined> {
+  async #kindDenial(user: User, spec: JsonObject, old: JsonObject | undefined): Promise<string | undefined> {
     const kind = paramKindOf(spec);
     if (kind === undefined || sameJson(spec['paramKind'], at(old, 'spec', 'paramKind'))) return undefined;
     const allowed = await this.#allows(user, kind, { verb: 'get', namespace: '*', name: '*' });
@@ -72,7 +72,7 @@ export class ParamAuthorization implements AdmissionPlugin {
       : `user ${userText(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
   }
 
-  async #refRefusal(user: User, spec: JsonObject, policies: string): Promise<string | undefined> {
+  async #refDenial(user: User, spec: JsonObject, policies: string): Promise<string | undefined> {
     const ref = paramRefOf(spec);
     if (ref === undefined) return undefined;
     const policy = await this.#deps.storage.get(storedAt(group, policies), {

@@ -30,9 +30,9 @@ export function mergeConfiguration(object: JsonObject, value: CelValue, shape: S
     apiVersion: object['apiVersion'],
     kind: object['kind'],
   };
-  const fault = appliedProblem(shape, patch);
-  if (fault !== undefined)
-    throw new MutationProblem(`error applying patch: failed to convert patch object to typed object: ${fault}`);
+  const problem = appliedProblem(shape, patch);
+  if (problem !== undefined)
+    throw new MutationProblem(`error applying patch: failed to convert patch object to typed object: ${problem}`);
   const atomic = atomicPaths(shape, patch, '');
   if (atomic.length > 0)
     throw new MutationProblem(

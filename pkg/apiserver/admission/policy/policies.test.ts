@@ -68,7 +68,7 @@ async function mutating(
 
 const make = (name: string, more: object = {}): Promise<Reply> =>
   server.ask('POST', `${maps}?dryRun=All`, { body: { metadata: { name }, ...more } });
-const refused =
+const rejected =
   (name: string, more: object = {}) =>
   async (): Promise<boolean> =>
     (await make(name, more)).status !== 201;
@@ -101,7 +101,7 @@ describe('validating policies', () => {
         ],
       },
       {},
-      refused('x'),
+      rejected('x'),
     );
     const message = "ValidatingAdmissionPolicy 'p' with binding 'p' denied request: must begin with a-";
     expect(await make('x')).toMatchObject({
@@ -162,7 +162,7 @@ describe('validating policies', () => {
       'named',
       spec,
       { paramRef: { name: 'strict', namespace: 'default', parameterNotFoundAction: 'Deny' } },
-      refused('long'),
+      rejected('long'),
     );
     expect((await make('long')).body['message']).toBe(
       "configmaps \"long\" is forbidden: ValidatingAdmissionPolicy 'named' with binding 'named' denied request: longer than 3",
@@ -178,7 +178,7 @@ describe('validating policies', () => {
         parameterNotFoundAction: 'Allow',
       },
     });
-    await server.until(refused('ok'));
+    await server.until(rejected('ok'));
     expect((await make('ok')).body['message']).toContain("with binding 'all' denied request: longer than 1");
     await server.ask('DELETE', '/api/v1/namespaces/default/configmaps/strict');
     await server.ask('DELETE', '/api/v1/namespaces/default/configmaps/loose');
@@ -192,7 +192,7 @@ describe('validating policies', () => {
       'lost',
       { paramKind: { apiVersion: 'rules.example/v1', kind: 'Limit' }, validations: [{ expression: 'true' }] },
       {},
-      refused('x'),
+      rejected('x'),
     );
     expect((await make('x')).body['message']).toBe(
       "configmaps \"x\" is forbidden: ValidatingAdmissionPolicy 'lost' denied request: failed to configure policy: failed to find resource referenced by paramKind: 'rules.example/v1, Kind=Limit'",
@@ -202,9 +202,9 @@ describe('validating policies', () => {
     const broken = {
       validations: [{ expression: "object.data['nope'] == 'x'" }, { expression: "object.metadata.name != 'bad'" }],
     };
-    await validating('ignoring', { failurePolicy: 'Ignore', ...broken }, {}, refused('bad'));
+    await validating('ignoring', { failurePolicy: 'Ignore', ...broken }, {}, rejected('bad'));
     expect((await make('fine')).status).toBe(201);
-    await validating('failing', broken, {}, refused('fine'));
+    await validating('failing', broken, {}, rejected('fine'));
     expect(await make('fine')).toMatchObject({
       status: 422,
       body: {
@@ -233,7 +233,7 @@ describe('validating policies', () => {
         ],
       },
       {},
-      refused('var', { data: {} }),
+      rejected('var', { data: {} }),
     );
     expect((await make('a')).status).toBe(201);
     expect((await make('var')).body['message']).toContain(
@@ -321,25 +321,25 @@ describe('mutating policies', () => {
   });
 
   test('reject the request if a mutation cannot be applied', async () => {
-    const refusedWith = async (name: string, expression: object): Promise<unknown> => {
-      await mutating(name, { mutations: [expression] }, refused('x'));
+    const rejectedWith = async (name: string, expression: object): Promise<unknown> => {
+      await mutating(name, { mutations: [expression] }, rejected('x'));
       const { status, body } = await make('x');
       await server.ask('DELETE', `${registration}/mutatingadmissionpolicies/${name}`);
       await server.until(async () => (await make('x')).status === 201);
       return [status, body['reason'], String(body['message'])];
     };
-    expect(await refusedWith('typo', apply("Object{metadata: Object.metadata{lables: {'a': 'b'}}}"))).toEqual([
+    expect(await rejectedWith('typo', apply("Object{metadata: Object.metadata{lables: {'a': 'b'}}}"))).toEqual([
       403,
       'Invalid',
       "policy 'typo' with binding 'typo' denied request: error applying patch: failed to convert patch object to typed object: .metadata.lables: field not declared in schema",
     ]);
-    expect(await refusedWith('name', apply("Object{metadata: Object.spec{labels: {'a': 'b'}}}"))).toEqual([
+    expect(await rejectedWith('name', apply("Object{metadata: Object.spec{labels: {'a': 'b'}}}"))).toEqual([
       403,
       'Invalid',
       'policy \'name\' with binding \'name\' denied request: type mismatch: unexpected type name "Object.spec", expected "Object.metadata", which matches field name path from root Object type',
     ]);
     expect(
-      await refusedWith('run', apply("Object{metadata: Object.metadata{labels: {'a': object.data['k']}}}")),
+      await rejectedWith('run', apply("Object{metadata: Object.metadata{labels: {'a': object.data['k']}}}")),
     ).toEqual([
       403,
       'Invalid',
@@ -347,24 +347,24 @@ describe('mutating policies', () => {
         "denied request: expression 'Object{metadata: Object.metadata{labels: {'a': object.data['k']}}}' resulted in error: no such key: data",
       ),
     ]);
-    expect(await refusedWith('missing', jsonPatch("[JSONPatch{op: 'remove', path: '/data/k'}]"))).toEqual([
+    expect(await rejectedWith('missing', jsonPatch("[JSONPatch{op: 'remove', path: '/data/k'}]"))).toEqual([
       403,
       'Invalid',
       expect.stringContaining('denied request: JSON Patch: '),
     ]);
     expect(
-      await refusedWith('beside', jsonPatch("[JSONPatch{op: 'test', path: '/metadata/labels/a', value: 'b'}]")),
+      await rejectedWith('beside', jsonPatch("[JSONPatch{op: 'test', path: '/metadata/labels/a', value: 'b'}]")),
     ).toEqual([
       403,
       'Invalid',
       "policy 'beside' with binding 'beside' denied request: JSON Patch: test operation does not apply: is missing path: /metadata/labels/a: missing value",
     ]);
-    expect(await refusedWith('unknown', jsonPatch("[JSONPatch{op: 'add', path: '/bogus', value: 1}]"))).toEqual([
+    expect(await rejectedWith('unknown', jsonPatch("[JSONPatch{op: 'add', path: '/bogus', value: 1}]"))).toEqual([
       500,
       'InternalError',
       'Internal error occurred: strict decoding error: unknown field "bogus"',
     ]);
-    expect(await refusedWith('type', jsonPatch("[JSONPatch{op: 'add', path: '/data', value: 'x'}]"))).toEqual([
+    expect(await rejectedWith('type', jsonPatch("[JSONPatch{op: 'add', path: '/data', value: 'x'}]"))).toEqual([
       500,
       'InternalError',
       'Internal error occurred: json: cannot unmarshal string into Go struct field ConfigMap.data of type map[string]string',

@@ -17,7 +17,7 @@ export interface PolicyDeps extends ReviewedRequestDeps {
   readonly authorizer: Authorizer;
 }
 
-interface Refusal {
+interface Rejection {
   readonly policy: string;
   readonly binding: string | undefined;
   readonly message: string;
@@ -53,9 +53,9 @@ export class ValidatingPolicies implements AdmissionPlugin {
     await awaitReady([this.#source], attributes, this.#deps.clock);
     const subject = new ReviewedRequest(attributes, this.#deps);
     const answers = new Decisions(this.#deps.authorizer, attributes.user);
-    const refusals: Refusal[] = [];
-    for (const bound of this.#source.all) refusals.push(...(await this.#evaluate(bound, subject, answers)));
-    const [first] = refusals;
+    const rejections: Rejection[] = [];
+    for (const bound of this.#source.all) rejections.push(...(await this.#evaluate(bound, subject, answers)));
+    const [first] = rejections;
     if (first !== undefined) throw denied(attributes, first);
   }
 
@@ -63,10 +63,10 @@ export class ValidatingPolicies implements AdmissionPlugin {
     { policy, bindings }: BoundPolicy<ValidatingBody>,
     subject: ReviewedRequest,
     answers: Decisions,
-  ): Promise<readonly Refusal[]> {
+  ): Promise<readonly Rejection[]> {
     const match = await matching(policy.criteria, subject);
     if (match === undefined) return [];
-    const refusals: Refusal[] = [];
+    const rejections: Rejection[] = [];
     const published = new Map<string, string[]>();
     try {
       if (policy.paramKind !== undefined) paramResource(policy.paramKind, this.#deps.table);
@@ -75,13 +75,13 @@ export class ValidatingPolicies implements AdmissionPlugin {
     }
     for (const binding of bindings) {
       try {
-        refusals.push(...(await this.#apply(policy, binding, { subject, match, answers, published })));
+        rejections.push(...(await this.#apply(policy, binding, { subject, match, answers, published })));
       } catch (err) {
-        refusals.push(...misconfigured(err, policy, binding));
+        rejections.push(...misconfigured(err, policy, binding));
       }
     }
     for (const [key, values] of published) subject.attributes.annotate?.(`${policy.name}/${key}`, values.join(', '));
-    return refusals;
+    return rejections;
   }
 
   async #apply(
@@ -93,12 +93,12 @@ export class ValidatingPolicies implements AdmissionPlugin {
       readonly answers: Decisions;
       readonly published: Map<string, string[]>;
     },
-  ): Promise<readonly Refusal[]> {
+  ): Promise<readonly Rejection[]> {
     const { subject, match, answers, published } = about;
     if (binding.criteria !== undefined && (await matching(binding.criteria, subject)) === undefined) return [];
     const { storage, table } = this.#deps;
     const resource = policy.paramKind === undefined ? undefined : paramResource(policy.paramKind, table);
-    const refusals: Refusal[] = [];
+    const rejections: Rejection[] = [];
     for (const params of await collectParams(resource, binding.paramRef, subject.attributes.namespace, storage)) {
       const { denials, annotations, annotationProblems } = await evaluatePolicy(policy, {
         subject,
@@ -109,7 +109,12 @@ export class ValidatingPolicies implements AdmissionPlugin {
       for (const denial of denials) {
         reportDenial(denial, policy.name, binding, subject.attributes);
         if (binding.actions.includes('Deny'))
-          refusals.push({ policy: policy.name, binding: binding.name, message: denial.message, reason: denial.reason });
+          rejections.push({
+            policy: policy.name,
+            binding: binding.name,
+            message: denial.message,
+            reason: denial.reason,
+          });
       }
       for (const { key, value } of annotations) {
         const values = published.get(key) ?? [];
@@ -117,9 +122,9 @@ export class ValidatingPolicies implements AdmissionPlugin {
         published.set(key, values.includes(short) ? values : [...values, short]);
       }
       for (const message of annotationProblems)
-        refusals.push({ policy: policy.name, binding: binding.name, message, reason: '' });
+        rejections.push({ policy: policy.name, binding: binding.name, message, reason: '' });
     }
-    return refusals;
+    return rejections;
   }
 }
 
@@ -146,7 +151,7 @@ function misconfigured(
   err: unknown,
   policy: Policy<ValidatingBody>,
   binding: PolicyBinding | undefined,
-): readonly Refusal[] {
+): readonly Rejection[] {
   if (!(err instanceof ConfigurationProblem)) throw err;
   if (policy.failurePolicy === 'Ignore') return [];
   return [
@@ -159,7 +164,7 @@ function misconfigured(
   ];
 }
 
-function denied(attributes: AdmissionAttributes, { policy, binding, message, reason }: Refusal): ApiError {
+function denied(attributes: AdmissionAttributes, { policy, binding, message, reason }: Rejection): ApiError {
   const whole = `ValidatingAdmissionPolicy '${policy}'${binding === undefined ? '' : ` with binding '${binding}'`} denied request: ${message}`;
   const plain = forbid(attributes, whole, [{ message: whole }]);
   const shown = reason === '' ? 'Invalid' : reason;

@@ -61,9 +61,9 @@ export async function callWebhook(
   const uid = random.uuid();
   const review = await reviewOf(subject, match, hook.version, uid);
   const signal = attributes.cancellation?.signal ?? neverAborted;
-  let answer: ReviewResponse | { readonly fault: string };
+  let response: ReviewResponse | { readonly fault: string };
   try {
-    answer = responseOf(
+    response = responseOf(
       await client.call(hook.target, review, {
         timeoutMs: hook.timeoutMs,
         signal,
@@ -77,11 +77,11 @@ export async function callWebhook(
     if (signal.aborted || !(err instanceof WebhookError)) throw err;
     return { failure: callFailure(hook.name, `failed to call webhook: ${callText(err)}`) };
   }
-  if ('fault' in answer)
-    return { failure: callFailure(hook.name, `received invalid webhook response: ${answer.fault}`) };
-  for (const [key, value] of Object.entries(answer.auditAnnotations))
+  if ('fault' in response)
+    return { failure: callFailure(hook.name, `received invalid webhook response: ${response.fault}`) };
+  for (const [key, value] of Object.entries(response.auditAnnotations))
     attributes.annotate?.(`${hook.name}/${key}`, value);
-  for (const text of answer.warnings) attributes.warn(text);
-  if (!answer.allowed) throw deniedBy(hook.name, answer.result);
-  return answer;
+  for (const text of response.warnings) attributes.warn(text);
+  if (!response.allowed) throw deniedBy(hook.name, response.result);
+  return response;
 }

@@ -62,7 +62,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
       subject = await webhookMetrics.time(
         this.#deps.clock,
         (allowed) => [hook.name, 'admit', attributes.operation, String(!allowed)],
-        () => this.#ask(hook, before, match, place),
+        () => this.#query(hook, before, match, place),
       );
       if (subject !== before) memory.changed();
       if (hook.reinvoked) memory.markInvoked(hook.id);
@@ -71,7 +71,7 @@ export class MutatingWebhooks implements AdmissionPlugin {
     return subject;
   }
 
-  async #ask(
+  async #query(
     hook: ConfiguredWebhook,
     subject: ReviewedRequest,
     match: ReviewedResource,
@@ -82,20 +82,20 @@ export class MutatingWebhooks implements AdmissionPlugin {
     const about = { configuration: hook.configuration, webhook: hook.name };
     let changed = subject;
     try {
-      const answer = await callWebhook(hook, subject, match, true, this.#deps);
-      if (!('failure' in answer)) changed = await patched(hook, subject, match, answer);
-      else if (hook.failurePolicy === 'Fail') throw internalError(answer.failure);
+      const response = await callWebhook(hook, subject, match, true, this.#deps);
+      if (!('failure' in response)) changed = await patched(hook, subject, match, response);
+      else if (hook.failurePolicy === 'Fail') throw internalError(response.failure);
       else {
         attributes.annotate?.(`failed-open.mutating.webhook.admission.k8s.io/${at}`, hook.name);
         this.#deps.logger.warn(
-          { ...about, cause: answer.failure },
+          { ...about, cause: response.failure },
           'mutating webhook failed; request allowed by its failurePolicy',
         );
       }
-      if (changed !== subject && !('failure' in answer))
+      if (changed !== subject && !('failure' in response))
         attributes.annotate?.(
           `patch.webhook.admission.k8s.io/${at}`,
-          jsonText({ ...about, patch: readJson(answer.patch ?? '[]'), patchType: answer.patchType }),
+          jsonText({ ...about, patch: readJson(response.patch ?? '[]'), patchType: response.patchType }),
           'content',
         );
     } finally {

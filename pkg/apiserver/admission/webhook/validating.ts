@@ -34,7 +34,7 @@ export class ValidatingWebhooks implements AdmissionPlugin {
   async validate(attributes: AdmissionAttributes): Promise<void> {
     await awaitReady([this.#configured], attributes, this.#deps.clock);
     const subject = new ReviewedRequest(attributes, this.#deps);
-    const asked: Promise<void>[] = [];
+    const requested: Promise<void>[] = [];
     const chosen: {
       readonly hook: ConfiguredWebhook;
       readonly match: NonNullable<Awaited<ReturnType<typeof matchWebhook>>>;
@@ -43,14 +43,14 @@ export class ValidatingWebhooks implements AdmissionPlugin {
       const match = await matchWebhook(hook, subject, this.#deps);
       if (match !== undefined) chosen.push({ hook, match });
     }
-    chosen.forEach(({ hook, match }, index) => asked.push(this.#ask(hook, subject, match, index)));
-    const refused = (await Promise.allSettled(asked)).find(
+    chosen.forEach(({ hook, match }, index) => requested.push(this.#query(hook, subject, match, index)));
+    const rejected = (await Promise.allSettled(requested)).find(
       (outcome): outcome is PromiseRejectedResult => outcome.status === 'rejected',
     );
-    if (refused !== undefined) throw refused.reason;
+    if (rejected !== undefined) throw rejected.reason;
   }
 
-  #ask(
+  #query(
     hook: ConfiguredWebhook,
     subject: ReviewedRequest,
     match: Parameters<typeof callWebhook>[2],
@@ -60,25 +60,25 @@ export class ValidatingWebhooks implements AdmissionPlugin {
     return webhookMetrics.time(
       this.#deps.clock,
       (allowed) => [hook.name, 'validating', operation, String(!allowed)],
-      () => this.#asked(hook, subject, match, index),
+      () => this.#requested(hook, subject, match, index),
     );
   }
 
-  async #asked(
+  async #requested(
     hook: ConfiguredWebhook,
     subject: ReviewedRequest,
     match: Parameters<typeof callWebhook>[2],
     index: number,
   ): Promise<void> {
-    const answer = await callWebhook(hook, subject, match, false, this.#deps);
-    if (!('failure' in answer)) return;
-    if (hook.failurePolicy === 'Fail') throw internalError(answer.failure);
+    const response = await callWebhook(hook, subject, match, false, this.#deps);
+    if (!('failure' in response)) return;
+    if (hook.failurePolicy === 'Fail') throw internalError(response.failure);
     subject.attributes.annotate?.(
       `failed-open.validating.webhook.admission.k8s.io/round_0_index_${String(index)}`,
       hook.name,
     );
     this.#deps.logger.warn(
-      { webhook: hook.name, configuration: hook.configuration, cause: answer.failure },
+      { webhook: hook.name, configuration: hook.configuration, cause: response.failure },
       'validating webhook failed; request allowed by its failurePolicy',
     );
   }

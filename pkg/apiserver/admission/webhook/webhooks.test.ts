@@ -93,7 +93,7 @@ async function configure(
 ): Promise<() => Promise<void>> {
   const plural = `${registration}/${kind.toLowerCase()}webhookconfigurations`;
   const probe = hook('probe', { name: 'probe.hooks.example', rules: [{ ...rule, resources: ['secrets'] }] });
-  const asked = (): Promise<number> =>
+  const requested = (): Promise<number> =>
     server
       .ask('POST', `/api/v1/namespaces/${space}/secrets?dryRun=All`, { body: { metadata: { name: 'probe' } } })
       .then(() => peer.requests.filter(({ url }) => url.startsWith(`/probe/${name}`)).length);
@@ -110,10 +110,10 @@ async function configure(
     },
   });
   expect(made.text).not.toContain('Failure');
-  await server.until(async () => (await asked()) > 0);
+  await server.until(async () => (await requested()) > 0);
   return async () => {
     await server.ask('DELETE', `${plural}/${name}`);
-    await server.until(async () => (await asked()) === (await asked()));
+    await server.until(async () => (await requested()) === (await requested()));
   };
 }
 
@@ -192,13 +192,13 @@ test('validating webhooks are called in parallel; a denial contains the reason',
   const both = new Promise<void>((resolve) => {
     open = resolve;
   });
-  const answer = async (): Promise<object> => {
+  const response = async (): Promise<object> => {
     if (++arrived === 2) open();
     await both;
     return {};
   };
-  hooks.set('/left', answer);
-  hooks.set('/right', answer);
+  hooks.set('/left', response);
+  hooks.set('/right', response);
   const stop = await configure('Validating', 'guards', hook('left'), hook('right'));
   expect((await make('a')).status).toBe(201);
   hooks.set('/left', () => ({
@@ -207,8 +207,8 @@ test('validating webhooks are called in parallel; a denial contains the reason',
     warnings: ['come back tomorrow'],
   }));
   hooks.delete('/right');
-  const refused = await make('b');
-  expect(refused).toMatchObject({
+  const rejected = await make('b');
+  expect(rejected).toMatchObject({
     status: 403,
     body: {
       status: 'Failure',
@@ -217,7 +217,7 @@ test('validating webhooks are called in parallel; a denial contains the reason',
       code: 403,
     },
   });
-  expect(refused.headers['warning']).toBe('299 - "come back tomorrow"');
+  expect(rejected.headers['warning']).toBe('299 - "come back tomorrow"');
   hooks.set('/left', () => ({ allowed: false }));
   expect(await make('b')).toMatchObject({
     status: 400,
@@ -245,10 +245,10 @@ test.each([
 ])('a response with %s counts as a failed call', async (_, body, why) => {
   raw.set('/bad', { body });
   const stop = await configure('Validating', 'bad-answers', hook('bad'));
-  const refused = await make('a');
-  expect(refused).toMatchObject({ status: 500, body: { reason: 'InternalError' } });
+  const rejected = await make('a');
+  expect(rejected).toMatchObject({ status: 500, body: { reason: 'InternalError' } });
   expect(
-    String(refused.body['message']).replace(
+    String(rejected.body['message']).replace(
       'Internal error occurred: failed calling webhook "bad.hooks.example": ',
       '',
     ),
@@ -587,7 +587,7 @@ test('the audit log records which webhook changed the object, and the patch wher
       });
     },
   };
-  const told: [string, string, string | undefined][] = [];
+  const reported: [string, string, string | undefined][] = [];
   const user = { name: 'u', uid: '', groups: [], extra: {} };
   const plugin = new MutatingWebhooks(
     { all: [hooksOf], synced: true, waitForSync: () => Promise.resolve() } as never,
@@ -614,11 +614,11 @@ test('the audit log records which webhook changed the object, and the patch wher
     dryRun: false,
     warn: () => undefined,
     annotate: (...line: unknown[]) => {
-      told.push(line as never);
+      reported.push(line as never);
     },
     object: { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a' } },
   });
-  expect(told).toEqual([
+  expect(reported).toEqual([
     ['a.b.c/k', 'v'],
     [
       'patch.webhook.admission.k8s.io/round_0_index_0',

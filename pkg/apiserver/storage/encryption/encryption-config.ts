@@ -75,8 +75,8 @@ export function readEncryptionConfig(parsed: unknown): readonly ResourceEncrypti
   ) {
     throw bad('kind', 'the file must hold an EncryptionConfiguration of apiserver.config.k8s.io/v1');
   }
-  const fault = shapeProblem(parsed, fileShape, 'reject');
-  if (fault !== undefined) throw bad(fault.path, fault.message);
+  const problem = shapeProblem(parsed, fileShape, 'reject');
+  if (problem !== undefined) throw bad(problem.path, problem.message);
   const entries = list(parsed['resources'], 'resources').map((entry, i) => readEntry(entry, `resources[${i}]`));
   const seen = new Set<string>();
   for (const name of entries.flatMap(({ resources }) => resources)) {

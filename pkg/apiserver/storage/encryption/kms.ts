@@ -212,7 +212,7 @@ function cacheKey({
 }
 
 function checkStatus({ version, healthz, keyId }: KmsStatus, name: string): void {
-  const faults = [
+  const problems = [
     ...(version === 'v2' || version === 'v2beta1' ? [] : [`expected KMSv2 API version v2, got ${version}`]),
     ...(healthz === 'ok' ? [] : [`got unexpected healthz status: ${healthz}`]),
     ...(keyId === ''
@@ -221,7 +221,7 @@ function checkStatus({ version, healthz, keyId }: KmsStatus, name: string): void
         ? [`keyID is longer than ${keyIdBytesMax} bytes`]
         : []),
   ];
-  if (faults.length > 0) throw new EncryptionError('kms', `kms provider ${name}: ${faults.join(', ')}`);
+  if (problems.length > 0) throw new EncryptionError('kms', `kms provider ${name}: ${problems.join(', ')}`);
 }
 
 function checkKey({ ciphertext, keyId }: EncryptedKey): void {

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { claimFoldersRoot } from '../../../api/claim-directories.ts';
+import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
 import { savedAtFile } from '../../../base/restored-node.ts';
 import type { Clock } from '../../../base/clock.ts';
 import { extractTar } from '../../../base/extract-tar.ts';
@@ -88,7 +88,7 @@ export async function restoreVolumesAndImages({ file }: OpenedNode, images: Imag
     const volumes = partOf(file, 'volumes.tar');
     if (volumes === undefined) return;
     // Discard data from an earlier run of this container.
-    await removeTree(claimFoldersRoot);
+    await removeTree(claimDirectoriesRoot);
     await extractTar(volumes, '/').catch((cause: unknown) => {
       throw new Error('cannot extract the volumes of the snapshot', { cause });
     });

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import path from 'node:path';
-import { claimFoldersRoot } from '../../../api/claim-directories.ts';
+import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
 import { walkTree } from '../../../base/file-tree.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../../generated/types/core-v1.ts';
@@ -33,12 +33,12 @@ export interface VolumePaths {
 
 /** Returns the paths that hold the data of all volumes. */
 export function volumePaths(snapshot: Snapshot): VolumePaths {
-  const whole = [claimFoldersRoot];
+  const whole = [claimDirectoriesRoot];
   const ofNode = new Set<string>();
   const leftOut: string[] = [];
   const takeHostPath = (named: string, owner: string): void => {
     const hostDirectory = path.posix.normalize(named).replace(/(?<=.)\/$/, '');
-    if (isBelow(hostDirectory, [claimFoldersRoot, ...ephemeralPaths])) return;
+    if (isBelow(hostDirectory, [claimDirectoriesRoot, ...ephemeralPaths])) return;
     if (isBelow(hostDirectory, componentPaths)) leftOut.push(`${owner}: ${hostDirectory} belongs to the node itself`);
     else ofNode.add(hostDirectory);
   };

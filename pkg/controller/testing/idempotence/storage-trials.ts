@@ -1,6 +1,6 @@
 import {
-  claimFoldersRoot,
-  folderProvisioner,
+  claimDirectoriesRoot,
+  directoryProvisioner,
   provisionedBy,
   removalAnnotation,
   removalsOf,
@@ -82,7 +82,7 @@ const keepFolders: Step = ({ server }) => {
 };
 const foldersByName = { 'PATCH nodes': 'the directories are on the node of that name' };
 const folderClass = create(storageClasses, 'fast', {
-  provisioner: folderProvisioner,
+  provisioner: directoryProvisioner,
   reclaimPolicy: 'Delete',
   volumeBindingMode: 'WaitForFirstConsumer',
 });
@@ -90,8 +90,8 @@ const folderClaim = create(persistentVolumeClaims, 'data', {
   metadata: {
     annotations: {
       'volume.kubernetes.io/selected-node': 'w1',
-      'volume.beta.kubernetes.io/storage-provisioner': folderProvisioner,
-      'volume.kubernetes.io/storage-provisioner': folderProvisioner,
+      'volume.beta.kubernetes.io/storage-provisioner': directoryProvisioner,
+      'volume.kubernetes.io/storage-provisioner': directoryProvisioner,
     },
   },
   spec: request,
@@ -124,13 +124,13 @@ const boundTo = (volumeName: string): Step =>
       status: { phase: 'Bound', capacity: { storage } },
     }),
     create(persistentVolumes, volumeName, {
-      metadata: { annotations: { [provisionedBy]: folderProvisioner } },
+      metadata: { annotations: { [provisionedBy]: directoryProvisioner } },
       spec: {
         ...volumeSpec,
         claimRef: { namespace: 'default', name: 'data', uid: 'claim-uid' },
         ...(volumeName === 'one'
           ? {}
-          : { csi: undefined, local: { path: `${claimFoldersRoot}/${volumeName}` }, nodeAffinity: onlyOn('w1') }),
+          : { csi: undefined, local: { path: `${claimDirectoriesRoot}/${volumeName}` }, nodeAffinity: onlyOn('w1') }),
       },
       status: { phase: 'Bound' },
     }),
@@ -212,12 +212,12 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
     start: inOrder(
       w1,
       snapshotsAreServed,
-      snapshotClass(folderProvisioner),
+      snapshotClass(directoryProvisioner),
       boundTo('pvc-data'),
       create(volumeSnapshotContents, 'snapcontent-first', {
         metadata: { finalizers: [contentFinalizer] },
         spec: {
-          driver: folderProvisioner,
+          driver: directoryProvisioner,
           deletionPolicy: 'Delete',
           source: { volumeHandle: 'pvc-data' },
           volumeSnapshotClassName: 'standard',
