@@ -47,7 +47,7 @@ const enforced: readonly (readonly [string, string, string])[] = [
   [
     'PreventStaticPodAPIReferences',
     'pkg/kubelet/sources/static-pods.test.ts',
-    'a static pod that refers to objects of the API is refused',
+    'rejects a static pod that references API objects',
   ],
   [
     'ServiceAccountNodeAudienceRestriction',
