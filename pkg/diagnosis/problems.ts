@@ -1,117 +1,109 @@
-import type { Objects, ClusterState } from '../recording/history/cluster-state.ts';
-import { sameItems } from './model/reuse.ts';
 import { servicesFor, type Model, type ServiceView } from './model/model.ts';
-import { cannotStart } from './rules/pod-setup.ts';
-import { crash } from './rules/crash-loop.ts';
-import { joined } from './rules/rollback.ts';
-import { failedJob, failedPod } from './rules/jobs.ts';
-import { probeFails } from './rules/probes.ts';
-import { inOwnWords } from './rules/not-ready.ts';
-import { lostServices } from './rules/services.ts';
-import { missingSettings } from './rules/container-config.ts';
-import { noImage } from './rules/image-pull.ts';
-import { noMachine } from './rules/unschedulable.ts';
-import { outOfMemory } from './rules/oom-killed.ts';
-import { refusedPods } from './rules/failed-create.ts';
-import { stuckRollout } from './rules/rollout.ts';
-import type { Cause, Problem } from './rules/problem.ts';
-import { troubledMachines } from './rules/nodes.ts';
-import { unboundVolume } from './rules/volumes.ts';
 import type { Workload } from './model/workloads.ts';
+import { autoscalerProblems } from './rules/autoscalers.ts';
+import { containerConfig } from './rules/container-config.ts';
+import { containersOf } from './rules/containers.ts';
+import { crashLoop } from './rules/crash-loop.ts';
+import { failedCreate } from './rules/failed-create.ts';
+import { imagePull } from './rules/image-pull.ts';
+import { ingressProblems } from './rules/ingresses.ts';
+import { failedJob, failedPod } from './rules/jobs.ts';
+import { policyProblems } from './rules/network-policies.ts';
+import { nodeProblems } from './rules/nodes.ts';
+import { notReady } from './rules/not-ready.ts';
+import { oomKilled } from './rules/oom-killed.ts';
+import { podSetup } from './rules/pod-setup.ts';
+import { probeFailure } from './rules/probes.ts';
+import { joined, text, type Context, type Problem, type WorkloadRule } from './rules/problem.ts';
+import { emptyDaemonSet, stalledRollout } from './rules/rollout.ts';
+import { groupByNamespace, serviceProblems } from './rules/services.ts';
+import { terminatingObjects, terminatingPod } from './rules/terminating.ts';
+import { unschedulable } from './rules/unschedulable.ts';
+import { unboundClaims, unboundVolume } from './rules/volumes.ts';
+import { warningEvents } from './rules/warning-events.ts';
 
 export type { Problem } from './rules/problem.ts';
 
-/** What keeps pods from running. One workload may have several, and none hides another. */
-const causes: readonly Cause[] = [
-  noImage,
+/** Rules for specific causes. A workload can have several. */
+const causes: readonly WorkloadRule[] = [
+  imagePull,
   unboundVolume,
-  noMachine,
-  missingSettings,
-  outOfMemory,
-  probeFails,
-  crash,
-  refusedPods,
-  failedJob,
-  failedPod,
+  unschedulable,
+  containerConfig,
+  oomKilled,
+  probeFailure,
+  crashLoop,
+  failedCreate,
 ];
 
-/** What is seen of a cause that none of them knows. */
-const consequences: readonly Cause[] = [cannotStart, inOwnWords, stuckRollout];
+/** General rules, of which the first match applies if no specific cause was found. */
+const symptoms: readonly WorkloadRule[] = [podSetup, notReady, stalledRollout, emptyDaemonSet];
 
-/** Resources that make workloads, or lead to them. They change all the time, and no cause looks at those of others. */
-const ofWorkloads: ReadonlySet<string> = new Set([
-  'pods',
-  'deployments.apps',
-  'replicasets.apps',
-  'statefulsets.apps',
-  'daemonsets.apps',
-  'services',
-  'endpoints',
-  'endpointslices.discovery.k8s.io',
-]);
+/** Rules for pods that no longer run, which are independent of the others. */
+const outcomes: readonly WorkloadRule[] = [failedJob, failedPod, terminatingPod];
 
-/** All that causes look at besides their workload: events, claims, quotas, Jobs, machines. */
-const surroundingsOf = (cluster: ClusterState): readonly Objects[] =>
-  [...cluster.resources].filter((resource) => !ofWorkloads.has(resource)).map((resource) => cluster.of(resource));
+/** Most workloads are healthy and keep their identity between revisions, so the rules skip them. */
+const healthy = new WeakMap<Workload, boolean>();
 
-interface Result {
-  readonly surroundings: readonly Objects[];
-  readonly problems: readonly Problem[];
+function isHealthy(workload: Workload): boolean {
+  const { kind, pods, wanted, versions } = workload;
+  const result =
+    healthy.get(workload) ??
+    (kind !== 'Job' &&
+      kind !== 'CronJob' &&
+      versions.length <= 1 &&
+      pods.length >= Math.max(1, wanted) &&
+      pods.every(
+        (pod) => pod.state === 'ready' && containersOf(pod).every(({ status }) => !status.lastState?.terminated),
+      ));
+  healthy.set(workload, result);
+  return result;
 }
 
-/** From one moment to the next, most workloads stay the same, and so does what is to be said of them. */
-const known = new WeakMap<Workload, Result>();
-
-function problemsOfWorkload(workload: Workload, model: Model, surroundings: readonly Objects[]): readonly Problem[] {
-  const before = known.get(workload);
-  if (before !== undefined && sameItems(before.surroundings, surroundings)) return before.problems;
-  const problems = findProblems(workload, model);
-  // Whether there is room for a pod depends on all others.
-  if (workload.pods.every(({ nodeName }) => nodeName !== '')) known.set(workload, { surroundings, problems });
-  return problems;
+function workloadProblems(workload: Workload, context: Context): readonly Problem[] {
+  if (isHealthy(workload)) return [];
+  const apply = (rules: readonly WorkloadRule[]): Problem[] => rules.flatMap((rule) => rule(workload, context) ?? []);
+  const found = apply(causes);
+  return [...(found.length > 0 ? found : apply(symptoms).slice(0, 1)), ...apply(outcomes)];
 }
 
-function findProblems(workload: Workload, model: Model): readonly Problem[] {
-  const found = causes.flatMap((cause) => cause(workload, model) ?? []);
-  if (found.length > 0) return found;
-  for (const cause of consequences) {
-    const problem = cause(workload, model);
-    if (problem !== undefined) return [problem];
-  }
-  return [];
-}
-
-/** Whoever calls a workload of which nothing runs gets no answer: that belongs to its first trouble. */
-function withCallers(
+/** Notes on a workload's first problem that its Service has no endpoints. */
+function withImpact(
   problems: readonly Problem[],
   workload: Workload,
   services: readonly ServiceView[],
 ): readonly Problem[] {
   const [first, ...others] = problems;
   if (first === undefined || workload.ready > 0) return problems;
-  const [service] = servicesFor(workload, services);
-  if (service === undefined) return problems;
-  const name = service.service.metadata.name ?? '';
-  const unanswered = {
-    en: `Requests to the Service \`${name}\` are refused meanwhile.`,
-    ko: `그동안 \`${name}\` 서비스로 보낸 요청은 거부됩니다.`,
-  };
-  return [{ ...first, reasoning: joined(first.reasoning, unanswered) }, ...others];
+  const name = servicesFor(workload, services).find(({ addresses }) => addresses.length === 0)?.service.metadata.name;
+  if (name === undefined) return problems;
+  const impact = text(
+    `Service \`${name}\` has no ready endpoints.`,
+    `\`${name}\` 서비스에 준비된 엔드포인트가 없습니다.`,
+  );
+  return [{ ...first, reasoning: joined(first.reasoning, impact) }, ...others];
 }
 
-/** What a person should look at: one entry for each cause, not for each pod. */
-export function problemsOf(model: Model): readonly Problem[] {
-  const lost = new Map<string, ServiceView[]>();
-  for (const seen of model.services.filter(({ addresses }) => addresses.length === 0)) {
-    const { namespace = '' } = seen.service.metadata;
-    lost.set(namespace, [...(lost.get(namespace) ?? []), seen]);
-  }
-  const surroundings = surroundingsOf(model.cluster);
-  return [
-    ...model.workloads.flatMap((workload) =>
-      withCallers(problemsOfWorkload(workload, model, surroundings), workload, lost.get(workload.namespace) ?? []),
-    ),
-    ...lostServices(model),
-    ...troubledMachines(model),
+export type DiagnosisOptions = Pick<Context, 'now'> & Partial<Pick<Context, 'graceMs' | 'unlisted' | 'isPartial'>>;
+
+/** Returns the problems of a cluster, with one entry per cause rather than per pod. */
+export function problemsOf(model: Model, options: DiagnosisOptions): readonly Problem[] {
+  const context: Context = { ...model, graceMs: 60_000, unlisted: new Set(), isPartial: false, ...options };
+  const namespaces = groupByNamespace(model);
+  const knowsEndpoints = !context.unlisted.has('endpointslices.discovery.k8s.io');
+  const ofWorkloads = model.workloads.flatMap((workload) => {
+    const services = knowsEndpoints ? namespaces.get(workload.namespace)?.services : undefined;
+    return withImpact(workloadProblems(workload, context), workload, services ?? []);
+  });
+  const explained = new Set(ofWorkloads.flatMap(({ evidence }) => evidence));
+  const problems = [
+    ...ofWorkloads,
+    ...serviceProblems(context, namespaces),
+    ...ingressProblems(context),
+    ...policyProblems(context, namespaces),
+    ...[...unboundClaims(context), ...terminatingObjects(context)].filter(({ workload }) => !explained.has(workload)),
+    ...autoscalerProblems(context),
+    ...nodeProblems(context),
   ];
+  return [...problems, ...warningEvents(context, problems)];
 }

@@ -5,6 +5,7 @@ import { problemsOf } from '../../diagnosis/problems.ts';
 
 const history = recordedHistory();
 const { length } = history.changes;
+const options = { now: history.changes.at(-1)?.at ?? 0 };
 
 /** Step forward and backward, by one change and by many. */
 const counts = [
@@ -20,7 +21,7 @@ test('an incremental update equals a model built from scratch', () => {
     const cluster = history.stateAfter(count);
     const [model, fresh] = [modelOf(cluster, before), modelOf(cluster)];
     expect({ count, ...model }).toEqual({ count, ...fresh });
-    expect(problemsOf(model)).toEqual(problemsOf(fresh));
+    expect(problemsOf(model, options)).toEqual(problemsOf(fresh, options));
     before = model;
   }
 });
@@ -34,8 +35,8 @@ test('a change rebuilds only the affected workload', () => {
   expect(touched.map(({ pods }) => pods.some((pod) => pod.id === id))).toEqual([true]);
   expect(first.workloads.length).toBeGreaterThan(5);
   expect(second.services).toBe(first.services);
-  const again = problemsOf(second).filter((problem) => problem.workload !== touched[0]?.id);
-  expect(problemsOf(first)).toEqual(expect.arrayContaining(again));
+  const again = problemsOf(second, options).filter((problem) => problem.workload !== touched[0]?.id);
+  expect(problemsOf(first, options)).toEqual(expect.arrayContaining(again));
 });
 
 test('ReplicaSets that own each other are shown as two workloads', () => {

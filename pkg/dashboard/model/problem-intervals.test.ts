@@ -16,15 +16,17 @@ test('the intervals agree with the problems found at each revision', () => {
   const { times } = timesOf(history);
   const { changes } = history;
   const kinds = new Set(times.map(({ key }) => key.split('/')[0]));
-  expect([...kinds]).toEqual(expect.arrayContaining(['no-image', 'no-machine', 'selector', 'quota']));
+  expect([...kinds]).toEqual(expect.arrayContaining(['image', 'unschedulable', 'selector', 'quota']));
   for (const { key, from, to = Infinity } of times) {
     const keysAt = (time: number) =>
-      problemsOf(modelOf(history.stateAfter(history.countAt(time)))).map((one) => one.key);
+      problemsOf(modelOf(history.stateAfter(history.countAt(time))), { now: time }).map((one) => one.key);
     expect(keysAt(from)).toContain(key);
     if (to !== Infinity) expect(keysAt(to)).not.toContain(key);
   }
   const open = times.filter(({ to }) => to === undefined).map(({ key }) => key);
-  const last = problemsOf(modelOf(history.stateAfter(changes.length))).map(({ key }) => key);
+  const last = problemsOf(modelOf(history.stateAfter(changes.length)), { now: changes.at(-1)?.at ?? 0 }).map(
+    ({ key }) => key,
+  );
   expect(open.sort()).toEqual(last.sort());
 });
 

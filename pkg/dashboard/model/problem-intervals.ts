@@ -3,7 +3,7 @@ import type { History } from '../../recording/history/history.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { modelOf, type Model } from '../../diagnosis/model/model.ts';
-import type { Problem } from '../../diagnosis/problems.ts';
+import type { DiagnosisOptions, Problem } from '../../diagnosis/problems.ts';
 
 export interface ProblemInterval {
   /** The key of the problem. */
@@ -16,6 +16,8 @@ export interface ProblemInterval {
   readonly to: number | undefined;
 }
 
+type FindProblems = (model: Model, options: DiagnosisOptions) => readonly Problem[];
+
 /** Changes within this window are evaluated together, so shorter problems are ignored. */
 const stepMs = 250;
 
@@ -25,7 +27,7 @@ const stepMs = 250;
  */
 export class ProblemIntervals {
   readonly #history: History;
-  readonly #problemsOf: (model: Model) => readonly Problem[];
+  readonly #problemsOf: FindProblems;
   #generation = -1;
   /** The revision of the last evaluated change, and the number of changes up to it. */
   #revision = 0;
@@ -34,7 +36,7 @@ export class ProblemIntervals {
   #open = new Map<string, ProblemInterval>();
   #closed: ProblemInterval[] = [];
 
-  constructor(history: History, problemsOf: (model: Model) => readonly Problem[]) {
+  constructor(history: History, problemsOf: FindProblems) {
     this.#history = history;
     this.#problemsOf = problemsOf;
   }
@@ -81,7 +83,7 @@ export class ProblemIntervals {
     const isFirst = this.#model === undefined;
     this.#model = modelOf(cluster, this.#model);
     const open = new Map<string, ProblemInterval>();
-    for (const { key, workload, sentence, since } of this.#problemsOf(this.#model)) {
+    for (const { key, workload, sentence, since } of this.#problemsOf(this.#model, { now: at })) {
       const from = isFirst ? Math.min(at, since ?? at) : at;
       open.set(key, this.#open.get(key) ?? { key, workload, sentence, from, to: undefined });
     }

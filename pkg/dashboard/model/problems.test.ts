@@ -9,19 +9,21 @@ import { problemsOf } from '../../diagnosis/problems.ts';
 const history = recordedHistory();
 const { changes } = history;
 
-/** The troubles after each change, as far as they differ from those before it. */
-function chronicle(): string {
+/** Lists the problems that appear and disappear with each change. */
+function transcript(): string {
   let known = new Set<string>();
   const lines: string[] = [];
   for (let count = 1; count <= changes.length; count++) {
-    const problems = problemsOf(modelOf(history.stateAfter(count)));
+    const problems = problemsOf(modelOf(history.stateAfter(count)), { now: changes[count - 1]?.at ?? 0 });
     for (const problem of problems) {
       if (known.has(problem.key)) continue;
-      const { sentence, reasoning, command = '-', message } = problem;
+      const { sentence, reasoning, command = '-', suggestion = '-', nextStep = '-', message } = problem;
       const shown = evidenceOf(problem, changes, count).map((change) => `  . ${describeChange(change).en}`);
       lines.push(
         `${changes[count - 1]?.revision} + ${problem.key} (${subjectName(problem)})`,
-        ...[sentence.en, reasoning.en, sentence.ko, reasoning.ko, command, message].map((text) => `  ${text}`),
+        ...[sentence.en, reasoning.en, sentence.ko, reasoning.ko, command, suggestion, nextStep, message].map((text) =>
+          `  ${text}`.trimEnd(),
+        ),
         ...shown,
       );
     }
@@ -32,17 +34,17 @@ function chronicle(): string {
   return `${lines.join('\n')}\n`;
 }
 
-test('the troubles of a recorded cluster, as they come and go', () => {
-  matchesGolden('pkg/dashboard/model/testdata/problems.txt', chronicle());
+test('reports the problems of a recorded cluster as they appear and disappear', () => {
+  matchesGolden('pkg/dashboard/model/testdata/problems.txt', transcript());
 });
 
 test.each(preparedProblems)('$file: $sentence.en', ({ sentence }) => {
-  const problems = problemsOf(modelOf(history.stateAfter(changes.length)));
+  const problems = problemsOf(modelOf(history.stateAfter(changes.length)), { now: changes.at(-1)?.at ?? 0 });
   expect(problems.map((problem) => problem.sentence)).toContainEqual(sentence);
 });
 
-test('a trouble has a sentence without backticks in both languages, and a key of its own', () => {
-  const problems = problemsOf(modelOf(history.stateAfter(changes.length)));
+test('each problem has a unique key and a plain sentence in both languages', () => {
+  const problems = problemsOf(modelOf(history.stateAfter(changes.length)), { now: changes.at(-1)?.at ?? 0 });
   expect(new Set(problems.map(({ key }) => key)).size).toBe(problems.length);
   for (const { sentence, reasoning } of problems) {
     expect(`${sentence.en}${sentence.ko}`).not.toContain('`');

@@ -3,15 +3,20 @@ import { daemonSet } from '../../api/kinds/apps/daemon-set.ts';
 import { deployment } from '../../api/kinds/apps/deployment.ts';
 import { replicaSet } from '../../api/kinds/apps/replica-set.ts';
 import { statefulSet } from '../../api/kinds/apps/stateful-set.ts';
+import { horizontalPodAutoscaler } from '../../api/kinds/autoscaling/horizontal-pod-autoscaler.ts';
 import { cronJob } from '../../api/kinds/batch/cron-job.ts';
 import { job } from '../../api/kinds/batch/job.ts';
 import { event } from '../../api/kinds/core/event.ts';
+import { namespace } from '../../api/kinds/core/namespace.ts';
 import { node } from '../../api/kinds/core/node.ts';
 import { persistentVolumeClaim } from '../../api/kinds/core/persistent-volume-claim.ts';
 import { pod } from '../../api/kinds/core/pod.ts';
 import { resourceQuota } from '../../api/kinds/core/resource-quota.ts';
 import { service } from '../../api/kinds/core/service.ts';
 import { endpointSlice } from '../../api/kinds/discovery/endpoint-slice.ts';
+import { ingressClass } from '../../api/kinds/networking/ingress-class.ts';
+import { ingress } from '../../api/kinds/networking/ingress.ts';
+import { networkPolicy } from '../../api/kinds/networking/network-policy.ts';
 import { podDisruptionBudget } from '../../api/kinds/policy/pod-disruption-budget.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
@@ -34,6 +39,11 @@ const behaviors: Readonly<Record<string, TableBehavior>> = {
   cronjobs: cronJob,
   endpointslices: endpointSlice,
   poddisruptionbudgets: podDisruptionBudget,
+  ingresses: ingress,
+  ingressclasses: ingressClass,
+  networkpolicies: networkPolicy,
+  horizontalpodautoscalers: horizontalPodAutoscaler,
+  namespaces: namespace,
 };
 
 export interface RecordedKind {

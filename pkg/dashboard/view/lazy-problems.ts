@@ -1,7 +1,8 @@
 import type { Model } from '../../diagnosis/model/model.ts';
-import type { Problem } from '../../diagnosis/problems.ts';
+import type { DiagnosisOptions, Problem } from '../../diagnosis/problems.ts';
+import type { Store } from './store.ts';
 
-let find: (model: Model) => readonly Problem[] = () => [];
+let find: (model: Model, options: DiagnosisOptions) => readonly Problem[] = () => [];
 
 /**
  * Resolves when the problem rules have loaded. They are a separate chunk, which loads while the cluster is being
@@ -11,4 +12,14 @@ export const problemsLoaded: Promise<void> = import('../../diagnosis/problems.ts
   find = problemsOf;
 });
 
-export const findProblemsIfLoaded = (model: Model): readonly Problem[] => find(model);
+export const findProblemsIfLoaded = (model: Model, options: DiagnosisOptions): readonly Problem[] =>
+  find(model, options);
+
+/** Some rules depend on elapsed time, so they run this often even if the cluster does not change. */
+export const diagnosisPeriodMs = 5000;
+
+/** Tells the rules the time, and which parts of the cluster the user cannot see. */
+export function diagnosisOptions({ source }: Pick<Store, 'source'>, now: number): DiagnosisOptions {
+  const { forbidden, namespace } = source.connection();
+  return { now, unlisted: forbidden, isPartial: namespace !== undefined };
+}

@@ -1,4 +1,6 @@
 import type { Text } from '../../diagnosis/model/language.ts';
+import { resourceName } from '../../recording/history/change.ts';
+import { watchedResources } from '../../recording/history/watched-resources.ts';
 import { labels } from './labels.ts';
 import { richText } from './rich-text.tsx';
 import type { Store } from './store.ts';
@@ -30,9 +32,11 @@ export function forbiddenText(resources: readonly string[], namespace: string | 
       };
 }
 
+const clusterScoped = new Set(watchedResources.filter(({ namespaced }) => !namespaced).map(resourceName));
+
 /** Returns the namespaced resources that the user cannot list. Without them, the views are incomplete. */
 export const missingResources = (store: Store): readonly string[] =>
-  [...store.source.connection().forbidden].filter((name) => name !== 'nodes');
+  [...store.source.connection().forbidden].filter((name) => !clusterScoped.has(name));
 
 /** Warns that the cursor is before the oldest known revision, for example after following an old link. */
 export function CompactedNotice({ store }: { readonly store: Store }) {

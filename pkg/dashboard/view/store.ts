@@ -11,7 +11,7 @@ import type { Workload } from '../../diagnosis/model/workloads.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
 import { connecting, type Connection } from '../source/connection.ts';
 import type { Identity } from '../source/identity.ts';
-import { findProblemsIfLoaded, problemsLoaded } from './lazy-problems.ts';
+import { diagnosisOptions, diagnosisPeriodMs, findProblemsIfLoaded, problemsLoaded } from './lazy-problems.ts';
 
 export const viewNames = ['overview', 'resources', 'problems', 'trace', 'routing', 'logs', 'etcd'] as const;
 
@@ -201,11 +201,11 @@ export class Store {
     const isNow = this.state.time === undefined;
     const time = this.state.time ?? this.source.now();
     const count = isNow ? changes.length : this.history.countAt(time);
-    const key = `${count} ${version} ${this.scope}`;
+    const key = `${count} ${version} ${this.scope} ${Math.floor(time / diagnosisPeriodMs)}`;
     if (this.#cached?.key !== key) {
       const model = modelOf(this.history.stateAfter(count), this.#cached?.model);
       const workloads = model.workloads.filter(({ namespace }) => this.isInScope(namespace));
-      const problems = findProblemsIfLoaded(model).filter(({ workload }) =>
+      const problems = findProblemsIfLoaded(model, diagnosisOptions(this, time)).filter(({ workload }) =>
         this.isInScope(partsOf(workload).namespace),
       );
       this.#cached = { key, model, workloads, problems };

@@ -8,6 +8,18 @@ const stringKeys = ['object', 'resource', 'problem', 'service', 'logs', 'lesson'
 /** Names in links from earlier releases. */
 const legacyViews = { stage: 'overview', journey: 'trace', why: 'problems', packet: 'routing', raft: 'etcd' };
 const legacyKeys = { journey: 'trace', trouble: 'problem', pod: 'object' };
+const legacyProblems = {
+  'no-image': 'image',
+  'no-pull-rights': 'image',
+  'no-registry': 'image',
+  'image-name': 'image',
+  'never-pull': 'image',
+  'no-machine': 'unschedulable',
+  settings: 'config',
+  start: 'setup',
+  ended: 'failed',
+  machine: 'node',
+};
 
 const defaultLanguage = (): Language => (navigator.language.startsWith('ko') ? 'ko' : 'en');
 
@@ -19,6 +31,12 @@ export function readUrlState(hash: string): Partial<ViewState> {
   const params = new URLSearchParams(parts.at(-1));
   for (const [legacy, key] of Object.entries(legacyKeys))
     if (params.has(legacy)) params.set(key, params.get(legacy) ?? '');
+  const problem = params.get('problem');
+  if (problem !== null)
+    params.set(
+      'problem',
+      problem.replace(/^[^/]+/, (cause) => lookup(legacyProblems, cause) ?? cause),
+    );
   const numberOf = (key: string): number | undefined => {
     const value = Number(params.get(key) ?? Number.NaN);
     return Number.isFinite(value) ? value : undefined;

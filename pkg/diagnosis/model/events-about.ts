@@ -37,5 +37,8 @@ export function eventsAbout(
   { kind, metadata }: Pick<ApiObject, 'kind' | 'metadata'>,
 ): readonly StoredEvent[] {
   const events = byObject(cluster).get(`${kind}/${metadata.namespace ?? ''}/${metadata.name ?? ''}`) ?? [];
-  return [...events].sort((a, b) => lastSeen(b).localeCompare(lastSeen(a)));
+  // A StatefulSet reuses pod names, so an event may be about an earlier object.
+  return events
+    .filter(({ involvedObject: { uid = metadata.uid } }) => uid === metadata.uid)
+    .sort((a, b) => lastSeen(b).localeCompare(lastSeen(a)));
 }

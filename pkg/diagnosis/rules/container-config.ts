@@ -1,119 +1,185 @@
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { eventsAbout } from '../model/events-about.ts';
-import type { Text } from '../model/language.ts';
-import { joined, availabilityNote } from './rollback.ts';
-import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
+import type { Workload } from '../model/workloads.ts';
+import { describeCommand, listCommand, patchTemplateCommand } from './commands.ts';
+import {
+  activePods,
+  containerName,
+  containerPatch,
+  containersOf,
+  statusReason,
+  type ContainerView,
+} from './containers.ts';
+import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
+import {
+  joined,
+  podFields,
+  summary,
+  text,
+  type Context,
+  type PodOfWorkload,
+  type Problem,
+  type WorkloadRule,
+} from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
 
-interface Missing {
+interface MissingReference {
   readonly kind: 'ConfigMap' | 'Secret';
   readonly name: string;
-  /** Absent if the whole object is missing. */
-  readonly key?: string;
-  readonly message: string;
+  /** Undefined if the whole object is missing. */
+  readonly key?: string | undefined;
 }
 
-const kindOf = (text: string): Missing['kind'] => (text.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap');
+const kindOf = (word = ''): MissingReference['kind'] => (word.toLowerCase() === 'secret' ? 'Secret' : 'ConfigMap');
 
-/** Messages about a volume give its name in the pod, not that of what is in it. */
-function behindVolume(message: string, { spec }: Pod, key: string): Missing | undefined {
+/** Parses the kubelet's message about a missing ConfigMap, Secret or key. */
+function parseMissing(message: string, { spec }: Pod): MissingReference | undefined {
+  const object = /\b(configmap|secret) "([^"]+)" not found/i.exec(message);
+  if (object !== null) return { kind: kindOf(object[1]), name: object[2] ?? '' };
+  const variable = /couldn't find key (\S+) in (ConfigMap|Secret) [^/]+\/([\w.-]+)/i.exec(message);
+  if (variable !== null) return { kind: kindOf(variable[2]), name: variable[3] ?? '', key: variable[1] };
+  // This message names the volume, not its source.
+  const key = /references non-existent (?:config|secret) key: (\S+)/.exec(message)?.[1];
   const volume = spec?.volumes?.find(({ name }) => message.includes(`volume "${name}"`));
   const name = volume?.configMap?.name ?? volume?.secret?.secretName;
-  if (name === undefined) return undefined;
-  return { kind: volume?.secret === undefined ? 'ConfigMap' : 'Secret', name, key, message };
+  if (key === undefined || name === undefined) return undefined;
+  return { kind: volume?.secret === undefined ? 'ConfigMap' : 'Secret', name, key };
 }
 
-/** What a kubelet says when a ConfigMap or Secret, or a key of one, is not there. */
-export function missingIn(message: string, pod: Pod): Missing | undefined {
-  const whole = /\b(configmap|secret) "([^"]+)" not found/i.exec(message);
-  if (whole !== null) return { kind: kindOf(whole[1] ?? ''), name: whole[2] ?? '', message };
-  const key = /couldn't find key (\S+) in (ConfigMap|Secret) [^/]+\/([\w.-]+)/i.exec(message);
-  if (key !== null) return { kind: kindOf(key[2] ?? ''), name: key[3] ?? '', key: key[1] ?? '', message };
-  const file = /references non-existent (?:config|secret) key: (\S+)/.exec(message);
-  return file === null ? undefined : behindVolume(message, pod, file[1] ?? '');
-}
-
-function missingOf({ pod, state }: PodOfWorkload, cluster: ClusterState): Missing | undefined {
-  if (state !== 'failing' && state !== 'starting') return undefined;
-  const statuses = [...(pod.status?.initContainerStatuses ?? []), ...(pod.status?.containerStatuses ?? [])];
-  const waiting = statuses.flatMap((status) => status.state?.waiting ?? []);
-  if (waiting.length === 0) return undefined;
-  const messages = [
-    ...waiting.map(({ message }) => message ?? ''),
-    ...eventsAbout(cluster, pod)
-      .filter(({ reason }) => reason === 'FailedMount')
-      .map(({ message }) => message ?? ''),
-  ];
-  return messages.map((message) => missingIn(message, pod)).find((missing) => missing !== undefined);
-}
-
-/** Makes what is missing. A key gets an empty value, since only people know the right one. */
-function makeIt({ kind, name, key }: Missing, { metadata, spec }: Pod): string | undefined {
+/** Returns a command that creates the object. The values are placeholders, because only the user knows them. */
+function createCommand({ kind, name }: MissingReference, { metadata, spec }: Pod): string | undefined {
   if (checkDns1123Subdomain(name).length > 0) return undefined;
-  const { namespace = '' } = metadata;
-  const all = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])].flatMap(({ env }) => env ?? []);
-  const keys = all.flatMap(({ valueFrom }) => {
-    const reference = kind === 'Secret' ? valueFrom?.secretKeyRef : valueFrom?.configMapKeyRef;
-    return reference?.name === name && reference.optional !== true ? [reference.key] : [];
-  });
-  const word = kind === 'Secret' ? 'secret' : 'configmap';
-  if (key !== undefined) {
-    const part = kind === 'Secret' ? 'stringData' : 'data';
-    return kubectlCommand({
-      verb: `patch ${word}`,
-      operands: [name],
-      flags: { patch: JSON.stringify({ [part]: { [key]: '' } }) },
-      namespace,
+  const keys = [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])]
+    .flatMap(({ env = [] }) => env)
+    .flatMap(({ valueFrom }) => {
+      const reference = kind === 'Secret' ? valueFrom?.secretKeyRef : valueFrom?.configMapKeyRef;
+      return reference?.name === name && reference.optional !== true ? [reference.key] : [];
     });
-  }
-  const values = [...new Set(keys)].map((own) => `${own}=`);
-  return kubectlCommand({
-    verb: kind === 'Secret' ? 'create secret generic' : 'create configmap',
-    operands: [name],
-    flags: { 'from-literal': values },
-    namespace,
-  });
+  const verb = kind === 'Secret' ? 'create secret generic' : 'create configmap';
+  const command = kubectlCommand({ verb, operands: [name], namespace: metadata.namespace });
+  return keys.length === 0
+    ? withPlaceholders(command, ['--from-file='], 'PATH')
+    : withPlaceholders(
+        command,
+        [...new Set(keys)].map((key) => `--from-literal=${key}=`),
+        'VALUE',
+      );
 }
 
-const emptyValues: Text = {
-  en: 'The command makes it without values: write in what belongs there.',
-  ko: '아래 명령은 빈 값으로 만드니 알맞은 값을 넣으세요.',
-};
-
-/** A container wants a ConfigMap or a Secret that nobody has made, or that lacks a key. */
-export const missingSettings: Cause = (workload, { cluster }) => {
-  for (const pod of workload.pods) {
-    const missing = missingOf(pod, cluster);
-    if (missing === undefined) continue;
-    const { kind, name, key, message } = missing;
-    const command = makeIt(missing, pod.pod);
+function missingReference(
+  workload: Workload,
+  pod: PodOfWorkload,
+  reason: string,
+  message: string,
+): Problem | undefined {
+  const missing = parseMissing(message, pod.pod);
+  if (missing === undefined) return undefined;
+  const { kind, name, key } = missing;
+  const { namespace } = workload;
+  const resource = `${kind.toLowerCase()}s`;
+  const korean = kind === 'Secret' ? '시크릿' : '컨피그맵';
+  const common = {
+    key: `config/${kind}/${name}/${workload.id}`,
+    ...podFields(pod, workload),
+    command: rollbackCommand(workload, pod),
+    message,
+  };
+  if (key !== undefined)
     return {
-      key: `settings/${kind}/${name}/${workload.id}`,
-      ...shownBy(pod, workload),
-      sentence:
-        key === undefined
-          ? {
-              en: `There is no ${kind} ${name}`,
-              ko: `${name} ${kind === 'Secret' ? '시크릿이' : '컨피그맵이'} 없습니다`,
-            }
-          : {
-              en: `The ${kind} ${name} has no key ${key}`,
-              ko: `${name} ${kind === 'Secret' ? '시크릿' : '컨피그맵'}에 ${key} 키가 없습니다`,
-            },
+      ...common,
+      ...summary(reason, `${kind} ${name} has no key ${key}`, `${name} ${korean}에 ${key} 키가 없습니다`),
       reasoning: joined(
-        {
-          en: `\`${workload.name}\` takes settings from it, and cannot start without them.`,
-          ko: `\`${workload.name}\` 컨테이너는 여기서 설정을 읽으므로, 없으면 시작할 수 없습니다.`,
-        },
-        command === undefined ? undefined : emptyValues,
-        workload.ready > 0 ? availabilityNote(workload, pod) : undefined,
+        text(
+          'Add the key, or correct the reference. Keys are case-sensitive.',
+          '키를 추가하거나 참조를 고치세요. 키는 대소문자를 구분합니다.',
+        ),
+        availabilityNote(workload, pod),
       ),
-      command,
-      message,
-      since: timeOf(pod.pod.status?.startTime ?? pod.pod.metadata.creationTimestamp),
+      suggestion: kubectlCommand({ verb: 'edit', operands: [`${resource}/${name}`], namespace }),
+      nextStep: describeCommand(`${resource}/${namespace}/${name}`),
     };
+  return {
+    ...common,
+    ...summary(
+      reason,
+      `${kind} ${name} was not found in namespace ${namespace}`,
+      `${namespace} 네임스페이스에 ${name} ${korean}이 없습니다`,
+    ),
+    reasoning: joined(
+      text(
+        `Create it, or correct the name. A pod cannot use a ${kind} from another namespace.`,
+        `새로 만들거나 이름을 고치세요. 파드는 다른 네임스페이스의 ${korean}을 쓸 수 없습니다.`,
+      ),
+      availabilityNote(workload, pod),
+    ),
+    suggestion: createCommand(missing, pod.pod),
+    nextStep: listCommand(resource, namespace),
+  };
+}
+
+/** Explains any other failure to create a container. */
+function createFailure(workload: Workload, view: ContainerView, reason: string, message: string): Problem {
+  const { pod } = view;
+  const name = containerName(view);
+  const common = {
+    key: `create/${workload.id}`,
+    ...podFields(pod, workload),
+    command: rollbackCommand(workload, pod),
+    nextStep: describeCommand(pod.id),
+    message,
+  };
+  if (!/runAsNonRoot|non-root policy/.test(message))
+    return {
+      ...common,
+      ...summary(reason, `${name.en} cannot be created`, `${name.ko} 생성에 실패합니다`),
+      reasoning: joined(
+        text("The kubelet's message has the cause.", '원인은 kubelet의 메시지에 있습니다.'),
+        availabilityNote(workload, pod),
+      ),
+    };
+  const user = message.includes('non-numeric')
+    ? text('a non-numeric user', '숫자가 아닌 사용자')
+    : text('root', 'root');
+  return {
+    ...common,
+    ...summary(
+      reason,
+      `${name.en} has runAsNonRoot but would run as ${user.en}`,
+      `${name.ko}에 runAsNonRoot 설정이 있지만 ${user.ko} 권한으로 실행됩니다`,
+    ),
+    reasoning: joined(
+      text(
+        'Set `runAsUser` to a non-zero UID that the image supports, or use an image with a numeric non-root user.',
+        '`runAsUser`에 이미지가 지원하는 0이 아닌 UID를 지정하거나, 숫자 UID의 일반 사용자 이미지를 쓰세요.',
+      ),
+      availabilityNote(workload, pod),
+    ),
+    suggestion: patchTemplateCommand(workload, containerPatch(view, { securityContext: { runAsUser: 1000 } })),
+  };
+}
+
+function problemOfPod(workload: Workload, pod: PodOfWorkload, { cluster }: Context): Problem | undefined {
+  const containers = containersOf(pod);
+  for (const view of containers) {
+    const { reason = '', message = '' } = view.status.state?.waiting ?? {};
+    if (!/^CreateContainer(Config)?Error$/.test(reason)) continue;
+    const shown = statusReason(view, reason);
+    return missingReference(workload, pod, shown, message) ?? createFailure(workload, view, shown, message);
   }
-  return undefined;
-};
+  // Volumes are mounted before any container is created, so FailedMount events are stale after that.
+  if (
+    !containers.every(({ status }) => /^(ContainerCreating|PodInitializing)$/.test(status.state?.waiting?.reason ?? ''))
+  )
+    return undefined;
+  return eventsAbout(cluster, pod.pod)
+    .filter(({ reason }) => reason === 'FailedMount')
+    .map(({ message = '' }) => missingReference(workload, pod, 'FailedMount', message))
+    .find((problem) => problem !== undefined);
+}
+
+/** Finds a container that cannot be created, for example because a ConfigMap or Secret is missing. */
+export const containerConfig: WorkloadRule = (workload, context) =>
+  activePods(workload)
+    .map((pod) => problemOfPod(workload, pod, context))
+    .find((problem) => problem !== undefined);

@@ -1,30 +1,82 @@
-import type { Container, ContainerStatus } from '../../generated/types/core-v1.ts';
+import { isPodTerminal, isSidecar } from '../../api/pod.ts';
+import type { Container, ContainerStateTerminated, ContainerStatus } from '../../generated/types/core-v1.ts';
+import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
-import type { PodOfWorkload } from './problem.ts';
+import { isRecent, text, timeOf, type Context, type PodOfWorkload } from './problem.ts';
 
-export interface StuckContainer {
+export interface ContainerView {
   readonly pod: PodOfWorkload;
-  readonly container: Container;
+  readonly spec: Container;
   readonly status: ContainerStatus;
-  readonly reason: string;
-  readonly message: string;
+  /** True for an entry of `initContainers`, including a sidecar. */
+  readonly isInit: boolean;
 }
 
-/** The containers of a workload that do not run, the newest pods first: what stands in the way now, not before. */
-export function stuckContainers({ pods }: Workload): readonly StuckContainer[] {
-  return [...pods]
-    .filter(({ state }) => state !== 'stopping' && state !== 'done')
-    .sort((a, b) => b.version - a.version)
-    .flatMap((pod) => {
-      const { spec, status } = pod.pod;
-      const containers = new Map(
-        [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map((container) => [container.name, container]),
-      );
-      return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].flatMap((own) => {
-        const container = containers.get(own.name);
-        const waiting = own.state?.waiting;
-        if (waiting === undefined || container === undefined) return [];
-        return [{ pod, container, status: own, reason: waiting.reason ?? '', message: waiting.message ?? '' }];
-      });
+/** Returns the pods that are expected to run, newest revision first. */
+export const activePods = ({ pods }: Workload): readonly PodOfWorkload[] =>
+  pods.filter(({ state, pod }) => state !== 'stopping' && !isPodTerminal(pod)).sort((a, b) => b.version - a.version);
+
+/** Returns the containers of a pod that have a status, init containers first. */
+export function containersOf(pod: PodOfWorkload): readonly ContainerView[] {
+  const views = (isInit: boolean, specs: readonly Container[] = [], statuses: readonly ContainerStatus[] = []) =>
+    specs.flatMap((spec) => {
+      const status = statuses.find(({ name }) => name === spec.name);
+      return status === undefined ? [] : [{ pod, spec, status, isInit }];
     });
+  const { spec, status } = pod.pod;
+  return [
+    ...views(true, spec?.initContainers, status?.initContainerStatuses),
+    ...views(false, spec?.containers, status?.containerStatuses),
+  ];
+}
+
+export const activeContainers = (workload: Workload): readonly ContainerView[] =>
+  activePods(workload).flatMap(containersOf);
+
+export const containerName = ({ spec, isInit }: ContainerView): Text =>
+  isInit
+    ? text(`init container ${spec.name}`, `초기화 컨테이너 ${spec.name}`)
+    : text(`container ${spec.name}`, `컨테이너 ${spec.name}`);
+
+/** Prefixes the reason of an init container, as the STATUS column of kubectl does. */
+export const statusReason = ({ isInit }: ContainerView, reason: string): string => (isInit ? `Init:${reason}` : reason);
+
+/** Returns the pod spec fragment that patches one container. */
+export const containerPatch = ({ spec, isInit }: ContainerView, fields: object): object => ({
+  [isInit ? 'initContainers' : 'containers']: [{ name: spec.name, ...fields }],
+});
+
+export const commandLine = ({ command = [], args = [] }: Container): string => [...command, ...args].join(' ');
+
+/** Reports whether a port number appears in a container's command or environment, so that it may be listening there. */
+export const mentionsPort = (container: Container, port: number): boolean =>
+  [commandLine(container), ...(container.env ?? []).map(({ value = '' }) => value)].some((words) =>
+    words.split(/\D+/).includes(String(port)),
+  );
+
+export function runTimeMs({ startedAt, finishedAt }: ContainerStateTerminated): number | undefined {
+  const [from, to] = [timeOf(startedAt), timeOf(finishedAt)];
+  // A container that never started has the epoch as its start time.
+  return from && to ? to - from : undefined;
+}
+
+/**
+ * Returns how a container last exited, unless the exit was expected or the container has recovered. A restarted
+ * container has recovered once it has run for a minute and for twice as long as before, or for ten minutes.
+ */
+export function unexpectedExit(view: ContainerView, context: Context): ContainerStateTerminated | undefined {
+  const { state, lastState, restartCount } = view.status;
+  const last = lastState?.terminated;
+  if (state?.waiting !== undefined)
+    return /^(CrashLoopBackOff|RunContainerError)$/.test(state.waiting.reason ?? '') ? last : undefined;
+  if (state?.terminated !== undefined) {
+    const mustKeepRunning = view.isInit ? false : view.pod.pod.spec?.restartPolicy === 'Always';
+    const isExpected =
+      state.terminated.exitCode === 0 && !((mustKeepRunning || isSidecar(view.spec)) && restartCount > 0);
+    return isExpected || state.terminated.reason === 'Unknown' ? undefined : state.terminated;
+  }
+  // The runtime reports Unknown for containers that were running when the node restarted.
+  if (last === undefined || last.reason === 'Unknown') return undefined;
+  const windowMs = Math.min(600_000, Math.max(60_000, 2 * (runTimeMs(last) ?? 0)));
+  return isRecent(context, timeOf(state?.running?.startedAt), windowMs) ? last : undefined;
 }

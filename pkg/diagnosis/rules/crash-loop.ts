@@ -1,85 +1,143 @@
 import type { ContainerStateTerminated } from '../../generated/types/core-v1.ts';
+import { eventsAbout } from '../model/events-about.ts';
 import { exitReason } from '../model/exit-reason.ts';
-import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
-import { failedProbe } from './probes.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload, type Problem } from './problem.ts';
+import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
+import { describeCommand, logsCommand } from './commands.ts';
+import {
+  activeContainers,
+  commandLine,
+  containerName,
+  statusReason,
+  unexpectedExit,
+  type ContainerView,
+} from './containers.ts';
+import { dependencyHint } from './dependencies.ts';
+import { restartingProbe } from './probes.ts';
+import {
+  joined,
+  podFields,
+  summary,
+  text,
+  type Context,
+  type Explanation,
+  type Problem,
+  type WorkloadRule,
+} from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
 
-export interface Crash {
-  readonly pod: PodOfWorkload;
-  readonly container: string;
-  readonly restarts: number;
-  readonly ended: ContainerStateTerminated;
-  /** What the kubelet says while it waits. */
-  readonly message: string;
-}
+type Exit = ContainerStateTerminated;
 
-/** Containers that ended, and are to run: those that wait for their next start, and those that have just ended. */
-export function crashesOf({ pods }: Workload): readonly Crash[] {
-  return [...pods]
-    .sort((a, b) => b.version - a.version)
-    .filter(({ state, pod }) => state !== 'stopping' && state !== 'done' && pod.status?.phase !== 'Failed')
-    .flatMap((pod) =>
-      [...(pod.pod.status?.initContainerStatuses ?? []), ...(pod.pod.status?.containerStatuses ?? [])].flatMap(
-        ({ name, state, lastState, restartCount }) => {
-          const waits = state?.waiting?.reason === 'CrashLoopBackOff' || state?.waiting?.reason === 'RunContainerError';
-          const ended = state?.terminated ?? (waits ? lastState?.terminated : undefined);
-          if (ended === undefined || (ended.exitCode === 0 && !waits)) return [];
-          return [{ pod, container: name, restarts: restartCount, ended, message: state?.waiting?.message ?? '' }];
-        },
+const failedToStart = ({ reason }: Exit): boolean => reason === 'StartError' || reason === 'ContainerCannotRun';
+
+function adviceFor({ spec, pod }: ContainerView, { exitCode }: Exit): Text | undefined {
+  if (exitCode === 0)
+    return joined(
+      commandLine(spec) === '' &&
+        text(
+          "It sets no `command`, and the image's default command exits.",
+          '`command` 설정이 없고, 이미지의 기본 명령은 바로 종료됩니다.',
+        ),
+      text(
+        'The kubelet restarts it anyway. Run a long-lived foreground process, or use a Job for a task that finishes.',
+        'kubelet은 그래도 재시작합니다. 계속 실행되는 포그라운드 프로세스를 쓰거나, 끝나는 작업이라면 잡을 쓰세요.',
       ),
     );
-}
-
-/** What is the same in each trouble that a crash shows. */
-export function crashTrouble(
-  workload: Workload,
-  { pod, container, ended, message }: Crash,
-): Omit<Problem, 'key' | 'sentence' | 'reasoning'> {
-  return {
-    ...shownBy(pod, workload),
-    container,
-    message: (ended.message ?? '') === '' ? message : (ended.message ?? ''),
-    since:
-      timeOf(pod.pod.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime) ??
-      timeOf(ended.finishedAt),
-  };
-}
-
-/** A program ends again and again, with an exit code that says why as well as it can. */
-export const crash: Cause = (workload, { cluster }) => {
-  // A kubelet that ends a container because of its probe is another cause.
-  const found = crashesOf(workload).find(
-    ({ ended, pod }) => ended.reason !== 'OOMKilled' && failedProbe(pod, cluster) === undefined,
+  if (exitCode === 126 || exitCode === 127)
+    return text('Check `command` and `args` against the image.', '`command`와 `args`가 이미지에 맞는지 확인하세요.');
+  if (spec.securityContext?.readOnlyRootFilesystem === true)
+    return text(
+      'It has `readOnlyRootFilesystem`. If the log shows a failed write, mount an emptyDir at that path.',
+      '`readOnlyRootFilesystem` 설정이 있습니다. 로그에 쓰기 오류가 있다면 그 경로에 emptyDir 볼륨을 마운트하세요.',
+    );
+  const user = spec.securityContext?.runAsUser ?? pod.pod.spec?.securityContext?.runAsUser ?? 0;
+  if (user === 0) return undefined;
+  return text(
+    `It runs as user ${user}. If the log shows "Permission denied", check \`runAsUser\` and \`fsGroup\`.`,
+    `사용자 ${user} 권한으로 실행됩니다. 로그에 "Permission denied"가 있다면 \`runAsUser\`와 \`fsGroup\`을 확인하세요.`,
   );
-  if (found === undefined) return undefined;
-  const { pod, restarts, ended } = found;
-  const why = exitReason(ended);
-  const command = rollbackCommand(workload, pod);
-  const times = restarts + (pod.pod.status?.containerStatuses?.some(({ state }) => state?.terminated) ? 1 : 0);
-  const sentence =
-    ended.exitCode === 0
-      ? {
-          en: 'It ends by itself, again and again',
-          ko: '프로그램이 계속 스스로 끝납니다',
-        }
-      : {
-          en: 'It starts and fails, again and again',
-          ko: '시작할 때마다 실패합니다',
-        };
-  const again = {
-    en: `It ended with exit code \`${ended.exitCode}\`: ${why.en}${times > 1 ? `; ${times} times so far` : ''}.`,
-    ko: `종료 코드 \`${ended.exitCode}\`: ${why.ko}${times > 1 ? `. 지금까지 ${times}번` : ''}.`,
-  };
-  const service = {
-    en: 'A pod of this kind is to run for ever; for something that ends, there are Jobs.',
-    ko: '이런 파드는 계속 실행되어야 합니다. 끝나는 작업에는 잡을 쓰세요.',
-  };
+}
+
+function explain(view: ContainerView, exit: Exit): Explanation {
+  const name = containerName(view);
+  const reason = statusReason(view, view.pod.pod.spec?.restartPolicy === 'Never' ? 'Error' : 'CrashLoopBackOff');
+  if (failedToStart(exit))
+    return {
+      ...summary(reason, `${name.en} cannot start`, `${name.ko} 시작에 실패합니다`),
+      reasoning: text(
+        'The container runtime could not run its command. Check `command` and `volumeMounts` against the message.',
+        '컨테이너 런타임이 명령을 실행하지 못했습니다. 메시지를 보고 `command`와 `volumeMounts`를 확인하세요.',
+      ),
+    };
+  const { exitCode } = exit;
+  const { restartCount } = view.status;
+  const meaning = exitReason(exit);
   return {
-    ...crashTrouble(workload, found),
-    key: `crash/${workload.id}`,
-    sentence,
-    reasoning: joined(again, ended.exitCode === 0 ? service : undefined, availabilityNote(workload, pod)),
-    ...(command !== undefined && { command }),
+    ...summary(reason, `${name.en} exits with code ${exitCode}`, `${name.ko} 종료 코드는 ${exitCode}입니다`),
+    reasoning: joined(
+      text(
+        `Exit code \`${exitCode}\`: ${meaning.en}. Restarts: ${restartCount}.`,
+        `종료 코드 \`${exitCode}\`: ${meaning.ko}. 재시작 ${restartCount}회.`,
+      ),
+      adviceFor(view, exit),
+    ),
   };
+}
+
+function postStartFailure(workload: Workload, view: ContainerView, { cluster }: Context): Problem | undefined {
+  const { pod, spec } = view;
+  const event = eventsAbout(cluster, pod.pod).find(({ reason }) => reason === 'FailedPostStartHook');
+  if (spec.lifecycle?.postStart === undefined || event === undefined) return undefined;
+  const name = containerName(view);
+  return {
+    key: `hook/${workload.id}`,
+    ...podFields(pod, workload),
+    ...summary(
+      'FailedPostStartHook',
+      `the postStart hook of ${name.en} fails`,
+      `${name.ko}의 postStart 훅이 실패합니다`,
+    ),
+    reasoning: joined(
+      text(
+        'The kubelet kills a container whose `lifecycle.postStart` hook fails.',
+        '`lifecycle.postStart` 훅이 실패하면 kubelet이 컨테이너를 종료합니다.',
+      ),
+      availabilityNote(workload, pod),
+    ),
+    container: spec.name,
+    command: rollbackCommand(workload, pod),
+    nextStep: describeCommand(pod.id),
+    message: event.message ?? '',
+  };
+}
+
+/** Finds a container that keeps exiting, unless the OOM killer or a probe is the cause. */
+export const crashLoop: WorkloadRule = (workload, context) => {
+  for (const view of activeContainers(workload)) {
+    const { pod, spec, status } = view;
+    const exit = unexpectedExit(view, context);
+    const isRunning = status.state?.running !== undefined;
+    // One restart is not a loop.
+    if (exit === undefined || exit.reason === 'OOMKilled' || (isRunning && status.restartCount < 2)) continue;
+    if (restartingProbe(view, context) !== undefined) continue;
+    const hook = postStartFailure(workload, view, context);
+    if (hook !== undefined) return hook;
+    const explanation = explain(view, exit);
+    return {
+      key: `crash/${workload.id}`,
+      ...podFields(pod, workload),
+      ...explanation,
+      reasoning: joined(
+        explanation.reasoning,
+        !failedToStart(exit) && dependencyHint(view, context),
+        availabilityNote(workload, pod),
+      ),
+      container: spec.name,
+      previousLog: isRunning,
+      command: rollbackCommand(workload, pod),
+      nextStep: failedToStart(exit) ? describeCommand(pod.id) : logsCommand(pod, spec.name, isRunning),
+      message: exit.message ?? '',
+    };
+  }
+  return undefined;
 };

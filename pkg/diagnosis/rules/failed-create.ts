@@ -4,15 +4,18 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { Condition } from '../../generated/types/meta-v1.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import { eventsAbout } from '../model/events-about.ts';
-import type { Text } from '../model/language.ts';
+import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import { lookup } from '../model/lookup.ts';
 import type { Workload } from '../model/workloads.ts';
-import { joined } from './rollback.ts';
+import { describeCommand, setResourcesCommand } from './commands.ts';
+import { activePods } from './containers.ts';
+import { jobOutcome, jobsOf } from './jobs.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, timeOf, type Cause } from './problem.ts';
+import { summary, text, timeOf, type Explanation, type WorkloadRule } from './problem.ts';
 
-interface Refusal {
+const reason = 'FailedCreate';
+
+interface Rejection {
   readonly message: string;
   readonly since: number | undefined;
 }
@@ -21,54 +24,55 @@ interface WithConditions {
   readonly status?: { readonly conditions?: readonly Condition[] };
 }
 
-/** ReplicaSets and Deployments have a condition; of the others only events tell. */
-function refusalOf({ object, pods }: Workload, cluster: ClusterState): Refusal | undefined {
-  if (object === undefined) return undefined;
+/** Deployments and ReplicaSets report a rejected pod in a condition. Other controllers only record an event. */
+function rejectionOf(workload: Workload, cluster: ClusterState): Rejection | undefined {
+  const [[, job] = []] = jobsOf(workload, cluster);
+  const object = job ?? workload.object;
+  if (object === undefined || workload.kind === 'Pod' || (job && jobOutcome(job))) return undefined;
   const condition = (object as ApiObject & WithConditions).status?.conditions?.find(
     ({ type, status }) => type === 'ReplicaFailure' && status === 'True',
   );
-  if (condition !== undefined)
-    return { message: condition.message, since: timeOf(condition.lastTransitionTime as string) };
-  const event = eventsAbout(cluster, object).find(({ reason }) => reason === 'FailedCreate');
-  const latest = Math.max(0, ...pods.map(({ pod }) => timeOf(pod.metadata.creationTimestamp) ?? 0));
-  // A pod that was made since then says that it works again.
-  if ((timeOf(event?.lastTimestamp ?? event?.eventTime) ?? 0) < latest) return undefined;
-  return event && { message: event.message ?? '', since: timeOf(event.firstTimestamp ?? event.eventTime) };
+  if (condition !== undefined) return { message: condition.message, since: timeOf(condition.lastTransitionTime) };
+  const event = eventsAbout(cluster, object).find((one) => one.reason === reason);
+  if (event === undefined || activePods(workload).length >= (job ? 1 : workload.wanted)) return undefined;
+  // A pod that is newer than the event shows that creation works again.
+  const newest = Math.max(0, ...workload.pods.map(({ pod }) => timeOf(pod.metadata.creationTimestamp) ?? 0));
+  if ((timeOf(lastSeen(event)) ?? 0) < newest) return undefined;
+  return { message: event.message ?? '', since: timeOf(event.firstTimestamp ?? event.eventTime) };
 }
 
-interface Result {
+interface Cause extends Explanation {
   readonly cause: string;
-  readonly sentence: Text;
-  readonly reasoning: Text;
-  readonly command?: string | undefined;
+  readonly nextStep?: string | undefined;
 }
 
 type Amounts = ReadonlyMap<string, string>;
 
 /** Parses `requests.cpu=2,pods=1`. */
-const amountsOf = (text = ''): Amounts => new Map(text.split(',').map((part) => part.split('=') as [string, string]));
+const amountsOf = (list = ''): Amounts => new Map(list.split(',').map((part) => part.split('=') as [string, string]));
 
 interface ExceededQuota {
   readonly quota: string;
   readonly requested: Amounts;
   readonly used: Amounts;
-  readonly limited: Amounts;
+  readonly limited: string;
 }
 
-/** Returns undefined for any other message. Whoever can create events chooses its text. */
+/** Returns undefined for any other message. The text is untrusted, because any user who can create events sets it. */
 function parseExceededQuota(message: string): ExceededQuota | undefined {
   const found = /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/.exec(message);
   if (found === null) return undefined;
-  const [requested, used, limited] = [amountsOf(found[2]), amountsOf(found[3]), amountsOf(found[4])];
+  const [requested, used] = [amountsOf(found[2]), amountsOf(found[3])];
   if (![...requested.values(), ...used.values()].every(isQuantity)) return undefined;
-  return { quota: found[1] ?? '', requested, used, limited };
+  return { quota: found[1] ?? '', requested, used, limited: found[4] ?? '' };
 }
 
-function byQuota(message: string, { name, namespace, wanted, pods }: Workload): Result | undefined {
+function exceededQuota(message: string, workload: Workload): Cause | undefined {
   const exceeded = parseExceededQuota(message);
   if (exceeded === undefined) return undefined;
+  const { namespace, wanted } = workload;
   const { quota, requested, used, limited } = exceeded;
-  const missing = Math.max(1, wanted - pods.filter(({ state }) => state !== 'stopping').length);
+  const missing = Math.max(1, wanted - activePods(workload).length);
   const hard = Object.fromEntries(
     [...requested].map(([resource, amount]) => {
       const { nano, format } = parseQuantity(amount);
@@ -76,94 +80,105 @@ function byQuota(message: string, { name, namespace, wanted, pods }: Workload): 
       return [resource, addQuantities(used.get(resource) ?? '0', needed)];
     }),
   );
-  const limits = [...limited].map(([resource, amount]) => `${resource} ${amount}`).join(', ');
+  const flags = { patch: JSON.stringify({ spec: { hard } }) };
   return {
     cause: 'quota',
-    sentence: {
-      en: `The quota of ${namespace} has no room for more pods`,
-      ko: `${namespace} 네임스페이스 쿼터에 파드를 더 둘 자리가 없습니다`,
-    },
-    reasoning: {
-      en: `\`${name}\` should have ${wanted} pods, and \`${quota}\` stops it: all of ${limits} is in use.`,
-      ko: `\`${name}\` 파드는 ${wanted}개여야 하지만 \`${quota}\` 쿼터에 막혔습니다. 한도(${limits})를 모두 쓰고 있습니다.`,
-    },
-    command: kubectlCommand({
-      verb: 'patch resourcequota',
-      operands: [quota],
-      flags: { patch: JSON.stringify({ spec: { hard } }) },
-      namespace,
-    }),
+    ...summary(reason, `ResourceQuota ${quota} is exceeded`, `${quota} 리소스쿼터를 초과합니다`),
+    reasoning: text(
+      `Another pod would exceed \`${limited}\`. Reduce the replicas or their requests, or raise the quota.`,
+      `파드를 더 만들면 \`${limited}\` 한도를 넘습니다. 레플리카나 요청량을 줄이거나 쿼터를 높이세요.`,
+    ),
+    suggestion: kubectlCommand({ verb: 'patch resourcequota', operands: [quota], flags, namespace }),
+    nextStep: describeCommand(`resourcequotas/${namespace}/${quota}`),
   };
 }
 
-/** A quota of cores or memory wants each container to say what it needs. */
-function byMissingAmounts(message: string, workload: Workload): Result | undefined {
-  const found = /failed quota: (\S+): must specify (.+)$/.exec(message);
-  if (found === null) return undefined;
-  const amounts: Readonly<Record<string, string>> = { cpu: '100m', memory: '128Mi' };
-  const names = [...(found[2] ?? '').matchAll(/\b(limits|requests)\.(cpu|memory)\b|\b(cpu|memory)\b/g)];
-  const flags = (['requests', 'limits'] as const).flatMap((part) => {
-    const own = names
-      .filter(([, given]) => (given ?? 'requests') === part)
-      .map(([, , resource, plain]) => resource ?? plain ?? '');
-    return own.length === 0
-      ? []
-      : [[part, [...new Set(own)].map((name) => `${name}=${amounts[name]}`).join(',')] as const];
+const defaultAmounts: Readonly<Record<string, string>> = { cpu: '100m', memory: '128Mi' };
+
+/** A quota on CPU or memory requires every container to specify that resource. */
+function unspecifiedResources(message: string, workload: Workload): Cause | undefined {
+  const [, quota, list = ''] = /failed quota: (\S+): must specify (.+)$/.exec(message) ?? [];
+  if (quota === undefined) return undefined;
+  const names = [...list.matchAll(/\b(?:(limits|requests)\.)?(cpu|memory)\b/g)];
+  const flags = ['requests', 'limits'].flatMap((field) => {
+    const resources = new Set(names.filter(([, given = 'requests']) => given === field).map(([, , name = '']) => name));
+    const amounts = [...resources].map((name) => `${name}=${defaultAmounts[name]}`);
+    return amounts.length === 0 ? [] : [[field, amounts.join(',')] as const];
   });
   return {
     cause: 'quota',
-    sentence: {
-      en: 'It does not say how much it needs',
-      ko: '필요한 자원량이 적혀 있지 않습니다',
-    },
-    reasoning: {
-      en: `The quota \`${found[1]}\` counts this, so no pod may leave it out.`,
-      ko: `\`${found[1]}\` 쿼터가 이를 집계하므로 모든 파드가 밝혀야 합니다.`,
-    },
-    ...(flags.length > 0 && {
-      command: kubectlCommand({
-        verb: 'set resources',
-        operands: [target(workload)],
-        flags: Object.fromEntries(flags),
-        namespace: workload.namespace,
-      }),
-    }),
+    ...summary(
+      reason,
+      `ResourceQuota ${quota} requires resource requests or limits`,
+      `${quota} 리소스쿼터가 리소스 요청이나 제한을 요구합니다`,
+    ),
+    reasoning: text(
+      'Set them on every container, or add a LimitRange with defaults.',
+      '모든 컨테이너에 설정하거나, 기본값이 있는 리밋레인지를 추가하세요.',
+    ),
+    suggestion: flags.length > 0 ? setResourcesCommand(workload, Object.fromEntries(flags)) : undefined,
+    nextStep: describeCommand(`resourcequotas/${workload.namespace}/${quota}`),
   };
 }
 
-function byAccount(message: string, { namespace }: Workload): Result | undefined {
-  const account = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
-  if (account === undefined || checkDns1123Subdomain(account).length > 0) return undefined;
+function missingServiceAccount(message: string, { namespace }: Workload): Cause | undefined {
+  const name = /serviceaccount "([^"]+)" not found/.exec(message)?.[1];
+  if (name === undefined || checkDns1123Subdomain(name).length > 0) return undefined;
   return {
     cause: 'account',
-    sentence: {
-      en: `It wants to run as ${account}, whom nobody knows`,
-      ko: `${account} 서비스 어카운트가 없습니다`,
-    },
-    reasoning: {
-      en: `There is no service account \`${account}\`.`,
-      ko: `\`${account}\` 서비스 어카운트를 만들어야 합니다.`,
-    },
-    command: kubectlCommand({ verb: 'create serviceaccount', operands: [account], namespace }),
+    ...summary(reason, `ServiceAccount ${name} was not found`, `${name} 서비스 어카운트가 없습니다`),
+    reasoning: text(
+      'No pod can be created until the ServiceAccount in `serviceAccountName` exists.',
+      '`serviceAccountName`에 지정한 서비스 어카운트가 있어야 파드를 만들 수 있습니다.',
+    ),
+    command: kubectlCommand({ verb: 'create serviceaccount', operands: [name], namespace }),
   };
 }
 
-const byRules = (message: string, { namespace }: Workload): Result => ({
-  cause: 'admission',
-  sentence: {
-    en: "The cluster's rules forbid its pods",
-    ko: '클러스터 규칙이 파드 생성을 막습니다',
-  },
-  reasoning: /violates PodSecurity/.test(message)
-    ? {
-        en: `\`${namespace}\` takes only pods with few rights. What these pods want too much is in the message.`,
-        ko: `\`${namespace}\` 네임스페이스는 권한이 적은 파드만 받습니다. 지나친 권한은 아래 메시지에 있습니다.`,
-      }
-    : { en: 'Why, the server says below.', ko: '이유는 아래 서버 메시지에 있습니다.' },
-});
+function admissionFailure(message: string, { namespace }: Workload): Cause {
+  const cause = 'admission';
+  if (message.includes('violates PodSecurity'))
+    return {
+      cause,
+      ...summary(
+        reason,
+        "the pods violate the namespace's Pod Security Standard",
+        '파드가 네임스페이스의 파드 시큐리티 스탠다드를 위반합니다',
+      ),
+      reasoning: text(
+        'Change the `securityContext` fields that the message lists.',
+        '메시지에 나온 `securityContext` 필드를 고치세요.',
+      ),
+    };
+  if (/(usage|ratio) per (Container|Pod)/.test(message))
+    return {
+      cause,
+      ...summary(reason, 'the pods violate a LimitRange', '파드가 리밋레인지를 위반합니다'),
+      reasoning: text('Set requests and limits within its range.', '요청과 제한을 허용 범위 안으로 설정하세요.'),
+      nextStep: kubectlCommand({ verb: 'describe', operands: ['limitranges'], namespace }),
+    };
+  if (message.includes('failed calling webhook'))
+    return {
+      cause,
+      ...summary(reason, 'an admission webhook is unreachable', '어드미션 웹훅에 연결할 수 없습니다'),
+      reasoning: text(
+        "Check the webhook's Service and pods. Delete its configuration if it was uninstalled.",
+        '웹훅의 서비스와 파드를 확인하세요. 제거된 웹훅이라면 그 설정을 삭제하세요.',
+      ),
+      nextStep: kubectlCommand({
+        verb: 'get',
+        operands: ['validatingwebhookconfigurations,mutatingwebhookconfigurations'],
+      }),
+    };
+  return {
+    cause,
+    ...summary(reason, 'the API server rejects the pods', 'API 서버가 파드를 거부합니다'),
+    reasoning: text("The API server's message has the cause.", '원인은 API 서버의 메시지에 있습니다.'),
+  };
+}
 
-/** Somebody has raised the quota since, and the next try, which may be a minute away, will work. */
-function hasRoomAgain(message: string, namespace: string, cluster: ClusterState): boolean {
+/** Reports whether the quota was raised since the rejection. The controller may take a minute to retry. */
+function wasQuotaRaised(message: string, namespace: string, cluster: ClusterState): boolean {
   const exceeded = parseExceededQuota(message);
   if (exceeded === undefined) return false;
   const { requested, used } = exceeded;
@@ -174,27 +189,24 @@ function hasRoomAgain(message: string, namespace: string, cluster: ClusterState)
   });
 }
 
-/** Pods that should be there are not even made: a quota, a missing account or another rule forbids them. */
-export const refusedPods: Cause = (workload, { cluster }) => {
-  const there = workload.pods.filter(({ state }) => state !== 'stopping').length;
-  if (there >= workload.wanted || workload.kind === 'Pod') return undefined;
-  const refusal = refusalOf(workload, cluster);
-  if (refusal === undefined || hasRoomAgain(refusal.message, workload.namespace, cluster)) return undefined;
-  const { message, since } = refusal;
-  const found = byQuota(message, workload) ?? byMissingAmounts(message, workload) ?? byAccount(message, workload);
-  const { cause, sentence, reasoning, command } = found ?? byRules(message, workload);
+/** Finds a controller whose pods the API server rejects. */
+export const failedCreate: WorkloadRule = (workload, { cluster }) => {
+  const { id, namespace } = workload;
+  const rejection = rejectionOf(workload, cluster);
+  if (rejection === undefined || wasQuotaRaised(rejection.message, namespace, cluster)) return undefined;
+  const { message } = rejection;
+  const { cause, nextStep, ...explanation } =
+    exceededQuota(message, workload) ??
+    unspecifiedResources(message, workload) ??
+    missingServiceAccount(message, workload) ??
+    admissionFailure(message, workload);
   const quota = /quota: ([\w.-]+)/.exec(message)?.[1];
   return {
-    key: `${cause}/${workload.id}`,
-    workload: workload.id,
-    evidence: [workload.id, ...(quota === undefined ? [] : [`resourcequotas/${workload.namespace}/${quota}`])],
-    sentence,
-    reasoning: joined(reasoning, {
-      en: `${workload.ready} of ${workload.wanted} pods run.`,
-      ko: `파드 ${workload.wanted}개 중 ${workload.ready}개가 실행 중입니다.`,
-    }),
-    ...(command !== undefined && { command }),
-    message,
-    since,
+    key: `${cause}/${id}`,
+    workload: id,
+    evidence: [id, ...(quota === undefined ? [] : [`resourcequotas/${namespace}/${quota}`])],
+    ...explanation,
+    ...rejection,
+    nextStep: nextStep ?? describeCommand(id),
   };
 };

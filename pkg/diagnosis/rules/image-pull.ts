@@ -1,10 +1,12 @@
 import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
-import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
-import { shownBy, timeOf, type Cause } from './problem.ts';
-import { stuckContainers } from './containers.ts';
+import { describeCommand, listCommand, rollsOut } from './commands.ts';
+import { activeContainers, statusReason } from './containers.ts';
+import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
+import { codeList, joined, podFields, summary, target, text, type WorkloadRule } from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
 
-const reasons = new Set([
+const waitingReasons: ReadonlySet<string> = new Set([
   'ErrImagePull',
   'ImagePullBackOff',
   'ErrImageNeverPull',
@@ -15,116 +17,162 @@ const reasons = new Set([
 ]);
 
 interface Failure {
-  readonly cause: string;
-  readonly sentence: (image: string) => Text;
+  /** Follows "image NAME". */
+  readonly outcome: Text;
   readonly advice?: Text;
+  /** True if the image reference itself may be wrong. */
+  readonly blamesName?: true;
 }
 
-const missing: Failure = {
-  cause: 'no-image',
-  sentence: (image) => ({ en: `There is no image ${image}`, ko: `${image} 이미지가 없습니다` }),
-};
+const checkName = text(
+  'Check the name and tag. An image that was built locally must be pushed, or loaded onto the nodes.',
+  '이름과 태그를 확인하세요. 로컬에서 빌드한 이미지는 푸시하거나 노드에 적재해야 합니다.',
+);
 
-const refused: Failure = {
-  cause: 'no-pull-rights',
-  sentence: (image) => ({
-    en: `The registry does not give the image ${image} to this cluster`,
-    ko: `레지스트리가 이 클러스터에 ${image} 이미지를 주지 않습니다`,
-  }),
-  advice: {
-    en: 'It wants a user name and a password: a Secret with them, named in `imagePullSecrets`.',
-    ko: '사용자 이름과 암호가 필요합니다. 이를 담은 시크릿을 `imagePullSecrets`에 적어 주세요.',
-  },
-};
+const addCredentials = text(
+  'A private image needs a docker-registry Secret in the same namespace, listed in `imagePullSecrets`.',
+  '비공개 이미지에는 같은 네임스페이스의 docker-registry 시크릿이 필요합니다. `imagePullSecrets`에 지정하세요.',
+);
 
-/** Some registries say the same of an image that does not exist and of one that is private. */
-const hidden: Failure = {
-  cause: 'no-image',
-  sentence: (image) => ({
-    en: `There is no image ${image}, or it is not for everybody`,
-    ko: `${image} 이미지가 없거나 공개되지 않았습니다`,
-  }),
-};
+const notFound: Failure = { outcome: text('was not found', '찾을 수 없습니다'), advice: checkName, blamesName: true };
 
 const unreachable: Failure = {
-  cause: 'no-registry',
-  sentence: (image) => ({
-    en: `The registry of ${image} does not answer`,
-    ko: `${image} 이미지의 레지스트리가 응답하지 않습니다`,
-  }),
+  outcome: text('is in a registry that the node cannot reach', '가져올 레지스트리에 연결할 수 없습니다'),
+  advice: text(
+    "Check the registry's host name, and the node's DNS and proxy settings.",
+    '레지스트리 호스트 이름과 노드의 DNS, 프록시 설정을 확인하세요.',
+  ),
 };
 
-const unreadable: Failure = {
-  cause: 'image-name',
-  sentence: (image) => ({ en: `${image} is not the name of an image`, ko: `${image}: 이미지 이름이 아닙니다` }),
-};
-
-const forbidden: Failure = {
-  cause: 'never-pull',
-  sentence: (image) => ({
-    en: `The machine does not have the image ${image}, and may not fetch it`,
-    ko: `노드에 ${image} 이미지가 없고, 가져오는 것도 금지되어 있습니다`,
-  }),
-  advice: { en: '`imagePullPolicy` is Never.', ko: '`imagePullPolicy` 값이 Never입니다.' },
-};
-
-const unknown: Failure = {
-  cause: 'no-image',
-  sentence: (image) => ({ en: `The image ${image} cannot be fetched`, ko: `${image} 이미지를 가져올 수 없습니다` }),
-};
-
-/** By the words of containerd, CRI-O and Docker; the first that fits. */
-const byMessage: readonly (readonly [RegExp, Failure])[] = [
-  // The lab's own registry answers 403, so that no other one is asked.
-  [/is not in this cluster/, missing],
-  [/repository does not exist or may require/i, hidden],
-  [/unauthorized|authentication required|no basic auth|access denied|denied:|forbidden|\b40[13]\b/i, refused],
-  [/not found|manifest unknown|name unknown|no such image/i, missing],
+/** Matches the waiting reason followed by the message of containerd, CRI-O or Docker. The first match wins. */
+const failures: readonly (readonly [RegExp, Failure])[] = [
   [
-    /dial tcp|no such host|timeout|timed out|deadline exceeded|connection re|certificate|unreachable|\b50\d\b/i,
-    unreachable,
+    /^InvalidImageName/,
+    {
+      outcome: text('is not a valid reference', '가리키는 이름이 올바르지 않습니다'),
+      advice: text(
+        'The format is `registry/name:tag`, with a lowercase name.',
+        '형식은 `registry/name:tag`이며 이름은 소문자여야 합니다.',
+      ),
+      blamesName: true,
+    },
   ],
+  [
+    /^ErrImageNeverPull/,
+    {
+      outcome: text('is not on the node', '노드에서 찾을 수 없습니다'),
+      advice: text(
+        '`imagePullPolicy` is Never. Load the image onto the node, or change the policy.',
+        '`imagePullPolicy` 값이 Never입니다. 이미지를 노드에 적재하거나 정책을 바꾸세요.',
+      ),
+    },
+  ],
+  [/^RegistryUnavailable/, unreachable],
+  // The registry of an offline cluster responds with 403, so that the runtime tries no other registry.
+  [/is not in this cluster/, notFound],
+  [
+    /toomanyrequests|too many requests|rate limit/i,
+    {
+      outcome: text('is rate-limited by its registry', '요청 한도 초과로 가져올 수 없습니다'),
+      advice: text(
+        'Authenticate with `imagePullSecrets`, or use a registry mirror.',
+        '`imagePullSecrets`로 인증하거나 레지스트리 미러를 쓰세요.',
+      ),
+    },
+  ],
+  [
+    /no match for platform|no matching manifest/i,
+    { outcome: text("is not built for the node's platform", '노드의 플랫폼에서 쓸 수 없습니다') },
+  ],
+  [
+    /x509|HTTP response to HTTPS client/i,
+    {
+      outcome: text('is in a registry that fails TLS verification', 'TLS 검증 실패로 가져올 수 없습니다'),
+      advice: text(
+        "Add the registry's CA to the nodes, or configure it as a plain HTTP registry.",
+        '노드에 레지스트리의 CA를 추가하거나 HTTP 레지스트리로 설정하세요.',
+      ),
+    },
+  ],
+  // Docker Hub does not distinguish a missing repository from a private one.
+  [
+    /repository does not exist or may require/i,
+    {
+      outcome: text('does not exist or is private', '찾을 수 없거나 비공개입니다'),
+      advice: joined(checkName, addCredentials),
+      blamesName: true,
+    },
+  ],
+  [
+    /unauthorized|authentication required|no basic auth|access denied|denied:|forbidden| 40[13]\b/i,
+    {
+      outcome: text('requires registry credentials', '가져오려면 레지스트리 인증이 필요합니다'),
+      advice: addCredentials,
+    },
+  ],
+  [/not found|manifest unknown|name unknown|no such image/i, notFound],
+  [/dial tcp|no such host|timeout|timed out|deadline exceeded|connection re|unreachable| 50\d\b/i, unreachable],
 ];
 
-function failureOf(reason: string, message: string): Failure {
-  if (reason === 'InvalidImageName') return unreadable;
-  if (reason === 'ErrImageNeverPull') return forbidden;
-  if (reason === 'RegistryUnavailable') return unreachable;
-  return byMessage.find(([pattern]) => pattern.test(message))?.[1] ?? unknown;
-}
+const otherFailure: Failure = { outcome: text('cannot be pulled', '가져올 수 없습니다') };
 
-/** Letters that one takes for digits: the usual reason why a tag does not exist. */
-function lookAlike(image: string): Text | undefined {
+/** Points out a letter in a version tag that was probably meant to be a digit. */
+function typoHint(image: string): Text | undefined {
   const tag = /:([^/:]+)$/.exec(image)?.[1] ?? '';
   const letter = /(?<=[\d.])[Ool](?![a-z])/i.exec(tag)?.[0];
   if (letter === undefined) return undefined;
-  const digit = letter.toLowerCase() === 'o' ? ['zero', '숫자 0'] : ['one', '숫자 1'];
-  return {
-    en: `The tag \`${tag}\` has the letter ${letter} where one expects a ${digit[0]}.`,
-    ko: `\`${tag}\` 태그에는 ${digit[1]} 자리에 영문 ${letter} 글자가 있습니다.`,
-  };
+  const digit = letter.toLowerCase() === 'o' ? 0 : 1;
+  return text(
+    `The tag \`${tag}\` has the letter ${letter} in place of the digit ${digit}.`,
+    `\`${tag}\` 태그에는 숫자 ${digit} 자리에 영문 ${letter} 글자가 있습니다.`,
+  );
 }
 
-/** The image of a container does not exist, is not for us, or does not come. */
-export const noImage: Cause = (workload, { cluster }) => {
-  const stuck = stuckContainers(workload).find(({ reason }) => reasons.has(reason));
-  if (stuck === undefined) return undefined;
-  const { pod, container, reason } = stuck;
-  // Kubelets before 1.32 say in the container's state only that they wait.
-  const told = /^Back-off pulling image "[^"]*"$/.test(stuck.message)
-    ? eventsAbout(cluster, pod.pod).find(({ message }) => message?.startsWith('Failed to pull image') === true)?.message
+/** Finds a container whose image cannot be pulled. */
+export const imagePull: WorkloadRule = (workload, { cluster }) => {
+  const view = activeContainers(workload).find(({ status }) => waitingReasons.has(status.state?.waiting?.reason ?? ''));
+  if (view === undefined) return undefined;
+  const { pod, spec, status } = view;
+  const { image = '' } = spec;
+  const { reason = '', message: stateMessage = '' } = status.state?.waiting ?? {};
+  const events = eventsAbout(cluster, pod.pod);
+  // Before Kubernetes 1.32, the back-off message omits the registry's error.
+  const pullError = /^Back-off pulling image "[^"]*"$/.test(stateMessage)
+    ? events.find((event) => event.message?.startsWith(`Failed to pull image "${image}"`))?.message
     : undefined;
-  const message = told ?? stuck.message;
-  const failure = failureOf(reason, message);
-  const image = container.image ?? '';
-  const command = rollbackCommand(workload, pod);
+  const message = pullError ?? stateMessage;
+  const { outcome, advice, blamesName } =
+    failures.find(([pattern]) => pattern.test(`${reason} ${message}`))?.[1] ?? otherFailure;
+  const secrets = events.some((event) => event.reason === 'FailedToRetrieveImagePullSecret')
+    ? codeList((pod.pod.spec?.imagePullSecrets ?? []).map(({ name = '' }) => name))
+    : '';
+  const { namespace } = workload;
+  const setImage = kubectlCommand({ verb: 'set image', operands: [target(workload)], namespace });
   return {
-    key: `${failure.cause}/${workload.id}`,
-    ...shownBy(pod, workload),
-    sentence: failure.sentence(image),
-    reasoning: joined(availabilityNote(workload, pod), lookAlike(image), failure.advice),
-    ...(command !== undefined && { command }),
+    key: `image/${workload.id}`,
+    ...podFields(pod, workload),
+    // The kubelet alternates between ErrImagePull and ImagePullBackOff.
+    ...summary(
+      statusReason(view, reason === 'ErrImagePull' ? 'ImagePullBackOff' : reason),
+      `image ${image} ${outcome.en}`,
+      `${image} 이미지를 ${outcome.ko}`,
+    ),
+    reasoning: joined(
+      text(`Container \`${spec.name}\` cannot start.`, `\`${spec.name}\` 컨테이너를 시작할 수 없습니다.`),
+      secrets !== '' &&
+        text(
+          `The kubelet cannot find an image pull Secret: ${secrets}.`,
+          `kubelet이 이미지 풀 시크릿을 찾지 못합니다: ${secrets}.`,
+        ),
+      typoHint(image) ?? advice,
+      availabilityNote(workload, pod),
+    ),
+    command: rollbackCommand(workload, pod),
+    suggestion:
+      blamesName && (rollsOut(workload) || workload.kind === 'Pod')
+        ? withPlaceholders(setImage, [`${spec.name}=`], 'IMAGE')
+        : undefined,
+    nextStep: secrets === '' ? describeCommand(pod.id) : listCommand('secrets', namespace),
     message,
-    since: timeOf(pod.pod.status?.startTime ?? pod.pod.metadata.creationTimestamp),
   };
 };

@@ -1,97 +1,178 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
-import type { ContainerStateTerminated, Pod } from '../../generated/types/core-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState, Objects } from '../../recording/history/cluster-state.ts';
 import { exitReason } from '../model/exit-reason.ts';
 import type { Text } from '../model/language.ts';
+import { lookup } from '../model/lookup.ts';
 import { objectsOf } from '../model/model.ts';
 import type { Workload } from '../model/workloads.ts';
-import { joined } from './rollback.ts';
-import { shownBy, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
-import { lookup } from '../model/lookup.ts';
+import { describeCommand, logsCommand } from './commands.ts';
+import { containerName, containersOf, type ContainerView } from './containers.ts';
+import {
+  isRecent,
+  joined,
+  podFields,
+  readinessChangedAt,
+  summary,
+  text,
+  timeOf,
+  type PodOfWorkload,
+  type Problem,
+  type WorkloadRule,
+} from './problem.ts';
 
-/** The Job itself, or the latest of a CronJob: one that failed yesterday and ran today is of no interest. */
-function latestJob(
-  { id, kind, object }: Workload,
-  cluster: ClusterState,
-): readonly [ObjectId, Job & ApiObject] | undefined {
-  if (kind === 'Job' && object !== undefined) return [id, object as Job & ApiObject];
-  if (kind !== 'CronJob') return undefined;
-  return objectsOf<Job>(cluster, 'jobs.batch')
-    .filter(([, { metadata }]) => metadata.ownerReferences?.some(({ uid }) => uid === object?.metadata.uid) === true)
-    .sort(([, a], [, b]) => (b.metadata.creationTimestamp ?? '').localeCompare(a.metadata.creationTimestamp ?? ''))[0];
+type JobEntry = readonly [ObjectId, Job & ApiObject];
+
+const created = ({ metadata }: ApiObject): number => timeOf(metadata.creationTimestamp) ?? 0;
+
+/** Caches the Jobs of each owner UID, newest first. */
+const jobsByOwner = new WeakMap<Objects, ReadonlyMap<string, readonly JobEntry[]>>();
+
+/** Returns a Job itself, or the Jobs of a CronJob, newest first. */
+export function jobsOf({ id, kind, object }: Workload, cluster: ClusterState): readonly JobEntry[] {
+  if (kind === 'Job') return [[id, object as Job & ApiObject]];
+  if (kind !== 'CronJob') return [];
+  let index = jobsByOwner.get(cluster.of('jobs.batch'));
+  if (index === undefined) {
+    const owners = new Map<string, JobEntry[]>();
+    for (const entry of objectsOf<Job>(cluster, 'jobs.batch').toSorted(([, a], [, b]) => created(b) - created(a)))
+      for (const { uid } of entry[1].metadata.ownerReferences ?? [])
+        owners.set(uid, [...(owners.get(uid) ?? []), entry]);
+    jobsByOwner.set(cluster.of('jobs.batch'), (index = owners));
+  }
+  return index.get(object?.metadata.uid ?? '') ?? [];
 }
 
-const endOf = ({ status }: Pod): ContainerStateTerminated | undefined =>
-  status?.containerStatuses?.find(({ state }) => (state?.terminated?.exitCode ?? 0) !== 0)?.state?.terminated;
+export const jobOutcome = ({ status }: Job) =>
+  status?.conditions?.find(({ type, status: value }) => (type === 'Complete' || type === 'Failed') && value === 'True');
 
-function endText(pod: Pod | undefined): Text | undefined {
-  const end = pod && endOf(pod);
-  if (end === undefined) return undefined;
-  const why = exitReason(end);
-  return {
-    en: `Its last pod ended with exit code \`${end.exitCode}\`: ${why.en}.`,
-    ko: `마지막 파드의 종료 코드 \`${end.exitCode}\`: ${why.ko}.`,
-  };
+const failedContainer = (pod: PodOfWorkload): ContainerView | undefined =>
+  containersOf(pod).find(({ status }) => (status.state?.terminated?.exitCode ?? 0) !== 0);
+
+function exitText(view: ContainerView | undefined): Text | undefined {
+  const exit = view?.status.state?.terminated;
+  if (view === undefined || exit === undefined) return undefined;
+  const [name, meaning] = [containerName(view), exitReason(exit)];
+  return text(
+    `Exit code \`${exit.exitCode}\` in ${name.en}: ${meaning.en}.`,
+    `${name.ko} 종료 코드 \`${exit.exitCode}\`: ${meaning.ko}.`,
+  );
 }
 
-const limits: Readonly<Record<string, Text>> = {
-  BackoffLimitExceeded: {
-    en: 'It failed as often as it may, and is not tried again.',
-    ko: '허용된 횟수만큼 실패하여 더 시도하지 않습니다.',
-  },
-  DeadlineExceeded: { en: 'It took longer than it may, and was ended.', ko: '제한 시간을 넘겨 종료되었습니다.' },
+const failedPods = ({ pods }: Workload): readonly PodOfWorkload[] =>
+  pods
+    .filter(({ state, pod }) => state !== 'stopping' && pod.status?.phase === 'Failed')
+    .sort((a, b) => created(b.pod) - created(a.pod));
+
+const failures: Readonly<Record<string, Text>> = {
+  BackoffLimitExceeded: text(
+    'It reached its `backoffLimit` and is not retried.',
+    '`backoffLimit`에 도달하여 더 시도하지 않습니다.',
+  ),
+  DeadlineExceeded: text(
+    'It ran longer than its `activeDeadlineSeconds`.',
+    '`activeDeadlineSeconds`보다 오래 실행되었습니다.',
+  ),
 };
 
-/** A Job that is not tried again. */
-export const failedJob: Cause = (workload, { cluster }) => {
-  const found = latestJob(workload, cluster);
-  const condition = found?.[1].status?.conditions?.find(({ type, status }) => type === 'Failed' && status === 'True');
-  if (found === undefined || condition === undefined) return undefined;
-  const [id, job] = found;
-  const pods = workload.pods.filter(({ pod }) =>
-    pod.metadata.ownerReferences?.some(({ uid }) => uid === job.metadata.uid),
-  );
-  const pod = pods.find((own) => endOf(own.pod) !== undefined) ?? pods[0];
-  const container = pod?.pod.spec?.containers[0]?.name;
-  return {
+function jobProblem(workload: Workload, [id, job]: JobEntry): Problem | undefined {
+  const outcome = jobOutcome(job);
+  const { name = '', uid } = job.metadata;
+  const pod = failedPods(workload).find(({ owner }) => owner === uid);
+  const view = pod && failedContainer(pod);
+  const common = {
     key: `job/${workload.id}`,
     workload: workload.id,
-    ...(pod !== undefined && { pod: pod.id, ...(container !== undefined && { container }) }),
+    pod: pod?.id,
+    container: view?.spec.name,
     evidence: [id, ...(pod === undefined ? [] : [pod.id])],
-    sentence: { en: 'It failed for good', ko: '작업이 최종 실패했습니다' },
-    reasoning: joined(lookup(limits, condition.reason), endText(pod?.pod)),
-    message: condition.message ?? '',
-    since: timeOf(condition.lastTransitionTime),
+    nextStep: view === undefined ? describeCommand(id) : logsCommand(view.pod, view.spec.name),
+    message: view?.status.state?.terminated?.message ?? outcome?.message ?? pod?.pod.status?.message ?? '',
+    since: timeOf(outcome?.lastTransitionTime ?? job.metadata.creationTimestamp),
   };
+  if (outcome?.type === 'Failed')
+    return {
+      ...common,
+      ...summary(outcome.reason ?? 'Failed', `Job ${name} failed`, `${name} 잡이 실패했습니다`),
+      reasoning: joined(
+        lookup(failures, outcome.reason) ?? text('It is not retried.', '더 시도하지 않습니다.'),
+        exitText(view),
+        pod === undefined &&
+          job.spec?.template.spec?.restartPolicy === 'OnFailure' &&
+          text(
+            'Its pods were deleted. Use `restartPolicy: Never` to keep their logs.',
+            '파드가 삭제되었습니다. 로그를 남기려면 `restartPolicy: Never`를 쓰세요.',
+          ),
+      ),
+    };
+  if (outcome !== undefined || job.spec?.suspend === true) return undefined;
+  if (job.spec?.parallelism === 0)
+    return {
+      ...common,
+      ...summary('No pods', `Job ${name} has parallelism 0`, `${name} 잡의 parallelism 값이 0입니다`),
+      reasoning: text(
+        'It creates no pods until `parallelism` is raised.',
+        '`parallelism` 값을 높여야 파드가 만들어집니다.',
+      ),
+    };
+  if (pod === undefined) return undefined;
+  return {
+    ...common,
+    ...summary('Error', `a pod of Job ${name} failed`, `${name} 잡의 파드가 실패했습니다`),
+    reasoning: joined(
+      exitText(view),
+      text(
+        'The Job retries until it reaches its `backoffLimit`.',
+        '잡은 `backoffLimit`에 도달할 때까지 다시 시도합니다.',
+      ),
+    ),
+  };
+}
+
+/** Finds a Job that failed or is failing. For a CronJob, Jobs before the last finished one are ignored. */
+export const failedJob: WorkloadRule = (workload, { cluster }) => {
+  for (const entry of jobsOf(workload, cluster)) {
+    const problem = jobProblem(workload, entry);
+    if (problem !== undefined || jobOutcome(entry[1]) !== undefined) return problem;
+  }
+  return undefined;
 };
 
-/** Nobody makes a new pod for one that belongs to nobody. */
-export const failedPod: Cause = (workload) => {
-  const [pod]: readonly (PodOfWorkload | undefined)[] = workload.pods;
-  if (workload.kind !== 'Pod' || pod?.pod.status?.phase !== 'Failed') return undefined;
-  const { status, spec } = pod.pod;
-  const evicted = status?.reason === 'Evicted';
-  const container = spec?.containers[0]?.name;
+/** Finds a failed pod that has no controller, or that the kubelet recently evicted or rejected. */
+export const failedPod: WorkloadRule = (workload, context) => {
+  if (workload.kind === 'Job' || workload.kind === 'CronJob') return undefined;
+  const isBare = workload.kind === 'Pod';
+  const pod = failedPods(workload).find(
+    (one) => isBare || workload.ready < workload.wanted || isRecent(context, readinessChangedAt(one)),
+  );
+  if (pod === undefined) return undefined;
+  const { reason, message } = pod.pod.status ?? {};
+  const view = reason === undefined ? failedContainer(pod) : undefined;
+  const exit = view?.status.state?.terminated;
   return {
-    key: `ended/${workload.id}`,
-    ...shownBy(pod, workload),
-    ...(container !== undefined && !evicted && { container }),
-    sentence: evicted
-      ? {
-          en: `${pod.nodeName} ended it to keep running itself`,
-          ko: `${pod.nodeName} 노드가 자원 부족으로 축출했습니다`,
-        }
-      : {
-          en: 'It failed, and is not started again',
-          ko: '실패했고 다시 시작되지 않습니다',
-        },
-    reasoning: joined(endText(pod.pod), {
-      en: 'A pod without a Deployment or Job above it has nobody who would make another.',
-      ko: '디플로이먼트나 잡에 속하지 않은 파드는 다시 만들어지지 않습니다.',
-    }),
-    message: status?.message ?? '',
-    since: timeOf(status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime),
+    key: `failed/${workload.id}`,
+    ...podFields(pod, workload),
+    ...(reason === 'Evicted'
+      ? summary(
+          reason,
+          `the kubelet on node ${pod.nodeName} evicted the pod`,
+          `${pod.nodeName} 노드의 kubelet이 파드를 축출했습니다`,
+        )
+      : summary(reason ?? exit?.reason ?? 'Failed', 'the pod failed', '파드가 실패했습니다')),
+    reasoning: joined(
+      exitText(view),
+      reason === 'Evicted' &&
+        text(
+          "Compare the pod's requests and limits with the resource in the message.",
+          '메시지에 나온 리소스를 파드의 요청 및 제한과 비교하세요.',
+        ),
+      isBare
+        ? text('A failed pod is not restarted.', '실패한 파드는 재시작되지 않습니다.')
+        : text('Its controller creates a replacement.', '컨트롤러가 대체 파드를 만듭니다.'),
+    ),
+    container: view?.spec.name,
+    nextStep: view === undefined ? describeCommand(pod.id) : logsCommand(pod, view.spec.name),
+    message: message ?? exit?.message ?? '',
   };
 };

@@ -10,7 +10,8 @@ export interface KubectlCommand {
   readonly operands: readonly string[];
   /** A list repeats the flag; an undefined value omits it. */
   readonly flags?: Readonly<Record<string, string | readonly string[] | true | undefined>>;
-  readonly namespace?: string;
+  /** Empty or undefined for a cluster-scoped object. */
+  readonly namespace?: string | undefined;
 }
 
 /**
@@ -20,7 +21,7 @@ export interface KubectlCommand {
 export function kubectlCommand({ verb, operands, flags = {}, namespace = '' }: KubectlCommand): string | undefined {
   if (!operands.every((operand) => operandPattern.test(operand))) return undefined;
   const words = ['kubectl', verb, ...operands];
-  const all = { ...flags, namespace: namespace === '' || namespace === 'default' ? undefined : namespace };
+  const all = { ...flags, namespace: namespace === '' ? undefined : namespace };
   for (const [name, given] of Object.entries<string | readonly string[] | true | undefined>(all)) {
     for (const value of [given ?? []].flat()) {
       if (value === true) words.push(`--${name}`);
@@ -29,4 +30,23 @@ export function kubectlCommand({ verb, operands, flags = {}, namespace = '' }: K
     }
   }
   return words.join(' ');
+}
+
+/**
+ * Appends arguments that the user must complete, such as `--from-literal=key=` with the placeholder `<VALUE>`. A shell
+ * reads an unedited placeholder as an invalid redirection, so the command cannot run by accident.
+ */
+export function withPlaceholders(
+  command: string | undefined,
+  prefixes: readonly string[],
+  placeholder: string,
+): string | undefined {
+  if (command === undefined || !prefixes.every((prefix) => plainValue.test(prefix))) return undefined;
+  return [command, ...prefixes.map((prefix) => `${prefix}<${placeholder}>`)].join(' ');
+}
+
+/** Adds global flags, such as `--context`, to a command from `kubectlCommand`. */
+export function withFlags(command: string | undefined, flags: Readonly<Record<string, string>>): string | undefined {
+  const prefix = kubectlCommand({ verb: '', operands: [], flags });
+  return command && prefix && `${prefix.replace('kubectl ', 'kubectl')}${command.slice('kubectl'.length)}`;
 }

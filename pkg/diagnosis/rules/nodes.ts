@@ -1,149 +1,118 @@
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import type { PodDisruptionBudget } from '../../generated/types/policy-v1.ts';
 import type { Text } from '../model/language.ts';
-import { objectsOf, type NodeView, type Model } from '../model/model.ts';
-import { joined } from './rollback.ts';
-import type { Workload } from '../model/workloads.ts';
-import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type PodOfWorkload, type Problem } from './problem.ts';
 import { lookup } from '../model/lookup.ts';
+import { objectsOf, type NodeView } from '../model/model.ts';
+import { describeCommand } from './commands.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { summary, text, timeOf, type Context, type Problem } from './problem.ts';
 
-const idOf = ({ name }: NodeView): string => `nodes//${name}`;
-
-interface Placed {
-  readonly workload: Workload;
-  readonly pod: PodOfWorkload;
+function nodeFields(cause: string, { name }: NodeView): Pick<Problem, 'key' | 'workload' | 'evidence' | 'nextStep'> {
+  const id = `nodes//${name}`;
+  return { key: `${cause}/${name}`, workload: id, evidence: [id], nextStep: describeCommand(id) };
 }
 
-type PodsOn = (node: NodeView) => readonly Placed[];
-
-/** Most of the time no machine is in trouble, and nobody asks. */
-function placedPods(model: Model): PodsOn {
-  let placed: ReadonlyMap<string, readonly Placed[]> | undefined;
-  return ({ name }) => (placed ??= byMachine(model)).get(name) ?? [];
-}
-
-function byMachine({ workloads }: Model): ReadonlyMap<string, readonly Placed[]> {
-  const placed = new Map<string, Placed[]>();
-  for (const workload of workloads)
-    for (const pod of workload.pods) {
-      if (pod.state === 'done') continue;
-      const own = placed.get(pod.nodeName);
-      if (own === undefined) placed.set(pod.nodeName, [{ workload, pod }]);
-      else own.push({ workload, pod });
-    }
-  return placed;
-}
-
-function silent(node: NodeView, podsOn: PodsOn): Problem | undefined {
-  const ready = node.object.status?.conditions?.find(({ type }) => type === 'Ready');
-  if (node.ready || ready === undefined) return undefined;
-  const { name } = node;
-  const count = podsOn(node).length;
+function notReady(node: NodeView): Problem | undefined {
+  const condition = node.object.status?.conditions?.find(({ type }) => type === 'Ready');
+  if (node.ready || condition === undefined) return undefined;
+  const common = {
+    ...nodeFields('node', node),
+    message: condition.message ?? '',
+    since: timeOf(condition.lastTransitionTime),
+  };
+  if (condition.status === 'Unknown')
+    return {
+      ...common,
+      ...summary('NotReady', 'the kubelet stopped posting node status', 'kubelet이 노드 상태를 보고하지 않습니다'),
+      reasoning: text(
+        'The node or its kubelet is down, or cannot reach the API server. Its containers may still be running.',
+        '노드나 kubelet이 중지되었거나 API 서버에 연결하지 못합니다. 컨테이너는 아직 실행 중일 수 있습니다.',
+      ),
+    };
   return {
-    key: `machine/${name}`,
-    workload: idOf(node),
-    evidence: [idOf(node)],
-    sentence:
-      ready.status === 'Unknown'
-        ? { en: 'It is no longer heard from', ko: '노드로부터 소식이 없습니다' }
-        : { en: 'It is not ready', ko: '노드가 준비되지 않았습니다' },
-    reasoning: joined(
-      ready.status === 'Unknown'
-        ? {
-            en: 'Either the machine is off, or its kubelet, or the way to it. Its containers may still run.',
-            ko: '노드나 kubelet이 꺼졌거나 네트워크가 끊겼습니다. 컨테이너는 아직 실행 중일 수 있습니다.',
-          }
-        : undefined,
-      {
-        en: count === 0 ? 'No pod is on it.' : `${count === 1 ? '1 pod is' : `${count} pods are`} on it.`,
-        ko: count === 0 ? '이 노드에는 파드가 없습니다.' : `이 노드에는 파드 ${count}개가 있습니다.`,
-      },
-    ),
-    message: ready.message ?? '',
-    since: timeOf(ready.lastTransitionTime),
+    ...common,
+    ...summary('NotReady', 'the kubelet reports that the node is unhealthy', 'kubelet이 노드를 비정상으로 보고합니다'),
+    reasoning: text('No new pods are scheduled on it.', '이 노드에는 새 파드가 스케줄링되지 않습니다.'),
   };
 }
 
-const shortages: Readonly<Record<string, Text>> = {
-  MemoryPressure: { en: 'memory', ko: '메모리' },
-  DiskPressure: { en: 'disk space', ko: '디스크 공간' },
-  PIDPressure: { en: 'process numbers', ko: '프로세스 번호' },
+const pressures: Readonly<Record<string, Text>> = {
+  MemoryPressure: text('memory', '메모리'),
+  DiskPressure: text('disk space', '디스크 공간'),
+  PIDPressure: text('process IDs', '프로세스 ID'),
 };
 
-function short(node: NodeView): Problem | undefined {
+function underPressure(node: NodeView): Problem | undefined {
   const condition = node.object.status?.conditions?.find(
-    ({ type, status }) => lookup(shortages, type) !== undefined && status === 'True',
+    ({ type, status }) => lookup(pressures, type) && status === 'True',
   );
-  const thing = lookup(shortages, condition?.type);
-  if (condition === undefined || thing === undefined) return undefined;
+  const resource = lookup(pressures, condition?.type);
+  if (condition === undefined || resource === undefined) return undefined;
   return {
-    key: `pressure/${node.name}`,
-    workload: idOf(node),
-    evidence: [idOf(node)],
-    sentence: { en: `It runs out of ${thing.en}`, ko: `${thing.ko} 부족` },
-    reasoning: {
-      en: 'It takes no new pods, and ends some of those that it has.',
-      ko: '새 파드를 받지 않고, 실행 중인 파드 일부를 축출합니다.',
-    },
+    ...nodeFields('pressure', node),
+    ...summary(condition.type, `the node is low on ${resource.en}`, `노드의 ${resource.ko} 여유가 부족합니다`),
+    reasoning: text(
+      'The kubelet may reject new pods and evict running ones.',
+      'kubelet이 새 파드를 거부하고 실행 중인 파드를 축출할 수 있습니다.',
+    ),
     message: condition.message ?? '',
     since: timeOf(condition.lastTransitionTime),
   };
 }
 
-/** A budget that lets no pod of a closed machine go: whoever empties the machine waits for ever. */
-function blockedBy(placed: readonly Placed[], model: Model): PodDisruptionBudget | undefined {
-  const pods = placed.filter(({ workload }) => workload.kind !== 'DaemonSet');
-  return objectsOf<PodDisruptionBudget>(model.cluster, 'poddisruptionbudgets.policy').find(
+/** Returns a PodDisruptionBudget that forbids the eviction of a pod on the node. */
+function blockingBudget({ name }: NodeView, { workloads, cluster }: Context) {
+  const pods = workloads
+    .filter(({ kind }) => kind !== 'DaemonSet')
+    .flatMap((workload) => workload.pods.filter(({ nodeName, state }) => nodeName === name && state !== 'done'));
+  return objectsOf<PodDisruptionBudget>(cluster, 'poddisruptionbudgets.policy').find(
     ([, { metadata, spec, status }]) =>
       status?.disruptionsAllowed === 0 &&
       pods.some(
-        ({ pod: { pod } }) =>
+        ({ pod }) =>
           pod.metadata.namespace === metadata.namespace && selectorMatches(spec?.selector, pod.metadata.labels),
       ),
-  )?.[1];
+  );
 }
 
-function cordoned(node: NodeView, podsOn: PodsOn, model: Model): Problem | undefined {
-  if (node.object.spec?.unschedulable !== true) return undefined;
-  const { name } = node;
-  const budget = blockedBy(podsOn(node), model);
-  const { name: budgetName = '', namespace = '' } = budget?.metadata ?? {};
-  const since = node.object.spec.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded;
-  if (budget !== undefined)
+function cordoned(node: NodeView, context: Context): Problem | undefined {
+  const { spec } = node.object;
+  if (spec?.unschedulable !== true) return undefined;
+  const since = timeOf(spec.taints?.find(({ key }) => key === 'node.kubernetes.io/unschedulable')?.timeAdded);
+  const blocking = blockingBudget(node, context);
+  if (blocking === undefined)
     return {
-      key: `drain/${name}`,
-      workload: idOf(node),
-      evidence: [idOf(node), `poddisruptionbudgets.policy/${namespace}/${budgetName}`],
-      sentence: {
-        en: `It cannot be emptied: ${budgetName} lets no pod go`,
-        ko: `${budgetName} 때문에 노드를 비울 수 없습니다`,
-      },
-      reasoning: {
-        en: `The budget \`${budgetName}\` wants ${budget.status?.desiredHealthy ?? 0} healthy pods, and there are ${budget.status?.currentHealthy ?? 0}. One more pod, and one may go.`,
-        ko: `\`${budgetName}\` 예산은 정상 파드 ${budget.status?.desiredHealthy ?? 0}개를 요구하고, 지금 ${budget.status?.currentHealthy ?? 0}개입니다. 파드를 하나 늘리면 하나를 옮길 수 있습니다.`,
-      },
-      message:
-        budget.status?.conditions?.find(({ type }) => type === 'DisruptionAllowed')?.message ?? 'disruptionsAllowed: 0',
-      since: timeOf(since),
+      ...nodeFields('cordon', node),
+      ...summary('SchedulingDisabled', 'the node is cordoned', '노드가 cordon 상태입니다'),
+      reasoning: text(
+        'No new pods are scheduled on it. Uncordon it when maintenance is complete.',
+        '새 파드가 스케줄링되지 않습니다. 유지 보수가 끝났다면 uncordon 하세요.',
+      ),
+      suggestion: kubectlCommand({ verb: 'uncordon', operands: [node.name] }),
+      message: '',
+      since,
     };
+  const [id, { metadata, status }] = blocking;
+  const { desiredHealthy = 0, currentHealthy = 0 } = status ?? {};
+  const fields = nodeFields('drain', node);
   return {
-    key: `cordon/${name}`,
-    workload: idOf(node),
-    evidence: [idOf(node)],
-    sentence: { en: 'It takes no new pods', ko: '새 파드를 받지 않습니다' },
-    reasoning: {
-      en: 'Somebody closed it (cordon), as one does before work on a machine. If that is done, open it again:',
-      ko: '누군가 노드 작업을 위해 배치를 중지했습니다(cordon). 작업이 끝났다면 다시 허용하세요:',
-    },
-    command: kubectlCommand({ verb: 'uncordon', operands: [name] }),
-    message: 'spec.unschedulable: true',
-    since: timeOf(since),
+    ...fields,
+    evidence: [...fields.evidence, id],
+    ...summary(
+      'SchedulingDisabled',
+      `PodDisruptionBudget ${metadata.name} blocks the drain`,
+      `${metadata.name} PodDisruptionBudget 때문에 드레인할 수 없습니다`,
+    ),
+    reasoning: text(
+      `It requires ${desiredHealthy} healthy pods and has ${currentHealthy}. Add a replica, or relax the budget.`,
+      `정상 파드 ${desiredHealthy}개가 필요하고 지금 ${currentHealthy}개입니다. 레플리카를 늘리거나 조건을 완화하세요.`,
+    ),
+    nextStep: describeCommand(id),
+    message: status?.conditions?.find(({ type }) => type === 'DisruptionAllowed')?.message ?? '',
+    since,
   };
 }
 
-/** What is wrong with machines, whether or not a workload feels it. */
-export function troubledMachines(model: Model): readonly Problem[] {
-  const podsOn = placedPods(model);
-  return model.nodes.flatMap((node) => silent(node, podsOn) ?? short(node) ?? cordoned(node, podsOn, model) ?? []);
-}
+/** Finds nodes that are NotReady, under pressure or cordoned. */
+export const nodeProblems = (context: Context): readonly Problem[] =>
+  context.nodes.flatMap((node) => notReady(node) ?? underPressure(node) ?? cordoned(node, context) ?? []);

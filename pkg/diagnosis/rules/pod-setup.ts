@@ -1,43 +1,68 @@
 import { eventsAbout } from '../model/events-about.ts';
-import { availabilityNote } from './rollback.ts';
-import { shownBy, timeOf, type Cause } from './problem.ts';
+import type { Text } from '../model/language.ts';
 import { lookup } from '../model/lookup.ts';
+import { describeCommand } from './commands.ts';
+import { activePods, containersOf } from './containers.ts';
+import { hasLasted, joined, podFields, readinessChangedAt, summary, text, type WorkloadRule } from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
 
-/** A kubelet tries all of these again, and what fails once may work the next time. */
+/** The kubelet retries these steps, and one failure is often transient. */
 const failuresMin = 3;
 
-const sentences: Readonly<Record<string, (node: string) => { readonly en: string; readonly ko: string }>> = {
-  FailedMount: (node) => ({
-    en: `${node} cannot mount its disk`,
-    ko: `${node} 노드가 볼륨을 마운트하지 못합니다`,
-  }),
-  FailedAttachVolume: (node) => ({
-    en: `Its disk cannot come to ${node}`,
-    ko: `볼륨을 ${node} 노드에 연결하지 못합니다`,
-  }),
-  FailedCreatePodSandBox: (node) => ({
-    en: `${node} has no network for it`,
-    ko: `${node} 노드가 네트워크를 만들지 못합니다`,
-  }),
+const steps: Readonly<Record<string, Text>> = {
+  FailedMount: text('cannot mount a volume', '볼륨을 마운트하지 못합니다'),
+  FailedAttachVolume: text('cannot attach a volume', '볼륨을 연결하지 못합니다'),
+  FailedCreatePodSandBox: text('cannot create the pod sandbox', '파드 샌드박스를 만들지 못합니다'),
+  NetworkNotReady: text('has no pod network', '파드 네트워크를 준비하지 못했습니다'),
 };
 
-/** A pod has its machine, and the machine does not get as far as its containers. */
-export const cannotStart: Cause = (workload, { cluster }) => {
-  for (const pod of workload.pods) {
-    if (pod.state !== 'starting' || pod.nodeName === '') continue;
-    const event = eventsAbout(cluster, pod.pod).find(
-      ({ reason = '', count = 1, series }) =>
-        lookup(sentences, reason) !== undefined && (series?.count ?? count) >= failuresMin,
+const advice: readonly (readonly [RegExp, Text])[] = [
+  [
+    /Multi-Attach/,
+    text(
+      'A pod on another node uses this ReadWriteOnce volume. Run one replica with the Recreate strategy.',
+      '다른 노드의 파드가 이 ReadWriteOnce 볼륨을 쓰고 있습니다. Recreate 전략으로 레플리카 하나만 실행하세요.',
+    ),
+  ],
+  [
+    /hostPath type check/,
+    text(
+      'The hostPath is missing on the node or has another type. Create it, or use `DirectoryOrCreate`.',
+      '노드에 hostPath 경로가 없거나 유형이 다릅니다. 경로를 만들거나 `DirectoryOrCreate`를 쓰세요.',
+    ),
+  ],
+  [
+    /no IP addresses available/,
+    text("The node's pod CIDR has no free address.", '노드의 파드 CIDR에 남은 주소가 없습니다.'),
+  ],
+  [/network|\bcni\b/i, text('Check the CNI plugin on the node.', '노드의 CNI 플러그인을 확인하세요.')],
+];
+
+/** Finds a scheduled pod whose volumes or sandbox cannot be set up. */
+export const podSetup: WorkloadRule = (workload, context) => {
+  for (const pod of activePods(workload)) {
+    const { nodeName } = pod;
+    if (pod.state !== 'starting' || containersOf(pod).some(({ status }) => !status.state?.waiting)) continue;
+    const isOverdue = hasLasted(context, readinessChangedAt(pod));
+    const event = eventsAbout(context.cluster, pod.pod).find(
+      ({ reason, count = 1, series }) =>
+        lookup(steps, reason) && (isOverdue || (series?.count ?? count) >= failuresMin),
     );
-    const sentence = lookup(sentences, event?.reason)?.(pod.nodeName);
-    if (event === undefined || sentence === undefined) continue;
+    const step = lookup(steps, event?.reason);
+    if (event === undefined || step === undefined) continue;
+    const { reason = '', message = '' } = event;
     return {
-      key: `start/${workload.id}`,
-      ...shownBy(pod, workload),
-      sentence,
-      reasoning: availabilityNote(workload, pod),
-      message: event.message ?? '',
-      since: timeOf(event.firstTimestamp ?? event.eventTime),
+      key: `setup/${workload.id}`,
+      ...podFields(pod, workload),
+      ...summary(reason, `node ${nodeName} ${step.en}`, `${nodeName} 노드가 ${step.ko}`),
+      reasoning: joined(
+        text('The pod stays in ContainerCreating.', '파드가 ContainerCreating 상태에 머뭅니다.'),
+        advice.find(([pattern]) => pattern.test(message))?.[1],
+        availabilityNote(workload, pod),
+      ),
+      command: rollbackCommand(workload, pod),
+      nextStep: describeCommand(pod.id),
+      message,
     };
   }
   return undefined;

@@ -1,127 +1,217 @@
-import type { Container, Probe } from '../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import { eventsAbout } from '../model/events-about.ts';
+import type { Probe } from '../../generated/types/core-v1.ts';
+import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
-import { joined, rollbackCommand, availabilityNote } from './rollback.ts';
-import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
+import { logsCommand, patchTemplateCommand } from './commands.ts';
+import {
+  activeContainers,
+  containerName,
+  containerPatch,
+  mentionsPort,
+  runTimeMs,
+  unexpectedExit,
+  type ContainerView,
+} from './containers.ts';
+import {
+  codeList,
+  hasLasted,
+  joined,
+  podFields,
+  readinessChangedAt,
+  summary,
+  text,
+  timeOf,
+  type Context,
+  type Problem,
+  type WorkloadRule,
+} from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
 
-/** Kubernetes' default of `failureThreshold`: less often, and a kubelet does nothing. Programs may need a while. */
-const failuresMin = 3;
+const kinds = {
+  startup: { en: 'Startup', ko: '스타트업' },
+  liveness: { en: 'Liveness', ko: '활성' },
+  readiness: { en: 'Readiness', ko: '준비성' },
+} as const;
 
-type Kind = 'readiness' | 'liveness' | 'startup';
+type Kind = keyof typeof kinds;
 
 interface FailedProbe {
   readonly kind: Kind;
-  readonly container: Container;
+  readonly view: ContainerView;
   readonly probe: Probe;
-  /** What the kubelet got for an answer. */
-  readonly output: string;
+  /** The message and time of the latest event. */
+  readonly message: string;
+  readonly at: number;
 }
 
-/** The probe of a pod that fails for good. Only events say so. */
-export function failedProbe({ pod, state }: PodOfWorkload, cluster: ClusterState): FailedProbe | undefined {
-  if (state === 'ready' || state === 'stopping' || state === 'done') return undefined;
-  for (const { reason, message = '', count = 1, series, involvedObject } of eventsAbout(cluster, pod)) {
-    const [, name = '', output = ''] =
-      /^(Readiness|Liveness|Startup) probe (?:failed|errored)[^:]*: ([^]*)$/.exec(message) ?? [];
-    if (reason !== 'Unhealthy' || name === '') continue;
-    const kind = name.toLowerCase() as Kind;
-    const named = /\{(.+)\}$/.exec(involvedObject?.fieldPath ?? '')?.[1];
-    const container = pod.spec?.containers.find(
-      (own) => own[`${kind}Probe`] !== undefined && own.name === (named ?? own.name),
+/** Returns a probe that has failed at least `failureThreshold` times. Only events record probe failures. */
+function failedProbe(view: ContainerView, kind: Kind, { cluster }: Context): FailedProbe | undefined {
+  const probe = view.spec[`${kind}Probe`];
+  if (probe === undefined) return undefined;
+  const events = eventsAbout(cluster, view.pod.pod).filter(({ reason, message = '', involvedObject }) => {
+    const container = /\{(.+)\}$/.exec(involvedObject?.fieldPath ?? '')?.[1] ?? view.spec.name;
+    return reason === 'Unhealthy' && container === view.spec.name && message.includes(`${kinds[kind].en} probe `);
+  });
+  const failures = events.reduce((sum, { series, count = 1 }) => sum + (series?.count ?? count), 0);
+  const [latest] = events;
+  if (latest === undefined || failures < (probe.failureThreshold ?? 3)) return undefined;
+  return { kind, view, probe, message: latest.message?.trim() ?? '', at: timeOf(lastSeen(latest)) ?? 0 };
+}
+
+/** Returns the least time in which a probe can reach its failure threshold. */
+const secondsToFail = ({ initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 }: Probe): number =>
+  initialDelaySeconds + periodSeconds * (failureThreshold - 1);
+
+/** Exit codes after SIGTERM or SIGKILL. Many servers exit with 0 on SIGTERM. */
+const killedCodes: readonly number[] = [0, 137, 143];
+
+/** Returns the startup or liveness probe because of which the kubelet restarts a container. */
+export function restartingProbe(view: ContainerView, context: Context): FailedProbe | undefined {
+  const exit = unexpectedExit(view, context);
+  const startup = failedProbe(view, 'startup', context);
+  if (exit === undefined) return view.status.state?.running && view.status.started !== true ? startup : undefined;
+  if (exit.reason === 'OOMKilled') return undefined;
+  // Probes also fail while an application crashes by itself, so the run must have been long enough for a kill.
+  // Events are rate-limited, so the latest one may be older than the run.
+  return [startup, failedProbe(view, 'liveness', context)]
+    .filter((failed) => failed !== undefined)
+    .sort((a, b) => b.at - a.at)
+    .find(
+      ({ probe, at }) =>
+        (runTimeMs(exit) ?? Infinity) >= (secondsToFail(probe) - 1) * 1000 &&
+        (killedCodes.includes(exit.exitCode) || at >= (timeOf(exit.startedAt) ?? 0)),
     );
-    const probe = container?.[`${kind}Probe`];
-    if ((series?.count ?? count) < (probe?.failureThreshold ?? failuresMin)) continue;
-    if (container !== undefined && probe !== undefined) return { kind, container, probe, output: output.trim() };
-  }
-  return undefined;
 }
 
 const portOf = ({ httpGet, tcpSocket, grpc }: Probe): string | number | undefined =>
   httpGet?.port ?? tcpSocket?.port ?? grpc?.port;
 
-function gotText({ probe, output }: FailedProbe): Text {
-  const port = portOf(probe) ?? '';
-  const code = /statuscode: (\d+)/.exec(output)?.[1];
-  if (code !== undefined) return { en: `it answers with \`${code}\``, ko: `응답 코드가 \`${code}\`입니다` };
-  if (/connection refused/.test(output))
-    return { en: `nobody listens on port \`${port}\``, ko: `\`${port}\` 포트에서 아무도 듣지 않습니다` };
-  if (/strconv\.\w+: parsing/.test(output))
-    return { en: 'the container has no port of that name', ko: '컨테이너에 그런 이름의 포트가 없습니다' };
-  if (/deadline exceeded|timed? ?out|Client\.Timeout/i.test(output))
-    return { en: 'it does not answer in time', ko: '제시간에 응답하지 않습니다' };
-  const text = output.replaceAll('`', "'").slice(0, 200);
-  return { en: `it got: ${text}`, ko: `받은 응답: ${text}` };
+const isRefused = ({ message }: FailedProbe): boolean => message.includes('connection refused');
+
+/** Reports whether the probe uses a port that nothing else in the pod spec refers to. */
+function hasWrongPort(failed: FailedProbe): boolean {
+  const port = portOf(failed.probe);
+  const { spec, pod } = failed.view;
+  if (typeof port === 'string') return !spec.ports?.some(({ name }) => name === port);
+  if (port === undefined || !isRefused(failed) || (spec.ports ?? []).length === 0) return false;
+  return !(pod.pod.spec?.containers ?? []).some(
+    (one) => one.ports?.some(({ containerPort }) => containerPort === port) || mentionsPort(one, port),
+  );
 }
 
-/** Asks on the one port that the container opens, if the probe asks on another. */
-function rightPort(workload: Workload, { kind, container, probe }: FailedProbe): string | undefined {
-  const ports = container.ports ?? [];
-  const asks = portOf(probe);
-  const [only] = ports;
-  const known = ports.some(({ containerPort, name }) => containerPort === asks || name === asks);
-  const way = probe.httpGet ? 'httpGet' : probe.tcpSocket ? 'tcpSocket' : undefined;
-  if (known || ports.length !== 1 || only === undefined || way === undefined) return undefined;
-  if (!['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind)) return undefined;
-  const containers = [{ name: container.name, [`${kind}Probe`]: { [way]: { port: only.containerPort } } }];
-  const patch = JSON.stringify({ spec: { template: { spec: { containers } } } });
-  return kubectlCommand({
-    verb: 'patch',
-    operands: [target(workload)],
-    flags: { patch },
-    namespace: workload.namespace,
-  });
+function readinessFailure(view: ContainerView, context: Context): FailedProbe | undefined {
+  const { status, pod } = view;
+  if (status.ready || status.state?.running === undefined || unexpectedExit(view, context)) return undefined;
+  const failed = failedProbe(view, 'readiness', context);
+  if (failed === undefined) return undefined;
+  // Readiness probes normally fail while an application starts.
+  const since = Math.max(readinessChangedAt(pod) ?? 0, timeOf(status.state.running.startedAt) ?? 0);
+  const isOverdue = hasLasted(context, since, (failed.probe.initialDelaySeconds ?? 0) * 1000);
+  return isOverdue || hasWrongPort(failed) || /statuscode: 40[0-5]/.test(failed.message) ? failed : undefined;
 }
 
-const koreanNames: Readonly<Record<Kind, string>> = { readiness: '준비성', liveness: '활성', startup: '스타트업' };
+function checkText({ httpGet, exec, ...probe }: Probe): Text {
+  const port = portOf(probe) ?? httpGet?.port;
+  if (exec !== undefined) return text('The probe command', '프로브 명령');
+  if (httpGet === undefined) return text(`The probe on port \`${port}\``, `\`${port}\` 포트 프로브`);
+  const path = httpGet.path ?? '/';
+  return text(`GET \`${path}\` on port \`${port}\``, `\`${port}\` 포트의 GET \`${path}\``);
+}
 
-const consequences: Readonly<Record<Kind, Text>> = {
-  readiness: { en: 'So no request is sent to it.', ko: '그래서 요청이 전달되지 않습니다.' },
-  liveness: {
-    en: 'So its machine ends it and starts it again.',
-    ko: '그래서 노드가 컨테이너를 끝내고 다시 시작합니다.',
-  },
-  startup: {
-    en: 'So its machine takes it for one that never started.',
-    ko: '그래서 노드는 시작에 실패한 것으로 봅니다.',
-  },
-};
+function resultText({ probe, message }: FailedProbe): Text {
+  const code = /statuscode: (\d+)/.exec(message)?.[1];
+  if (code !== undefined) return text(`returns HTTP \`${code}\``, `HTTP \`${code}\` 응답`);
+  if (message.includes('connection refused')) return text('is refused', '연결 거부');
+  if (/strconv\.\w+: parsing|port "[^"]*" not found/.test(message))
+    return text('fails, because the container has no port of that name', '그런 이름의 포트 없음');
+  const seconds = probe.timeoutSeconds ?? 1;
+  if (/deadline exceeded|timed? ?out|Client\.Timeout/i.test(message))
+    return text(`exceeds \`timeoutSeconds: ${seconds}\``, `\`timeoutSeconds: ${seconds}\` 초과`);
+  return text('fails', '실패');
+}
 
-/** A program runs, and the question whether it is well gets no good answer. */
-export const probeFails: Cause = (workload, { cluster }) => {
-  for (const pod of workload.pods) {
-    const failed = failedProbe(pod, cluster);
-    if (failed === undefined) continue;
-    const { kind, probe, output } = failed;
-    const [got, port] = [gotText(failed), portOf(probe)];
-    const path = probe.httpGet === undefined ? '' : ` \`${probe.httpGet.path ?? '/'}\``;
-    const on = port === undefined ? '' : ` on port \`${port}\``;
-    const command = rightPort(workload, failed) ?? rollbackCommand(workload, pod);
-    const opened = (failed.container.ports ?? []).map(({ containerPort }) => `\`${containerPort}\``).join(', ');
-    const opens = { en: `The container opens ${opened}.`, ko: `컨테이너가 여는 포트: ${opened}.` };
-    return {
-      key: `probe/${workload.id}`,
-      ...shownBy(pod, workload),
-      container: failed.container.name,
-      sentence: {
-        en: `It runs, but fails its ${kind} check`,
-        ko: `실행 중이지만 ${koreanNames[kind]} 프로브에 실패합니다`,
-      },
-      reasoning: joined(
-        {
-          en: `Its machine asks${path}${on} whether it is well, and ${got.en}.`,
-          ko: `노드가${port === undefined ? '' : ` \`${port}\` 포트에서`}${path} 상태를 묻는데, ${got.ko}.`,
-        },
-        /refused/.test(output) && opened !== '' ? opens : undefined,
-        consequences[kind],
-        workload.ready > 0 ? availabilityNote(workload, pod) : undefined,
-      ),
-      ...(command !== undefined && { command }),
-      message: `${kind[0]?.toUpperCase()}${kind.slice(1)} probe failed: ${output}`,
-      since: timeOf(pod.pod.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime),
-    };
+function adviceFor(failed: FailedProbe): Text | undefined {
+  const { kind, probe, view, message } = failed;
+  const declared = codeList((view.spec.ports ?? []).map(({ containerPort }) => containerPort));
+  if (hasWrongPort(failed))
+    return declared === ''
+      ? undefined
+      : text(`The container declares port ${declared}.`, `컨테이너가 선언한 포트: ${declared}.`);
+  if (/statuscode: 40[0-5]/.test(message))
+    return text('Use a path that returns 200 without authentication.', '인증 없이 200을 반환하는 경로를 쓰세요.');
+  if (!isRefused(failed)) return undefined;
+  const address = text(
+    'Check that it listens on that port, and on 0.0.0.0 rather than 127.0.0.1.',
+    '127.0.0.1이 아닌 0.0.0.0의 해당 포트에서 수신하는지 확인하세요.',
+  );
+  if (kind === 'readiness') return address;
+  const seconds = secondsToFail(probe) + (probe.periodSeconds ?? 10);
+  const remedy =
+    kind === 'startup'
+      ? text('raise `failureThreshold`', '`failureThreshold` 값을 높이세요')
+      : text('add a `startupProbe`', '`startupProbe`를 추가하세요');
+  return joined(
+    text(
+      `The container is killed if it does not listen within about ${seconds} seconds. If it starts slowly, ${remedy.en}.`,
+      `약 ${seconds}초 안에 수신을 시작하지 않으면 컨테이너가 종료됩니다. 시작이 느리다면 ${remedy.ko}.`,
+    ),
+    address,
+  );
+}
+
+/** Returns the patch that points the probe at the container's only port, or that gives the container ten minutes. */
+function patchFor(failed: FailedProbe): object | undefined {
+  const { kind, probe, view } = failed;
+  const { httpGet, tcpSocket, grpc } = probe;
+  if (!hasWrongPort(failed)) {
+    if (kind === 'readiness' || !isRefused(failed)) return undefined;
+    return containerPatch(view, {
+      startupProbe: { httpGet, tcpSocket, grpc, periodSeconds: 5, failureThreshold: 120 },
+    });
+  }
+  const [only, ...others] = view.spec.ports ?? [];
+  if (only === undefined || others.length > 0) return undefined;
+  const handler = httpGet ? 'httpGet' : tcpSocket ? 'tcpSocket' : 'grpc';
+  return containerPatch(view, { [`${kind}Probe`]: { [handler]: { port: only.containerPort } } });
+}
+
+function problemOf(workload: Workload, failed: FailedProbe): Problem {
+  const { kind, view, probe, message } = failed;
+  const { pod, spec, status } = view;
+  const [name, check, result, patch] = [containerName(view), checkText(probe), resultText(failed), patchFor(failed)];
+  const reason = `${kinds[kind].en} probe failed`;
+  const patchCommand = patch && patchTemplateCommand(workload, patch);
+  const isCertain = hasWrongPort(failed);
+  const previous = kind !== 'readiness' && status.state?.running !== undefined && status.restartCount > 0;
+  return {
+    key: `probe/${workload.id}`,
+    ...podFields(pod, workload),
+    ...(kind === 'readiness'
+      ? summary(reason, `${name.en} is running but not ready`, `${name.ko} 상태가 실행 중이지만 준비되지 않았습니다`)
+      : summary(
+          reason,
+          `the kubelet restarts ${name.en}`,
+          `${kinds[kind].ko} 프로브 실패로 ${name.ko} 재시작이 반복됩니다`,
+        )),
+    reasoning: joined(
+      text(`${check.en} ${result.en}.`, `${check.ko}: ${result.ko}.`),
+      adviceFor(failed),
+      availabilityNote(workload, pod),
+    ),
+    container: spec.name,
+    previousLog: previous,
+    command: (isCertain ? patchCommand : undefined) ?? rollbackCommand(workload, pod),
+    suggestion: isCertain ? undefined : patchCommand,
+    nextStep: logsCommand(pod, spec.name, previous),
+    message,
+  };
+}
+
+/** Finds a container whose startup, liveness or readiness probe keeps failing. */
+export const probeFailure: WorkloadRule = (workload, context) => {
+  for (const view of activeContainers(workload)) {
+    const failed = restartingProbe(view, context) ?? readinessFailure(view, context);
+    if (failed !== undefined) return problemOf(workload, failed);
   }
   return undefined;
 };

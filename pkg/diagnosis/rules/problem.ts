@@ -1,53 +1,106 @@
+import { podCondition } from '../../api/pod.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { Text } from '../model/language.ts';
 import type { Model } from '../model/model.ts';
 import type { Workload } from '../model/workloads.ts';
 
-/** One cause for which something does not run, however many pods it stops. */
+/** One root cause, regardless of how many pods it affects. Commands are built by `kubectlCommand`. */
 export interface Problem {
-  /** Names the cause and what it stops; the same as long as the trouble lasts. */
+  /** Identifies the cause and the affected object. It is stable for as long as the problem lasts. */
   readonly key: string;
-  /** What it stops: a workload, or a Service or a machine where no workload is to blame. */
+  /** The affected object: usually a workload, otherwise a Service, a node or any other object. */
   readonly workload: ObjectId;
-  /** A pod that shows it. */
-  readonly pod?: ObjectId;
-  /** One sentence without Kubernetes' words, and without backticks. It stands beside the name of what is stopped: "it". */
+  /** A pod that shows the problem. */
+  readonly pod?: ObjectId | undefined;
+  /** The container whose log is relevant. */
+  readonly container?: string | undefined;
+  /** True if the relevant log is that of the container's previous run. */
+  readonly previousLog?: boolean;
+  /** The Kubernetes term for the problem, such as CrashLoopBackOff. */
+  readonly reason: string;
+  /** The reason followed by a short explanation, without backticks or a final period. */
   readonly sentence: Text;
-  /** What follows from it, and how one sees that. */
+  /** The details and the impact. */
   readonly reasoning: Text;
-  /** The fix, built by `kubectlCommand`. Absent if the fix depends on what the user intended. */
+  /** A fix that is certain to remove the cause. */
   readonly command?: string | undefined;
-  /** The server's own words. */
+  /** A fix that depends on the user's intent. It may contain a `<PLACEHOLDER>`. */
+  readonly suggestion?: string | undefined;
+  /** A read-only command that shows more. */
+  readonly nextStep: string | undefined;
+  /** The message of the component that reported the problem. */
   readonly message: string;
-  /** Objects whose changes and events show it. */
+  /** The objects whose changes and events are relevant. */
   readonly evidence: readonly ObjectId[];
-  /** Since when, by the objects' own times: milliseconds since 1970, whole seconds. */
+  /** When the problem began according to the objects' timestamps, in milliseconds since the epoch. */
   readonly since: number | undefined;
-  /** The container whose last words say more. */
-  readonly container?: string;
 }
 
-/**
- * Looks for one cause in one workload. The answer is kept until the workload changes, or anything of the cluster that is
- * neither a workload, a pod nor a Service: those of others are not to be looked at, except for a pod without a machine.
- */
-export type Cause = (workload: Workload, model: Model) => Problem | undefined;
+/** The part of a problem that explains it. */
+export type Explanation = Pick<Problem, 'reason' | 'sentence' | 'reasoning' | 'command' | 'suggestion'>;
+
+/** The input of every rule. */
+export interface Context extends Model {
+  /** The time on the cluster's clock, in milliseconds since the epoch. */
+  readonly now: number;
+  /** How long an object may take to start or terminate before that counts as a problem. */
+  readonly graceMs: number;
+  /** The resources that could not be listed. Rules must not conclude that one of their objects is missing. */
+  readonly unlisted: ReadonlySet<string>;
+  /** True if the pods of other namespaces are unknown. */
+  readonly isPartial: boolean;
+}
+
+/** Checks one workload for one cause. */
+export type WorkloadRule = (workload: Workload, context: Context) => Problem | undefined;
 
 export type PodOfWorkload = Workload['pods'][number];
 
-/** `deployment/api`, as kubectl's commands take it. */
+export const text = (en: string, ko: string): Text => ({ en, ko });
+
+/** Returns a problem's reason and sentence. The reason is not translated, because kubectl prints it in English. */
+export const summary = (reason: string, en: string, ko: string): Pick<Problem, 'reason' | 'sentence'> => ({
+  reason,
+  sentence: text(`${reason}: ${en}`, `${reason}: ${ko}`),
+});
+
+export function joined(...texts: readonly (Text | undefined | false)[]): Text {
+  const given = texts.filter((one) => typeof one === 'object');
+  return text(given.map(({ en }) => en).join(' '), given.map(({ ko }) => ko).join(' '));
+}
+
+/** Formats values as a list of code spans. */
+export const codeList = (values: readonly (string | number)[]): string =>
+  values.map((value) => `\`${value}\``).join(', ');
+
+/** Returns the workload as a kubectl operand, such as `deployment/api`. */
 export const target = ({ kind, name }: Pick<Workload, 'kind' | 'name'>): string => `${kind.toLowerCase()}/${name}`;
 
-export const timeOf = (text: string | undefined | null): number | undefined => {
-  const time = Date.parse(text ?? '');
+export function timeOf(timestamp: string | undefined | null): number | undefined {
+  const time = Date.parse(timestamp ?? '');
   return Number.isNaN(time) ? undefined : time;
-};
+}
 
-/** What is the same in each trouble that a pod shows. */
-export function shownBy(pod: PodOfWorkload, { id }: Workload): Pick<Problem, 'workload' | 'pod' | 'evidence'> {
-  const owners = pod.pod.metadata.ownerReferences ?? [];
-  const sets = owners
+/** Reports whether the grace period, plus `extraMs`, has passed since a time. */
+export const hasLasted = ({ now, graceMs }: Context, since: number | undefined, extraMs = 0): boolean =>
+  since !== undefined && now - since >= graceMs + extraMs;
+
+/** Reports whether a time is within the last `windowMs`, by default ten minutes. */
+export const isRecent = ({ now }: Context, time: number | undefined, windowMs = 600_000): boolean =>
+  time !== undefined && now - time <= windowMs;
+
+/** Returns when a pod's Ready condition last changed, or when the pod was created. */
+export const readinessChangedAt = ({ pod }: PodOfWorkload): number | undefined =>
+  timeOf(podCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp);
+
+/** Returns the fields that are common to all problems of a pod. */
+export function podFields(
+  pod: PodOfWorkload,
+  { id }: Workload,
+): Pick<Problem, 'workload' | 'pod' | 'evidence' | 'since'> {
+  const sets = (pod.pod.metadata.ownerReferences ?? [])
     .filter(({ kind }) => kind === 'ReplicaSet')
     .map(({ name }) => `replicasets.apps/${pod.pod.metadata.namespace ?? ''}/${name}`);
-  return { workload: id, pod: pod.id, evidence: [pod.id, ...sets, ...(id === pod.id ? [] : [id])] };
+  const evidence = [pod.id, ...sets, ...(id === pod.id ? [] : [id])];
+  return { workload: id, pod: pod.id, evidence, since: readinessChangedAt(pod) };
 }

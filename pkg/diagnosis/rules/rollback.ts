@@ -1,58 +1,36 @@
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, type PodOfWorkload } from './problem.ts';
+import { target, text, type PodOfWorkload } from './problem.ts';
 
-/** The newest version before a pod's own that has ready pods: what worked until somebody changed it. */
-function workedBefore({ kind, pods }: Workload, { version }: PodOfWorkload): number | undefined {
+/** Returns the newest Deployment revision before the pod's that still has ready pods. */
+function workingRevision({ kind, pods }: Workload, { version }: PodOfWorkload): number | undefined {
   if (kind !== 'Deployment') return undefined;
-  const versions = pods.filter((pod) => pod.state === 'ready' && pod.version < version).map((pod) => pod.version);
-  return versions.length === 0 ? undefined : Math.max(...versions);
+  const revisions = pods.filter((pod) => pod.state === 'ready' && pod.version < version).map((pod) => pod.version);
+  return revisions.length === 0 ? undefined : Math.max(...revisions);
 }
 
-/** Goes back to the version that still answers. Undefined if there is none: nobody knows then what was meant. */
+/** Returns the command that rolls back to a revision that is known to work, if there is one. */
 export function rollbackCommand(workload: Workload, pod: PodOfWorkload): string | undefined {
-  const version = workedBefore(workload, pod);
-  if (version === undefined) return undefined;
-  const revision = version === pod.version - 1 ? undefined : String(version);
+  const revision = workingRevision(workload, pod);
+  if (revision === undefined) return undefined;
   return kubectlCommand({
     verb: 'rollout undo',
     operands: [target(workload)],
-    flags: { 'to-revision': revision },
+    flags: { 'to-revision': String(revision) },
     namespace: workload.namespace,
   });
 }
 
-/** Whether anybody notices: how many pods still answer, and of which version they are. */
-export function availabilityNote(workload: Workload, pod: PodOfWorkload): Text {
-  const { name, ready } = workload;
-  const old = workedBefore(workload, pod);
-  if (old !== undefined)
-    return {
-      en: `The new version of \`${name}\` cannot start. Its users notice nothing: ${ready === 1 ? '1 pod' : `${ready} pods`} of the version before still ${ready === 1 ? 'answers' : 'answer'}.`,
-      ko: `\`${name}\`의 새 버전은 시작할 수 없습니다. 이전 버전의 파드 ${ready}개가 계속 응답하므로 사용자는 알아채지 못합니다.`,
-    };
-  if (ready > 0)
-    return {
-      en: `${ready} of ${workload.wanted} pods of \`${name}\` run all the same.`,
-      ko: `\`${name}\`의 파드 ${workload.wanted}개 중 ${ready}개는 실행 중입니다.`,
-    };
-  return {
-    en: `Nothing of \`${name}\` runs.`,
-    ko: `\`${name}\` 파드가 하나도 실행되지 않습니다.`,
-  };
+/** Describes the impact of a failing pod on its workload. Returns undefined for workloads without replicas. */
+export function availabilityNote(workload: Workload, pod: PodOfWorkload): Text | undefined {
+  const { kind, ready, wanted } = workload;
+  if (['Pod', 'Job', 'CronJob'].includes(kind)) return undefined;
+  const revision = workingRevision(workload, pod);
+  if (revision === undefined)
+    return text(`Ready replicas: ${ready} of ${wanted}.`, `준비된 레플리카: ${wanted}개 중 ${ready}개.`);
+  return text(
+    `The rollout is blocked, and revision ${revision} is still serving.`,
+    `롤아웃이 막혀 있으며 리비전 ${revision}의 파드가 계속 요청을 처리합니다.`,
+  );
 }
-
-export const joined = (...texts: readonly (Text | undefined)[]): Text => {
-  const there = texts.filter((text) => text !== undefined);
-  return {
-    en: there
-      .map(({ en }) => en)
-      .join(' ')
-      .trim(),
-    ko: there
-      .map(({ ko }) => ko)
-      .join(' ')
-      .trim(),
-  };
-};

@@ -1,28 +1,71 @@
-import type { Deployment } from '../../generated/types/apps-v1.ts';
+import type { DaemonSet, Deployment } from '../../generated/types/apps-v1.ts';
+import { describeCommand } from './commands.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { target, timeOf, type Cause } from './problem.ts';
+import { hasLasted, summary, target, text, timeOf, type WorkloadRule } from './problem.ts';
 
-/** A Deployment has made no progress for longer than it allows itself. The cause may be one that no rule knows. */
-export const stuckRollout: Cause = (workload) => {
+/** Finds a Deployment whose rollout has exceeded its deadline, or is paused with no ready replica. */
+export const stalledRollout: WorkloadRule = (workload, context) => {
   if (workload.kind !== 'Deployment') return undefined;
+  const { id, ready, wanted, namespace } = workload;
   const { status, spec } = workload.object as Deployment;
-  const condition = status?.conditions?.find(({ reason }) => reason === 'ProgressDeadlineExceeded');
-  if (condition === undefined) return undefined;
-  const { ready, wanted } = workload;
-  const old = workload.versions.length > 1 && ready > 0;
+  const condition = status?.conditions?.find(({ type }) => type === 'Progressing');
+  const since = timeOf(condition?.lastTransitionTime);
+  const rollout = (verb: string) => kubectlCommand({ verb, operands: [target(workload)], namespace });
+  const common = {
+    key: `rollout/${id}`,
+    workload: id,
+    evidence: [id],
+    nextStep: describeCommand(id),
+    message: condition?.message ?? '',
+    since,
+  };
+  if (spec?.paused === true && ready === 0 && wanted > 0 && hasLasted(context, since))
+    return {
+      ...common,
+      ...summary('DeploymentPaused', 'the rollout is paused', '롤아웃이 일시 중지되었습니다'),
+      reasoning: text(
+        'A paused Deployment creates no new ReplicaSet.',
+        '일시 중지된 디플로이먼트는 새 레플리카셋을 만들지 않습니다.',
+      ),
+      suggestion: rollout('rollout resume'),
+    };
+  if (condition?.reason !== 'ProgressDeadlineExceeded') return undefined;
+  const seconds = spec?.progressDeadlineSeconds ?? 600;
   return {
-    key: `rollout/${workload.id}`,
-    workload: workload.id,
-    evidence: [workload.id],
-    sentence: { en: 'Its rollout gets no further', ko: '롤아웃이 멈췄습니다' },
-    reasoning: {
-      en: `For ${spec?.progressDeadlineSeconds ?? 600} seconds no further pod became ready. ${ready} of ${wanted} run.`,
-      ko: `${spec?.progressDeadlineSeconds ?? 600}초 동안 새로 준비된 파드가 없습니다. ${wanted}개 중 ${ready}개가 실행 중입니다.`,
-    },
-    ...(old && {
-      command: kubectlCommand({ verb: 'rollout undo', operands: [target(workload)], namespace: workload.namespace }),
-    }),
-    message: condition.message ?? '',
-    since: timeOf(condition.lastTransitionTime),
+    ...common,
+    ...summary(condition.reason, 'the rollout has stalled', '롤아웃이 멈췄습니다'),
+    reasoning: text(
+      `No new pod became available for ${seconds} seconds. Ready replicas: ${ready} of ${wanted}.`,
+      `${seconds}초 동안 새로 준비된 파드가 없습니다. 준비된 레플리카: ${wanted}개 중 ${ready}개.`,
+    ),
+    suggestion: workload.versions.length > 1 && ready > 0 ? rollout('rollout undo') : undefined,
+  };
+};
+
+/** Finds a DaemonSet that matches no node. Platforms ship such DaemonSets for optional features, so those are skipped. */
+export const emptyDaemonSet: WorkloadRule = ({ id, kind, name, namespace, object }, context) => {
+  if (kind !== 'DaemonSet' || namespace === 'kube-system') return undefined;
+  const { metadata, spec, status } = object as DaemonSet;
+  const since = timeOf(metadata.creationTimestamp);
+  const isForOtherPlatform = spec?.template.spec?.nodeSelector?.['kubernetes.io/os'] === 'windows';
+  if (
+    !status?.observedGeneration ||
+    status.desiredNumberScheduled > 0 ||
+    isForOtherPlatform ||
+    !hasLasted(context, since)
+  )
+    return undefined;
+  return {
+    key: `daemon-set/${id}`,
+    workload: id,
+    evidence: [id],
+    ...summary('No pods', `DaemonSet ${name} matches no node`, `${name} 데몬셋에 맞는 노드가 없습니다`),
+    reasoning: text(
+      "Compare its `nodeSelector`, affinity and tolerations with the nodes' labels and taints.",
+      '`nodeSelector`, 어피니티, 톨러레이션을 노드의 레이블 및 테인트와 비교하세요.',
+    ),
+    nextStep: describeCommand(id),
+    message: '',
+    since,
   };
 };

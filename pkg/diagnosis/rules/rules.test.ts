@@ -1,11 +1,15 @@
 import type { ApiObject } from '../../client/resource.ts';
 import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { modelOf } from '../model/model.ts';
-import { problemsOf, type Problem } from '../problems.ts';
+import { modelOf, type Model } from '../model/model.ts';
+import { problemsOf as problemsAt, type Problem } from '../problems.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
 const born = '2026-12-24T01:00:00Z';
+
+/** Returns the problems some seconds after the objects were created. */
+const problemsOf = (model: Model, seconds = 30): readonly Problem[] =>
+  problemsAt(model, { now: Date.parse(born) + seconds * 1000 });
 
 const stored = (kind: string, name: string, fields: Fields = {}, metadata: Fields = {}): ApiObject =>
   ({
@@ -26,7 +30,7 @@ interface Given {
   readonly spec?: Fields;
   readonly replicas?: number;
   readonly deployment?: Fields;
-  /** What was said of the pod: reason, message, how often. */
+  /** The pod's Warning events: reason, message and count. */
   readonly events?: readonly (readonly [string, string, number])[];
   readonly others?: Readonly<Record<string, ApiObject>>;
 }
@@ -40,8 +44,8 @@ const node = (name: string, spec: Fields = {}, ready = 'True'): ApiObject =>
     },
   });
 
-/** A Deployment `web` with one pod in a cluster of one machine. */
-function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], others = {} }: Given): ClusterState {
+/** Returns a cluster with one node, and a Deployment `web` with one pod. */
+function clusterOf({ container, pod, spec, replicas = 1, deployment, events = [], others = {} }: Given): ClusterState {
   const template = {
     metadata: { labels },
     spec: { containers: [{ name: 'nginx', image: 'nginx:1', ...container }], ...spec },
@@ -69,6 +73,7 @@ function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], 
           `events/default/e${place}`,
           stored('Event', `e${place}`, {
             involvedObject: { kind: 'Pod', namespace: 'default', name: 'web-1-a' },
+            type: 'Warning',
             reason,
             message,
             count,
@@ -81,8 +86,8 @@ function worldOf({ container, pod, spec, replicas = 1, deployment, events = [], 
   );
 }
 
-function only(given: Given): Problem {
-  const problems = problemsOf(modelOf(worldOf(given)));
+function only(given: Given, seconds?: number): Problem {
+  const problems = problemsOf(modelOf(clusterOf(given)), seconds);
   expect(problems.map(({ key }) => key)).toHaveLength(1);
   return problems[0] as Problem;
 }
@@ -93,7 +98,7 @@ const status = (state: Fields, more: Fields = {}): Fields => ({
 
 const waits = (reason: string, message: string): Fields => status({ waiting: { reason, message } });
 
-test('a cluster in which all is well has no trouble', () => {
+test('a healthy cluster has no problems', () => {
   const running = {
     status: {
       phase: 'Running',
@@ -109,41 +114,47 @@ test('a cluster in which all is well has no trouble', () => {
       ],
     },
   };
-  expect(problemsOf(modelOf(worldOf({ pod: running })))).toEqual([]);
+  expect(problemsOf(modelOf(clusterOf({ pod: running })))).toEqual([]);
   expect(problemsOf(modelOf(new ClusterState()))).toEqual([]);
 });
 
-describe('an image', () => {
+describe('image pulls', () => {
   test.each([
-    ['manifest for nginx:1 not found: manifest unknown', 'There is no image nginx:1'],
+    ['manifest for nginx:1 not found: manifest unknown', 'image nginx:1 was not found'],
     [
       'failed to resolve reference "docker.io/library/nginx:1": docker.io/library/nginx:1: not found',
-      'There is no image nginx:1',
+      'image nginx:1 was not found',
     ],
     [
       'pull access denied, repository does not exist or may require authorization: server message: insufficient_scope',
-      'There is no image nginx:1, or it is not for everybody',
+      'image nginx:1 does not exist or is private',
     ],
-    ['403 image nginx:1 is not in this cluster, which has nginx:1.14', 'There is no image nginx:1'],
-    ['unexpected status: 401 Unauthorized', 'The registry does not give the image nginx:1 to this cluster'],
-    ['failed to authorize: 403 Forbidden', 'The registry does not give the image nginx:1 to this cluster'],
-    ['dial tcp: lookup registry.example.com: no such host', 'The registry of nginx:1 does not answer'],
-    ['net/http: TLS handshake timeout', 'The registry of nginx:1 does not answer'],
-    ['something that nobody has seen yet', 'The image nginx:1 cannot be fetched'],
+    ['403 image nginx:1 is not in this cluster, which has nginx:1.14', 'image nginx:1 was not found'],
+    ['unexpected status: 401 Unauthorized', 'image nginx:1 requires registry credentials'],
+    ['failed to authorize: 403 Forbidden', 'image nginx:1 requires registry credentials'],
+    [
+      'dial tcp: lookup registry.example.com: no such host',
+      'image nginx:1 is in a registry that the node cannot reach',
+    ],
+    ['net/http: TLS handshake timeout', 'image nginx:1 is in a registry that the node cannot reach'],
+    ['429 Too Many Requests - Server message: toomanyrequests', 'image nginx:1 is rate-limited by its registry'],
+    ['no match for platform in manifest: not found', "image nginx:1 is not built for the node's platform"],
+    ['x509: certificate signed by unknown authority', 'image nginx:1 is in a registry that fails TLS verification'],
+    ['an unknown error', 'image nginx:1 cannot be pulled'],
   ])('%s', (message, sentence) => {
-    expect(only({ pod: waits('ErrImagePull', message) }).sentence.en).toBe(sentence);
+    expect(only({ pod: waits('ErrImagePull', message) }).sentence.en).toBe(`ImagePullBackOff: ${sentence}`);
   });
 
-  test('an older kubelet says the reason in an event only', () => {
+  test('reads the cause from an event on older kubelets', () => {
     const pod = waits('ImagePullBackOff', 'Back-off pulling image "nginx:1"');
-    const said = 'Failed to pull image "nginx:1": rpc error: docker.io/library/nginx:1: not found';
-    const problem = only({ pod, events: [['Failed', said, 1]] });
-    expect(problem.sentence.en).toBe('There is no image nginx:1');
-    expect(problem.message).toBe(said);
+    const message = 'Failed to pull image "nginx:1": rpc error: docker.io/library/nginx:1: not found';
+    const problem = only({ pod, events: [['Failed', message, 1]] });
+    expect(problem.sentence.en).toBe('ImagePullBackOff: image nginx:1 was not found');
+    expect(problem.message).toBe(message);
   });
 });
 
-const unplaced = (message = '0/1 nodes are available'): Fields => ({
+const unscheduled = (message = '0/1 nodes are available'): Fields => ({
   spec: { containers: [{ name: 'nginx', image: 'nginx:1', resources: { requests: { cpu: '6' } } }] },
   status: {
     phase: 'Pending',
@@ -151,16 +162,16 @@ const unplaced = (message = '0/1 nodes are available'): Fields => ({
   },
 });
 
-describe('a pod without a machine', () => {
-  test('asks for more than there is: the command asks for the most that fits', () => {
-    const { sentence, command, reasoning } = only({ pod: unplaced() });
-    expect(sentence.en).toBe('No machine has room for it');
-    expect(reasoning.en).toContain('`web` asks for 6 CPU. Only `worker-1` may take it, and has 4 CPU in all.');
-    expect(command).toBe('kubectl set resources deployment/web --requests=cpu=2');
+describe('an unschedulable pod', () => {
+  test('with too large a request gets a request that fits', () => {
+    const { sentence, suggestion, reasoning } = only({ pod: unscheduled() });
+    expect(sentence.en).toBe('Unschedulable: insufficient cpu');
+    expect(reasoning.en).toContain('The pod requests 6 CPU. No eligible node has more than 4 CPU free.');
+    expect(suggestion).toBe('kubectl set resources deployment/web --requests=cpu=2 --namespace=default');
   });
 
-  test('whose volume claim nobody has made waits for a disk', () => {
-    const pod = { ...unplaced('persistentvolumeclaim "data" not found') };
+  test('with a missing PersistentVolumeClaim names the claim', () => {
+    const pod = { ...unscheduled('persistentvolumeclaim "data" not found') };
     const spec = {
       volumes: [{ name: 'd', persistentVolumeClaim: { claimName: 'data' } }],
       containers: [{ name: 'nginx' }],
@@ -169,63 +180,63 @@ describe('a pod without a machine', () => {
     expect(problem.key).toBe('volume/data/deployments.apps/default/web');
   });
 
-  test('for which the scheduler has reasons of its own shows them', () => {
+  test('is explained by the scheduler message if the basic filters pass', () => {
     const pod = {
-      ...unplaced("0/1 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity rules."),
+      ...unscheduled("0/1 nodes are available: 1 node(s) didn't satisfy existing pods anti-affinity rules."),
       spec: { containers: [{ name: 'nginx' }] },
     };
-    expect(only({ pod }).sentence.en).toBe('No machine takes it');
+    expect(only({ pod }).sentence.en).toBe('Unschedulable: required pod anti-affinity excludes every eligible node');
   });
 });
 
 describe('a container', () => {
-  const ended = (exitCode: number, reason: string): Fields =>
+  const exited = (exitCode: number, reason: string): Fields =>
     status(
       { waiting: { reason: 'CrashLoopBackOff', message: 'back-off' } },
       { restartCount: 4, lastState: { terminated: { exitCode, reason } } },
     );
 
-  test('that needs more memory gets twice as much', () => {
-    const { command, sentence } = only({
-      pod: ended(137, 'OOMKilled'),
+  test('that is OOMKilled may need twice the limit', () => {
+    const { suggestion, sentence } = only({
+      pod: exited(137, 'OOMKilled'),
       container: { resources: { limits: { memory: '64Mi' } } },
     });
-    expect(sentence.en).toBe('It needs more memory than it may have');
-    expect(command).toBe('kubectl set resources deployment/web --limits=memory=128Mi');
+    expect(sentence.en).toBe('OOMKilled: container nginx exceeded its memory limit of 64Mi');
+    expect(suggestion).toBe(
+      'kubectl set resources deployment/web --containers=nginx --limits=memory=128Mi --namespace=default',
+    );
   });
 
   test('whose command does not exist', () => {
-    expect(only({ pod: ended(127, 'Error') }).reasoning.en).toContain(
-      '`127`: command not found in the image; 4 times so far.',
+    expect(only({ pod: exited(127, 'Error') }).reasoning.en).toContain(
+      '`127`: command not found in the image. Restarts: 4.',
     );
   });
 
-  test('that its kubelet ends because of the liveness probe', () => {
-    const livenessProbe = { httpGet: { path: '/well', port: 80 } };
+  test('that the kubelet kills after a failed liveness probe', () => {
+    const livenessProbe = { httpGet: { path: '/healthz', port: 80 } };
     const problem = only({
-      pod: ended(137, 'Error'),
+      pod: exited(137, 'Error'),
       container: { livenessProbe, ports: [{ containerPort: 80 }] },
       events: [['Unhealthy', 'Liveness probe failed: HTTP probe failed with statuscode: 500', 9]],
     });
-    expect(problem.sentence.en).toBe('It runs, but fails its liveness check');
-    expect(problem.reasoning.en).toContain(
-      'Its machine asks `/well` on port `80` whether it is well, and it answers with `500`.',
-    );
+    expect(problem.sentence.en).toBe('Liveness probe failed: the kubelet restarts container nginx');
+    expect(problem.reasoning.en).toContain('GET `/healthz` on port `80` returns HTTP `500`.');
   });
 });
 
-test('a program that may take its time to start is given it', () => {
+test('a startup probe is reported only at its failure threshold', () => {
   const startupProbe = { tcpSocket: { port: 80 }, failureThreshold: 30 };
   const starting = (count: number): Given => ({
     pod: status({ running: {} }),
     container: { startupProbe, ports: [{ containerPort: 80 }] },
     events: [['Unhealthy', 'Startup probe failed: dial tcp 10.0.0.1:80: connect: connection refused', count]],
   });
-  expect(problemsOf(modelOf(worldOf(starting(29))))).toEqual([]);
-  expect(only(starting(30)).sentence.en).toBe('It runs, but fails its startup check');
+  expect(problemsOf(modelOf(clusterOf(starting(29))))).toEqual([]);
+  expect(only(starting(30)).sentence.en).toBe('Startup probe failed: the kubelet restarts container nginx');
 });
 
-test('a probe may name a port that the container does not have', () => {
+test('fixes a probe whose named port does not exist', () => {
   const running = status({ running: {} });
   const problem = only({
     pod: running,
@@ -242,31 +253,39 @@ test('a probe may name a port that the container does not have', () => {
   expect(problem.command).toContain('"readinessProbe":{"tcpSocket":{"port":80}}');
 });
 
-describe('settings', () => {
+describe('missing configuration', () => {
   test.each([
-    ['secret "login" not found', 'There is no Secret login', 'kubectl create secret generic login'],
+    [
+      'secret "login" not found',
+      'Secret login was not found in namespace default',
+      'kubectl create secret generic login --namespace=default --from-file=<PATH>',
+    ],
     [
       "couldn't find key mode in ConfigMap default/web",
-      'The ConfigMap web has no key mode',
-      `kubectl patch configmap web --patch='{"data":{"mode":""}}'`,
+      'ConfigMap web has no key mode',
+      'kubectl edit configmaps/web --namespace=default',
     ],
   ])('%s', (message, sentence, command) => {
     const problem = only({ pod: waits('CreateContainerConfigError', message) });
-    expect([problem.sentence.en, problem.command]).toEqual([sentence, command]);
+    expect([problem.sentence.en, problem.command, problem.suggestion]).toEqual([
+      `CreateContainerConfigError: ${sentence}`,
+      undefined,
+      command,
+    ]);
   });
 
-  test('in a volume are named by events alone', () => {
+  test('in a volume is read from events', () => {
     const problem = only({
       pod: waits('ContainerCreating', ''),
       spec: { volumes: [{ name: 'conf', configMap: { name: 'web-conf' } }] },
       events: [['FailedMount', 'MountVolume.SetUp failed for volume "conf" : configmap "web-conf" not found', 2]],
     });
-    expect(problem.command).toBe('kubectl create configmap web-conf');
+    expect(problem.suggestion).toBe('kubectl create configmap web-conf --namespace=default --from-file=<PATH>');
   });
 });
 
-describe('pods that may not be made', () => {
-  const refused = (message: string): Given => ({
+describe('rejected pods', () => {
+  const rejected = (message: string): Given => ({
     replicas: 3,
     deployment: {
       spec: { replicas: 3 },
@@ -274,49 +293,49 @@ describe('pods that may not be made', () => {
     },
   });
 
-  test('for a quota: the command makes room for all that are missing', () => {
+  test('an exceeded quota is raised for all missing pods', () => {
     const message =
       'pods "web-1-b" is forbidden: exceeded quota: small, requested: pods=1,requests.cpu=500m, used: pods=0,requests.cpu=0, limited: pods=0,requests.cpu=100m';
-    expect(only(refused(message)).command).toBe(
-      `kubectl patch resourcequota small --patch='{"spec":{"hard":{"pods":"3","requests.cpu":"1500m"}}}'`,
+    expect(only(rejected(message)).suggestion).toBe(
+      `kubectl patch resourcequota small --patch='{"spec":{"hard":{"pods":"3","requests.cpu":"1500m"}}}' --namespace=default`,
     );
   });
 
-  test('for a quota that somebody has raised since: the next try works', () => {
+  test('a quota that was raised since is not reported', () => {
     const message =
       'pods "web-1-b" is forbidden: exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1';
     const quotaOf = (pods: string) => ({
       'resourcequotas/default/small': stored('ResourceQuota', 'small', { spec: { hard: { pods } } }),
     });
-    expect(only({ ...refused(message), others: quotaOf('1') }).key).toBe('quota/deployments.apps/default/web');
-    expect(problemsOf(modelOf(worldOf({ ...refused(message), others: quotaOf('3') })))).toEqual([]);
+    expect(only({ ...rejected(message), others: quotaOf('1') }).key).toBe('quota/deployments.apps/default/web');
+    expect(problemsOf(modelOf(clusterOf({ ...rejected(message), others: quotaOf('3') })))).toEqual([]);
   });
 
-  test('for want of a service account', () => {
+  test('a missing ServiceAccount is created', () => {
     const message =
       'pods "web-1-" is forbidden: error looking up service account default/shop: serviceaccount "shop" not found';
-    expect(only(refused(message)).command).toBe('kubectl create serviceaccount shop');
+    expect(only(rejected(message)).command).toBe('kubectl create serviceaccount shop --namespace=default');
   });
 
-  test('since they do not say what they need', () => {
+  test('missing requests and limits get default values', () => {
     const message =
       'pods "web-1-b" is forbidden: failed quota: small: must specify limits.memory for: nginx; requests.cpu for: nginx';
-    expect(only(refused(message)).command).toBe(
-      'kubectl set resources deployment/web --requests=cpu=100m --limits=memory=128Mi',
+    expect(only(rejected(message)).suggestion).toBe(
+      'kubectl set resources deployment/web --requests=cpu=100m --limits=memory=128Mi --namespace=default',
     );
   });
 });
 
-describe('a machine', () => {
+describe('a node', () => {
   const others = (name: string, object: ApiObject): Given => ({ replicas: 0, others: { [name]: object } });
 
-  test('that nobody hears from', () => {
+  test('with an unknown Ready condition', () => {
     expect(only(others('nodes//worker-2', node('worker-2', {}, 'Unknown'))).sentence.en).toBe(
-      'It is no longer heard from',
+      'NotReady: the kubelet stopped posting node status',
     );
   });
 
-  test('that cannot be emptied, since a budget lets no pod go', () => {
+  test('whose drain a PodDisruptionBudget blocks', () => {
     const budget = stored('PodDisruptionBudget', 'careful', {
       spec: { selector: { matchLabels: labels } },
       status: { disruptionsAllowed: 0, desiredHealthy: 1, currentHealthy: 1 },
@@ -329,17 +348,17 @@ describe('a machine', () => {
         'poddisruptionbudgets.policy/default/careful': budget,
       },
     });
-    expect(problem.sentence.en).toBe('It cannot be emptied: careful lets no pod go');
+    expect(problem.sentence.en).toBe('SchedulingDisabled: PodDisruptionBudget careful blocks the drain');
   });
 
-  test('that was left closed', () => {
-    expect(only(others('nodes//worker-2', node('worker-2', { unschedulable: true }))).command).toBe(
+  test('that is cordoned', () => {
+    expect(only(others('nodes//worker-2', node('worker-2', { unschedulable: true }))).suggestion).toBe(
       'kubectl uncordon worker-2',
     );
   });
 });
 
-test('a Job that is not tried again', () => {
+test('reports a failed Job', () => {
   const job = stored('Job', 'sum', {
     spec: { template: { spec: { containers: [] } } },
     status: {
@@ -354,32 +373,35 @@ test('a Job that is not tried again', () => {
     },
   });
   const { sentence, reasoning } = only({ replicas: 0, others: { 'jobs.batch/default/sum': job } });
-  expect(sentence.en).toBe('It failed for good');
-  expect(reasoning.en).toBe('It failed as often as it may, and is not tried again.');
+  expect(sentence.en).toBe('BackoffLimitExceeded: Job sum failed');
+  expect(reasoning.en).toBe('It reached its `backoffLimit` and is not retried.');
 });
 
-test('a Service for one pod by name is no trouble while that pod starts', () => {
+test('a Service may select a label that only the pod has', () => {
   const service = stored('Service', 'one', { spec: { selector: { name: 'web-1-a' }, ports: [{ port: 80 }] } });
   const pod = { ...status({ waiting: { reason: 'ContainerCreating' } }) };
-  const cluster = worldOf({ pod, others: { 'services/default/one': service } });
+  const cluster = clusterOf({ pod, others: { 'services/default/one': service } });
   const own = cluster.get('pods/default/web-1-a') as ApiObject;
   const named = { ...own, metadata: { ...own.metadata, labels: { ...labels, name: 'web-1-a' } } };
   expect(problemsOf(modelOf(cluster.with([['pods/default/web-1-a', named]])))).toEqual([]);
 });
 
-test('a port that no container mentions may be open all the same', () => {
+test('the fix for an undeclared targetPort is uncertain for an unknown image', () => {
   const service = stored('Service', 'web', { spec: { selector: labels, ports: [{ port: 80, targetPort: 8080 }] } });
-  const { sentence, reasoning, command } = only({
+  const { sentence, reasoning, command, suggestion } = only({
     pod: { status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] } },
-    container: { ports: [{ containerPort: 80 }] },
+    container: { image: 'shop:1', ports: [{ containerPort: 80 }] },
     others: { 'services/default/web': service },
   });
-  expect(sentence.en).toBe('The Service web leads to port 8080, which it does not mention');
-  expect(reasoning.en).toContain('then all is well');
-  expect(command).toBe(`kubectl patch service web --patch='{"spec":{"ports":[{"port":80,"targetPort":80}]}}'`);
+  expect(sentence.en).toBe('Wrong targetPort: Service web targets port 8080, which its pods do not expose');
+  expect(reasoning.en).toContain('Ignore this if the application also listens on `8080`.');
+  expect(command).toBeUndefined();
+  expect(suggestion).toBe(
+    `kubectl patch service web --patch='{"spec":{"ports":[{"port":80,"targetPort":80}]}}' --namespace=default`,
+  );
 });
 
-test('a StatefulSet whose pods may not be made has events only, and a newer pod says that they may', () => {
+test('the FailedCreate event of a StatefulSet applies until a newer pod exists', () => {
   const message =
     'create Pod db-1 in StatefulSet db failed error: pods "db-1" is forbidden: exceeded quota: q, requested: pods=1, used: pods=1, limited: pods=1';
   const set = stored('StatefulSet', 'db', {
@@ -405,11 +427,141 @@ test('a StatefulSet whose pods may not be made has events only, and a newer pod 
     'pods/default/db-0': podOf(time),
   });
   expect(only({ replicas: 0, others: others('2026-12-24T01:04:00Z') }).key).toBe('quota/statefulsets.apps/default/db');
-  expect(problemsOf(modelOf(worldOf({ replicas: 0, others: others('2026-12-24T01:06:00Z') })))).toEqual([]);
+  expect(problemsOf(modelOf(clusterOf({ replicas: 0, others: others('2026-12-24T01:06:00Z') })))).toEqual([]);
 });
 
-test('a Service that leads to pods which do not run is no trouble of its own, and its callers are told of', () => {
+test('a Service with failing pods is reported with those pods', () => {
   const service = stored('Service', 'web', { spec: { selector: labels, ports: [{ port: 80 }] } });
   const problem = only({ pod: waits('ErrImagePull', 'not found'), others: { 'services/default/web': service } });
-  expect(problem.reasoning.en).toContain('Requests to the Service `web` are refused meanwhile.');
+  expect(problem.reasoning.en).toContain('Service `web` has no ready endpoints.');
+});
+
+const problemsAfter = (seconds: number, given: Given): readonly Problem[] =>
+  problemsOf(modelOf(clusterOf(given)), seconds);
+
+test.each<[string, Given]>([
+  ['ContainerCreating', { pod: waits('ContainerCreating', '') }],
+  [
+    'FailedAttachVolume',
+    {
+      pod: waits('ContainerCreating', ''),
+      events: [['FailedAttachVolume', 'Multi-Attach error for volume "pvc-1"', 1]],
+    },
+  ],
+  [
+    'Readiness probe failed',
+    {
+      pod: status({ running: {} }),
+      container: { readinessProbe: { tcpSocket: { port: 80 } } },
+      events: [['Unhealthy', 'Readiness probe failed: connect: connection refused', 9]],
+    },
+  ],
+  [
+    'Terminating',
+    {
+      replicas: 0,
+      others: {
+        'pods/default/old': stored(
+          'Pod',
+          'old',
+          { spec: { nodeName: 'worker-1', containers: [] } },
+          { deletionTimestamp: born },
+        ),
+      },
+    },
+  ],
+  [
+    'Pending',
+    {
+      replicas: 0,
+      others: {
+        'services/default/web': stored('Service', 'web', { spec: { type: 'LoadBalancer', selector: labels } }),
+      },
+      pod: { status: { conditions: [{ type: 'Ready', status: 'True' }] } },
+    },
+  ],
+])('%s is normal during a rollout, and a problem after a minute', (reason, given) => {
+  expect(problemsAfter(59, given)).toEqual([]);
+  expect(only(given, 60).reason).toBe(reason);
+});
+
+describe('a crash loop', () => {
+  const run = { startedAt: born, finishedAt: born };
+
+  test('is not blamed on the probes that fail because of it', () => {
+    const probe = { tcpSocket: { port: 80 } };
+    const problem = only(
+      {
+        pod: status(
+          { waiting: { reason: 'CrashLoopBackOff' } },
+          { restartCount: 4, lastState: { terminated: { exitCode: 1, ...run } } },
+        ),
+        container: { readinessProbe: probe, livenessProbe: probe },
+        events: ['Readiness', 'Liveness'].map((kind) => ['Unhealthy', `${kind} probe failed: connection refused`, 9]),
+      },
+      300,
+    );
+    expect(problem.reason).toBe('CrashLoopBackOff');
+  });
+
+  const restarted = (reason: string): Given => ({
+    pod: {
+      status: {
+        conditions: [{ type: 'Ready', status: 'True' }],
+        containerStatuses: [
+          {
+            name: 'nginx',
+            ready: true,
+            restartCount: 3,
+            state: { running: { startedAt: born } },
+            lastState: { terminated: { exitCode: 255, reason, ...run } },
+          },
+        ],
+      },
+    },
+  });
+
+  test('is reported between two crashes, until the container has kept running', () => {
+    expect(only(restarted('Error'), 5).nextStep).toContain('--previous');
+    expect(problemsAfter(61, restarted('Error'))).toEqual([]);
+  });
+
+  test('is not inferred from node restarts', () => expect(problemsAfter(5, restarted('Unknown'))).toEqual([]));
+});
+
+describe('a Warning event', () => {
+  const readySince = (lastTransitionTime: string): Given => ({
+    pod: { status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] } },
+    events: [['DNSConfigForming', 'Nameserver limits were exceeded', 2]],
+  });
+  const about = (involvedObject: Fields): Given => ({
+    replicas: 0,
+    others: {
+      'events/default/e': stored('Event', 'e', {
+        type: 'Warning',
+        reason: 'Failed',
+        involvedObject: { namespace: 'default', name: 'a', ...involvedObject },
+      }),
+    },
+  });
+
+  test('is reported for ten minutes', () => {
+    expect(only(readySince('2026-12-24T00:00:00Z'), 600)).toMatchObject({
+      reason: 'DNSConfigForming',
+      workload: 'deployments.apps/default/web',
+    });
+    expect(problemsAfter(601, readySince('2026-12-24T00:00:00Z'))).toEqual([]);
+  });
+
+  test('is reported for a custom resource', () => {
+    expect(only(about({ apiVersion: 'example.com/v1', kind: 'Policy' })).workload).toBe(
+      'policies.example.com/default/a',
+    );
+  });
+
+  test('is ignored if the pod became ready afterwards', () =>
+    expect(problemsAfter(30, readySince('2026-12-24T01:00:09Z'))).toEqual([]));
+
+  test('is ignored if the object is gone', () =>
+    expect(problemsAfter(30, about({ apiVersion: 'v1', kind: 'Pod' }))).toEqual([]));
 });

@@ -1,168 +1,186 @@
-import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
-import type { ServicePort } from '../../generated/types/core-v1.ts';
+import { matchesLabels, requirementsOfMap, type Labels } from '../../api/selectors/label-selector.ts';
+import { servicesFor, type ServiceView } from '../model/model.ts';
 import { sameItems } from '../model/reuse.ts';
-import { servicesFor, type Model, type ServiceView } from '../model/model.ts';
 import type { Workload } from '../model/workloads.ts';
+import { describeCommand } from './commands.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { timeOf, type Problem } from './problem.ts';
+import { hasLasted, joined, summary, target, text, timeOf, type Context, type Problem } from './problem.ts';
+import { targetPortProblem } from './target-ports.ts';
 
-const sameLabels = (selector: Readonly<Record<string, string>>, { labels }: Workload): number =>
-  Object.entries(selector).filter(([key, value]) => labels[key] === value).length;
-
-/** The workload that a Service was probably meant for: one of its name, or with most of the labels. */
-function meant({ service }: ServiceView, { workloads, services }: Model): Workload | undefined {
-  const { name, namespace } = service.metadata;
-  const selector = service.spec?.selector ?? {};
-  const weight = (workload: Workload): number => (workload.name === name ? 10 : 0) + sameLabels(selector, workload);
-  return workloads
-    .filter((workload) => workload.namespace === namespace && weight(workload) > 0)
-    .filter((workload) => workload.name === name || servicesFor(workload, services).length === 0)
-    .sort((a, b) => weight(b) - weight(a))[0];
-}
-
-const pairs = (labels: object): string =>
-  Object.entries(labels)
-    .map((entry) => entry.join('='))
-    .join(',');
-
-function wrongSelector(seen: ServiceView, model: Model): Problem {
-  const { id, service } = seen;
-  const { name = '', namespace = '' } = service.metadata;
-  const selector = service.spec?.selector ?? {};
-  const workload = meant(seen, model);
-  const differing = Object.entries(selector).filter(([key, value]) => workload?.labels[key] !== value);
-  const right = Object.fromEntries(
-    Object.keys(selector).flatMap((key) => (workload?.labels[key] === undefined ? [] : [[key, workload.labels[key]]])),
-  );
-  const labels = Object.keys(right).length > 0 ? right : (workload?.labels ?? {});
-  const has = differing.map(([key]) => workload?.labels[key] && `${key}=${workload.labels[key]}`).filter(Boolean);
-  const asked = {
-    en: `It asks for pods with \`${pairs(selector)}\`, and there are none.`,
-    ko: `\`${pairs(selector)}\` 레이블의 파드를 찾지만 하나도 없습니다.`,
-  };
-  const instead = workload && {
-    en: ` Those of \`${workload.name}\` have \`${has.length > 0 ? has.join(',') : pairs(workload.labels)}\`.`,
-    ko: ` \`${workload.name}\` 파드의 레이블은 \`${has.length > 0 ? has.join(',') : pairs(workload.labels)}\`입니다.`,
-  };
-  return {
-    key: `selector/${id}`,
-    workload: workload?.id ?? id,
-    evidence: [id, ...(workload === undefined ? [] : [workload.id])],
-    sentence: { en: `The Service ${name} leads to no pod`, ko: `${name} 서비스가 연결되는 파드가 없습니다` },
-    reasoning: { en: asked.en + (instead?.en ?? ''), ko: asked.ko + (instead?.ko ?? '') },
-    ...(workload !== undefined && {
-      command: kubectlCommand({ verb: 'set selector service', operands: [name, pairs(labels)], namespace }),
-    }),
-    message: `selector: ${pairs(selector)}`,
-    since: timeOf(service.metadata.creationTimestamp),
-  };
-}
-
-interface OpenPort {
-  readonly name: string | undefined;
-  readonly port: number;
-}
-
-function openPorts({ pods }: Workload): readonly OpenPort[] {
-  const containers = pods[0]?.pod.spec?.containers ?? [];
-  return containers.flatMap(({ ports = [] }) =>
-    ports.map(({ name, containerPort }) => ({ name, port: containerPort })),
-  );
-}
-
-/** A port that leads nowhere: by a name that no container has, or by a number where others are named. */
-function isClosed({ port, targetPort = port }: ServicePort, open: readonly OpenPort[]): boolean {
-  if (typeof targetPort === 'string') return !open.some(({ name }) => name === targetPort);
-  return open.length > 0 && !open.some(({ port: own }) => own === targetPort);
-}
-
-function wrongPort({ id, service }: ServiceView, workload: Workload): Problem | undefined {
-  const open = openPorts(workload);
-  const closed = service.spec?.ports?.find((port) => isClosed(port, open));
-  if (closed === undefined || workload.pods.length === 0) return undefined;
-  const { name = '', namespace = '' } = service.metadata;
-  const { port, targetPort = port } = closed;
-  const named = typeof targetPort === 'string';
-  const [only] = open;
-  const opened = open.map((own) => `\`${own.name ?? own.port}\``).join(', ');
-  const patch = { spec: { ports: [{ port, targetPort: only?.name ?? only?.port }] } };
-  return {
-    key: `port/${id}`,
-    workload: workload.id,
-    evidence: [id, workload.id],
-    sentence: {
-      en: `The Service ${name} leads to port ${targetPort}, which it does not ${named ? 'have' : 'mention'}`,
-      ko: `${name} 서비스가 컨테이너에 ${named ? '없는' : '적혀 있지 않은'} ${targetPort} 포트로 연결됩니다`,
-    },
-    reasoning:
-      open.length === 0
-        ? { en: 'Its containers name no port at all.', ko: '컨테이너에 이름 붙은 포트가 없습니다.' }
-        : {
-            en: `Its containers name ${opened}.${named ? '' : ' A program may listen on a port that nobody has written down: then all is well.'}`,
-            ko: `컨테이너가 밝힌 포트: ${opened}.${named ? '' : ' 적어 두지 않은 포트에서 듣고 있다면 문제가 아닙니다.'}`,
-          },
-    ...(open.length === 1 && {
-      command: kubectlCommand({
-        verb: 'patch service',
-        operands: [name],
-        flags: { patch: JSON.stringify(patch) },
-        namespace,
-      }),
-    }),
-    message: `targetPort: ${targetPort}`,
-    since: timeOf(service.metadata.creationTimestamp),
-  };
-}
-
-/** All that the fate of a Service depends on: what else is in its namespace. */
-interface Neighbours {
+/** The workloads and Services of one namespace. */
+export interface Neighbors {
   readonly workloads: readonly Workload[];
   readonly services: readonly ServiceView[];
 }
 
-function lossOf(seen: ServiceView, { workloads: own }: Neighbours, model: Model): Problem | undefined {
-  const selector = seen.service.spec?.selector ?? {};
-  if (Object.keys(selector).length === 0 || seen.service.spec?.type === 'ExternalName') return undefined;
-  const workloads = own.filter((workload) => servicesFor(workload, [seen]).length > 0);
-  if (workloads.length > 0)
-    return workloads.map((workload) => wrongPort(seen, workload)).find((problem) => problem !== undefined);
-  const asked = requirementsOfMap(selector);
-  // A pod may have labels that its workload does not give it: its own name, or that it leads.
-  const matches = own.some(({ pods }) => pods.some(({ pod }) => matchesLabels(asked, pod.metadata.labels)));
-  return matches ? undefined : wrongSelector(seen, model);
+export function groupByNamespace({ workloads, services }: Neighbors): ReadonlyMap<string, Neighbors> {
+  const groups = new Map<string, { readonly workloads: Workload[]; readonly services: ServiceView[] }>();
+  const groupOf = (namespace = '') => {
+    const group = groups.get(namespace) ?? { workloads: [], services: [] };
+    groups.set(namespace, group);
+    return group;
+  };
+  for (const workload of workloads) groupOf(workload.namespace).workloads.push(workload);
+  for (const view of services) groupOf(view.service.metadata.namespace).services.push(view);
+  return groups;
 }
 
-interface Result extends Neighbours {
-  readonly problem: Problem | undefined;
+const pairs = (labels: Labels): string =>
+  Object.entries(labels)
+    .map((entry) => entry.join('='))
+    .join(',');
+
+function serviceFields(cause: string, { id, service }: ServiceView) {
+  const since = timeOf(service.metadata.creationTimestamp);
+  return { key: `${cause}/${id}`, workload: id, evidence: [id], nextStep: describeCommand(id), message: '', since };
 }
 
-const known = new WeakMap<ServiceView, Result>();
-
-function byNamespace<T>(items: readonly T[], namespaceOf: (item: T) => string | undefined): ReadonlyMap<string, T[]> {
-  const namespaces = new Map<string, T[]>();
-  for (const item of items) {
-    const namespace = namespaceOf(item) ?? '';
-    const own = namespaces.get(namespace);
-    if (own === undefined) namespaces.set(namespace, [item]);
-    else own.push(item);
-  }
-  return namespaces;
+/** Guesses the workload that a Service was meant for: one with its name, or with the most labels in common. */
+function intendedWorkload({ service }: ServiceView, { workloads, services }: Neighbors): Workload | undefined {
+  const { name } = service.metadata;
+  const selector = Object.entries(service.spec?.selector ?? {});
+  const score = (workload: Workload): number =>
+    (workload.name === name ? 10 : 0) + selector.filter(([key, value]) => workload.labels[key] === value).length;
+  const candidates = workloads.filter(
+    (workload) =>
+      Object.keys(workload.labels).length > 0 &&
+      (workload.name === name || servicesFor(workload, services).length === 0),
+  );
+  if (candidates.length === 1) return candidates[0];
+  return candidates.filter((workload) => score(workload) > 0).sort((a, b) => score(b) - score(a))[0];
 }
 
-/** Services whose requests arrive nowhere although pods run. Those whose pods do not run are a consequence. */
-export function lostServices(model: Model): readonly Problem[] {
-  // Services are there before workloads while the page loads.
-  if (model.workloads.length === 0) return [];
-  const workloads = byNamespace(model.workloads, ({ namespace }) => namespace);
-  const services = byNamespace(model.services, ({ service }) => service.metadata.namespace);
-  return model.services.flatMap((seen) => {
-    const { namespace = '' } = seen.service.metadata;
-    const own = { workloads: workloads.get(namespace) ?? [], services: services.get(namespace) ?? [] };
-    const before = known.get(seen);
-    if (before !== undefined && sameItems(before.workloads, own.workloads) && sameItems(before.services, own.services))
-      return before.problem ?? [];
-    const problem = lossOf(seen, own, model);
-    known.set(seen, { ...own, problem });
-    return problem ?? [];
-  });
+function unmatchedSelector(view: ServiceView, neighbors: Neighbors): Problem {
+  const { name = '', namespace } = view.service.metadata;
+  const selector = view.service.spec?.selector ?? {};
+  const workload = intendedWorkload(view, neighbors);
+  const common = {
+    ...serviceFields('selector', view),
+    ...summary(
+      'No endpoints',
+      `the selector of Service ${name} matches no pods`,
+      `${name} 서비스의 셀렉터와 일치하는 파드가 없습니다`,
+    ),
+    nextStep: kubectlCommand({ verb: 'get pods', operands: [], flags: { 'show-labels': true }, namespace }),
+  };
+  const selects = text(
+    `It selects \`${pairs(selector)}\` in its own namespace.`,
+    `같은 네임스페이스에서 \`${pairs(selector)}\` 레이블을 찾습니다.`,
+  );
+  if (workload === undefined) return { ...common, reasoning: selects };
+  const shared = Object.entries(workload.labels).filter(([key]) => Object.hasOwn(selector, key));
+  const labels = pairs(shared.length > 0 ? Object.fromEntries(shared) : workload.labels);
+  const command = kubectlCommand({ verb: 'set selector service', operands: [name, labels], namespace });
+  return {
+    ...common,
+    workload: workload.id,
+    evidence: [view.id, workload.id],
+    reasoning: joined(
+      selects,
+      text(
+        `The pods of \`${workload.name}\` have \`${labels}\`.`,
+        `\`${workload.name}\` 파드의 레이블은 \`${labels}\`입니다.`,
+      ),
+    ),
+    ...(workload.name === name ? { command } : { suggestion: command }),
+  };
+}
+
+function scaledToZero(view: ServiceView, workloads: readonly Workload[]): Problem | undefined {
+  const [workload] = workloads;
+  const isIdle = ({ kind, wanted, pods }: Workload): boolean =>
+    (kind === 'Deployment' || kind === 'StatefulSet') && wanted === 0 && pods.length === 0;
+  if (workload === undefined || !workloads.every(isIdle) || view.addresses.length > 0) return undefined;
+  const { name, namespace } = view.service.metadata;
+  return {
+    ...serviceFields('idle', view),
+    ...summary(
+      'No endpoints',
+      `the workload of Service ${name} has 0 replicas`,
+      `${name} 서비스의 워크로드는 레플리카가 0개입니다`,
+    ),
+    reasoning: text(
+      `Connections are refused until \`${workload.name}\` is scaled up.`,
+      `\`${workload.name}\` 레플리카를 늘릴 때까지 연결이 거부됩니다.`,
+    ),
+    suggestion: kubectlCommand({ verb: 'scale', operands: [target(workload)], flags: { replicas: '1' }, namespace }),
+  };
+}
+
+function selectorProblem(view: ServiceView, neighbors: Neighbors): Problem | undefined {
+  const workloads = neighbors.workloads.filter((workload) => servicesFor(workload, [view]).length > 0);
+  if (workloads.length > 0) return scaledToZero(view, workloads) ?? targetPortProblem(view, workloads);
+  // Pods can have labels that their template lacks, such as the StatefulSet pod name or a leader role.
+  const selector = requirementsOfMap(view.service.spec?.selector ?? {});
+  const matches = neighbors.workloads.some(({ pods }) =>
+    pods.some(({ pod }) => matchesLabels(selector, pod.metadata.labels)),
+  );
+  return matches ? undefined : unmatchedSelector(view, neighbors);
+}
+
+const cache = new WeakMap<ServiceView, Neighbors & { readonly problem: Problem | undefined }>();
+
+function cachedSelectorProblem(view: ServiceView, neighbors: Neighbors): Problem | undefined {
+  const cached = cache.get(view);
+  if (cached && sameItems(cached.workloads, neighbors.workloads) && sameItems(cached.services, neighbors.services))
+    return cached.problem;
+  const problem = selectorProblem(view, neighbors);
+  cache.set(view, { ...neighbors, problem });
+  return problem;
+}
+
+function withoutSelector(view: ServiceView, context: Context): Problem | undefined {
+  const fields = serviceFields('selector', view);
+  if (
+    view.addresses.length > 0 ||
+    context.unlisted.has('endpointslices.discovery.k8s.io') ||
+    !hasLasted(context, fields.since)
+  )
+    return undefined;
+  const { name } = view.service.metadata;
+  return {
+    ...fields,
+    ...summary(
+      'No endpoints',
+      `Service ${name} has no selector and no ready endpoints`,
+      `${name} 서비스에 셀렉터와 준비된 엔드포인트가 없습니다`,
+    ),
+    reasoning: text(
+      'Add a `selector`, or create an EndpointSlice for it.',
+      '`selector`를 추가하거나 엔드포인트슬라이스를 만드세요.',
+    ),
+  };
+}
+
+function pendingLoadBalancer(view: ServiceView, context: Context): Problem | undefined {
+  const { metadata, spec, status } = view.service;
+  const fields = serviceFields('load-balancer', view);
+  const hasAddress = (status?.loadBalancer?.ingress ?? []).length > 0 || (spec?.externalIPs ?? []).length > 0;
+  if (spec?.type !== 'LoadBalancer' || hasAddress || !hasLasted(context, fields.since)) return undefined;
+  return {
+    ...fields,
+    ...summary(
+      'Pending',
+      `Service ${metadata.name} has no external IP`,
+      `${metadata.name} 서비스에 외부 IP가 없습니다`,
+    ),
+    reasoning: text(
+      'No load balancer controller has assigned one. Install one, or use the node port or `kubectl port-forward`.',
+      '로드 밸런서 컨트롤러가 IP를 할당하지 않았습니다. 컨트롤러를 설치하거나 노드 포트 또는 `kubectl port-forward`를 쓰세요.',
+    ),
+  };
+}
+
+/** Finds Services that cannot work as written. A Service whose pods are failing is reported with those pods. */
+export function serviceProblems(context: Context, namespaces: ReadonlyMap<string, Neighbors>): readonly Problem[] {
+  return [...namespaces.values()].flatMap((neighbors) =>
+    neighbors.services.flatMap((view) => {
+      const { spec } = view.service;
+      if (spec?.type === 'ExternalName') return [];
+      const hasSelector = Object.keys(spec?.selector ?? {}).length > 0;
+      if (!hasSelector) return withoutSelector(view, context) ?? [];
+      const problem = context.unlisted.has('pods') ? undefined : cachedSelectorProblem(view, neighbors);
+      return problem ?? pendingLoadBalancer(view, context) ?? [];
+    }),
+  );
 }

@@ -11,7 +11,7 @@ function problems(...objects: readonly (readonly [keyof typeof resources, object
     const metadata = { name: 'web', namespace, uid: kind };
     return [`${resources[kind]}/${namespace}/web`, { apiVersion: 'v1', kind, metadata, ...rest }] as const;
   });
-  return problemsOf(modelOf(new ClusterState(entries)));
+  return problemsOf(modelOf(new ClusterState(entries)), { now: 3_600_000 });
 }
 
 const event = (kind: string, reason: string, message: string, fieldPath = '') =>
@@ -25,13 +25,13 @@ const exceeded = (amount: string) =>
 
 test('computes the quota for two billion replicas', () => {
   const [problem] = problems(['StatefulSet', { spec: { replicas: 2_000_000_000 } }], exceeded('pods=1'));
-  expect(problem?.command).toContain('"pods":"2000000001"');
+  expect(problem?.suggestion).toContain('"pods":"2000000001"');
 });
 
 test.each(['pods=many', 'pods'])('suggests no command for the quota message "%s"', (amount) => {
   const [problem] = problems(['StatefulSet', { spec: { replicas: 2 } }], exceeded(amount));
   expect(problem).toMatchObject({ key: 'admission/statefulsets.apps/shop/web' });
-  expect(problem?.command).toBeUndefined();
+  expect(problem?.command ?? problem?.suggestion).toBeUndefined();
 });
 
 test.each(['__proto__', 'constructor'])('ignores an event with the reason %s', (reason) => {
@@ -41,7 +41,9 @@ test.each(['__proto__', 'constructor'])('ignores an event with the reason %s', (
 test('blames the container whose probe failed', () => {
   const containers = ['app', 'proxy'].map((name) => ({ name, readinessProbe: { tcpSocket: { port: 80 } } }));
   const failed = event('Pod', 'Unhealthy', 'Readiness probe failed: refused', 'spec.containers{proxy}');
-  expect(problems(['Pod', { spec: { nodeName: 'web', containers } }], failed)).toMatchObject([{ container: 'proxy' }]);
+  const containerStatuses = containers.map(({ name }) => ({ name, ready: false, state: { running: {} } }));
+  const pod = { spec: { nodeName: 'web', containers }, status: { containerStatuses } };
+  expect(problems(['Pod', pod], failed)).toMatchObject([{ container: 'proxy' }]);
 });
 
 test('does not suggest uncordon for a pod that tolerates the cordon', () => {
@@ -50,6 +52,6 @@ test('does not suggest uncordon for a pod that tolerates the cordon', () => {
     ['Node', { spec: { unschedulable: true }, status: { allocatable: { pods: '10' } } }],
     ['Pod', { spec: { containers: [], tolerations: [{ operator: 'Exists' }] }, status: { conditions } }],
   );
-  expect(problem).toMatchObject({ key: 'no-machine/pods/shop/web' });
-  expect(problem?.command).toBeUndefined();
+  expect(problem).toMatchObject({ key: 'unschedulable/pods/shop/web' });
+  expect(problem?.command ?? problem?.suggestion).toBeUndefined();
 });

@@ -1,221 +1,279 @@
+import { podCondition } from '../../api/pod.ts';
 import { quantityToNumber } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
 import type { Text } from '../model/language.ts';
-import type { NodeView, Model } from '../model/model.ts';
+import type { NodeView } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
 import { amountText, freeOn } from '../placement/amounts.ts';
 import {
-  untoleratedTaint,
-  missingLabels,
   failedFilters,
   insufficientResources,
+  missingLabels,
+  untoleratedTaint,
   type Filter,
 } from '../placement/filters.ts';
 import { smallerRequest } from '../placement/smaller-request.ts';
-import type { Workload } from '../model/workloads.ts';
-import { joined, availabilityNote } from './rollback.ts';
-import { waitsForVolume } from './volumes.ts';
+import { describeCommand, patchTemplateCommand, setResourcesCommand } from './commands.ts';
+import { activePods } from './containers.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { shownBy, target, timeOf, type Cause, type PodOfWorkload } from './problem.ts';
+import {
+  hasLasted,
+  joined,
+  podFields,
+  summary,
+  text,
+  timeOf,
+  type Context,
+  type Explanation,
+  type PodOfWorkload,
+  type WorkloadRule,
+} from './problem.ts';
+import { availabilityNote, rollbackCommand } from './rollback.ts';
+import { mentionsVolume } from './volumes.ts';
 
-/** The machine that comes closest to taking a pod, and what keeps the pod away from it. */
-interface Closest {
+/** A pending pod, and the node that comes closest to accepting it. */
+interface Candidate {
   readonly workload: Workload;
   readonly pod: PodOfWorkload;
-  readonly model: Model;
   readonly node: NodeView;
-  readonly refusals: readonly Filter[];
 }
 
-interface Result {
-  readonly sentence: Text;
-  readonly reasoning: Text;
-  readonly command?: string | undefined;
+const explanation = ({ en, ko }: Text, reasoning: Text, suggestion?: string): Explanation => ({
+  ...summary('Unschedulable', en, ko),
+  reasoning,
+  suggestion,
+});
+
+const shortage = (resource: string): Text => text(`insufficient ${resource}`, `${resource} 리소스가 부족합니다`);
+
+function requestText(resource: string, { pod }: PodOfWorkload): Text {
+  const { en, ko } = amountText(resource, quantityToNumber({ ...podRequests(pod), pods: '1' }[resource] ?? '0'));
+  return text(`The pod requests ${en}.`, `파드의 요청량: ${ko}.`);
 }
 
-function noRoom({ workload, pod, model, node }: Closest): Result {
-  const { name, namespace } = workload;
-  const open = model.nodes.filter(
-    (other) => !failedFilters(other, pod.pod, model).some((filter) => filter !== 'NodeResourcesFit'),
+const lowerRequests = text(
+  'Scheduling depends on requests, not on usage. Lower the request, or add a node.',
+  '스케줄링은 사용량이 아닌 요청량을 기준으로 합니다. 요청을 낮추거나 노드를 추가하세요.',
+);
+
+function insufficient({ workload, pod, node }: Candidate, context: Context): Explanation {
+  const eligible = context.nodes.filter((one) =>
+    failedFilters(one, pod.pod, context).every((filter) => filter === 'NodeResourcesFit'),
   );
-  const short = insufficientResources(node, pod.pod, model);
-  const [resource = 'cpu'] = short;
-  const asks = amountText(resource, quantityToNumber({ ...podRequests(pod.pod), pods: '1' }[resource] ?? '0'));
-  const free = amountText(resource, Math.max(...open.map((other) => freeOn(other, resource, model))));
-  const all = amountText(resource, quantityToNumber(node.object.status?.allocatable?.[resource] ?? '0'));
-  const labels = Object.entries(pod.pod.spec?.nodeSelector ?? {}).map((entry) => `\`${entry.join('=')}\``);
-  const where: Text =
-    labels.length === 0
-      ? { en: '', ko: '' }
-      : { en: ` on a machine with ${labels.join(' and ')}`, ko: ` ${labels.join(', ')} 노드에서` };
-  const others: Text =
-    open.length === 1
-      ? {
-          en: `Only \`${node.name}\` may take it, and has ${free.en === all.en ? `${all.en} in all` : `${free.en} left of ${all.en}`}.`,
-          ko: `들어갈 수 있는 노드는 \`${node.name}\`뿐이고, ${free.ko === all.ko ? `모두 ${all.ko}입니다` : `${all.ko} 중 ${free.ko} 남았습니다`}.`,
-        }
-      : { en: `The most that any machine has left is ${free.en}.`, ko: `가장 여유 있는 노드에 ${free.ko} 남았습니다.` };
-  const containers = pod.pod.spec?.containers ?? [];
-  const amount = short.length === 1 ? smallerRequest(resource, workload, open, model) : undefined;
-  const canChange = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind) && containers.length === 1;
-  return {
-    sentence: { en: 'No machine has room for it', ko: '들어갈 자리가 있는 노드가 없습니다' },
-    reasoning: joined(
-      {
-        en: `\`${name}\` asks for ${asks.en}${where.en}.`,
-        ko: `\`${name}\` 파드는${where.ko} ${asks.ko} 자리를 요청합니다.`,
-      },
-      others,
+  const [resource = 'cpu', ...others] = insufficientResources(node, pod.pod, context);
+  const free = amountText(resource, Math.max(0, ...eligible.map((one) => freeOn(one, resource, context))));
+  const canResize = others.length === 0 && pod.pod.spec?.containers.length === 1;
+  const amount = canResize ? smallerRequest(resource, workload, eligible, context) : undefined;
+  return explanation(
+    shortage([resource, ...others].join(', ')),
+    joined(
+      requestText(resource, pod),
+      text(`No eligible node has more than ${free.en} free.`, `배치 가능한 노드의 최대 여유량: ${free.ko}.`),
+      lowerRequests,
     ),
-    ...(amount !== undefined &&
-      canChange && {
-        command: kubectlCommand({
-          verb: 'set resources',
-          operands: [target(workload)],
-          flags: { requests: `${resource}=${amount}` },
-          namespace,
-        }),
-      }),
-  };
-}
-
-function noLabel({ pod, node }: Closest): Result {
-  const labels = missingLabels(node, pod.pod);
-  const text = labels.join(', ');
-  const plain = labels.length > 0 && labels.every((label) => /^[\w./-]+=[\w.-]+$/.test(label));
-  const byName = text.startsWith('metadata.name');
-  return {
-    sentence: {
-      en: `No machine has what it asks for: ${text}`,
-      ko: `요구하는 노드가 없습니다: ${text}`,
-    },
-    reasoning: {
-      en: `Its pods run only where the machine has the label \`${text}\`, and none has. If \`${node.name}\` is such a machine, say so:`,
-      ko: `이 파드는 \`${text}\` 레이블이 있는 노드에서만 실행되는데, 그런 노드가 없습니다. \`${node.name}\` 노드가 맞다면 레이블을 붙이세요:`,
-    },
-    command:
-      plain && !byName
-        ? kubectlCommand({ verb: 'label node', operands: [node.name, ...labels], flags: { overwrite: true } })
-        : undefined,
-  };
-}
-
-/** Controllers write these for as long as the machine's condition lasts. */
-const written = /^node\.(kubernetes|cloudprovider\.kubernetes)\.io\//;
-
-function closed({ workload, pod, node, model }: Closest): Result {
-  const taint = untoleratedTaint(node, pod.pod);
-  const text = taint === undefined ? '' : `${taint.key}${taint.value ? `=${taint.value}` : ''}:${taint.effect}`;
-  if (taint !== undefined && written.test(taint.key))
-    return {
-      sentence: {
-        en: 'No machine is ready to take it',
-        ko: '받을 준비가 된 노드가 없습니다',
-      },
-      reasoning: {
-        en: `Not even \`${node.name}\`, which comes closest: \`${text}\`.`,
-        ko: `가장 가까운 \`${node.name}\` 노드도 마찬가지입니다: \`${text}\`.`,
-      },
-    };
-  const tolerations = [
-    ...(pod.pod.spec?.tolerations ?? []).filter(({ key = '' }) => !written.test(key)),
-    { key: taint?.key ?? '', operator: 'Exists' },
-  ];
-  const patch = JSON.stringify({ spec: { template: { spec: { tolerations } } } });
-  const canChange = ['Deployment', 'StatefulSet', 'DaemonSet'].includes(workload.kind);
-  const open = model.nodes.filter((other) => missingLabels(other, pod.pod).length === 0);
-  return {
-    sentence:
-      open.length === 1
-        ? {
-            en: 'The only machine that it may use is closed to it',
-            ko: '쓸 수 있는 유일한 노드가 닫혀 있습니다',
-          }
-        : {
-            en: 'All machines that it may use are closed to it',
-            ko: '쓸 수 있는 노드가 모두 닫혀 있습니다',
-          },
-    reasoning: {
-      en: `\`${node.name}\` has the taint \`${text}\`: it takes only pods that tolerate it, and these do not.`,
-      ko: `\`${node.name}\` 노드에는 \`${text}\` 테인트가 있어 이를 용인하는 파드만 받는데, 이 파드는 그렇지 않습니다.`,
-    },
-    command: canChange
-      ? kubectlCommand({ verb: 'patch', operands: [target(workload)], flags: { patch }, namespace: workload.namespace })
-      : kubectlCommand({ verb: 'taint node', operands: [node.name, `${text}-`] }),
-  };
-}
-
-function cordoned({ node }: Closest): Result {
-  return {
-    sentence: {
-      en: 'No machine takes new pods, so it waits',
-      ko: '새 파드를 받는 노드가 없어 기다립니다',
-    },
-    reasoning: {
-      en: `Somebody closed \`${node.name}\` to new pods (cordon), as one does before work on a machine.`,
-      ko: `누군가 \`${node.name}\` 노드에 새 파드 배치를 중지했습니다(cordon). 노드 작업 전에 하는 일입니다.`,
-    },
-    command: kubectlCommand({ verb: 'uncordon', operands: [node.name] }),
-  };
-}
-
-const answers: Readonly<Record<Filter, (closest: Closest) => Result>> = {
-  NodeUnschedulable: cordoned,
-  TaintToleration: closed,
-  NodeAffinity: noLabel,
-  NodeResourcesFit: noRoom,
-};
-
-/** What only the scheduler knows: neighbours, ports, volumes, devices. */
-const unknown: Result = {
-  sentence: { en: 'No machine takes it', ko: '받아 주는 노드가 없습니다' },
-  reasoning: { en: 'The scheduler says why in its own words, below.', ko: '이유는 아래 스케줄러의 메시지에 있습니다.' },
-};
-
-const nobody: Result = {
-  sentence: { en: 'There is no machine for it', ko: '실행할 노드가 없습니다' },
-  reasoning: { en: 'The cluster has no machine yet.', ko: '클러스터에 아직 노드가 없습니다.' },
-};
-
-const distance: Readonly<Record<Filter, number>> = {
-  NodeResourcesFit: 0,
-  NodeUnschedulable: 1,
-  TaintToleration: 2,
-  NodeAffinity: 3,
-};
-
-function answerFor(workload: Workload, pod: PodOfWorkload, model: Model): Result {
-  const tried = model.nodes.map((node) => ({ node, refusals: failedFilters(node, pod.pod, model) }));
-  // A machine that the pod did not ask for is farther away than one that is full or closed.
-  const weight = ({ refusals }: (typeof tried)[number]): number =>
-    refusals.length * 10 + Math.max(0, ...refusals.map((filter) => distance[filter]));
-  const [closest] = tried.sort((a, b) => weight(a) - weight(b));
-  if (closest === undefined) return nobody;
-  const [filter] = closest.refusals;
-  if (filter === undefined) return unknown;
-  const { command, ...answer } = answers[filter]({ workload, pod, model, ...closest });
-  // A command that clears one of several obstacles mends nothing.
-  return closest.refusals.length === 1 ? { ...answer, command } : answer;
-}
-
-/** A pod waits for a machine: what it asks for, and what the machines have. */
-export const noMachine: Cause = (workload, model) => {
-  const scheduled = ({ pod }: PodOfWorkload) => pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
-  const pod = workload.pods.find(
-    (own) =>
-      own.nodeName === '' &&
-      scheduled(own)?.reason === 'Unschedulable' &&
-      !waitsForVolume(scheduled(own)?.message ?? ''),
+    amount && setResourcesCommand(workload, { requests: `${resource}=${amount}` }),
   );
-  if (pod === undefined) return undefined;
-  const condition = scheduled(pod);
-  const { sentence, reasoning, command } = answerFor(workload, pod, model);
-  return {
-    key: `no-machine/${workload.id}`,
-    ...shownBy(pod, workload),
+}
+
+function unmatchedLabels({ pod, node }: Candidate): Explanation {
+  const labels = missingLabels(node, pod.pod);
+  const list = labels.join(', ');
+  const canLabel = labels.every(
+    (label) => /^[\w./-]+=[\w.-]+$/.test(label) && !/^metadata\.|kubernetes\.io\//.test(label),
+  );
+  return explanation(
+    text(`no available node matches ${list}`, `${list} 조건에 맞는 노드가 없습니다`),
+    text(
+      "Correct the pod's `nodeSelector` or node affinity, or label a suitable node.",
+      '파드의 `nodeSelector`나 노드 어피니티를 고치거나, 알맞은 노드에 레이블을 붙이세요.',
+    ),
+    canLabel
+      ? kubectlCommand({ verb: 'label node', operands: [node.name, ...labels], flags: { overwrite: true } })
+      : undefined,
+  );
+}
+
+/** Controllers manage these taints, which reflect a node's conditions. */
+const conditionTaint = /^node\.(kubernetes|cloudprovider\.kubernetes)\.io\//;
+
+function tainted({ workload, pod, node }: Candidate): Explanation {
+  const { key = '', value, effect } = untoleratedTaint(node, pod.pod) ?? {};
+  const taint = `${key}${value ? `=${value}` : ''}:${effect}`;
+  const sentence = text(`the pod does not tolerate taint ${taint}`, `파드가 ${taint} 테인트를 용인하지 않습니다`);
+  if (conditionTaint.test(key))
+    return explanation(
+      sentence,
+      text(
+        `Node \`${node.name}\` has this taint until it is healthy.`,
+        `\`${node.name}\` 노드가 정상이 되면 이 테인트가 사라집니다.`,
+      ),
+    );
+  const tolerations = [
+    ...(pod.pod.spec?.tolerations ?? []).filter((toleration) => !conditionTaint.test(toleration.key ?? '')),
+    { key, operator: 'Exists' },
+  ];
+  return explanation(
     sentence,
-    reasoning: joined(reasoning, command === undefined ? availabilityNote(workload, pod) : undefined),
-    ...(command !== undefined && { command }),
-    message: condition?.message ?? '',
-    since: timeOf(condition?.lastTransitionTime),
-  };
+    text(
+      `The closest match is node \`${node.name}\`. Add a toleration, or remove the taint.`,
+      `가장 가까운 노드는 \`${node.name}\`입니다. 톨러레이션을 추가하거나 테인트를 제거하세요.`,
+    ),
+    patchTemplateCommand(workload, { tolerations }) ??
+      kubectlCommand({ verb: 'taint node', operands: [node.name, `${taint}-`] }),
+  );
+}
+
+const cordoned = ({ node: { name } }: Candidate): Explanation =>
+  explanation(
+    text(`node ${name} is cordoned`, `${name} 노드가 cordon 상태입니다`),
+    text('No other node fits the pod.', '파드에 맞는 다른 노드가 없습니다.'),
+    kubectlCommand({ verb: 'uncordon', operands: [name] }),
+  );
+
+/** Ordered from the easiest obstacle to the hardest. */
+const byFilter: Readonly<Record<Filter, (candidate: Candidate, context: Context) => Explanation>> = {
+  NodeResourcesFit: insufficient,
+  NodeUnschedulable: cordoned,
+  TaintToleration: tainted,
+  NodeAffinity: unmatchedLabels,
+};
+
+/** Evaluates the scheduler's basic filters. Returns undefined if they do not explain the failure. */
+function explainByNodes(workload: Workload, pod: PodOfWorkload, context: Context): Explanation | undefined {
+  const order = Object.keys(byFilter);
+  const distance = (filters: readonly Filter[]): number =>
+    filters.length * 10 + Math.max(0, ...filters.map((filter) => order.indexOf(filter)));
+  const [closest] = context.nodes
+    .map((node) => ({ node, filters: failedFilters(node, pod.pod, context) }))
+    .sort((a, b) => distance(a.filters) - distance(b.filters));
+  const [filter, ...others] = closest?.filters ?? [];
+  // Free capacity depends on the pods of all namespaces.
+  if (closest === undefined || filter === undefined || (filter === 'NodeResourcesFit' && context.isPartial))
+    return undefined;
+  const candidate = { workload, pod, node: closest.node };
+  const first = byFilter[filter](candidate, context);
+  if (others.length === 0) return first;
+  // Removing one of several obstacles is no fix.
+  const more = others.map((other) => byFilter[other](candidate, context).sentence);
+  const also = more.map(({ en, ko }) => text(`Also ${en}.`, `또한 ${ko}.`));
+  return { ...first, reasoning: joined(first.reasoning, ...also), suggestion: undefined };
+}
+
+/** The scheduler reports the first filter that each node fails, so later filters are closer to the cause. */
+const byMessage: readonly (readonly [RegExp, Text, Text])[] = [
+  [
+    /anti-affinity/,
+    text(
+      'required pod anti-affinity excludes every eligible node',
+      '필수 파드 안티 어피니티 때문에 맞는 노드가 없습니다',
+    ),
+    text(
+      'Each topology domain already has a matching pod. Reduce the replicas, add nodes, or make the rule preferred.',
+      '모든 토폴로지 도메인에 일치하는 파드가 이미 있습니다. 레플리카를 줄이거나, 노드를 추가하거나, 규칙을 preferred로 바꾸세요.',
+    ),
+  ],
+  [
+    /pod affinity/,
+    text('no node satisfies the required pod affinity', '필수 파드 어피니티를 만족하는 노드가 없습니다'),
+    text("Check the rule's `labelSelector` and `topologyKey`.", '규칙의 `labelSelector`와 `topologyKey`를 확인하세요.'),
+  ],
+  [
+    /topology spread/,
+    text('no node satisfies the topology spread constraints', '토폴로지 분배 제약을 만족하는 노드가 없습니다'),
+    text(
+      'Check that the nodes have the `topologyKey` label, or use `ScheduleAnyway`.',
+      '노드에 `topologyKey` 레이블이 있는지 확인하거나 `ScheduleAnyway`를 쓰세요.',
+    ),
+  ],
+  [
+    /volume node affinity|PersistentVolume's node affinity|volume zone/,
+    text('the PersistentVolume is tied to another node or zone', '퍼시스턴트볼륨이 다른 노드나 영역에 묶여 있습니다'),
+    text(
+      "The pod must run where the volume's node affinity allows.",
+      '파드는 볼륨의 노드 어피니티가 허용하는 곳에서 실행되어야 합니다.',
+    ),
+  ],
+  [
+    /ReadWriteOncePod/,
+    text('another pod uses the ReadWriteOncePod volume', '다른 파드가 ReadWriteOncePod 볼륨을 쓰고 있습니다'),
+    text('Run one replica with the Recreate strategy.', 'Recreate 전략으로 레플리카 하나만 실행하세요.'),
+  ],
+  [
+    /persistentvolumeclaim|persistent volumes/i,
+    text('a PersistentVolumeClaim is missing or unbound', '퍼시스턴트볼륨클레임이 없거나 바인딩되지 않았습니다'),
+    text("Check the claims in the pod's volumes.", '파드의 볼륨에 지정된 클레임을 확인하세요.'),
+  ],
+  [
+    /free ports/,
+    text('the hostPort is in use on every eligible node', '배치 가능한 모든 노드에서 hostPort가 사용 중입니다'),
+    text(
+      'Only one pod per node can use a hostPort. Use a Service instead.',
+      '한 hostPort는 노드마다 파드 하나만 쓸 수 있습니다. 대신 서비스를 쓰세요.',
+    ),
+  ],
+  [
+    /Too many pods/,
+    text('every eligible node is at its pod limit', '배치 가능한 모든 노드가 파드 수 한도에 도달했습니다'),
+    text('Remove pods, or add a node.', '파드를 줄이거나 노드를 추가하세요.'),
+  ],
+  [
+    /node affinity\/selector/,
+    text(
+      "no available node matches the pod's node selector or affinity",
+      '파드의 노드 셀렉터나 어피니티에 맞는 노드가 없습니다',
+    ),
+    text("Compare them with the nodes' labels and taints.", '노드의 레이블 및 테인트와 비교하세요.'),
+  ],
+  [
+    /were unschedulable/,
+    text('the eligible nodes are cordoned', '배치 가능한 노드가 cordon 상태입니다'),
+    text('Uncordon a node.', '노드를 uncordon 하세요.'),
+  ],
+  [
+    /taint/,
+    text("the pod does not tolerate the nodes' taints", '파드가 노드의 테인트를 용인하지 않습니다'),
+    text('Add a toleration, or remove the taint.', '톨러레이션을 추가하거나 테인트를 제거하세요.'),
+  ],
+  [
+    /no nodes available/,
+    text('the cluster has no nodes', '클러스터에 노드가 없습니다'),
+    text('Add a node.', '노드를 추가하세요.'),
+  ],
+];
+
+function explainByMessage(pod: PodOfWorkload, message: string): Explanation {
+  const [reasons = ''] = message.split(' preemption: ');
+  const resource = /Insufficient ([\w./-]*\w)/.exec(reasons)?.[1];
+  if (resource !== undefined && !/pod (anti-)?affinity|pods anti-affinity|topology spread/.test(reasons))
+    return explanation(shortage(resource), joined(requestText(resource, pod), lowerRequests));
+  const [, sentence, reasoning] = byMessage.find(([pattern]) => pattern.test(reasons)) ?? [];
+  return explanation(
+    sentence ?? text('no node fits the pod', '파드에 맞는 노드가 없습니다'),
+    reasoning ?? text("The scheduler's message has the cause.", '원인은 스케줄러의 메시지에 있습니다.'),
+  );
+}
+
+/** Finds a pod that fits no node. */
+export const unschedulable: WorkloadRule = (workload, context) => {
+  for (const pod of activePods(workload)) {
+    const { reason, message = '', lastTransitionTime } = podCondition(pod.pod, 'PodScheduled') ?? {};
+    if (pod.nodeName !== '' || reason !== 'Unschedulable') continue;
+    if (mentionsVolume(message) && !context.unlisted.has('persistentvolumeclaims')) continue;
+    const since = timeOf(lastTransitionTime);
+    // During a rollout or a preemption, a pod may wait for a terminating pod to make room.
+    const isWaiting = pod.pod.status?.nominatedNodeName || workload.pods.some(({ state }) => state === 'stopping');
+    if (isWaiting && !hasLasted(context, since)) continue;
+    const found = explainByNodes(workload, pod, context) ?? explainByMessage(pod, message);
+    return {
+      key: `unschedulable/${workload.id}`,
+      ...podFields(pod, workload),
+      ...found,
+      reasoning: joined(found.reasoning, availabilityNote(workload, pod)),
+      suggestion: found.suggestion ?? rollbackCommand(workload, pod),
+      nextStep: describeCommand(pod.id),
+      message,
+      since,
+    };
+  }
+  return undefined;
 };

@@ -1,80 +1,131 @@
-import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
-import type { ApiObject } from '../../client/resource.ts';
+import { podCondition } from '../../api/pod.ts';
 import { claimNames } from '../../api/volumes.ts';
+import type { ApiObject } from '../../client/resource.ts';
+import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
 import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
-import { joined, availabilityNote } from './rollback.ts';
-import { shownBy, timeOf, type Cause } from './problem.ts';
+import { objectsOf } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
+import { describeCommand, listCommand } from './commands.ts';
+import { activePods } from './containers.ts';
+import {
+  codeList,
+  hasLasted,
+  joined,
+  podFields,
+  summary,
+  text,
+  timeOf,
+  type Context,
+  type PodOfWorkload,
+  type Problem,
+  type WorkloadRule,
+} from './problem.ts';
+import { availabilityNote } from './rollback.ts';
 
-/** The scheduler's words about a pod that waits for a volume and not for a machine. */
-export const waitsForVolume = (message: string): boolean =>
-  /persistentvolumeclaim|unbound immediate|volume binding|available persistent volumes/i.test(message);
+type Claim = PersistentVolumeClaim & ApiObject;
 
-function whyUnbound(said: string, { spec }: PersistentVolumeClaim): Text {
-  const name = /storageclass\S* "([^"]+)" not found/i.exec(said)?.[1];
-  if (name !== undefined)
-    return {
-      en: `It asks for the storage class \`${name}\`, and there is none.`,
-      ko: `\`${name}\` 스토리지 클래스를 요구하지만 없습니다.`,
-    };
-  if (/no storage class is set/.test(said) || (spec?.storageClassName ?? '') === '')
-    return {
-      en: 'No disk fits, and without a storage class nobody makes one.',
-      ko: '맞는 볼륨이 없고, 스토리지 클래스가 없어 새로 만들 수도 없습니다.',
-    };
+/** Reports whether the scheduler's message is about a missing or unbound claim. */
+export const mentionsVolume = (message: string): boolean =>
+  /persistentvolumeclaim "|unbound immediate|volume binding|available persistent volumes/i.test(message);
+
+const missingClass = (message: string): string | undefined => /storageclass\S* "([^"]+)" not found/i.exec(message)?.[1];
+
+function causeText(message: string, { spec }: Claim): Text {
+  const { storageClassName = '', accessModes = [], resources, volumeName } = spec ?? {};
+  const missing = missingClass(message);
+  if (missing !== undefined)
+    return text(
+      `StorageClass \`${missing}\` does not exist. Create it, or recreate the claim with another \`storageClassName\`.`,
+      `\`${missing}\` 스토리지클래스가 없습니다. 새로 만들거나, 다른 \`storageClassName\`으로 클레임을 다시 만드세요.`,
+    );
+  const request = codeList([resources?.requests?.['storage'] ?? '', ...accessModes]);
+  if (volumeName)
+    return text(
+      `PersistentVolume \`${volumeName}\` is missing, in use, or does not offer ${request}.`,
+      `\`${volumeName}\` 퍼시스턴트볼륨이 없거나, 사용 중이거나, ${request} 조건에 맞지 않습니다.`,
+    );
+  if (storageClassName === '')
+    return text(
+      `It has no StorageClass, and no available PersistentVolume offers ${request}.`,
+      `스토리지클래스가 없고, ${request} 조건에 맞는 퍼시스턴트볼륨도 없습니다.`,
+    );
+  return text(
+    `StorageClass \`${storageClassName}\` has not provided a volume with ${request}. Check that its provisioner runs and supports this.`,
+    `\`${storageClassName}\` 스토리지클래스가 ${request} 볼륨을 제공하지 않았습니다. 프로비저너의 실행 및 지원 여부를 확인하세요.`,
+  );
+}
+
+/** Explains a claim that is not bound. `isNeeded` is true if the scheduler has rejected a pod because of a claim. */
+function claimProblem(id: ObjectId, claim: Claim, isNeeded: boolean, context: Context): Problem | undefined {
+  if (claim.status?.phase === 'Bound' || claim.metadata.deletionTimestamp !== undefined) return undefined;
+  const events = eventsAbout(context.cluster, claim);
+  const warning = events.find(({ type, reason }) => type === 'Warning' || reason === 'FailedBinding');
+  const isProvisioning = events.some(({ reason = '' }) => reason.endsWith('Provisioning'));
+  const since = timeOf(claim.metadata.creationTimestamp);
+  // A claim with WaitForFirstConsumer is Pending by design until its pod is scheduled.
+  if (warning === undefined && !((isNeeded || isProvisioning) && hasLasted(context, since))) return undefined;
+  const { message = '' } = warning ?? events[0] ?? {};
+  const { name } = claim.metadata;
   return {
-    en: `The storage class \`${spec?.storageClassName ?? ''}\` has not made it yet.`,
-    ko: `\`${spec?.storageClassName ?? ''}\` 스토리지 클래스가 아직 볼륨을 만들지 않았습니다.`,
+    key: `claim/${id}`,
+    workload: id,
+    evidence: [id],
+    ...summary(
+      claim.status?.phase ?? 'Pending',
+      `PersistentVolumeClaim ${name} is not bound`,
+      `${name} 퍼시스턴트볼륨클레임이 바인딩되지 않았습니다`,
+    ),
+    reasoning: causeText(message, claim),
+    nextStep: missingClass(message) === undefined ? describeCommand(id) : listCommand('storageclasses'),
+    message,
+    since,
   };
 }
 
-/** A pod waits for a disk that is not there. */
-export const unboundVolume: Cause = (workload, { cluster }) => {
-  for (const pod of workload.pods) {
-    const condition = pod.pod.status?.conditions?.find(({ type }) => type === 'PodScheduled');
-    if (pod.nodeName !== '' || condition?.status !== 'False' || !waitsForVolume(condition.message ?? '')) continue;
-    const { namespace } = workload;
-    const claims = claimNames(pod.pod as Parameters<typeof claimNames>[0]).map((name) => ({
-      id: `persistentvolumeclaims/${namespace}/${name}`,
-      name,
-      claim: cluster.get(`persistentvolumeclaims/${namespace}/${name}`) as
-        | (PersistentVolumeClaim & ApiObject)
-        | undefined,
-    }));
-    const open =
-      claims.find(({ claim }) => claim === undefined) ?? claims.find(({ claim }) => claim?.status?.phase !== 'Bound');
-    if (open === undefined) continue;
-    const { claim, name, id } = open;
-    const said =
-      claim && eventsAbout(cluster, claim).find(({ type }) => type === 'Warning' || type === 'Normal')?.message;
-    const size = claim?.spec?.resources?.requests?.['storage'] ?? '';
-    const shown = shownBy(pod, workload);
-    return {
-      key: `volume/${name}/${workload.id}`,
-      ...shown,
-      evidence: [id, ...shown.evidence],
-      sentence:
-        claim === undefined
-          ? {
-              en: `It wants a disk that nobody asked for: ${name}`,
-              ko: `쓰려는 ${name} 볼륨 클레임이 없습니다`,
-            }
-          : { en: 'It waits for its disk', ko: '디스크를 기다립니다' },
-      reasoning: joined(
-        claim === undefined
-          ? { en: `There is no PersistentVolumeClaim \`${name}\`.`, ko: `\`${name}\` 퍼시스턴트볼륨클레임이 없습니다.` }
-          : joined(
-              {
-                en: `\`${name}\` asks for ${size} and has nothing yet.`,
-                ko: `\`${name}\` 클레임이 ${size}를 요청했지만 아직 받지 못했습니다.`,
-              },
-              whyUnbound(said ?? '', claim),
-            ),
-        availabilityNote(workload, pod),
-      ),
-      message: said ?? condition.message ?? '',
-      since: timeOf(condition.lastTransitionTime),
-    };
+function podProblem(workload: Workload, pod: PodOfWorkload, name: string, context: Context): Problem | undefined {
+  const { namespace } = workload;
+  const id = `persistentvolumeclaims/${namespace}/${name}`;
+  const claim = context.cluster.get(id) as Claim | undefined;
+  const { message = '' } = podCondition(pod.pod, 'PodScheduled') ?? {};
+  const fields = podFields(pod, workload);
+  const common = { ...fields, key: `volume/${name}/${workload.id}`, evidence: [id, ...fields.evidence] };
+  if (claim !== undefined) {
+    const problem = claimProblem(id, claim, mentionsVolume(message), context);
+    const reasoning = joined(problem?.reasoning, availabilityNote(workload, pod));
+    return problem && { ...problem, ...common, reasoning, message: problem.message || message };
   }
-  return undefined;
+  if (!mentionsVolume(message)) return undefined;
+  return {
+    ...common,
+    ...summary(
+      'Unschedulable',
+      `PersistentVolumeClaim ${name} was not found`,
+      `${name} 퍼시스턴트볼륨클레임이 없습니다`,
+    ),
+    reasoning: joined(
+      text(
+        `Create it in namespace \`${namespace}\`, or correct \`claimName\`.`,
+        `\`${namespace}\` 네임스페이스에 만들거나 \`claimName\` 값을 고치세요.`,
+      ),
+      availabilityNote(workload, pod),
+    ),
+    nextStep: listCommand('persistentvolumeclaims', namespace),
+    message,
+  };
+}
+
+/** Finds a pod that waits for a missing or unbound PersistentVolumeClaim. */
+export const unboundVolume: WorkloadRule = (workload, context) => {
+  if (context.unlisted.has('persistentvolumeclaims')) return undefined;
+  return activePods(workload)
+    .filter(({ nodeName, pod }) => nodeName === '' && pod.spec !== undefined)
+    .flatMap((pod) => claimNames(pod.pod).flatMap((name) => podProblem(workload, pod, name, context) ?? []))[0];
 };
+
+/** Finds the claims that cannot be bound, whether or not a pod uses them. */
+export const unboundClaims = (context: Context): readonly Problem[] =>
+  objectsOf<PersistentVolumeClaim>(context.cluster, 'persistentvolumeclaims').flatMap(
+    ([id, claim]) => claimProblem(id, claim, false, context) ?? [],
+  );

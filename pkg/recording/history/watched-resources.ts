@@ -23,5 +23,10 @@ export const watchedResources: readonly Resource[] = [
   resource('', 'v1', 'persistentvolumeclaims', 'PersistentVolumeClaim'),
   resource('', 'v1', 'resourcequotas', 'ResourceQuota'),
   resource('policy', 'v1', 'poddisruptionbudgets', 'PodDisruptionBudget'),
+  resource('networking.k8s.io', 'v1', 'ingresses', 'Ingress'),
+  resource('networking.k8s.io', 'v1', 'ingressclasses', 'IngressClass', false),
+  resource('networking.k8s.io', 'v1', 'networkpolicies', 'NetworkPolicy'),
+  resource('autoscaling', 'v2', 'horizontalpodautoscalers', 'HorizontalPodAutoscaler'),
+  resource('', 'v1', 'namespaces', 'Namespace', false),
   resource('', 'v1', 'events', 'Event'),
 ];

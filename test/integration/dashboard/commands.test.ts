@@ -19,10 +19,10 @@ async function problems(): Promise<readonly Problem[]> {
   for (const resource of watchedResources)
     for (const object of (await cluster.client.list(resource)).items)
       objects.push([idOf(resource.plural, resource.group, object), object]);
-  return problemsOf(modelOf(new ClusterState(objects)));
+  return problemsOf(modelOf(new ClusterState(objects)), { now: Date.now() });
 }
 
-/** Asks again until the troubles are as they should be; what they are at the deadline goes into the failure's message. */
+/** Polls until a condition holds. At the deadline, returns the last problems, so that the assertion shows them. */
 async function until(holds: (found: readonly Problem[]) => boolean): Promise<readonly Problem[]> {
   const end = Date.now() + deadlineMs;
   for (;;) {
@@ -32,28 +32,37 @@ async function until(holds: (found: readonly Problem[]) => boolean): Promise<rea
   }
 }
 
-/** As a shell does: blanks between single quotes belong to a word. */
+/** Splits a command as a shell does, keeping spaces inside single quotes. */
 const wordsOf = (command: string): readonly string[] =>
   (command.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ''));
 
-test('the page finds each prepared trouble, and each command that it gives mends one', async () => {
+/** Completes a fix as a user would. */
+function fixOf({ command, suggestion }: Problem): string | undefined {
+  return (command ?? suggestion)
+    ?.replace('<IMAGE>', 'nginx')
+    .replace('<VALUE>', 'a')
+    .replace('--from-file=<PATH>', '--from-literal=a=b')
+    .replace(/ edit (secrets\S+)/, ` patch $1 --patch='{"stringData":{"password":"a"}}'`);
+}
+
+test('finds each prepared problem, and the suggested fixes resolve all that have one', async () => {
   await cluster.kubectl('create', 'deployment', 'web', '--image=nginx:1.27', '--replicas=3');
   await cluster.kubectl('rollout', 'status', 'deployment/web');
   await cluster.kubectl('set', 'image', 'deployment/web', 'nginx=nginx:1.3O');
   await cluster.kubectl('cordon', 'worker-2');
   await cluster.kubectl('apply', '-f', path.resolve(__dirname, 'problems'));
-  const wanted = [...preparedProblems.map(({ sentence }) => sentence.en), 'It takes no new pods'];
+  const wanted = [...preparedProblems.map(({ sentence }) => sentence.en), 'SchedulingDisabled: the node is cordoned'];
   const sentencesOf = (found: readonly Problem[]): readonly string[] => found.map(({ sentence }) => sentence.en);
   const found = await until((all) => wanted.every((sentence) => sentencesOf(all).includes(sentence)));
   expect(sentencesOf(found)).toEqual(expect.arrayContaining(wanted));
 
-  const commands = found.flatMap(({ command }) => command ?? []);
+  const commands = found.flatMap((problem) => fixOf(problem) ?? []);
   expect(commands.length).toBeGreaterThanOrEqual(13);
   for (const command of commands) {
     const [program, ...words] = wordsOf(command);
     expect(program).toBe('kubectl');
     await cluster.kubectl(...words);
   }
-  const left = await until((all) => all.every(({ command }) => command === undefined));
-  expect(left.flatMap(({ command }) => command ?? [])).toEqual([]);
+  const left = await until((all) => all.every((problem) => fixOf(problem) === undefined));
+  expect(left.flatMap((problem) => fixOf(problem) ?? [])).toEqual([]);
 }, 240_000);

@@ -159,6 +159,30 @@ test('filters workloads by namespace, label and problems', async () => {
   expect(await namesAfter(page.getByLabel('Filter by name').fill('app=pay'))).toEqual(['pay']);
 });
 
+test('Service routing and Problems both show a NetworkPolicy that blocks DNS', async () => {
+  await kubectl('expose deployment pay --port=80 -n shop');
+  const metadata = { name: 'no-egress', namespace: 'shop' };
+  await apply({
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata,
+    spec: { policyTypes: ['Egress'] },
+  });
+  stopAfterTest.push(async () => void (await kubectl('delete networkpolicy/no-egress service/pay -n shop')));
+  const page = await open('namespace=shop');
+  const goTo = (fragment: string): Promise<unknown> => page.evaluate(`location.hash = '${fragment}'`);
+  await page.locator('.problem-link').first().waitFor();
+  await goTo('routing?namespace=shop');
+  await page.locator('.hop-card', { hasText: 'Blocked: NetworkPolicy no-egress' }).first().waitFor();
+  expect(await page.getByLabel('Client pod').inputValue()).toMatch(/^pods\/shop\//);
+  await goTo('problems?problem=policy-dns/deployments.apps/shop/pay');
+  await page.locator('.problems h1', { hasText: 'NetworkPolicy: no-egress blocks DNS' }).waitFor();
+  expect(await page.locator('.fix code').last().textContent()).toMatch(/^kubectl describe networkpolicies/);
+  // Links from earlier releases use other problem keys.
+  await goTo('why?trouble=no-image/deployments.apps/shop/cart');
+  await page.locator('.problems h1', { hasText: 'ImagePullBackOff' }).waitFor();
+});
+
 test('the drawer of a Deployment has its summary, YAML, events and diffs', async () => {
   const page = await open();
   await link(page, 'web').press('Enter');

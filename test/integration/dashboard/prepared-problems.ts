@@ -13,88 +13,100 @@ export interface PreparedProblem {
 export const preparedProblems: readonly PreparedProblem[] = [
   {
     file: 'wrong-selector.yaml',
-    sentence: { en: 'The Service cart leads to no pod', ko: 'cart 서비스가 연결되는 파드가 없습니다' },
+    sentence: {
+      en: 'No endpoints: the selector of Service cart matches no pods',
+      ko: 'No endpoints: cart 서비스의 셀렉터와 일치하는 파드가 없습니다',
+    },
     withoutContainers: true,
   },
   {
     file: 'no-room.yaml',
-    sentence: { en: 'No machine has room for it', ko: '들어갈 자리가 있는 노드가 없습니다' },
+    sentence: { en: 'Unschedulable: insufficient cpu', ko: 'Unschedulable: cpu 리소스가 부족합니다' },
     withoutContainers: true,
   },
   {
     file: 'taint.yaml',
     sentence: {
-      en: 'The only machine that it may use is closed to it',
-      ko: '쓸 수 있는 유일한 노드가 닫혀 있습니다',
+      en: 'Unschedulable: the pod does not tolerate taint node-role.kubernetes.io/control-plane:NoSchedule',
+      ko: 'Unschedulable: 파드가 node-role.kubernetes.io/control-plane:NoSchedule 테인트를 용인하지 않습니다',
     },
     withoutContainers: true,
   },
   {
     file: 'bad-image.yaml',
-    sentence: { en: 'There is no image nginx:1.3O', ko: 'nginx:1.3O 이미지가 없습니다' },
+    sentence: {
+      en: 'ImagePullBackOff: image nginx:1.3O was not found',
+      ko: 'ImagePullBackOff: nginx:1.3O 이미지를 찾을 수 없습니다',
+    },
     withoutContainers: false,
   },
   {
     file: 'lying-probe.yaml',
     sentence: {
-      en: 'It runs, but fails its readiness check',
-      ko: '실행 중이지만 준비성 프로브에 실패합니다',
+      en: 'Readiness probe failed: container nginx is running but not ready',
+      ko: 'Readiness probe failed: 컨테이너 nginx 상태가 실행 중이지만 준비되지 않았습니다',
     },
     withoutContainers: false,
   },
   {
     file: 'quota.yaml',
-    sentence: {
-      en: 'The quota of small has no room for more pods',
-      ko: 'small 네임스페이스 쿼터에 파드를 더 둘 자리가 없습니다',
-    },
+    sentence: { en: 'FailedCreate: ResourceQuota pods is exceeded', ko: 'FailedCreate: pods 리소스쿼터를 초과합니다' },
     withoutContainers: true,
   },
   {
     file: 'service-port.yaml',
     sentence: {
-      en: 'The Service pay leads to port http, which it does not have',
-      ko: 'pay 서비스가 컨테이너에 없는 http 포트로 연결됩니다',
+      en: 'Wrong targetPort: Service pay targets port http, which its pods do not expose',
+      ko: 'Wrong targetPort: pay 서비스가 파드에 없는 http 포트로 연결됩니다',
     },
     withoutContainers: true,
   },
   {
     file: 'missing-configmap.yaml',
-    sentence: { en: 'There is no ConfigMap price-list', ko: 'price-list 컨피그맵이 없습니다' },
+    sentence: {
+      en: 'CreateContainerConfigError: ConfigMap price-list was not found in namespace default',
+      ko: 'CreateContainerConfigError: default 네임스페이스에 price-list 컨피그맵이 없습니다',
+    },
     withoutContainers: false,
   },
   {
     file: 'crash.yaml',
     sentence: {
-      en: 'It starts and fails, again and again',
-      ko: '시작할 때마다 실패합니다',
+      en: 'CrashLoopBackOff: container nginx exits with code 1',
+      ko: 'CrashLoopBackOff: 컨테이너 nginx 종료 코드는 1입니다',
     },
     withoutContainers: false,
   },
   {
     file: 'memory.yaml',
-    sentence: { en: 'It needs more memory than it may have', ko: '허용된 메모리가 모자랍니다' },
+    sentence: {
+      en: 'OOMKilled: container nginx exceeded its memory limit of 16Mi',
+      ko: 'OOMKilled: 컨테이너 nginx의 메모리 제한(16Mi)을 초과했습니다',
+    },
     withoutContainers: false,
   },
   {
     file: 'account.yaml',
     sentence: {
-      en: 'It wants to run as robot, whom nobody knows',
-      ko: 'robot 서비스 어카운트가 없습니다',
+      en: 'FailedCreate: ServiceAccount robot was not found',
+      ko: 'FailedCreate: robot 서비스 어카운트가 없습니다',
     },
     withoutContainers: true,
   },
   {
     file: 'label.yaml',
     sentence: {
-      en: 'No machine has what it asks for: disk=ssd',
-      ko: '요구하는 노드가 없습니다: disk=ssd',
+      en: 'Unschedulable: no available node matches disk=ssd',
+      ko: 'Unschedulable: disk=ssd 조건에 맞는 노드가 없습니다',
     },
     withoutContainers: true,
   },
   {
     file: 'missing-key.yaml',
-    sentence: { en: 'The Secret login has no key password', ko: 'login 시크릿에 password 키가 없습니다' },
+    sentence: {
+      en: 'CreateContainerConfigError: Secret login has no key password',
+      ko: 'CreateContainerConfigError: login 시크릿에 password 키가 없습니다',
+    },
     withoutContainers: false,
   },
 ];

@@ -40,7 +40,7 @@ async function readTail(store: Store, pod: string, container: string, previous: 
 }
 
 /** Returns the cached log of the container's last run up to the cursor, and requests it if necessary. */
-function logOf(store: Store, { pod, container }: Problem): readonly LogLine[] {
+function logOf(store: Store, { pod, container, previousLog: previous = false }: Problem): readonly LogLine[] {
   const { model, time } = store.snapshot();
   const found = model.workloads.flatMap(({ pods }) => pods).find(({ id }) => id === pod);
   const status = [
@@ -49,7 +49,6 @@ function logOf(store: Store, { pod, container }: Problem): readonly LogLine[] {
   ].find(({ name }) => name === container);
   if (pod === undefined || container === undefined || status === undefined) return [];
   const isRunning = status.state?.running !== undefined;
-  const previous = status.state?.terminated === undefined && status.lastState?.terminated !== undefined;
   // The log of a running container grows, so it is read again periodically.
   const period = isRunning && !previous ? Math.floor(store.source.now() / refreshMs) : '';
   const key = `${found?.pod.metadata.uid} ${container} ${status.restartCount} ${previous}`;

@@ -11,7 +11,7 @@ import type { Store } from '../store.ts';
 import { richText } from '../rich-text.tsx';
 import { Evidence } from './evidence.tsx';
 import { ContainerLog } from './container-log.tsx';
-import { SuggestedCommand } from './suggested-command.tsx';
+import { SuggestedCommands } from './suggested-command.tsx';
 import { Placement } from './placement.tsx';
 
 /** Returns how long a problem has lasted, or an empty string if that is unknown. */
@@ -102,7 +102,7 @@ function ProblemDetail({ store, problem }: { readonly store: Store; readonly pro
       </p>
       <h1>{store.t(problem.sentence)}</h1>
       <p class="lead">{richText(store.t(problem.reasoning))}</p>
-      {problem.command !== undefined && <SuggestedCommand store={store} command={problem.command} />}
+      <SuggestedCommands store={store} problem={problem} />
       <Placement store={store} problem={problem} />
       <ContainerLog store={store} problem={problem} />
       <Evidence store={store} problem={problem} />

@@ -1,9 +1,10 @@
+import type { Problem } from '../../../diagnosis/problems.ts';
 import { CopyButton } from '../copy-button.tsx';
 import type { Store } from '../store.ts';
 import { labels } from '../labels.ts';
 
 /** Shows a suggested command. It never runs automatically: the terminal waits for Enter. */
-export function SuggestedCommand({ store, command }: { readonly store: Store; readonly command: string }) {
+function SuggestedCommand({ store, command }: { readonly store: Store; readonly command: string }) {
   const { isNow } = store.snapshot();
   const run = (): void => store.update({ terminal: true, typed: command });
   return (
@@ -23,5 +24,30 @@ export function SuggestedCommand({ store, command }: { readonly store: Store; re
         )}
       </span>
     </div>
+  );
+}
+
+const headings = [
+  ['command', { en: 'Fix', ko: '해결 방법' }],
+  ['suggestion', { en: 'Possible fix: review it first', ko: '가능한 해결 방법: 먼저 검토하세요' }],
+  ['nextStep', { en: 'Next step', ko: '다음 단계' }],
+] as const;
+
+/** Shows the commands of a problem, the most certain one first. */
+export function SuggestedCommands({ store, problem }: { readonly store: Store; readonly problem: Problem }) {
+  return (
+    <>
+      {headings.map(([field, heading]) => {
+        const command = problem[field];
+        return (
+          command !== undefined && (
+            <section key={field}>
+              <h2>{store.t(heading)}</h2>
+              <SuggestedCommand store={store} command={command} />
+            </section>
+          )
+        );
+      })}
+    </>
   );
 }

@@ -1,6 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Backend } from '../../routing/backends.ts';
 import { ruleText } from '../../routing/kernel-rules.ts';
+import type { PolicyVerdict } from '../../routing/policies.ts';
 import type { Route } from '../../routing/route.ts';
 import { leaves, noDestination } from '../../routing/messages.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
@@ -74,14 +75,23 @@ interface HopsProps extends BackendsProps {
   readonly pod: PodOfService | undefined;
   /** The node on which the rules are evaluated. */
   readonly from: string;
+  readonly verdict: PolicyVerdict | undefined;
 }
 
 /** Shows the four stages of a request: DNS, Service address, load balancing and pod. */
-export function Hops({ store, route, pod, from, ...balancing }: HopsProps) {
+export function Hops({ store, route, pod, from, verdict, ...balancing }: HopsProps) {
   const to = route.backends[balancing.picked];
+  const arrival = to === undefined ? noDestination : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '');
+  const isBlocked = verdict?.blockedAt !== undefined;
   return (
     <>
-      <HopCard store={store} index={1} title={{ en: 'DNS', ko: 'DNS' }} {...route.name} />
+      <HopCard
+        store={store}
+        index={1}
+        title={{ en: 'DNS', ko: 'DNS' }}
+        {...route.name}
+        {...(verdict?.blockedAt === 'dns' && { text: verdict.text })}
+      />
       <HopCard store={store} index={2} title={{ en: 'Service address', ko: '서비스 주소' }} {...route.address} />
       <HopCard store={store} index={3} title={{ en: 'Load balancing', ko: '로드 밸런싱' }} {...route.balancing}>
         <Backends store={store} {...balancing} />
@@ -90,10 +100,10 @@ export function Hops({ store, route, pod, from, ...balancing }: HopsProps) {
         store={store}
         index={4}
         title={{ en: 'Pod', ko: '파드' }}
-        text={to === undefined ? noDestination : leaves(to.rewrite !== undefined, from, pod?.nodeName ?? '')}
+        text={isBlocked ? verdict.text : arrival}
         raw={to?.rewrite ? ruleText(to.rewrite) : ''}
       >
-        {to && (
+        {to && !isBlocked && (
           <div class="arrived">
             {pod && <span class={`pod ${pod.state}`}>{pod.version}</span>}
             <div>

@@ -3,6 +3,9 @@ import { pickBackend, type Backend } from '../../routing/backends.ts';
 import { entryPointKey, entryPointsOf } from '../../routing/entry-points.ts';
 import { knownNodes, placeholderNode } from '../../model/known-nodes.ts';
 import { routeRequest, type Route } from '../../routing/route.ts';
+import { policyVerdict } from '../../routing/policies.ts';
+import { policyResource } from '../../../diagnosis/model/network-policy.ts';
+import { ClientSelect, clientsOf } from './client-select.tsx';
 import { modeText } from '../../routing/messages.ts';
 import { servicesFor, type NodeView, type Model, type ServiceView } from '../../../diagnosis/model/model.ts';
 import type { Store } from '../store.ts';
@@ -32,6 +35,8 @@ interface Selection {
   readonly port: number;
   readonly entryPoint: string;
   readonly node: string;
+  /** The ID of the client pod. */
+  readonly client?: string;
 }
 
 /** Resolves the selection against the cluster at the cursor, with defaults for anything that does not exist. */
@@ -101,7 +106,7 @@ export function RoutingView({ store }: { readonly store: Store }) {
   const nodes = known.length > 0 ? known : [placeholderNode('')];
 
   const pods = podsOf(model, selected);
-  const own =
+  const own: Selection =
     selection.service === selected.id ? selection : { service: selected.id, port: 0, entryPoint: 'name', node: '' };
   const origin = originOf(selected, pods, nodes, own);
   const { service } = selected;
@@ -118,6 +123,17 @@ export function RoutingView({ store }: { readonly store: Store }) {
   const podAt = (address: string | undefined): PodOfService | undefined =>
     pods.find(({ pod }) => address !== undefined && pod.status?.podIP === address);
   const pick = ({ address }: Backend): void => setSent({ ...sent, address });
+  const isInternal = origin.entryPoint.kind === 'name';
+  const clients = isInternal && model.cluster.of(policyResource).size > 0 ? clientsOf(model, selected, pods) : [];
+  const client = clients.find(({ id }) => id === own.client) ?? clients[0];
+  const endpoint = route.backends[picked];
+  const protocol = service.spec.ports?.[origin.port]?.protocol ?? 'TCP';
+  const verdict = policyVerdict(model.cluster, {
+    client: client?.pod,
+    server: podAt(endpoint?.address)?.pod,
+    endpoint,
+    protocol,
+  });
   const note = modeText(settings.mode);
   return (
     <div class="routing">
@@ -131,6 +147,14 @@ export function RoutingView({ store }: { readonly store: Store }) {
           nodes={nodes}
           choose={(part) => setSelection({ ...own, ...part })}
         />
+        {client && (
+          <ClientSelect
+            store={store}
+            clients={clients}
+            client={client}
+            choose={(id) => setSelection({ ...own, client: id })}
+          />
+        )}
         <button
           class="primary"
           disabled={route.backends.length === 0}
@@ -146,11 +170,21 @@ export function RoutingView({ store }: { readonly store: Store }) {
           backends={route.backends}
           picked={picked}
           pick={pick}
-          pod={podAt(route.backends[picked]?.address)}
+          pod={podAt(endpoint?.address)}
           from={origin.node.name}
+          verdict={verdict}
         />
       </div>
       {pods.length > 0 && <ServiceNodes nodes={nodes} pods={pods} route={route} picked={picked} pick={pick} />}
+      {verdict && verdict.blockedAt === undefined && <p class="note">{richText(store.t(verdict.text))}</p>}
+      {store.source.connection().forbidden.has(policyResource) && (
+        <p class="note">
+          {store.t({
+            en: 'You cannot list NetworkPolicies. One may block this request.',
+            ko: '네트워크폴리시 목록을 볼 수 없습니다. 이 요청이 차단될 수도 있습니다.',
+          })}
+        </p>
+      )}
       {service.spec.type === 'LoadBalancer' && (service.status.loadBalancer?.ingress ?? []).length === 0 && (
         <p class="note">
           {store.t({

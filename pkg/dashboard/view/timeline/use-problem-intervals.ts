@@ -1,6 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { ProblemIntervals, type ProblemInterval } from '../../model/problem-intervals.ts';
-import { findProblemsIfLoaded, problemsLoaded } from '../lazy-problems.ts';
+import { diagnosisOptions, findProblemsIfLoaded, problemsLoaded } from '../lazy-problems.ts';
 import type { Store } from '../store.ts';
 
 /** The time slice after which the scan yields to the browser: half a frame. */
@@ -18,7 +18,11 @@ const whenIdle = (work: () => void): unknown =>
 
 /** Returns the problem intervals, which are computed while the browser is idle. */
 export function useProblemIntervals({ history, source }: Store): readonly ProblemInterval[] {
-  const walk = useMemo(() => new ProblemIntervals(history, findProblemsIfLoaded), [history]);
+  const walk = useMemo(
+    () =>
+      new ProblemIntervals(history, (model, { now }) => findProblemsIfLoaded(model, diagnosisOptions({ source }, now))),
+    [history],
+  );
   const [times, show] = useState<readonly ProblemInterval[]>([]);
   const walking = useRef<ProblemIntervals | undefined>(undefined);
   useEffect(() => {

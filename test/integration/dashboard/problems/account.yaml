@@ -1,4 +1,4 @@
-# Nobody has made the account.
+# The ServiceAccount does not exist.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

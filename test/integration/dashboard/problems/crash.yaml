@@ -1,4 +1,4 @@
-# The program says why, and ends.
+# The container logs an error and exits.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# No machine has this label.
+# No node has this label.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# The program answers on port 80, and the probe asks on 8080.
+# The container listens on port 80, but the probe uses 8080.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# The program wants all the memory that there is.
+# The container exceeds its memory limit.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# Nobody has made the ConfigMap.
+# The ConfigMap does not exist.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

@@ -1,4 +1,4 @@
-# The Secret is there, and the key is not.
+# The Secret exists but lacks the key.
 apiVersion: v1
 kind: Secret
 metadata:

@@ -1,4 +1,4 @@
-# No machine has 300 cores.
+# No node has 300 CPUs.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

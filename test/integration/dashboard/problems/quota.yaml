@@ -1,4 +1,4 @@
-# Three pods in a namespace that may have one.
+# Three replicas in a namespace whose quota allows one pod.
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -1,4 +1,4 @@
-# The Service leads to a port named http; the container calls it web.
+# The Service targets a port named http, but the container's port is named web.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

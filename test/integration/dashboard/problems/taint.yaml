@@ -1,4 +1,4 @@
-# It wants to run on the control plane, and does not tolerate its taint.
+# The pod selects the control-plane node but does not tolerate its taint.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

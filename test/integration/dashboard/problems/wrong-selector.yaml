@@ -1,4 +1,4 @@
-# The Service asks for app=basket; the pods have app=cart.
+# The Service selects app=basket, but the pods have app=cart.
 apiVersion: apps/v1
 kind: Deployment
 metadata:

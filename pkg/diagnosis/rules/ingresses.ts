@@ -1,0 +1,119 @@
+import type { ApiObject } from '../../client/resource.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import type { Ingress, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
+import { objectsOf } from '../model/model.ts';
+import { describeCommand, listCommand } from './commands.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { codeList, hasLasted, summary, text, timeOf, type Context, type Explanation, type Problem } from './problem.ts';
+
+type Finding = Explanation & Pick<Problem, 'nextStep'>;
+
+/** Returns the Service backends of an Ingress, each with its JSON pointer. */
+function backendsOf({ spec }: Ingress): readonly (readonly [string, IngressServiceBackend])[] {
+  const paths = (spec?.rules ?? []).flatMap(({ http }, rule) =>
+    (http?.paths ?? []).map(
+      ({ backend }, path) => [`/spec/rules/${rule}/http/paths/${path}/backend`, backend] as const,
+    ),
+  );
+  return [['/spec/defaultBackend', spec?.defaultBackend] as const, ...paths].flatMap(([pointer, backend]) =>
+    backend?.service === undefined ? [] : [[pointer, backend.service] as const],
+  );
+}
+
+function brokenBackend(
+  ingress: Ingress,
+  pointer: string,
+  backend: IngressServiceBackend,
+  { cluster }: Context,
+): Finding | undefined {
+  const { name = '', namespace = '' } = ingress.metadata;
+  // The AWS Load Balancer Controller takes such a backend from an annotation.
+  if (backend.port?.name === 'use-annotation') return undefined;
+  const id = `services/${namespace}/${backend.name}`;
+  const service = cluster.get(id) as (Service & ApiObject) | undefined;
+  if (service === undefined)
+    return {
+      ...summary(
+        'ServiceNotFound',
+        `Ingress ${name} routes to Service ${backend.name}, which does not exist`,
+        `${name} 인그레스가 참조하는 ${backend.name} 서비스가 없습니다`,
+      ),
+      reasoning: text(
+        `Create the Service in namespace \`${namespace}\`, or correct the backend's name.`,
+        `\`${namespace}\` 네임스페이스에 서비스를 만들거나 백엔드 이름을 고치세요.`,
+      ),
+      nextStep: listCommand('services', namespace),
+    };
+  const wanted = backend.port?.name || backend.port?.number;
+  const ports = service.spec?.ports ?? [];
+  if (service.spec?.type === 'ExternalName' || ports.some((one) => one.name === wanted || one.port === wanted))
+    return undefined;
+  const list = codeList(ports.map(({ port }) => port));
+  const patch = JSON.stringify([{ op: 'replace', path: `${pointer}/service/port`, value: { number: ports[0]?.port } }]);
+  return {
+    ...summary(
+      'ServicePortNotFound',
+      `Ingress ${name} routes to port ${wanted}, which Service ${backend.name} does not have`,
+      `${name} 인그레스가 참조하는 ${wanted} 포트가 ${backend.name} 서비스에 없습니다`,
+    ),
+    reasoning: text(
+      `A backend must use the Service's \`port\`, not its \`targetPort\`. The Service has ${list}.`,
+      `백엔드에는 서비스의 \`targetPort\`가 아닌 \`port\` 값을 씁니다. 서비스의 포트: ${list}.`,
+    ),
+    command:
+      ports.length === 1
+        ? kubectlCommand({ verb: 'patch ingress', operands: [name], flags: { type: 'json', patch }, namespace })
+        : undefined,
+    nextStep: describeCommand(id),
+  };
+}
+
+const classResource = 'ingressclasses.networking.k8s.io';
+
+/** Explains why an Ingress has no address. An address proves that a controller serves it, whatever its class. */
+function unserved({ metadata, spec, status }: Ingress, context: Context): Finding | undefined {
+  if ((status?.loadBalancer?.ingress ?? []).length > 0) return undefined;
+  const { name = '' } = metadata;
+  const wanted = spec?.ingressClassName;
+  const classes = [...context.cluster.of(classResource).values()].map((one) => one.metadata.name ?? '');
+  const isListed = !context.unlisted.has(classResource);
+  const nextStep = isListed
+    ? listCommand('ingressclasses')
+    : describeCommand(`ingresses.networking.k8s.io/${metadata.namespace}/${name}`);
+  if (isListed && wanted !== undefined && !classes.includes(wanted))
+    return {
+      ...summary(
+        'IngressClassNotFound',
+        `Ingress ${name} uses IngressClass ${wanted}, which does not exist`,
+        `${name} 인그레스가 참조하는 ${wanted} 인그레스클래스가 없습니다`,
+      ),
+      reasoning: text(
+        `Install that ingress controller, or change \`ingressClassName\`. Available classes: ${codeList(classes) || 'none'}.`,
+        `해당 인그레스 컨트롤러를 설치하거나 \`ingressClassName\` 값을 바꾸세요. 사용 가능한 클래스: ${codeList(classes) || '없음'}.`,
+      ),
+      nextStep,
+    };
+  // Some controllers serve their class without publishing an address.
+  if ((isListed && wanted !== undefined) || !hasLasted(context, timeOf(metadata.creationTimestamp))) return undefined;
+  return {
+    ...summary('Pending', `Ingress ${name} has no address`, `${name} 인그레스에 주소가 없습니다`),
+    reasoning: text(
+      'Check that an ingress controller is running, and that `ingressClassName` names its class.',
+      '인그레스 컨트롤러가 실행 중인지, `ingressClassName`이 그 클래스를 가리키는지 확인하세요.',
+    ),
+    nextStep,
+  };
+}
+
+/** Finds Ingresses with a missing backend or without a controller. */
+export function ingressProblems(context: Context): readonly Problem[] {
+  return objectsOf<Ingress>(context.cluster, 'ingresses.networking.k8s.io').flatMap(([id, ingress]) => {
+    const backends = context.unlisted.has('services') ? [] : backendsOf(ingress);
+    const [broken] = backends.flatMap(([pointer, backend]) => brokenBackend(ingress, pointer, backend, context) ?? []);
+    const finding = broken ?? unserved(ingress, context);
+    const since = timeOf(ingress.metadata.creationTimestamp);
+    return finding === undefined
+      ? []
+      : [{ key: `ingress/${id}`, workload: id, evidence: [id], ...finding, message: '', since }];
+  });
+}
