@@ -256,8 +256,12 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/http2', 'pkg/pki'] },
   'pkg/cri/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
   'pkg/recording/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
+  'pkg/diagnosis/client': { layer: 2, uses: [...diagnosisImports, 'pkg/diagnosis'] },
   'pkg/diagnosis': { layer: 2, pure: true, uses: diagnosisImports },
-  'pkg/recording': { layer: 2, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/recording/history', 'pkg/diagnosis'] },
+  'pkg/recording': {
+    layer: 2,
+    uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/recording/history', 'pkg/diagnosis/client'],
+  },
   'pkg/iptables': { layer: 2, uses: ['pkg/base'] },
   'pkg/pki': { layer: 2, uses: ['pkg/base', 'pkg/api'] },
   ...apiserver,

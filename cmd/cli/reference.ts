@@ -1,5 +1,6 @@
 import { clusterFlags } from '../cluster/flags.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
+import { diagnoseDescription, diagnoseFlags } from '../diagnose/help.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
 import { flagDescription, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
@@ -43,6 +44,10 @@ export function cliReference(): string {
     paragraph(`[Clusters](../clusters.md) explains the tasks behind these commands. ${nameRule}`),
     'The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or config file.',
     ...Object.entries(commands).flatMap(([name, command]) => section(name, command)),
+    '## coxswain diagnose',
+    paragraph(diagnoseDescription.replaceAll('\n', ' ')),
+    'Usage: `coxswain diagnose [flags]`',
+    ...table('Flag', diagnoseFlags),
     '## Environment variables',
     ...table('Variable', Object.entries(variables)),
     '## Tools and components',

@@ -29,6 +29,7 @@ const programs: Readonly<Record<EntryPoint, Load>> = {
   'control-plane': () => import('../control-plane/main.ts'),
   'envtest-assets': () => import('../envtest-assets/main.ts'),
   kubectl: () => import('../kubectl/main.ts'),
+  diagnose: () => import('../diagnose/main.ts'),
   'what-if': () => import('../what-if/main.ts'),
   'check-operator': () => import('../check-operator/main.ts'),
   crictl: () => import('../crictl/main.ts'),

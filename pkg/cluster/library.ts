@@ -1,4 +1,6 @@
 /** The entry point of `import ... from 'coxswain'`. */
+export { formatDiagnosis, type Diagnosis, type Finding } from '../diagnosis/client/findings.ts';
+export { diagnose, diagnoseOnFailure, type DiagnoseOptions } from '../recording/diagnose-on-failure.ts';
 export {
   ClusterError,
   type ClusterErrorCode,

@@ -1,4 +1,6 @@
 /** The exports of `coxswain/testing`. */
+export { formatDiagnosis, type Diagnosis, type Finding } from '../diagnosis/client/findings.ts';
+export { diagnose, diagnoseOnFailure, type DiagnoseOptions } from '../recording/diagnose-on-failure.ts';
 export type { ControlPlaneOptions, Snapshot } from './control-plane.ts';
 export { startControlPlane, type ControlPlane } from './recorded-control-plane.ts';
 export { recordOnFailure, type FailureOptions, type RecordOptions } from '../recording/record-on-failure.ts';

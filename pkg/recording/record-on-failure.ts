@@ -23,7 +23,10 @@ export interface RecordOptions {
   readonly since?: number;
 }
 
-async function withTransport<T>({ kubeconfig }: Recordable, use: (transport: Transport) => Promise<T>): Promise<T> {
+export async function withTransport<T>(
+  { kubeconfig }: Recordable,
+  use: (transport: Transport) => Promise<T>,
+): Promise<T> {
   const clock = new SystemClock();
   const config = parseKubeconfig(kubeconfig, { file: 'test cluster' });
   const transport = new TlsTransport(config, new CredentialFiles(config, clock), clock);
@@ -95,7 +98,7 @@ export function noteCluster(cluster: Recordable): { readonly beforeLoss: (isEnd:
 }
 
 /** Appends text to an error's message and to its stack, which is what test runners print. */
-function append(err: unknown, text: string): void {
+export function appendToError(err: unknown, text: string): void {
   // Avoid instanceof: test runners give each test file its own Error class.
   if (typeof err !== 'object' || err === null || !('message' in err) || text === '') return;
   const error = err as { message: string; stack?: string };
@@ -136,7 +139,7 @@ export function recordOnFailure<A extends readonly unknown[]>(
     try {
       await test(...given);
     } catch (err) {
-      if (runningTests.has(own)) append(err, await recordTest(own));
+      if (runningTests.has(own)) appendToError(err, await recordTest(own));
       throw err;
     } finally {
       runningTests.delete(own);

@@ -1,0 +1,25 @@
+import { OptionError } from '../../pkg/base/options.ts';
+import { Failure } from '../../pkg/kubectl/failure.ts';
+import { connectionFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
+import { on, text } from '../../pkg/kubectl/flags/flag.ts';
+import { parseFlags, type Flags } from '../../pkg/kubectl/flags/flags.ts';
+
+const table = { ...connectionFlags, namespace: text('n'), 'all-namespaces': on('A'), output: text('o'), help: on('h') };
+
+/** Parses the arguments of `coxswain diagnose`. Throws OptionError if they are invalid. */
+export function parseArguments(argv: readonly string[]): Flags {
+  let flags: Flags;
+  try {
+    flags = parseFlags(argv, table, 'diagnose');
+  } catch (err) {
+    if (!(err instanceof Failure)) throw err;
+    throw new OptionError(`${err.message.replace(/^error: /, '').split('\n')[0]}; see "coxswain diagnose --help"`);
+  }
+  const output = flags.text('output', 'text');
+  if (output !== 'text' && output !== 'json') throw new OptionError(`--output: "${output}" must be text or json`);
+  if (flags.args.length > 0)
+    throw new OptionError(`unexpected argument "${flags.args[0]}"; see "coxswain diagnose --help"`);
+  if (flags.has('namespace') && flags.on('all-namespaces'))
+    throw new OptionError('--namespace and --all-namespaces cannot be combined');
+  return flags;
+}

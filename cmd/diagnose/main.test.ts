@@ -1,0 +1,84 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { SystemClock } from '../../pkg/base/clock.ts';
+import { silentLogger } from '../../pkg/base/log.ts';
+import { OptionError } from '../../pkg/base/options.ts';
+import { SystemRandom } from '../../pkg/base/random.ts';
+import { connectClient } from '../../pkg/client/connect-client.ts';
+import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
+import { services } from '../../pkg/client/resources.ts';
+import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
+import { diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
+import { main } from './main.ts';
+
+const directory = mkdtempSync(path.join(tmpdir(), 'diagnose-'));
+const kubeconfig = path.join(directory, 'kubeconfig');
+let plane: Awaited<ReturnType<typeof startControlPlane>>;
+
+beforeAll(async () => {
+  plane = await startControlPlane();
+  writeFileSync(kubeconfig, plane.kubeconfig);
+  const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
+  const client = connectClient(parseKubeconfig(plane.kubeconfig, { file: kubeconfig }), deps);
+  const spec = { selector: { app: 'web' }, ports: [{ port: 80 }] };
+  await client.create(services, {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { namespace: 'default', name: 'web' },
+    spec,
+  });
+  client.close();
+});
+
+afterAll(async () => {
+  await plane.stop();
+  rmSync(directory, { recursive: true });
+});
+
+async function run(...args: readonly string[]) {
+  const spies = [process.stdout, process.stderr].map((stream) => jest.spyOn(stream, 'write').mockReturnValue(true));
+  try {
+    await main([`--kubeconfig=${kubeconfig}`, ...args]);
+    const [stdout = '', stderr = ''] = spies.map(({ mock }) => mock.calls.map(([text]) => text).join(''));
+    return { code: process.exitCode, stdout, stderr };
+  } finally {
+    process.exitCode = 0;
+    for (const spy of spies) spy.mockRestore();
+  }
+}
+
+test('exits with 1 if there are findings', async () => {
+  const { code, stdout } = await run('-o', 'json');
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout)).toMatchObject({
+    findings: [{ reason: 'No endpoints', object: 'services/web', namespace: 'default' }],
+  });
+});
+
+test('exits with 0 for a healthy namespace', async () => {
+  expect(await run('-n', 'kube-system')).toEqual({
+    code: 0,
+    stdout: 'No problems found in namespace kube-system.\n',
+    stderr: '',
+  });
+});
+
+test.each([
+  ['--namespace=typo', 'namespace "typo" not found'],
+  ['--context=typo', 'context "typo" does not exist'],
+])('exits with 2 for %s', async (flag, message) => {
+  expect(await run(flag)).toEqual({ code: 2, stdout: '', stderr: `diagnose: ${message}\n` });
+});
+
+test.each(['-o yaml', '-A -n a', 'pods', '--watch'])('rejects "%s"', (line) =>
+  expect(run(...line.split(' '))).rejects.toThrow(OptionError),
+);
+
+test('diagnoseOnFailure appends the findings to the error of a test', async () => {
+  const failing = diagnoseOnFailure(
+    () => plane,
+    () => Promise.reject(new Error('timed out')),
+  );
+  await expect(failing()).rejects.toThrow(/^timed out\n\nservices\/web .*matches no pods/);
+});
