@@ -16,7 +16,7 @@ test.each<DirectoryCopy>([
 });
 
 test('a handle names the node and the directory, and cannot point outside the volume root', () => {
-  const place = { hostname: 'w1', folder: 'snapshot-1' };
+  const place = { hostname: 'w1', directory: 'snapshot-1' };
   expect(parseSnapshotHandle(snapshotHandle(place))).toEqual(place);
   for (const handle of ['', 'w1', 'snapshot-1', 'w1/..', 'w1/pvc-1', 'w1/snapshot-1/..', '/snapshot-1'])
     expect(parseSnapshotHandle(handle)).toBeUndefined();

@@ -62,13 +62,15 @@ export function isSnapshotDirectoryName(name: string): boolean {
 export interface DirectoryLocation {
   /** The node's label kubernetes.io/hostname. */
   readonly hostname: string;
-  readonly folder: string;
+  readonly directory: string;
 }
 
-export const snapshotHandle = ({ hostname, folder }: DirectoryLocation): string => `${hostname}/${folder}`;
+export const snapshotHandle = ({ hostname, directory }: DirectoryLocation): string => `${hostname}/${directory}`;
 
 /** Returns undefined if the string is not a directory snapshot handle. */
 export function parseSnapshotHandle(handle: string): DirectoryLocation | undefined {
-  const [hostname = '', folder = '', ...more] = handle.split('/');
-  return hostname !== '' && isSnapshotDirectoryName(folder) && more.length === 0 ? { hostname, folder } : undefined;
+  const [hostname = '', directory = '', ...more] = handle.split('/');
+  return hostname !== '' && isSnapshotDirectoryName(directory) && more.length === 0
+    ? { hostname, directory }
+    : undefined;
 }

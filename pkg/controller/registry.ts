@@ -29,8 +29,8 @@ import { serviceAccountController } from './serviceaccount/service-account-contr
 import { legacyTokenCleaner } from './serviceaccounttoken/legacy-token-cleaner.ts';
 import { tokenController } from './serviceaccounttoken/token-controller.ts';
 import { serviceCidrController } from './servicecidr/service-cidr-controller.ts';
-import { folderSnapshotterController } from './snapshot/folder-snapshotter.ts';
-import { snapshotFolders } from './snapshot/snapshot-folders.ts';
+import { directorySnapshotterController } from './snapshot/directory-snapshotter.ts';
+import { snapshotDirectories } from './snapshot/snapshot-directories.ts';
 import { volumeSnapshotController } from './snapshot/snapshot-controller.ts';
 import { statefulSetController } from './statefulset/statefulset-controller.ts';
 import { taintEvictionController } from './tainteviction/taint-eviction-controller.ts';
@@ -39,7 +39,7 @@ import { attachDetachController } from './volume/attach-detach-controller.ts';
 import { volumeBinderController } from './volume/binder-controller.ts';
 import { ephemeralVolumeController } from './volume/ephemeral-volume-controller.ts';
 import { expanderController } from './volume/expander-controller.ts';
-import { folderProvisionerController } from './volume/folder-provisioner.ts';
+import { directoryProvisionerController } from './volume/directory-provisioner.ts';
 import {
   attributesClassProtectionController,
   claimProtectionController,
@@ -271,7 +271,7 @@ export const controllers: readonly ControllerEntry[] = [
   {
     name: 'folder-provisioner-controller',
     account: 'persistent-volume-binder',
-    make: always(folderProvisionerController([snapshotFolders])),
+    make: always(directoryProvisionerController([snapshotDirectories])),
   },
   {
     name: 'volumesnapshot-controller',
@@ -282,7 +282,7 @@ export const controllers: readonly ControllerEntry[] = [
   {
     name: 'folder-snapshotter-controller',
     account: 'folder-snapshotter',
-    make: always(folderSnapshotterController),
+    make: always(directorySnapshotterController),
   },
   {
     name: 'resourceclaim-controller',

@@ -17,7 +17,7 @@ async function lifeOfPod(failedCall: number): Promise<{ readonly failed?: string
   const sandboxes = rig.kubelet.parts.cache.all().flatMap((state) => state.sandboxes).length;
   await rig.delete('web');
   const leftovers = (): readonly unknown[] => [
-    ...['pods', 'logs'].flatMap((name) => readdirSync(path.join(rig.folder, name))),
+    ...['pods', 'logs'].flatMap((name) => readdirSync(path.join(rig.directory, name))),
     ...rig.kubelet.parts.cache.all(),
     ...rig.runtime.named('web'),
   ];

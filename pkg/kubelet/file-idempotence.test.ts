@@ -19,27 +19,27 @@ import type { PodRuntimeState, RuntimeContainer } from './pod/runtime-state.ts';
 import { selfSignedPair } from './server/serving-certificate.ts';
 
 const nowMs = Date.parse('2026-11-20T14:00:00Z');
-const end = (folder: string): void => rmSync(folder, { recursive: true });
+const end = (directory: string): void => rmSync(directory, { recursive: true });
 
-const certificateOf = (folder: string): X509Certificate =>
-  new X509Certificate(readFileSync(path.join(folder, 'kubelet.crt')));
+const certificateOf = (directory: string): X509Certificate =>
+  new X509Certificate(readFileSync(path.join(directory, 'kubelet.crt')));
 
 /** A user-provided certificate that does not include the node's address. */
-async function putOwnPair(folder: string): Promise<void> {
+async function putOwnPair(directory: string): Promise<void> {
   const ca = await createCa('Example Company', nowMs, nowMs + 1e9);
   const names = { commonName: 'w1', dnsNames: ['w1'], ipAddresses: [], usages: ['server auth'] as const };
   const pair = await createCertificate(ca, { ...names, notBeforeMs: nowMs, notAfterMs: nowMs + 1e9 });
-  writeFileSync(path.join(folder, 'kubelet.key'), pair.keyPem);
-  writeFileSync(path.join(folder, 'kubelet.crt'), pair.certPem);
+  writeFileSync(path.join(directory, 'kubelet.key'), pair.keyPem);
+  writeFileSync(path.join(directory, 'kubelet.crt'), pair.certPem);
 }
 
 testIdempotence('the certificate of the port of the kubelet', {
   world: () => mkdtempSync(path.join(tmpdir(), 'pki-')),
-  folder: (folder) => folder,
-  run: async (folder) => selfSignedPair(folder, 'w1', ['192.168.1.101'], new VirtualClock(nowMs)),
-  outcome: (folder) => {
-    const certificate = certificateOf(folder);
-    const key = createPrivateKey(readFileSync(path.join(folder, 'kubelet.key')));
+  directory: (directory) => directory,
+  run: async (directory) => selfSignedPair(directory, 'w1', ['192.168.1.101'], new VirtualClock(nowMs)),
+  outcome: (directory) => {
+    const certificate = certificateOf(directory);
+    const key = createPrivateKey(readFileSync(path.join(directory, 'kubelet.key')));
     const { issuer, subjectAltName } = certificate;
     return { issuer, subjectAltName, isPair: certificate.checkPrivateKey(key) };
   },
@@ -55,7 +55,7 @@ async function clientPair(fromMs: number): Promise<{ readonly certPem: string; r
 }
 
 /** A kubeconfig with a certificate in it, as `kubeadm init` and administrators write it. */
-async function writeKubeconfig(folder: string): Promise<void> {
+async function writeKubeconfig(directory: string): Promise<void> {
   const pair = await clientPair(nowMs - 1e9);
   const inline = (text: string): string => Buffer.from(text).toString('base64');
   const user = { 'client-certificate-data': inline(pair.certPem), 'client-key-data': inline(pair.keyPem) };
@@ -65,44 +65,44 @@ async function writeKubeconfig(folder: string): Promise<void> {
     contexts: [{ name: 'c', context: { cluster: 'c', user: 'c' } }],
     users: [{ name: 'c', user }],
   };
-  writeFileSync(path.join(folder, 'kubelet.conf'), JSON.stringify(kubeconfig));
+  writeFileSync(path.join(directory, 'kubelet.conf'), JSON.stringify(kubeconfig));
 }
 
-const linkIn = (folder: string): string => path.join(folder, 'pki/kubelet-client-current.pem');
+const linkIn = (directory: string): string => path.join(directory, 'pki/kubelet-client-current.pem');
 
 testIdempotence('the certificate by which the kubelet reaches the API server', {
   world: async () => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'client-'));
-    await writeKubeconfig(folder);
-    return folder;
+    const directory = mkdtempSync(path.join(tmpdir(), 'client-'));
+    await writeKubeconfig(directory);
+    return directory;
   },
-  folder: (folder) => folder,
-  run: async (folder) => {
-    const paths = { certDir: path.join(folder, 'pki'), nodeName: 'w1', bootstrapKubeconfig: '' };
+  directory: (directory) => directory,
+  run: async (directory) => {
+    const paths = { certDir: path.join(directory, 'pki'), nodeName: 'w1', bootstrapKubeconfig: '' };
     const deps = { clock: new VirtualClock(nowMs), random: new SeededRandom(1), logger: silentLogger };
-    const kubeconfig = path.join(folder, 'kubelet.conf');
+    const kubeconfig = path.join(directory, 'kubelet.conf');
     await certifiedClientConfig({ ...paths, kubeconfig }, { rotates: true }, deps, new AbortController().signal);
   },
-  outcome: (folder) => {
-    const { validFrom, subject } = new X509Certificate(readFileSync(linkIn(folder)));
+  outcome: (directory) => {
+    const { validFrom, subject } = new X509Certificate(readFileSync(linkIn(directory)));
     return { validFrom, subject };
   },
   changes: {
     // In the format that certificate rotation writes.
-    'the certificate for a newer one': async (folder) =>
-      storePair(path.join(folder, 'pki'), 'kubelet-client', await clientPair(nowMs - 1e6), nowMs + 1000),
+    'the certificate for a newer one': async (directory) =>
+      storePair(path.join(directory, 'pki'), 'kubelet-client', await clientPair(nowMs - 1e6), nowMs + 1000),
   },
   failsEachCall: true,
   end,
 });
 
 interface Logs {
-  readonly folder: string;
+  readonly directory: string;
   /** The file that the runtime writes to, which may be renamed meanwhile. */
   open: string;
 }
 
-const logOf = ({ folder }: Logs): string => path.join(folder, '0.log');
+const logOf = ({ directory }: Logs): string => path.join(directory, '0.log');
 
 /** Rotates the log of a container. The runtime has opened it under its name, and opens that name again on request. */
 async function rotate(logs: Logs, faultyRun: FaultyRun): Promise<void> {
@@ -120,33 +120,33 @@ async function rotate(logs: Logs, faultyRun: FaultyRun): Promise<void> {
 
 testIdempotence<Logs>('the log of a container', {
   world: () => {
-    const folder = mkdtempSync(path.join(tmpdir(), 'logs-'));
-    const logs = { folder, open: path.join(folder, '0.log') };
+    const directory = mkdtempSync(path.join(tmpdir(), 'logs-'));
+    const logs = { directory, open: path.join(directory, '0.log') };
     writeFileSync(logs.open, 'third, and long enough');
-    writeFileSync(path.join(folder, '0.log.20261120-130000'), 'first');
-    writeFileSync(path.join(folder, '0.log.20261120-135000'), 'second');
+    writeFileSync(path.join(directory, '0.log.20261120-130000'), 'first');
+    writeFileSync(path.join(directory, '0.log.20261120-135000'), 'second');
     return logs;
   },
-  folder: ({ folder }) => folder,
+  directory: ({ directory }) => directory,
   run: rotate,
   outcome: (logs) => ({
     isOpen: existsSync(logOf(logs)),
     // Until the next rotation, a log and its compressed copy may both be there.
     files: Object.fromEntries(
-      readdirSync(logs.folder)
+      readdirSync(logs.directory)
         .filter((name) => !name.endsWith('.tmp'))
-        .map((name) => [name.replace('.gz', ''), readFileSync(path.join(logs.folder, name))] as const)
+        .map((name) => [name.replace('.gz', ''), readFileSync(path.join(logs.directory, name))] as const)
         .map(([name, content]) => [name, String(content[0] === 0x1f ? gunzipSync(content) : content)]),
     ),
   }),
-  end: ({ folder }) => end(folder),
+  end: ({ directory }) => end(directory),
 });
 
 const iptables = (tables: MemoryTables, line: string): unknown => tables.run('iptables-nft', line.split(' '), '');
 
 testIdempotence('the packet rules that other programs expect of a kubelet', {
   world: () => new MemoryTables(),
-  folder: () => '/nowhere',
+  directory: () => '/nowhere',
   run: async (tables, faultyRun) => {
     const clock = new VirtualClock(nowMs);
     const run = faultyRunner(async (command, args, input) => {
@@ -164,9 +164,9 @@ testIdempotence('the packet rules that other programs expect of a kubelet', {
 });
 
 test('an empty serving certificate is replaced', async () => {
-  const folder = mkdtempSync(path.join(tmpdir(), 'pki-'));
-  for (const name of ['kubelet.crt', 'kubelet.key']) writeFileSync(path.join(folder, name), '');
-  await selfSignedPair(folder, 'w1', ['192.168.1.101'], new VirtualClock(nowMs));
-  expect(certificateOf(folder).subjectAltName).toContain('w1');
-  end(folder);
+  const directory = mkdtempSync(path.join(tmpdir(), 'pki-'));
+  for (const name of ['kubelet.crt', 'kubelet.key']) writeFileSync(path.join(directory, name), '');
+  await selfSignedPair(directory, 'w1', ['192.168.1.101'], new VirtualClock(nowMs));
+  expect(certificateOf(directory).subjectAltName).toContain('w1');
+  end(directory);
 });

@@ -37,15 +37,15 @@ class Lives {
     if (!faultyRun.wasKilled) await rig.stopKubelet();
   }
 
-  get folder(): string {
-    return path.join(this.rig.folder, 'pods');
+  get directory(): string {
+    return path.join(this.rig.directory, 'pods');
   }
   get dataDir(): string {
-    return path.join(this.folder, this.rig.pod('web')?.metadata.uid ?? '', 'volumes/kubernetes.io~empty-dir/data');
+    return path.join(this.directory, this.rig.pod('web')?.metadata.uid ?? '', 'volumes/kubernetes.io~empty-dir/data');
   }
   /** The logs that collectors find. */
   get #linked(): ReadonlySet<string> {
-    const links = path.join(this.rig.folder, 'links');
+    const links = path.join(this.rig.directory, 'links');
     return new Set(readdirSync(links).map((name) => readlinkSync(path.join(links, name))));
   }
   get outcome(): unknown {
@@ -60,9 +60,9 @@ class Lives {
       files: existsSync(this.dataDir)
         ? readdirSync(this.dataDir).map((name) => [name, readFileSync(path.join(this.dataDir, name), 'utf8')])
         : undefined,
-      folders: readdirSync(this.folder).length,
+      directories: readdirSync(this.directory).length,
       links: this.rig.runtime.running.filter(({ logPath }) => this.#linked.has(logPath)).length,
-      logs: readdirSync(path.join(this.rig.folder, 'logs')).length,
+      logs: readdirSync(path.join(this.rig.directory, 'logs')).length,
     };
   }
 }
@@ -78,7 +78,7 @@ async function node(...specs: NamedSpecs): Promise<Lives> {
 
 testIdempotence<Lives>('a pod that runs on, and one that runs once', {
   world: async () => node(['web', { volumes: data }], ['job', { restartPolicy: 'Never' }]),
-  folder: ({ rig }) => rig.folder,
+  directory: ({ rig }) => rig.directory,
   run: async (lives, faultyRun) => lives.run(faultyRun),
   outcome: ({ outcome }) => outcome,
   changes: { 'files of an emptyDir': ({ dataDir }) => writeFileSync(path.join(dataDir, 'mine'), 'x') },
@@ -127,7 +127,7 @@ const changes: Readonly<Record<string, Change>> = {
 };
 
 /** Only runtime calls and API requests count here. Kills between file writes are tested above. */
-const noFolder = '/nowhere';
+const noDirectory = '/nowhere';
 
 test.each(Object.entries(changes))(
   '%s: the next kubelet completes the work of one that was killed',
@@ -136,7 +136,7 @@ test.each(Object.entries(changes))(
     const after = async (killedAtWrite?: number): Promise<unknown> => {
       const lives = await node(...specs);
       const run = async (limits = {}): Promise<boolean> => {
-        const faultyRun = new FaultyRun(noFolder, limits);
+        const faultyRun = new FaultyRun(noDirectory, limits);
         await faultyRun.live(async () => lives.run(faultyRun));
         return faultyRun.wasKilled;
       };

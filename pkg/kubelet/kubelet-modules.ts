@@ -39,7 +39,7 @@ import { StartGate } from './runtime/start-gate.ts';
 import { UserNamespaces } from './runtime/user-namespaces.ts';
 import type { ShutdownState } from './shutdown/shutdown-manager.ts';
 import { ManifestPods } from './sources/manifest-pods.ts';
-import { ClaimFolders } from './volumes/claim-folders.ts';
+import { ClaimDirectories } from './volumes/claim-directories.ts';
 import { SocketCsiDriver } from './volumes/csi/csi-driver.ts';
 import { CsiDrivers } from './volumes/csi/csi-drivers.ts';
 import { csiLimits } from './volumes/csi/csi-limits.ts';
@@ -93,7 +93,7 @@ function layGround({ clock, logger, settings, connect }: KubeletDeps): Ground {
     events: new PodEvents(clock),
     triggers: new PodTriggers(),
     records: new PodRecords(),
-    manifests: new ManifestPods({ hasFolder: settings.staticPodPath !== '' }),
+    manifests: new ManifestPods({ hasDirectory: settings.staticPodPath !== '' }),
     api: new ApiPods({ isStandalone: connect === undefined }),
     objects: new ClusterObjects(clock),
     statuses: new StatusWriter({ clock, logger }),
@@ -398,7 +398,7 @@ function makeSession(deps: KubeletDeps, below: WithWorkers, connect: ApiSessionD
     nodeName: identity.name,
     hostname: identity.hostname,
     leaseSeconds: settings.leaseSeconds,
-    claimDirectories: new ClaimFolders(logger),
+    claimDirectories: new ClaimDirectories(logger),
     alongside: (client) => [
       new PluginRegistry(path.join(rootDir, 'plugins_registry'), plugins, deps),
       csiLimits(client, csiDrivers, deps),

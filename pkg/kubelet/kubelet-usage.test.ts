@@ -50,7 +50,7 @@ test('reports container log sizes and system container usage', async () => {
   rig.run('web');
   await rig.until('it is ready', () => rig.isReady('web'));
   const [container] = rig.runtime.named('web');
-  const directory = path.join(rig.folder, 'logs', `default_web_${rig.pod('web')?.metadata.uid}`, 'web');
+  const directory = path.join(rig.directory, 'logs', `default_web_${rig.pod('web')?.metadata.uid}`, 'web');
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, '0.log'), Buffer.alloc(50_000, 'x'));
   const used = { ...noUsage, cpuNs: 3, memoryBytes: 2, workingSetBytes: 1 };
@@ -89,7 +89,7 @@ test("reports a pod's limits, pressure and volume usage without full cgroup deta
   await rig.until('it is ready', () => rig.isReady('web'));
   const uid = rig.pod('web')?.metadata.uid ?? '';
   const id = rig.runtime.named('web')[0]?.id ?? '';
-  const cache = path.join(rig.folder, 'pods', uid, 'volumes', 'kubernetes.io~empty-dir', 'cache');
+  const cache = path.join(rig.directory, 'pods', uid, 'volumes', 'kubernetes.io~empty-dir', 'cache');
   writeFileSync(path.join(cache, 'page'), Buffer.alloc(50_000, 'x'));
   const waited = { total: 1, avg10: 0, avg60: 0, avg300: 0 };
   const [ofPod, ofContainer] = [{ io: { some: waited, full: waited } }, { cpu: { some: waited, full: waited } }];

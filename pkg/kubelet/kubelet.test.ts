@@ -93,7 +93,7 @@ test('the event of a failed mount names the PersistentVolume', async () => {
 });
 
 test('the API shows a static pod until its containers have stopped, not only until its manifest is gone', async () => {
-  const manifests = path.join(rig.folder, 'manifests');
+  const manifests = path.join(rig.directory, 'manifests');
   rig.settings = { staticPodPath: manifests };
   const spec = { containers: [{ name: 'agent', image: 'busybox:1' }], terminationGracePeriodSeconds: 60 };
   const manifest = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'agent' }, spec };
@@ -110,7 +110,7 @@ test('the API shows a static pod until its containers have stopped, not only unt
 });
 
 test('a static pod whose manifest returns during termination restarts once its containers have stopped', async () => {
-  const manifests = path.join(rig.folder, 'manifests');
+  const manifests = path.join(rig.directory, 'manifests');
   rig.settings = { staticPodPath: manifests };
   const spec = { containers: [{ name: 'agent', image: 'busybox:1' }], terminationGracePeriodSeconds: 600 };
   const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'agent' }, spec });
@@ -137,7 +137,7 @@ test('a kubelet that is stopped during startup, for example because its port is 
 }, 30_000);
 
 test('ten minutes with a static pod, one with probes, one with a ConfigMap and a completed one: only heartbeats are written', async () => {
-  const manifests = path.join(rig.folder, 'manifests');
+  const manifests = path.join(rig.directory, 'manifests');
   rig.settings = { staticPodPath: manifests };
   const spec = { hostNetwork: true, containers: [{ name: 'static', image: 'busybox:1' }] };
   const manifest = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static', namespace: 'kube-system' }, spec };
@@ -295,7 +295,7 @@ test('a pod does not get a PersistentVolume whose node affinity excludes its nod
   };
   rig.server.seed(persistentVolumeClaims, claim as unknown as PersistentVolumeClaim);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: 'disk', operator: 'In', values: ['here'] }] }];
-  const spec = { local: { path: rig.folder }, nodeAffinity: { required: { nodeSelectorTerms } } };
+  const spec = { local: { path: rig.directory }, nodeAffinity: { required: { nodeSelectorTerms } } };
   rig.server.seed(persistentVolumes, { metadata: { name: 'v' }, spec } as unknown as PersistentVolume);
   rig.startKubelet();
   rig.run('user', { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'claim' } }] });

@@ -95,10 +95,10 @@ export class Kubelet implements Runnable {
 
   #staticPods(): readonly Runnable[] {
     const { settings, identity, podDefaults: defaults, clock, logger } = this.deps;
-    const { staticPodPath: folder, fileCheckMs: checkMs } = settings;
-    if (folder === '') return [];
+    const { staticPodPath: directory, fileCheckMs: checkMs } = settings;
+    if (directory === '') return [];
     const onPods = (found: readonly Pod[], isComplete: boolean): void => this.#setStaticPods(found, isComplete);
-    return [new StaticPods({ folder, nodeName: identity.name, checkMs, defaults }, { clock, logger, onPods })];
+    return [new StaticPods({ directory, nodeName: identity.name, checkMs, defaults }, { clock, logger, onPods })];
   }
 
   /** Resolves when all state for the next kubelet is on disk. */

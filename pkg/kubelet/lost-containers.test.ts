@@ -65,7 +65,7 @@ test('a completed container that is lost stays completed, and a running one rest
 
 test('a pod restored from a snapshot restarts once, regardless of its restart policy', async () => {
   await run({ restartPolicy: 'Never' });
-  await writeFile(path.join(rig.folder, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
+  await writeFile(path.join(rig.directory, savedAtFile), new Date(rig.clock.nowMs()).toISOString());
   await rig.advanceSeconds(2);
   await wipeRuntime();
   await rig.until('it runs again', () => statusOf('p')?.restartCount === 1 && statusOf('p')?.ready === true);
@@ -83,7 +83,7 @@ test('a sandbox whose pause process has died is stopped before its successor sta
 });
 
 test('logs go with their containers and pods, and a new instance never appends to an old log', async () => {
-  const logs = path.join(rig.folder, 'logs');
+  const logs = path.join(rig.directory, 'logs');
   await run({});
   const directory = path.dirname(rig.runtime.named('p')[0]?.logPath ?? '');
   for (const count of [1, 2, 3]) {

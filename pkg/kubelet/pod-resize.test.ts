@@ -110,7 +110,7 @@ test("upstream's kubelet finds what was applied to running containers, and resta
   const uid = rig.pod('web')?.metadata.uid ?? '';
   const { resources } = sized('web', '200m', '64Mi');
   for (const name of ['allocated_pods_state', 'actuated_pods_state']) {
-    const { data } = JSON.parse(readFileSync(path.join(rig.folder, name), 'utf8')) as { data: string };
+    const { data } = JSON.parse(readFileSync(path.join(rig.directory, name), 'utf8')) as { data: string };
     expect(JSON.parse(data)).toEqual({ entries: { [uid]: { ContainerResources: { web: resources } } } });
   }
   // The checksum that upstream's kubelet has for this text.

@@ -31,7 +31,7 @@ const command = async (kernel: MemoryKernel, line: string): Promise<unknown> => 
 describe.each(Object.entries(writers))('%s', (_, writerOf) => {
   testIdempotence<Node>('the rules of Services', {
     world: () => ({ kernel: new MemoryKernel(), services: new Set([1, 2]), problem: undefined }),
-    folder: () => '/nowhere',
+    directory: () => '/nowhere',
     run: async (node, faultyRun) => {
       const rig = new ProxyRig();
       for (const index of node.services) rig.serve(index);

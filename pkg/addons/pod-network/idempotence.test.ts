@@ -19,7 +19,7 @@ import { NodeNetwork } from './node-network.ts';
 import { Kernel } from './testing/kernel.ts';
 
 interface World {
-  readonly folder: string;
+  readonly directory: string;
   readonly kernel: Kernel;
   problem: string | undefined;
 }
@@ -46,8 +46,8 @@ async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Pr
       nodeName: 'w1',
       clusterCidrs: ['172.16.0.0/16'],
       tunnel: 'auto',
-      cniConfDir: path.join(world.folder, 'net.d'),
-      bootDir: path.join(world.folder, 'boot'),
+      cniConfDir: path.join(world.directory, 'net.d'),
+      bootDir: path.join(world.directory, 'boot'),
       mtu: 1500,
     },
     {
@@ -67,8 +67,8 @@ async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Pr
   await running;
 }
 
-function outcome({ folder, kernel, problem }: World): unknown {
-  const config = path.join(folder, 'net.d');
+function outcome({ directory, kernel, problem }: World): unknown {
+  const config = path.join(directory, 'net.d');
   const names = existsSync(config) ? readdirSync(config).filter((name) => name.endsWith('.conflist')) : [];
   return {
     problem,
@@ -82,17 +82,21 @@ function outcome({ folder, kernel, problem }: World): unknown {
 
 describe.each([false, true])('with policies: %s', (hasPolicies) => {
   testIdempotence<World>('the network of pods', {
-    world: () => ({ folder: mkdtempSync(path.join(tmpdir(), 'network-')), kernel: new Kernel(), problem: undefined }),
-    folder: ({ folder }) => folder,
+    world: () => ({
+      directory: mkdtempSync(path.join(tmpdir(), 'network-')),
+      kernel: new Kernel(),
+      problem: undefined,
+    }),
+    directory: ({ directory }) => directory,
     run: async (world, faultyRun) => run(world, faultyRun, hasPolicies),
     outcome,
     // They are left alone in the same way with policies.
     changes: hasPolicies
       ? {}
       : {
-          'a network of their own': ({ folder }) => {
-            mkdirSync(path.join(folder, 'net.d'), { recursive: true });
-            writeFileSync(path.join(folder, 'net.d/87-podman.conflist'), '{}');
+          'a network of their own': ({ directory }) => {
+            mkdirSync(path.join(directory, 'net.d'), { recursive: true });
+            writeFileSync(path.join(directory, 'net.d/87-podman.conflist'), '{}');
           },
           'rules and addresses of their own': ({ kernel }) => {
             kernel.tables.run(
@@ -103,6 +107,6 @@ describe.each([false, true])('with policies: %s', (hasPolicies) => {
             kernel.addresses.set('192.168.1.150', 'scope global secondary eth0');
           },
         },
-    end: ({ folder }) => rmSync(folder, { recursive: true }),
+    end: ({ directory }) => rmSync(directory, { recursive: true }),
   });
 });

@@ -17,7 +17,7 @@ const contentOf = (directory: string): object =>
 testIdempotence('settings that are written whole, and once', {
   world,
   end,
-  folder: (directory) => directory,
+  directory: (directory) => directory,
   outcome: contentOf,
   run: async (directory) => {
     await mkdir(path.join(directory, 'etc'), { recursive: true });

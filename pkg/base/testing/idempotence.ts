@@ -6,7 +6,7 @@ export interface SetUp<World> {
   /** Creates the initial state. Each simulated kill starts from a new one. */
   readonly world: () => World | Promise<World>;
   /** The directory whose files are part of the state. */
-  readonly folder: (world: World) => string;
+  readonly directory: (world: World) => string;
   /** Runs the operation as a freshly started process would, with no state in memory. */
   readonly run: (world: World, faultyRun: FaultyRun) => Promise<unknown>;
   /** Returns the resulting state, without values that may differ between runs, such as times and serial numbers. */
@@ -41,7 +41,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
       for (const world of worlds.splice(0)) await setUp.end?.(world);
     });
     const run = async (world: World, limits?: FaultPlan): Promise<FaultyRun> => {
-      const faultyRun = new FaultyRun(setUp.folder(world), limits);
+      const faultyRun = new FaultyRun(setUp.directory(world), limits);
       const ended = faultyRun.live(async () => setUp.run(world, faultyRun));
       // A failed read may end the run, with an error that names it.
       await (limits?.failedRead === undefined ? ended : ended.catch(() => undefined));
@@ -108,7 +108,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         const expected = await setUp.outcome(whole);
         for (let failedCall = 0; ; failedCall++) {
           const world = await made();
-          const faultyRun = new FaultyRun(setUp.folder(world), { failedCall });
+          const faultyRun = new FaultyRun(setUp.directory(world), { failedCall });
           await faultyRun.live(async () => setUp.run(world, faultyRun)).catch(async () => run(world));
           const { failure } = faultyRun;
           if (failure === undefined) return;
@@ -123,7 +123,7 @@ export function testIdempotence<World>(title: string, setUp: SetUp<World>): void
         const expected = await setUp.outcome(whole);
         for (let failedRead = 0; ; failedRead++) {
           const world = await made();
-          const faultyRun = new FaultyRun(setUp.folder(world), { failedRead });
+          const faultyRun = new FaultyRun(setUp.directory(world), { failedRead });
           const hasSucceeded = await faultyRun
             .live(async () => setUp.run(world, faultyRun))
             .then(

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
-import { copyDirectory } from '../../kubelet/volumes/copy-folder.ts';
+import { copyDirectory } from '../../kubelet/volumes/copy-directory.ts';
 import { Progress } from '../progress.ts';
 import { reportFullDisk } from './disk-full.ts';
 import { rejectHostLinks } from './host-paths.ts';

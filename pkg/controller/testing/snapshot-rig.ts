@@ -14,8 +14,8 @@ import {
   volumeGroupSnapshotContents,
   volumeGroupSnapshots,
 } from '../snapshot/group-types.ts';
-import { folderSnapshotterController } from '../snapshot/folder-snapshotter.ts';
-import { snapshotFolders } from '../snapshot/snapshot-folders.ts';
+import { directorySnapshotterController } from '../snapshot/directory-snapshotter.ts';
+import { snapshotDirectories } from '../snapshot/snapshot-directories.ts';
 import { volumeSnapshotController } from '../snapshot/snapshot-controller.ts';
 import {
   defaultClassAnnotation,
@@ -26,7 +26,7 @@ import {
 } from '../snapshot/types.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { volumeBinderController } from '../volume/binder-controller.ts';
-import { folderProvisionerController } from '../volume/folder-provisioner.ts';
+import { directoryProvisionerController } from '../volume/directory-provisioner.ts';
 import { type ControllerRig, withRig } from './rig.ts';
 
 /** When a node of the rig reports that its copies were made. */
@@ -150,9 +150,9 @@ export async function withSnapshots(body: (rig: ControllerRig) => Promise<void>)
   };
   const controllers = [
     volumeBinderController,
-    folderProvisionerController([snapshotFolders]),
+    directoryProvisionerController([snapshotDirectories]),
     volumeSnapshotController,
-    folderSnapshotterController,
+    directorySnapshotterController,
     kubelets,
   ];
   const custom = [

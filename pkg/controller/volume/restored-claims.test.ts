@@ -6,7 +6,7 @@ import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import { volumeSnapshots } from '../snapshot/types.ts';
 import type { ControllerRig } from '../testing/rig.ts';
 import { seedBoundClaim, seedSnapshot, withSnapshots } from '../testing/snapshot-rig.ts';
-import { cloneFinalizer } from './folder-sources.ts';
+import { cloneFinalizer } from './directory-sources.ts';
 
 const snapshot = (name: string): JsonObject => ({ apiGroup: 'snapshot.storage.k8s.io', kind: 'VolumeSnapshot', name });
 const claim = (name: string): JsonObject => ({ kind: 'PersistentVolumeClaim', name });

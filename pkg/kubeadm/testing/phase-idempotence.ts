@@ -74,7 +74,7 @@ export function testPhaseIdempotence<C>(title: string, { phases, rows, begin, co
         testIdempotence(path, {
           world: () => nodeBefore(path),
           end: (simulated) => simulated.end(),
-          folder: (simulated) => simulated.folder,
+          directory: (simulated) => simulated.folder,
           outcome: outcomeOf,
           ...(row.renews !== true && { identity: identityOf }),
           ...(row.keeps !== undefined && { changes: row.keeps }),

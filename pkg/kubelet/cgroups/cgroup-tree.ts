@@ -359,7 +359,7 @@ export class CgroupTree {
     const [first] = this.#hierarchies;
     const names = new Set<string>();
     for (const mount of this.#everywhere.filter((each) => each === first || !this.#hierarchies.includes(each))) {
-      for (const entry of foldersOf(path.join(mount.path, name))) names.add(entry);
+      for (const entry of directoriesOf(path.join(mount.path, name))) names.add(entry);
     }
     return [...names];
   }
@@ -410,7 +410,7 @@ async function inheritCpuset(root: string, name: string): Promise<void> {
 }
 
 /** Synchronous, like all reading here: no disk is involved. */
-function foldersOf(directory: string): readonly string[] {
+function directoriesOf(directory: string): readonly string[] {
   try {
     return readdirSync(directory, { withFileTypes: true })
       .filter((entry) => entry.isDirectory())
@@ -422,7 +422,7 @@ function foldersOf(directory: string): readonly string[] {
 }
 
 async function collectProcesses(directory: string, found: Set<number>): Promise<void> {
-  for (const child of foldersOf(directory)) await collectProcesses(path.join(directory, child), found);
+  for (const child of directoriesOf(directory)) await collectProcesses(path.join(directory, child), found);
   try {
     for (const line of (await readFile(path.join(directory, 'cgroup.procs'), 'utf8')).split('\n'))
       if (line !== '') found.add(Number(line));
@@ -433,7 +433,7 @@ async function collectProcesses(directory: string, found: Set<number>): Promise<
 }
 
 async function removeTree(directory: string): Promise<boolean> {
-  for (const child of foldersOf(directory)) await removeTree(path.join(directory, child));
+  for (const child of directoriesOf(directory)) await removeTree(path.join(directory, child));
   try {
     await rmdir(directory);
     return true;

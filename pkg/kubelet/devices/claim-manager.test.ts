@@ -26,7 +26,7 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
   });
 
 async function driver(version?: 'v1' | 'v1beta1'): Promise<FixtureDraDriver> {
-  const directory = path.join(rig.folder, 'plugins_registry');
+  const directory = path.join(rig.directory, 'plugins_registry');
   await eventually('the folder of plugins', () => existsSync(directory));
   const made = new FixtureDraDriver(directory, driverName, version);
   drivers.push(made);
@@ -88,7 +88,7 @@ test.each(['v1', 'v1beta1'] as const)(
     await rig.delete('q');
     await eventually('the last is gone', () => rig.pod('q') === undefined);
     expect(made.unprepared).toEqual(['shared']);
-    expect(await readClaims(path.join(rig.folder, 'dra_manager_state'))).toEqual([]);
+    expect(await readClaims(path.join(rig.directory, 'dra_manager_state'))).toEqual([]);
   },
 );
 
@@ -175,7 +175,7 @@ test("checkpoints a claim's share of a device", async () => {
   ];
   run('p');
   await eventually('it runs', () => rig.isReady('p'));
-  const [claim] = await readClaims(path.join(rig.folder, 'dra_manager_state'));
+  const [claim] = await readClaims(path.join(rig.directory, 'dra_manager_state'));
   expect(claim?.DriverState[driverName]?.Devices).toMatchObject([
     { PoolName: 'w1', DeviceName: 'a', ShareID: shareId },
     { PoolName: 'w1', DeviceName: 'b', ShareID: null },

@@ -12,7 +12,7 @@ import { DeviceRegistration } from './device-registration.ts';
 
 const clock = new SystemClock();
 const resource = 'vendor.com/gpu';
-let folder: string;
+let directory: string;
 let manager: DeviceManager;
 let active: Set<string> | undefined;
 let changedPods: string[];
@@ -25,7 +25,7 @@ const plugins: FixtureDevicePlugin[] = [];
 
 async function startKubelet(): Promise<void> {
   manager = new DeviceManager({
-    folder,
+    directory,
     clock,
     logger: silentLogger,
     activePods: () => active,
@@ -36,8 +36,8 @@ async function startKubelet(): Promise<void> {
   });
   await manager.load();
   stop = new AbortController();
-  running = new DeviceRegistration(folder, manager.offers, { clock, logger: silentLogger }).run(stop.signal);
-  await until(clock, 'the kubelet serves', () => existsSync(path.join(folder, 'kubelet.sock')));
+  running = new DeviceRegistration(directory, manager.offers, { clock, logger: silentLogger }).run(stop.signal);
+  await until(clock, 'the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
 }
 async function stopKubelet(): Promise<void> {
   stop.abort();
@@ -50,7 +50,7 @@ async function plugin(
   devices: readonly string[],
   change: Partial<FixtureDevicePlugin> = {},
 ): Promise<FixtureDevicePlugin> {
-  const made = Object.assign(new FixtureDevicePlugin(folder, resource, devices), change);
+  const made = Object.assign(new FixtureDevicePlugin(directory, resource, devices), change);
   plugins.push(made);
   await made.serve();
   await made.register();
@@ -73,7 +73,7 @@ const pod = (uid: string, containers: readonly Container[], initContainers: read
 });
 
 beforeEach(async () => {
-  folder = await mkdtemp(path.join(tmpdir(), 'devices-'));
+  directory = await mkdtemp(path.join(tmpdir(), 'devices-'));
   [active, changedPods, lost] = [undefined, [], []];
   runningNames.clear();
   await startKubelet();
@@ -81,7 +81,7 @@ beforeEach(async () => {
 afterEach(async () => {
   await stopKubelet();
   for (const made of plugins.splice(0)) made.stop();
-  await rm(folder, { recursive: true, force: true });
+  await rm(directory, { recursive: true, force: true });
 });
 
 test('healthy devices are allocatable; none is when the plugin is gone', async () => {
@@ -199,7 +199,7 @@ test.each([
   ['v1beta1', 'kubernetes.io/gpu', 'the ResourceName "kubernetes.io/gpu" is invalid'],
   ['v1beta1', 'vendor.com/silent', 'failed to get device plugin options'],
 ])('rejects a plugin for %s %s', async (version, name, message) => {
-  const other = new FixtureDevicePlugin(folder, name, []);
+  const other = new FixtureDevicePlugin(directory, name, []);
   await expect(other.register(version)).rejects.toThrow(message);
 });
 

@@ -23,7 +23,7 @@ const unhealthy = (resource: string): Error =>
 
 export interface DeviceManagerDeps {
   /** The directory of plugin sockets, which also holds the checkpoint. */
-  readonly folder: string;
+  readonly directory: string;
   readonly clock: Clock;
   readonly logger: Logger;
   /** The uids of the pods that may use devices; undefined until all pods of the node are known. */
@@ -58,9 +58,9 @@ export class DeviceManager {
 
   /** Must be called before pods are admitted. */
   async load(): Promise<void> {
-    await mkdir(this.#deps.folder, { recursive: true, mode: 0o750 });
+    await mkdir(this.#deps.directory, { recursive: true, mode: 0o750 });
     try {
-      const data = await readCheckpoint(path.join(this.#deps.folder, checkpointFile));
+      const data = await readCheckpoint(path.join(this.#deps.directory, checkpointFile));
       this.#grants = (data?.PodDeviceEntries ?? []).map(fromEntry);
       for (const grant of this.#grants) this.#former.add(grant);
       for (const resource of Object.keys(data?.RegisteredDevices ?? {})) this.offers.expect(resource);
@@ -83,7 +83,7 @@ export class DeviceManager {
       RegisteredDevices: Object.fromEntries(registered),
     };
     await this.#turns.take('checkpoint', async () =>
-      writeCheckpoint(path.join(this.#deps.folder, checkpointFile), data),
+      writeCheckpoint(path.join(this.#deps.directory, checkpointFile), data),
     );
   }
 

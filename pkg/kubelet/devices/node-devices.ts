@@ -55,10 +55,10 @@ export class NodeDevices {
     const { rootDir, clock, logger } = deps;
     const activePods = (): ReadonlySet<string> | undefined =>
       deps.allPodsKnown() ? new Set(deps.activePods().map(podUid)) : undefined;
-    const folder = path.join(rootDir, 'device-plugins');
+    const directory = path.join(rootDir, 'device-plugins');
     const onLost = (uid: string, cause: Error): void => deps.end(uid, placementRejection(cause));
     const onChange = (): void => this.#report();
-    this.#plugins = new DeviceManager({ ...deps, folder, activePods, onChange, onLost });
+    this.#plugins = new DeviceManager({ ...deps, directory, activePods, onChange, onLost });
     this.#drivers = new DraDrivers(clock);
     this.#claims = new ClaimManager({
       file: path.join(rootDir, 'dra_manager_state'),
@@ -69,7 +69,7 @@ export class NodeDevices {
       logger,
     });
     this.ofPods = new PodDevices(this.#plugins, this.#claims, deps.runtime);
-    const registration = new DeviceRegistration(folder, this.#plugins.offers, { clock, logger });
+    const registration = new DeviceRegistration(directory, this.#plugins.offers, { clock, logger });
     this.handlers = { DevicePlugin: registration, DRAPlugin: this.#drivers };
     this.services = [registration, this.#claims];
   }

@@ -24,7 +24,7 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
 const allocatable = (): unknown => rig.server.get(nodes, 'w1')?.status.allocatable?.[resource];
 
 async function startPlugin(): Promise<void> {
-  const directory = path.join(rig.folder, 'device-plugins');
+  const directory = path.join(rig.directory, 'device-plugins');
   await eventually('the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
   plugin = new FixtureDevicePlugin(directory, resource, ['a', 'b']);
   plugin.answer = (ids) => ({
@@ -99,8 +99,8 @@ test('a pod fails, and can be replaced, if its device is gone after a reboot', a
   plugin.stop();
   rig.runtime.loseSandboxes();
   rig.startKubelet();
-  plugin = new FixtureDevicePlugin(path.join(rig.folder, 'device-plugins'), resource, ['b']);
-  await eventually('the kubelet serves', () => existsSync(path.join(rig.folder, 'device-plugins', 'kubelet.sock')));
+  plugin = new FixtureDevicePlugin(path.join(rig.directory, 'device-plugins'), resource, ['b']);
+  await eventually('the kubelet serves', () => existsSync(path.join(rig.directory, 'device-plugins', 'kubelet.sock')));
   await plugin.serve();
   await plugin.register();
   await eventually('it has failed', () => rig.pod('user')?.status?.phase === 'Failed');
@@ -123,7 +123,7 @@ test('the pod resources API reports which pod has which devices', async () => {
   rig.run('user', asking('user', 2));
   await eventually('it runs', () => rig.isReady('user'));
   const channel = new PluginChannel(
-    path.join(rig.folder, 'pod-resources', 'kubelet.sock'),
+    path.join(rig.directory, 'pod-resources', 'kubelet.sock'),
     { package: 'v1', name: 'PodResourcesLister' },
     system,
   );

@@ -31,7 +31,7 @@ async function start(settings: JsonObject): Promise<void> {
   rig.cpus = cpus({ nodes: 2, cores: 4 });
   rig.settings = { cpuManagerPolicy: 'static', reservedSystemCPUs: '0', ...settings };
   await rig.start();
-  const directory = path.join(rig.folder, 'device-plugins');
+  const directory = path.join(rig.directory, 'device-plugins');
   await eventually('the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
   plugin = new FixtureDevicePlugin(directory, resource, ['a']);
   plugin.numaNodes = { a: 1 };
@@ -86,7 +86,7 @@ test('the pod resources API reports assigned and allocatable CPUs and memory', a
   });
   rig.run('user', { containers: [container('user', '2')] });
   await eventually('it runs', () => rig.isReady('user'));
-  const socket = path.join(rig.folder, 'pod-resources', 'kubelet.sock');
+  const socket = path.join(rig.directory, 'pod-resources', 'kubelet.sock');
   const channel = new PluginChannel(socket, { package: 'v1', name: 'PodResourcesLister' }, system);
   try {
     const list = await channel.call<ListPodResourcesResponse>('List', {}, 10_000);

@@ -19,7 +19,7 @@ const cpusOf = (name: string): unknown => {
 };
 const request = (name: string, cpu: string): void => rig.run(name, { containers: [container(name, cpu)] });
 const stateFile = async (): Promise<unknown> =>
-  JSON.parse(await readFile(path.join(rig.folder, 'cpu_manager_state'), 'utf8'));
+  JSON.parse(await readFile(path.join(rig.directory, 'cpu_manager_state'), 'utf8'));
 
 beforeEach(async () => {
   rig = new KubeletRig();
@@ -128,8 +128,8 @@ test('memory comes from the NUMA nodes of the CPUs, also after a kubelet restart
     evictionHard: { 'memory.available': '100Mi' },
     reservedMemory: [0, 1].map((numaNode) => ({ numaNode, limits })),
   };
-  await rm(path.join(rig.folder, 'cpu_manager_state'));
-  await rm(path.join(rig.folder, 'memory_manager_state'));
+  await rm(path.join(rig.directory, 'cpu_manager_state'));
+  await rm(path.join(rig.directory, 'memory_manager_state'));
   rig.startKubelet();
   request('large', '2');
   await rig.until('it runs', () => rig.isReady('large'));

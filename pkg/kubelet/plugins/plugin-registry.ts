@@ -84,7 +84,10 @@ export class PluginRegistry implements Runnable {
       }
     });
     if (signal.aborted) return;
-    this.#logger.warn({ folder: this.#directory, cause: errorMessage(problem) }, 'cannot watch the plugin directory');
+    this.#logger.warn(
+      { directory: this.#directory, cause: errorMessage(problem) },
+      'cannot watch the plugin directory',
+    );
     while (!signal.aborted) {
       await sleep(this.#clock, lookMs, { signal }).catch(() => undefined);
       await this.#check();

@@ -44,7 +44,7 @@ const inputs = (cpuNs: number, atMs = nowMs): SummaryInputs => ({
       namespace: 'shop',
       claim: 'data-web-0',
       volume: 'data',
-      folder: '/data',
+      directory: '/data',
       capacityBytes: 100,
       availableBytes: 60,
       usedBytes: 40,
@@ -54,8 +54,8 @@ const inputs = (cpuNs: number, atMs = nowMs): SummaryInputs => ({
     },
   ],
   ownVolumes: [
-    { uid: 'u', volume: 'cache', folder: '/cache', isOnDisk: true, ...space, usedBytes: 7, inodesUsed: 2 },
-    { uid: 'u', volume: 'token', folder: '/token', isOnDisk: false, ...space, usedBytes: 1, inodesUsed: 1 },
+    { uid: 'u', volume: 'cache', directory: '/cache', isOnDisk: true, ...space, usedBytes: 7, inodesUsed: 2 },
+    { uid: 'u', volume: 'token', directory: '/token', isOnDisk: false, ...space, usedBytes: 1, inodesUsed: 1 },
   ],
   storage: {
     logs: new Map([['c1', { bytes: 5, inodes: 1 }]]),

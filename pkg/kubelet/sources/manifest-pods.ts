@@ -6,8 +6,8 @@ export class ManifestPods {
   #byUid: ReadonlyMap<string, Pod> = new Map();
   #byKey: ReadonlyMap<string, Pod> = new Map();
   #areKnown: boolean;
-  constructor({ hasFolder }: { readonly hasFolder: boolean }) {
-    this.#areKnown = !hasFolder;
+  constructor({ hasDirectory }: { readonly hasDirectory: boolean }) {
+    this.#areKnown = !hasDirectory;
   }
 
   /** Whether each manifest has been read at least once. Once true, other static pods are unwanted. */

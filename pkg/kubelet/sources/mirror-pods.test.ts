@@ -18,14 +18,14 @@ afterEach(async () => {
 async function writeManifest(command: string): Promise<void> {
   const spec = { containers: [{ name: 'static', image: 'busybox:1', command: [command] }] };
   const manifest = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static' }, spec };
-  await writeFile(path.join(rig.folder, 'manifests', 'static.json'), JSON.stringify(manifest));
+  await writeFile(path.join(rig.directory, 'manifests', 'static.json'), JSON.stringify(manifest));
 }
 
 const mirror = (): Pod | undefined => rig.pod('static-w1');
 
 test('an edited static pod gets a new mirror pod without errors', async () => {
   await writeManifest('first');
-  rig.settings = { staticPodPath: path.join(rig.folder, 'manifests') };
+  rig.settings = { staticPodPath: path.join(rig.directory, 'manifests') };
   rig.startKubelet();
   await rig.until('it is ready', () => rig.isReady('static-w1'));
   rig.runtime.exit('static', 1);
@@ -45,17 +45,17 @@ test('an edited static pod gets a new mirror pod without errors', async () => {
 
 test('a static pod whose manifest cannot be read after a restart keeps its mirror, and others get theirs', async () => {
   await writeManifest('first');
-  rig.settings = { staticPodPath: path.join(rig.folder, 'manifests') };
+  rig.settings = { staticPodPath: path.join(rig.directory, 'manifests') };
   rig.startKubelet();
   await rig.until('it is ready', () => rig.isReady('static-w1'));
   const uid = mirror()?.metadata.uid;
   await rig.stopKubelet();
-  const file = path.join(rig.folder, 'manifests', 'static.json');
+  const file = path.join(rig.directory, 'manifests', 'static.json');
   await rm(file);
   await symlink(file, file);
   const spec = { containers: [{ name: 'other', image: 'busybox:1' }] };
   const other = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'other' }, spec };
-  await writeFile(path.join(rig.folder, 'manifests', 'other.json'), JSON.stringify(other));
+  await writeFile(path.join(rig.directory, 'manifests', 'other.json'), JSON.stringify(other));
   rig.startKubelet();
   await rig.until('the other is ready', () => rig.isReady('other-w1'));
   await rig.advanceSeconds(60);

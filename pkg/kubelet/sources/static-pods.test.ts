@@ -26,7 +26,7 @@ async function reports(...changes: readonly (() => void)[]): Promise<readonly st
   const clock = new VirtualClock(0);
   let last = 'nothing';
   const reader = new StaticPods(
-    { folder: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1000, defaults: podDefaults },
+    { directory: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1000, defaults: podDefaults },
     {
       clock,
       logger: silentLogger,
@@ -106,7 +106,7 @@ test('a manifest added during a scan is read immediately, not at the next check'
   const clock = new VirtualClock(0);
   const found: string[] = [];
   const reader = new StaticPods(
-    { folder: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1e9, defaults: podDefaults },
+    { directory: path.join(root, 'manifests'), nodeName: 'w1', checkMs: 1e9, defaults: podDefaults },
     {
       clock,
       logger: silentLogger,

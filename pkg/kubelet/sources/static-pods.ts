@@ -21,7 +21,7 @@ const manifestLimits = { bytesMax: manifestBytesMax, tokensMax: 200_000, quotedL
 const settleMs = 50;
 
 export interface StaticPodOptions {
-  readonly folder: string;
+  readonly directory: string;
   readonly nodeName: string;
   readonly checkMs: number;
   /** Sets the defaults that an API server would set. */
@@ -77,7 +77,7 @@ export class StaticPods implements Runnable {
       signal.addEventListener('abort', done, { once: true });
       timers.push(relaxed(this.#clock).after(this.#options.checkMs, done));
       try {
-        watcher = watch(this.#options.folder, () => {
+        watcher = watch(this.#options.directory, () => {
           timers.push(this.#clock.after(settleMs, done));
         });
         watcher.on('error', () => watcher?.close());
@@ -104,7 +104,7 @@ export class StaticPods implements Runnable {
   /** Returns undefined if the directory cannot be read. */
   async #list(): Promise<readonly string[] | undefined> {
     try {
-      const entries = await readdir(this.#options.folder, { withFileTypes: true });
+      const entries = await readdir(this.#options.directory, { withFileTypes: true });
       return entries
         .filter((entry) => !entry.isDirectory() && !entry.name.startsWith('.'))
         .map(({ name }) => name)
@@ -112,7 +112,7 @@ export class StaticPods implements Runnable {
     } catch (err) {
       if (isNotFound(err)) return [];
       this.#logger.warn(
-        { folder: this.#options.folder, cause: errorMessage(err) },
+        { directory: this.#options.directory, cause: errorMessage(err) },
         'cannot read the static pod directory; keeping existing static pods',
       );
       return undefined;
@@ -121,7 +121,7 @@ export class StaticPods implements Runnable {
 
   /** Returns false if nothing is known about the file because it cannot be read. */
   async #read(name: string): Promise<boolean> {
-    const file = path.join(this.#options.folder, name);
+    const file = path.join(this.#options.directory, name);
     const known = this.#files.get(name);
     let content: Buffer;
     try {

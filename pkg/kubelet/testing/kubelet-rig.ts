@@ -72,7 +72,7 @@ export class KubeletRig {
   readonly free = { memoryBytes: 2 ** 31, diskBytes: 2 ** 35, processIds: 30_000 };
   /** Signals a node shutdown, or its cancellation (false). Resolves when the kubelet is done. */
   switchOff: (begins: boolean) => Promise<void> = async () => Promise.reject(new Error('no shutdown watch is active'));
-  folder = '';
+  directory = '';
   kubelet!: Kubelet;
   /** The transport of the current kubelet. */
   transport!: MemoryTransport;
@@ -81,8 +81,8 @@ export class KubeletRig {
 
   /** Creates the node without starting a kubelet. */
   async prepare(): Promise<void> {
-    this.folder = await mkdtemp(path.join(memoryDirectory, 'kubelet-'));
-    await mkdir(path.join(this.folder, 'manifests'));
+    this.directory = await mkdtemp(path.join(memoryDirectory, 'kubelet-'));
+    await mkdir(path.join(this.directory, 'manifests'));
   }
   async start(): Promise<void> {
     await this.prepare();
@@ -90,7 +90,7 @@ export class KubeletRig {
   }
   async end(): Promise<void> {
     await this.stopKubelet();
-    await rm(this.folder, { recursive: true, force: true });
+    await rm(this.directory, { recursive: true, force: true });
   }
 
   /** Failures that the kubelet retried, and its warnings. */
@@ -116,7 +116,11 @@ export class KubeletRig {
     const client = new ApiClient({ server: 'http://memory' }, transport, { token: () => undefined }, deps);
     this.kubelet = new Kubelet({
       ...deps,
-      settings: settingsFrom({ podLogsDir: path.join(this.folder, 'logs'), resolvConf: '/dev/null', ...this.settings }),
+      settings: settingsFrom({
+        podLogsDir: path.join(this.directory, 'logs'),
+        resolvConf: '/dev/null',
+        ...this.settings,
+      }),
       hostInfo: {
         cpuMilli: this.cpuMilli,
         memoryBytes: 2 ** 32,
@@ -174,8 +178,8 @@ export class KubeletRig {
         register: true,
       },
       addresses: ['192.168.1.101'],
-      rootDir: this.folder,
-      logLinksDir: path.join(this.folder, 'links'),
+      rootDir: this.directory,
+      logLinksDir: path.join(this.directory, 'links'),
       cgroups: this.cgroups,
       slices: this.slices,
       sendSignal: () => undefined,

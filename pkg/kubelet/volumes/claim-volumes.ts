@@ -13,7 +13,7 @@ import type {
 import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podNamespace, podUid } from '../contracts/labels.ts';
-import { makeClaimFolder } from './copy-folder.ts';
+import { makeClaimDirectory } from './copy-directory.ts';
 import { persistentSource } from './csi/csi-source.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import { linkDevice } from './device-links.ts';
@@ -123,7 +123,7 @@ export class ClaimVolumes {
     const { path: source } = local;
     const name = volume.metadata.name ?? '';
     const options = [...(volume.spec.mountOptions ?? []), ...(readOnly ? ['ro'] : [])];
-    if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimFolder(source));
+    if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimDirectory(source));
     const found = await stat(source).catch((err: unknown) => {
       if (isNotFound(err)) throw new KubeletError('volume', `path "${source}" does not exist`);
       throw err;

@@ -69,7 +69,7 @@ class Node {
     });
   }
   prepare(container: Container): Promise<ImageMounts> {
-    const directories = new Map([['site', ImageVolumes.folder(this.root, 'site')]]);
+    const directories = new Map([['site', ImageVolumes.directory(this.root, 'site')]]);
     return this.volumes.prepare(pod, container, directories, {
       secrets: () => Promise.resolve([]),
       sandbox: {} as SandboxConfig,

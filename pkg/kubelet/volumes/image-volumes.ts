@@ -61,7 +61,7 @@ export class ImageVolumes {
     this.#deps = deps;
   }
 
-  static folder(podDir: string, name: string): string {
+  static directory(podDir: string, name: string): string {
     return path.join(podDir, 'volumes', pluginDirectory, name);
   }
 
@@ -79,7 +79,7 @@ export class ImageVolumes {
         name,
         await this.#prepareOne(
           pod,
-          { name, folder: directories.get(name) ?? '', reference: image.reference ?? '', policy: image.pullPolicy },
+          { name, directory: directories.get(name) ?? '', reference: image.reference ?? '', policy: image.pullPolicy },
           pull,
         ),
       );
@@ -91,15 +91,15 @@ export class ImageVolumes {
     pod: Pod,
     volume: {
       readonly name: string;
-      readonly folder: string;
+      readonly directory: string;
       readonly reference: string;
       readonly policy: Container['imagePullPolicy'];
     },
     pull: PullInputs,
   ): Promise<ImageSpec | undefined> {
-    const { name, folder, reference, policy } = volume;
+    const { name, directory, reference, policy } = volume;
     const { cri, images, mounter } = this.#deps;
-    if ((await mounter.below(folder)).includes(folder)) return undefined;
+    if ((await mounter.below(directory)).includes(directory)) return undefined;
     // Its events refer to the pod, not to a container.
     const requested: Container = {
       name: '',
@@ -110,7 +110,7 @@ export class ImageVolumes {
     const { runtimeName, runtimeVersion } = await cri.version();
     if (mountsImages(runtimeName, runtimeVersion)) return { image: ref, user_specified_image: reference };
     try {
-      await this.#mount(podUid(pod), name, ref, folder);
+      await this.#mount(podUid(pod), name, ref, directory);
     } catch (err) {
       throw new KubeletError(
         'volume',
@@ -121,16 +121,16 @@ export class ImageVolumes {
     return undefined;
   }
 
-  async #mount(uid: string, name: string, ref: string, folder: string): Promise<void> {
+  async #mount(uid: string, name: string, ref: string, directory: string): Promise<void> {
     const { cri, snapshots, mounter } = this.#deps;
     const chainId = await cri.imageChainId(ref);
     if (chainId === undefined) throw new Error('the runtime does not report its layers');
     // Create the directory first, because `release` uses it to detect the view.
-    await mkdir(folder, { recursive: true });
+    await mkdir(directory, { recursive: true });
     const [layers, ...more] = await snapshots.view(await this.#snapshotterName(), snapshotKey(uid, name), chainId);
     if (layers === undefined || more.length > 0)
       throw new Error(`the runtime's snapshotter needs ${more.length + 1} mounts, which is not supported`);
-    await mounter.layers(layers, folder);
+    await mounter.layers(layers, directory);
   }
 
   async #snapshotterName(): Promise<string> {

@@ -84,21 +84,21 @@ export class PodVolumes {
     const uid = podUid(pod);
     const ready = this.#ready.get(uid) ?? new Map<string, string>();
     this.#ready.set(uid, ready);
-    const folder = this.podDir(uid);
-    await mkdir(path.join(folder, 'volumes'), { recursive: true, mode: 0o750 });
-    const areOld = ready.size === 0 && (await isOlderThanMarks(folder));
+    const directory = this.podDir(uid);
+    await mkdir(path.join(directory, 'volumes'), { recursive: true, mode: 0o750 });
+    const areOld = ready.size === 0 && (await isOlderThanMarks(directory));
     const problems = await this.#forEachVolume(
       pod,
       usedVolumes(pod).filter(({ name }) => !ready.has(name)),
       async (volume) => {
         const plugin = volumePluginName(volume);
-        const isAgain = isTheirs(volume) && (areOld || (await isSetUp(folder, plugin, volume.name)));
+        const isAgain = isTheirs(volume) && (areOld || (await isSetUp(directory, plugin, volume.name)));
         const found = await storageWork
           .time(this.#deps.clock, storageLabels('volume_mount', plugin), () =>
             this.#setUpOne(pod, volume, facts, { ageMs: objectFreshMs, isAgain }),
           )
           .catch(async (err: unknown) => this.#reuseWritten(pod, volume, err));
-        if (isTheirs(volume)) await markSetUp(folder, plugin, volume.name);
+        if (isTheirs(volume)) await markSetUp(directory, plugin, volume.name);
         ready.set(volume.name, found);
       },
     );
@@ -157,9 +157,9 @@ export class PodVolumes {
           : volume.projected !== undefined
             ? 'projected'
             : undefined;
-    const folder = plugin === undefined ? undefined : this.#directory(pod, plugin, volume.name);
-    if (folder === undefined || !(await isWritten(folder))) throw err;
-    return folder;
+    const directory = plugin === undefined ? undefined : this.#directory(pod, plugin, volume.name);
+    if (directory === undefined || !(await isWritten(directory))) throw err;
+    return directory;
   }
 
   #directory(pod: Pod, plugin: string, name: string): string {
@@ -214,7 +214,7 @@ export class PodVolumes {
     if (volume.nfs !== undefined) return this.#claims.nfs(pod, volume.name, volume.nfs);
     if (volume.csi !== undefined) return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), isAgain);
     // Mounted when the first container that uses it starts: the image is not pulled earlier.
-    if (volume.image !== undefined) return ImageVolumes.folder(this.podDir(podUid(pod)), volume.name);
+    if (volume.image !== undefined) return ImageVolumes.directory(this.podDir(podUid(pod)), volume.name);
     if (volume.persistentVolumeClaim !== undefined) {
       const { claimName, readOnly = false } = volume.persistentVolumeClaim;
       return this.#claims.setUp(pod, {
@@ -240,19 +240,19 @@ export class PodVolumes {
   }
 
   async #emptyDir(pod: Pod, volume: Volume, facts: NodeFacts, isAgain: boolean): Promise<string> {
-    const folder = this.#directory(pod, 'empty-dir', volume.name);
-    await setUpEmptyDir(folder, {
+    const directory = this.#directory(pod, 'empty-dir', volume.name);
+    await setUpEmptyDir(directory, {
       pod,
       source: volume.emptyDir ?? {},
       facts,
       mounter: this.#deps.mounter,
       isSetUp: isAgain,
     });
-    return folder;
+    return directory;
   }
 
   async #write(pod: Pod, name: string, plugin: string, payload: Payload, memory: boolean): Promise<string> {
-    const folder = this.#directory(pod, plugin, name);
+    const directory = this.#directory(pod, plugin, name);
     const group = pod.spec.securityContext?.fsGroup;
     const files: Payload =
       group === undefined
@@ -260,17 +260,17 @@ export class PodVolumes {
         : new Map(
             [...payload].map(([key, file]): [string, ProjectedFile] => [key, { ...file, mode: file.mode | 0o440 }]),
           );
-    if (memory && holdsInMemory(folder, files)) return folder;
-    await mkdir(folder, { recursive: true });
-    if (memory && !(await this.#deps.mounter.hasOwnFileSystem(folder))) await this.#deps.mounter.tmpfs(folder);
-    if (group !== undefined) await chown(folder, 0, group);
-    await chmod(folder, (memory ? 0o1777 : 0o777) | (group === undefined ? 0 : 0o2000));
-    await writeAtomically(folder, files, {
+    if (memory && holdsInMemory(directory, files)) return directory;
+    await mkdir(directory, { recursive: true });
+    if (memory && !(await this.#deps.mounter.hasOwnFileSystem(directory))) await this.#deps.mounter.tmpfs(directory);
+    if (group !== undefined) await chown(directory, 0, group);
+    await chmod(directory, (memory ? 0o1777 : 0o777) | (group === undefined ? 0 : 0o2000));
+    await writeAtomically(directory, files, {
       nowMs: this.#deps.clock.nowMs(),
       suffix: this.#deps.random.bytes(4).toString('hex'),
       group,
     });
-    return folder;
+    return directory;
   }
 
   /** The files of a ConfigMap or a Secret. */
@@ -327,9 +327,9 @@ export class PodVolumes {
     return (pod.spec.volumes ?? []).flatMap((volume) => {
       const { name } = volume;
       const claim = claimNameOf(pod, volume);
-      const folder = this.#ready.get(uid)?.get(name);
-      if (claim === undefined || folder === undefined || devices.has(name)) return [];
-      return [{ uid, namespace: podNamespace(pod), claim, volume: name, folder }];
+      const directory = this.#ready.get(uid)?.get(name);
+      if (claim === undefined || directory === undefined || devices.has(name)) return [];
+      return [{ uid, namespace: podNamespace(pod), claim, volume: name, directory }];
     });
   }
 
@@ -338,31 +338,31 @@ export class PodVolumes {
     const uid = podUid(pod);
     return (pod.spec.volumes ?? []).flatMap((volume) => {
       const { name, emptyDir, configMap } = volume;
-      const folder = this.#ready.get(uid)?.get(name);
-      if (folder === undefined || (emptyDir === undefined && !isLive(volume))) return [];
+      const directory = this.#ready.get(uid)?.get(name);
+      if (directory === undefined || (emptyDir === undefined && !isLive(volume))) return [];
       const isOnDisk = configMap !== undefined || (emptyDir !== undefined && (emptyDir.medium ?? '') === '');
-      return [{ uid, volume: name, folder, isOnDisk }];
+      return [{ uid, volume: name, directory, isOnDisk }];
     });
   }
 
   /** Unmounts and deletes all volumes of the pod. Mounts are removed first, so that their content is never deleted. */
   async tearDown(uid: string): Promise<void> {
     const { mounter, csi } = this.#deps;
-    const folder = this.podDir(uid);
+    const directory = this.podDir(uid);
     // subPath mounts are elsewhere in the directory. Remove them first, because a driver cannot unmount a volume in
     // use.
-    const ofDrivers = path.join(folder, 'volumes', 'kubernetes.io~csi');
-    for (const point of await mounter.below(folder))
+    const ofDrivers = path.join(directory, 'volumes', 'kubernetes.io~csi');
+    for (const point of await mounter.below(directory))
       if (!point.startsWith(`${ofDrivers}/`)) await mounter.unmount(point);
     for (const point of await mounter.below(path.join(this.#deps.rootDir, 'plugins/kubernetes.io')))
       if (isMountedDevice(this.#deps.rootDir, uid, point)) await mounter.unmount(point);
     await csi.tearDown(uid);
-    for (const point of await mounter.below(folder)) await mounter.unmount(point);
-    if ((await mounter.below(folder)).length > 0)
-      throw new KubeletError('volume', `something is still mounted below ${folder}`);
-    await this.#deps.images.release(uid, folder);
+    for (const point of await mounter.below(directory)) await mounter.unmount(point);
+    if ((await mounter.below(directory)).length > 0)
+      throw new KubeletError('volume', `something is still mounted below ${directory}`);
+    await this.#deps.images.release(uid, directory);
     await unlinkLocalDevices(this.#deps.rootDir, uid);
-    await removeTree(folder);
+    await removeTree(directory);
     this.#ready.delete(uid);
     this.#deps.sizes.forget(uid);
     this.#deps.onRemoved(uid);

@@ -12,7 +12,7 @@ import type { CsiDriver } from './csi/csi-driver.ts';
 import { CsiDrivers } from './csi/csi-drivers.ts';
 import { CsiVolumes } from './csi/csi-volumes.ts';
 import type { Mounter } from './mounts.ts';
-import { makeClaimFolder } from './copy-folder.ts';
+import { makeClaimDirectory } from './copy-directory.ts';
 import { PodVolumes, type PodVolumesDeps } from './pod-volumes.ts';
 
 const group = process.getgid?.() ?? 0;
@@ -21,13 +21,13 @@ interface World {
   readonly rootDir: string;
   readonly mounts: Set<string>;
   /** The path of the volume after it was set up. */
-  folder: string;
+  directory: string;
 }
 
 async function world(): Promise<World> {
   const rootDir = await mkdtemp(path.join(memoryDirectory, 'again-'));
   for (const name of ['pods', 'data']) mkdirSync(path.join(rootDir, name));
-  return { rootDir, mounts: new Set(), folder: '' };
+  return { rootDir, mounts: new Set(), directory: '' };
 }
 
 /** As on a node, a mount differs from other directories only by being in the mount table. */
@@ -45,8 +45,8 @@ function mounterOf({ mounts }: World, faultyRun: FaultyRun): Mounter {
     return faultyRun.read() ? response : Promise.reject(new Error('cannot read the list of mounts'));
   };
   return {
-    below: async (folder: string) => check([...mounts].filter((each) => each.startsWith(folder))),
-    hasOwnFileSystem: async (folder: string) => check(mounts.has(folder)),
+    below: async (directory: string) => check([...mounts].filter((each) => each.startsWith(directory))),
+    hasOwnFileSystem: async (directory: string) => check(mounts.has(directory)),
     tmpfs: mount,
     hugePages: mount,
     bind: async (_: string, target: string) => mount(target),
@@ -75,7 +75,7 @@ const driverOf = ({ mounts }: World, { bind, unmount }: Mounter): CsiDriver =>
 const persistent = (source: object): PersistentVolume =>
   ({ metadata: { name: 'pv' }, spec: { accessModes: ['ReadWriteOnce'], ...source } }) as unknown as PersistentVolume;
 const claims = ({ rootDir }: World): Readonly<Record<string, PersistentVolume>> => ({
-  folder: persistent({ local: { path: path.join(rootDir, 'data') } }),
+  directory: persistent({ local: { path: path.join(rootDir, 'data') } }),
   bound: persistent({ mountOptions: ['noatime'], local: { path: path.join(rootDir, 'data') } }),
   driver: persistent({ csi: { driver: 'd', volumeHandle: 'h', fsType: 'ext4' } }),
 });
@@ -140,19 +140,19 @@ function start(world: World, faultyRun: FaultyRun, volume: object): Started {
 async function setUp(world: World, faultyRun: FaultyRun, volume: object): Promise<void> {
   const { volumes, pod } = start(world, faultyRun, placed(world, volume));
   const facts = { allocatable: { memory: '1Gi' } } as unknown as Parameters<PodVolumes['setUp']>[1];
-  world.folder = (await volumes.setUp(pod, facts)).get('v') ?? '';
+  world.directory = (await volumes.setUp(pod, facts)).get('v') ?? '';
 }
 
 const mode = (file: string): string => (statSync(file).mode & 0o7777).toString(8);
 
 /** Returns a volume's contents and permissions. Hidden directory names differ between writes. */
-function picture({ folder, mounts }: World): unknown {
-  const entries = existsSync(folder) ? readdirSync(folder, { recursive: true, withFileTypes: true }) : [];
-  const names = entries.map((entry) => path.join(path.relative(folder, entry.parentPath), entry.name));
+function picture({ directory, mounts }: World): unknown {
+  const entries = existsSync(directory) ? readdirSync(directory, { recursive: true, withFileTypes: true }) : [];
+  const names = entries.map((entry) => path.join(path.relative(directory, entry.parentPath), entry.name));
   const shown = names.filter((name) => !name.startsWith('..')).concat('.');
   return {
     files: shown.sort().map((name) => {
-      const file = path.join(folder, name);
+      const file = path.join(directory, name);
       return [name, mode(file), statSync(file).isFile() ? readFileSync(file, 'utf8') : ''];
     }),
     // Old files must not remain where containers could read them.
@@ -187,10 +187,10 @@ const placed = ({ rootDir }: World, volume: Partial<Volume>): Partial<Volume> =>
   volume.hostPath === undefined ? volume : { hostPath: { ...volume.hostPath, path: path.join(rootDir, 'on-host') } };
 
 /** Sets modes as a database or an SSH client would. They do not work with other modes. */
-function useAsContainer({ folder }: World): void {
-  writeFileSync(path.join(folder, 'id_ed25519'), 'secret', { mode: 0o600 });
-  mkdirSync(path.join(folder, 'pgdata'), { mode: 0o700 });
-  chmodSync(folder, 0o700);
+function useAsContainer({ directory }: World): void {
+  writeFileSync(path.join(directory, 'id_ed25519'), 'secret', { mode: 0o600 });
+  mkdirSync(path.join(directory, 'pgdata'), { mode: 0o700 });
+  chmodSync(directory, 0o700);
 }
 
 const end = ({ rootDir }: World): void => rmSync(rootDir, { recursive: true });
@@ -199,7 +199,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
   const isWritable = writable.some(([name]) => name === kind);
   testIdempotence<World>('the volume', {
     world,
-    folder: ({ rootDir }) => rootDir,
+    directory: ({ rootDir }) => rootDir,
     run: async (node, faultyRun) => setUp(node, faultyRun, source),
     outcome: picture,
     changes: isWritable ? { 'its files and modes': useAsContainer } : {},
@@ -214,7 +214,7 @@ describe.each([...writable, ...written])('%s', (kind, source) => {
       if (isWritable) useAsContainer(node);
       return node;
     },
-    folder: ({ rootDir }) => rootDir,
+    directory: ({ rootDir }) => rootDir,
     run: async (node, faultyRun) => start(node, faultyRun, source).volumes.tearDown('u'),
     outcome: ({ rootDir, mounts }) => ({
       pods: readdirSync(path.join(rootDir, 'pods')),
@@ -234,21 +234,21 @@ test('a pod from a kubelet version without markers keeps its volumes too', async
   await setUpAgain();
   writeFileSync(path.join(node.rootDir, 'pods/u/etc-hosts'), '');
   rmSync(path.join(node.rootDir, 'pods/u/plugins'), { recursive: true });
-  chmodSync(node.folder, 0o700);
+  chmodSync(node.directory, 0o700);
   await setUpAgain();
-  expect(mode(node.folder)).toBe('700');
+  expect(mode(node.directory)).toBe('700');
   end(node);
 });
 
 testIdempotence<World>('the folder of a claim of the default class', {
   world,
-  folder: ({ rootDir }) => rootDir,
+  directory: ({ rootDir }) => rootDir,
   run: async (node) => {
-    node.folder = path.join(node.rootDir, 'pvc-1');
-    await makeClaimFolder(node.folder);
+    node.directory = path.join(node.rootDir, 'pvc-1');
+    await makeClaimDirectory(node.directory);
   },
   outcome: picture,
-  changes: { 'its mode': ({ folder }) => chmodSync(folder, 0o700) },
+  changes: { 'its mode': ({ directory }) => chmodSync(directory, 0o700) },
   failsEachCall: true,
   end,
 });
@@ -256,8 +256,8 @@ testIdempotence<World>('the folder of a claim of the default class', {
 test('a pod is removed regardless of the file names and depths that its containers wrote', async () => {
   const node = await world();
   await setUp(node, new FaultyRun(node.rootDir), { emptyDir: {} });
-  writeFileSync(latin1File(node.folder), '');
-  makeDeepTree(node.folder);
+  writeFileSync(latin1File(node.directory), '');
+  makeDeepTree(node.directory);
   await start(node, new FaultyRun(node.rootDir), {}).volumes.tearDown('u');
   expect(readdirSync(path.join(node.rootDir, 'pods'))).toEqual([]);
   end(node);

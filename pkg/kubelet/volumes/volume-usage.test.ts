@@ -10,20 +10,20 @@ const figures: FileSystemUsage = {
   inodesFree: 7,
   inodesUsed: 3,
 };
-const claim = (name: string, folder = `/${name}`): MountedClaim => ({
+const claim = (name: string, directory = `/${name}`): MountedClaim => ({
   uid: 'u',
   namespace: 'shop',
   claim: name,
   volume: 'v',
-  folder,
+  directory,
 });
 
 test('a file system is measured once per period, and a hanging one delays the response once by a second', async () => {
   const clock = new VirtualClock();
   const measured: string[] = [];
-  const usage = new VolumeUsage(clock, 60_000, async (folder) => {
-    measured.push(folder);
-    return folder === '/away' ? new Promise(() => undefined) : Promise.resolve(figures);
+  const usage = new VolumeUsage(clock, 60_000, async (directory) => {
+    measured.push(directory);
+    return directory === '/away' ? new Promise(() => undefined) : Promise.resolve(figures);
   });
   expect(await usage.of([claim('data')])).toEqual([{ ...claim('data'), ...figures }]);
   await usage.of([claim('data')]);

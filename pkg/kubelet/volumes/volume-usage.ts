@@ -7,7 +7,7 @@ export interface MountedVolume {
   readonly uid: string;
   /** The volume's name in the pod. */
   readonly volume: string;
-  readonly folder: string;
+  readonly directory: string;
 }
 
 /** A PVC that a pod has mounted as a file system. */
@@ -37,8 +37,8 @@ export type OwnVolumeUsage = OwnVolume & FileSystemUsage;
 /** How long the first response waits for measurements. A file system on an unreachable server may hang for hours. */
 const timeoutMs = 1_000;
 
-async function measureDirectory(folder: string): Promise<FileSystemUsage> {
-  const { bsize, blocks, bavail, bfree, files, ffree } = await statfs(folder);
+async function measureDirectory(directory: string): Promise<FileSystemUsage> {
+  const { bsize, blocks, bavail, bfree, files, ffree } = await statfs(directory);
   return {
     capacityBytes: blocks * bsize,
     availableBytes: bavail * bsize,
@@ -50,9 +50,9 @@ async function measureDirectory(folder: string): Promise<FileSystemUsage> {
 }
 
 /** Measures the contents of a directory that shares its file system with others. */
-export async function measureContents(folder: string): Promise<FileSystemUsage> {
-  const { bytes, inodes } = await diskAmount(folder);
-  return { ...(await measureDirectory(folder)), usedBytes: bytes, inodesUsed: inodes };
+export async function measureContents(directory: string): Promise<FileSystemUsage> {
+  const { bytes, inodes } = await diskAmount(directory);
+  return { ...(await measureDirectory(directory)), usedBytes: bytes, inodesUsed: inodes };
 }
 
 /**
@@ -62,7 +62,7 @@ export async function measureContents(folder: string): Promise<FileSystemUsage> 
 export class VolumeUsage {
   readonly #clock: Clock;
   readonly #periodMs: number;
-  readonly #measure: (folder: string) => Promise<FileSystemUsage>;
+  readonly #measure: (directory: string) => Promise<FileSystemUsage>;
   #known = new Map<string, FileSystemUsage>();
   /** -Infinity: not measured yet. */
   #measuredAtMs = -Infinity;
@@ -76,11 +76,11 @@ export class VolumeUsage {
   /** Returns the volumes whose usage is known. Never rejects. */
   async of<Volume extends MountedVolume>(volumes: readonly Volume[]): Promise<readonly (Volume & FileSystemUsage)[]> {
     const isDue = this.#clock.monotonicMs() - this.#measuredAtMs >= this.#periodMs;
-    if (this.#running === undefined && (isDue || volumes.some(({ folder }) => !this.#known.has(folder))))
-      this.#running = this.#measureAll([...new Set(volumes.map(({ folder }) => folder))]);
+    if (this.#running === undefined && (isDue || volumes.some(({ directory }) => !this.#known.has(directory))))
+      this.#running = this.#measureAll([...new Set(volumes.map(({ directory }) => directory))]);
     if (this.#running !== undefined) await this.#atMost(this.#running);
     return volumes.flatMap((volume) => {
-      const usage = this.#known.get(volume.folder);
+      const usage = this.#known.get(volume.directory);
       return usage === undefined ? [] : [{ ...volume, ...usage }];
     });
   }
@@ -96,11 +96,11 @@ export class VolumeUsage {
   }
 
   async #measureAll(directories: readonly string[]): Promise<void> {
-    for (const folder of this.#known.keys()) if (!directories.includes(folder)) this.#known.delete(folder);
-    for (const folder of directories) {
-      const usage = await this.#measure(folder).catch(() => undefined);
-      if (usage === undefined) this.#known.delete(folder);
-      else this.#known.set(folder, usage);
+    for (const directory of this.#known.keys()) if (!directories.includes(directory)) this.#known.delete(directory);
+    for (const directory of directories) {
+      const usage = await this.#measure(directory).catch(() => undefined);
+      if (usage === undefined) this.#known.delete(directory);
+      else this.#known.set(directory, usage);
     }
     this.#measuredAtMs = this.#clock.monotonicMs();
     this.#running = undefined;

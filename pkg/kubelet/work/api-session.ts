@@ -20,7 +20,7 @@ import type { PodEvents } from '../contracts/events.ts';
 import type { ManifestPods } from '../sources/manifest-pods.ts';
 import { MirrorPods } from '../sources/mirror-pods.ts';
 import type { StatusWriter } from '../cluster/status-writer.ts';
-import type { ClaimFolders } from '../volumes/claim-folders.ts';
+import type { ClaimDirectories } from '../volumes/claim-directories.ts';
 
 export interface ApiSessionDeps {
   /** Resolves when this node has credentials; retries until then. */
@@ -36,7 +36,7 @@ export interface ApiSessionDeps {
   readonly workers: PodWorkers;
   readonly statuses: StatusWriter;
   readonly objects: ClusterObjects;
-  readonly claimDirectories: ClaimFolders;
+  readonly claimDirectories: ClaimDirectories;
   readonly events: PodEvents;
   readonly clock: Clock;
   readonly random: Random;

@@ -146,7 +146,7 @@ test('evicts a pod when all pods exceed allocatable memory, although the host ha
 test('a pod whose volume exceeds its size limit is evicted; that is no disruption', async () => {
   await rig.start();
   await run('web', undefined, { volumes: [{ name: 'e', emptyDir: { sizeLimit: '1Mi' } }] });
-  const directory = path.join(rig.folder, 'pods', uid('web'), 'volumes/kubernetes.io~empty-dir/e/deep');
+  const directory = path.join(rig.directory, 'pods', uid('web'), 'volumes/kubernetes.io~empty-dir/e/deep');
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, 'file'), Buffer.alloc(mebibyte + 1, 1));
   await rig.until('web is evicted', () => hasFailed('web'));
@@ -197,14 +197,14 @@ test('a shutdown terminates pods in priority order, rejects new ones and records
 test('static pods run again after a cancelled shutdown, and after the next start', async () => {
   rig.settings = { shutdownGracePeriod: '30s' };
   await rig.prepare();
-  rig.settings = { ...rig.settings, staticPodPath: path.join(rig.folder, 'manifests') };
+  rig.settings = { ...rig.settings, staticPodPath: path.join(rig.directory, 'manifests') };
   const manifest = {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: 'etcd' },
     spec: { containers: [{ name: 'etcd', image: 'etcd:3' }] },
   };
-  writeFileSync(path.join(rig.folder, 'manifests/etcd.yaml'), JSON.stringify(manifest));
+  writeFileSync(path.join(rig.directory, 'manifests/etcd.yaml'), JSON.stringify(manifest));
   rig.startKubelet();
   await rig.until('it is ready', () => rig.isReady('etcd-w1'));
   const shutDown = async (): Promise<void> => {

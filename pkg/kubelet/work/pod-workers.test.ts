@@ -102,7 +102,7 @@ test('a running pod sees a changed ConfigMap within a second, also after an API 
   rig.run('web', { volumes: [{ name: 'settings', configMap: { name: 'settings' } }] as unknown as readonly Volume[] });
   await rig.until('it is ready', () => rig.isReady('web'));
   const uid = rig.pod('web')?.metadata.uid ?? '';
-  const file = path.join(rig.folder, 'pods', uid, 'volumes/kubernetes.io~configmap/settings/colour');
+  const file = path.join(rig.directory, 'pods', uid, 'volumes/kubernetes.io~configmap/settings/colour');
   const change = (colour: string): void => {
     rig.server.change(configMaps, 'default/settings', (map) => ({ ...map, data: { colour } }));
   };

@@ -25,7 +25,7 @@ function writeSparseFile(): void {
 function readManifests(): Promise<number> {
   const stop = new AbortController();
   return new Promise((resolve, reject) => {
-    const options = { folder: directory, nodeName: 'n', checkMs: 60_000, defaults: <T>(object: T): T => object };
+    const options = { directory, nodeName: 'n', checkMs: 60_000, defaults: <T>(object: T): T => object };
     const onPods = (pods: readonly unknown[]): void => {
       stop.abort();
       resolve(pods.length);

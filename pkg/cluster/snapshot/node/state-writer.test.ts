@@ -123,7 +123,7 @@ testIdempotence<string>('the state file', {
     await new StateWriter(own, partsOf('old'), deps).write();
     return own;
   },
-  folder: path.dirname,
+  directory: path.dirname,
   run: async (own) => {
     await reserveRevisions(await readNodeFile(own), own, deps);
     await new StateWriter(own, partsOf('new'), deps).write();

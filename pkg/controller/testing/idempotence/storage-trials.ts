@@ -63,7 +63,7 @@ const attach: Step = ({ server }) => {
 
 const w1 = create(nodes, 'w1', { metadata: { labels: { 'kubernetes.io/hostname': 'w1' } } });
 /** Creates and removes directories on request, as kubelets do. */
-const keepFolders: Step = ({ server }) => {
+const keepDirectories: Step = ({ server }) => {
   for (const node of server.all(nodes)) {
     const removals = removalsOf(node.metadata.annotations);
     const removed = [...removals].flatMap(([directory, state]) =>
@@ -80,13 +80,13 @@ const keepFolders: Step = ({ server }) => {
     server.change(nodes, keyOf(node), (old) => ({ ...old, metadata: { ...old.metadata, annotations } }));
   }
 };
-const foldersByName = { 'PATCH nodes': 'the directories are on the node of that name' };
-const folderClass = create(storageClasses, 'fast', {
+const directoriesByName = { 'PATCH nodes': 'the directories are on the node of that name' };
+const directoryClass = create(storageClasses, 'fast', {
   provisioner: directoryProvisioner,
   reclaimPolicy: 'Delete',
   volumeBindingMode: 'WaitForFirstConsumer',
 });
-const folderClaim = create(persistentVolumeClaims, 'data', {
+const directoryClaim = create(persistentVolumeClaims, 'data', {
   metadata: {
     annotations: {
       'volume.kubernetes.io/selected-node': 'w1',
@@ -183,7 +183,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
     keeps: { marks: mark(persistentVolumes, persistentVolumeClaims) },
   },
   'folder-provisioner-controller': {
-    start: inOrder(w1, folderClass, folderClaim),
+    start: inOrder(w1, directoryClass, directoryClaim),
     then: {
       'the claim is deleted': remove(persistentVolumeClaims, 'data'),
       'the claim grows': change(persistentVolumeClaims, 'data', {
@@ -191,8 +191,8 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
       }),
     },
     beside: ['persistentvolume-binder-controller'],
-    others: keepFolders,
-    byName: foldersByName,
+    others: keepDirectories,
+    byName: directoriesByName,
     keeps: { marks: mark(nodes, persistentVolumes, persistentVolumeClaims) },
   },
   'volumesnapshot-controller': {
@@ -232,8 +232,8 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
       ),
     },
     customKinds: snapshotKinds.map(kindRow),
-    others: keepFolders,
-    byName: { ...foldersByName, 'PATCH volumesnapshotcontents': "its name has the snapshot's uid" },
+    others: keepDirectories,
+    byName: { ...directoriesByName, 'PATCH volumesnapshotcontents': "its name has the snapshot's uid" },
     keeps: { marks: mark(nodes, volumeSnapshotContents) },
   },
   'ephemeral-volume-controller': {

@@ -102,8 +102,8 @@ export class CsiVolumes {
    */
   async setUp(pod: Pod, source: CsiSource, isSetUp = false): Promise<string> {
     const { drivers, objects, mounter, rootDir } = this.#deps;
-    const folder = this.#directoryOf(podUid(pod), source);
-    const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(folder, 'mount');
+    const directory = this.#directoryOf(podUid(pod), source);
+    const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(directory, 'mount');
     // A running pod keeps its volume while the driver is down or has not registered yet.
     const isMounted = (await mounter.below(target)).includes(target);
     if (drivers.get(source.driver) === undefined && isMounted) {
@@ -119,7 +119,7 @@ export class CsiVolumes {
     await this.#turns.take(this.#staging(source), async () => {
       await this.#record(
         source,
-        source.isBlock ? driverDeviceRecord(rootDir, source.name) : path.join(folder, recordFile),
+        source.isBlock ? driverDeviceRecord(rootDir, source.name) : path.join(directory, recordFile),
       );
       if (source.isBlock) await linkDevice({ rootDir, uid: podUid(pod), plugin: 'csi', name: source.name }, target);
       const capabilities = await driver.capabilities();
@@ -181,7 +181,7 @@ export class CsiVolumes {
   /** The pod's record goes last: as long as a step can still fail, the next call must find the volume. */
   async #release(found: FoundVolume): Promise<void> {
     const { drivers, mounter } = this.#deps;
-    const { target, folder } = found;
+    const { target, directory } = found;
     const record = found.record ?? (await this.#recover(found));
     if (record === undefined) return;
     const { driverName, volumeHandle } = record;
@@ -193,15 +193,15 @@ export class CsiVolumes {
       await driver?.unpublish(volumeHandle, target);
       // A block device is a file in the volume's directory.
       await rm(target, { force: true }).catch(async () => removeEmptyDirectory(target));
-      if (path.dirname(target) !== folder) await removeIfEmpty(path.dirname(target));
-      const isLast = record.volumeLifecycleMode !== 'Ephemeral' && !(await this.#isUsedElsewhere(record, folder));
+      if (path.dirname(target) !== directory) await removeIfEmpty(path.dirname(target));
+      const isLast = record.volumeLifecycleMode !== 'Ephemeral' && !(await this.#isUsedElsewhere(record, directory));
       if (isLast) {
         await unstageVolume(driver, volumeHandle, staging);
         this.#sizes.delete(staging);
       }
       if (found.device !== undefined) return unlinkDevice(found.device, isLast);
       await rm(found.file, { force: true });
-      await removeIfEmpty(folder);
+      await removeIfEmpty(directory);
     });
   }
 
@@ -209,10 +209,10 @@ export class CsiVolumes {
    * Rebuilds a corrupt record from the PersistentVolume. Returns undefined if that is gone and nothing is mounted, as
    * after the power loss that corrupted the record.
    */
-  async #recover({ folder, target, file }: FoundVolume): Promise<DriverVolume | undefined> {
+  async #recover({ directory, target, file }: FoundVolume): Promise<DriverVolume | undefined> {
     const { objects, mounter } = this.#deps;
     const isMounted = (await mounter.below(target)).length > 0;
-    const lookUp = async (): Promise<PersistentVolume | undefined> => objects.volume(path.basename(folder));
+    const lookUp = async (): Promise<PersistentVolume | undefined> => objects.volume(path.basename(directory));
     // The node loses access to the PersistentVolume with its last pod.
     const csi = (await lookUp().catch(() => undefined))?.spec.csi;
     if (csi !== undefined)
@@ -224,12 +224,12 @@ export class CsiVolumes {
   async #isUsedElsewhere({ driverName, volumeHandle }: DriverVolume, privateDirectory: string): Promise<boolean> {
     const { rootDir } = this.#deps;
     for (const uid of await podUids(rootDir))
-      for (const { record, folder } of await readVolumes(rootDir, uid)) {
+      for (const { record, directory } of await readVolumes(rootDir, uid)) {
         const isSame =
           record === undefined
-            ? path.basename(folder) === path.basename(privateDirectory)
+            ? path.basename(directory) === path.basename(privateDirectory)
             : record.driverName === driverName && record.volumeHandle === volumeHandle;
-        if (isSame && folder !== privateDirectory) return true;
+        if (isSame && directory !== privateDirectory) return true;
       }
     return false;
   }

@@ -23,7 +23,7 @@ export interface FoundVolume {
   /** Undefined if the file is corrupt. */
   readonly record: VolumeRecord | undefined;
   /** The pod's directory for the volume; a link for a block volume. */
-  readonly folder: string;
+  readonly directory: string;
   /** Set for a block volume. */
   readonly device: PodDevice | undefined;
   readonly target: string;
@@ -48,18 +48,18 @@ export async function readVolumes(rootDir: string, uid: string): Promise<readonl
   for (const kind of ['volumes', 'volumeDevices']) {
     const parent = path.join(rootDir, 'pods', uid, kind, csiPlugin);
     for (const name of await entriesIn(parent)) {
-      const folder = path.join(parent, name);
+      const directory = path.join(parent, name);
       const device = kind === 'volumes' ? undefined : ({ rootDir, uid, plugin: 'csi', name } as const);
       // Earlier versions had a directory with the record instead of a block volume's link.
       const files = [
         ...(device === undefined ? [] : [driverDeviceRecord(rootDir, name)]),
-        path.join(folder, recordFile),
+        path.join(directory, recordFile),
       ];
       for (const file of files) {
         const text = await readIfThere(file);
         if (text === undefined) continue;
-        const target = device === undefined ? path.join(folder, 'mount') : blockTarget(rootDir, name, uid);
-        found.push({ file, record: parseRecord(text), folder, target, device });
+        const target = device === undefined ? path.join(directory, 'mount') : blockTarget(rootDir, name, uid);
+        found.push({ file, record: parseRecord(text), directory, target, device });
         break;
       }
     }

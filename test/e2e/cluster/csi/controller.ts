@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import path from 'node:path';
-import { SnapshotFolders, type Snapshot } from './snapshot-folders.ts';
+import { SnapshotDirectories, type Snapshot } from './snapshot-directories.ts';
 
 interface CreateVolumeRequest {
   readonly name: string;
@@ -15,16 +15,16 @@ const capabilities = (...types: readonly string[]): object => ({
 /** The handlers for calls from a driver's sidecars. Volumes stay on the node that created them. */
 export function controllerHandlers({
   name,
-  folder,
+  directory,
   segments,
 }: {
   readonly name: string;
-  readonly folder: string;
+  readonly directory: string;
   readonly segments: Readonly<Record<string, string>>;
 }): Readonly<
   Record<'Identity' | 'Controller' | 'GroupController', Readonly<Record<string, (request: never) => object>>>
 > {
-  const folders = new SnapshotFolders(folder);
+  const directories = new SnapshotDirectories(directory);
   const group = (id: string, snapshots: readonly Snapshot[]): object => ({
     group_snapshot: {
       group_snapshot_id: id,
@@ -46,7 +46,7 @@ export function controllerHandlers({
     Controller: {
       ControllerGetCapabilities: () => capabilities('CREATE_DELETE_VOLUME', 'CREATE_DELETE_SNAPSHOT', 'LIST_SNAPSHOTS'),
       CreateVolume: ({ name: id, capacity_range: range, volume_content_source: source }: CreateVolumeRequest) => {
-        folders.makeVolume(id, source?.snapshot?.snapshot_id);
+        directories.makeVolume(id, source?.snapshot?.snapshot_id);
         return {
           volume: {
             capacity_bytes: range?.required_bytes,
@@ -57,7 +57,7 @@ export function controllerHandlers({
         };
       },
       DeleteVolume: ({ volume_id: id }: { readonly volume_id: string }) => {
-        rmSync(path.join(folder, id), { recursive: true, force: true });
+        rmSync(path.join(directory, id), { recursive: true, force: true });
         return {};
       },
       CreateSnapshot: ({
@@ -67,10 +67,10 @@ export function controllerHandlers({
         readonly name: string;
         readonly source_volume_id: string;
       }) => ({
-        snapshot: folders.take(id, volume),
+        snapshot: directories.take(id, volume),
       }),
       DeleteSnapshot: ({ snapshot_id: id }: { readonly snapshot_id: string }) => {
-        folders.remove(id);
+        directories.remove(id);
         return {};
       },
       ListSnapshots: ({
@@ -80,7 +80,7 @@ export function controllerHandlers({
         readonly snapshot_id?: string;
         readonly source_volume_id?: string;
       }) => ({
-        entries: folders
+        entries: directories
           .list()
           .filter(
             (snapshot) =>
@@ -101,14 +101,14 @@ export function controllerHandlers({
       }) =>
         group(
           id,
-          volumes.map((volume) => folders.take(`${id}-${volume}`, volume, id)),
+          volumes.map((volume) => directories.take(`${id}-${volume}`, volume, id)),
         ),
       DeleteVolumeGroupSnapshot: ({ snapshot_ids: ids }: { readonly snapshot_ids: readonly string[] }) => {
-        for (const id of ids) folders.remove(id);
+        for (const id of ids) directories.remove(id);
         return {};
       },
       GetVolumeGroupSnapshot: ({ group_snapshot_id: id }: { readonly group_snapshot_id: string }) => {
-        const snapshots = folders.list().filter(({ group_snapshot_id: of }) => of === id);
+        const snapshots = directories.list().filter(({ group_snapshot_id: of }) => of === id);
         if (snapshots.length === 0) throw new Error(`there is no group ${id}`);
         return group(id, snapshots);
       },

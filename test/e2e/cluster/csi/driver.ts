@@ -34,12 +34,12 @@ const socket = path.join(plugins, 'plugins', name, 'csi.sock');
 const registration = path.join(plugins, 'plugins_registry', `${name}-reg.sock`);
 
 const run = (program: string, ...args: readonly string[]): string => execFileSync(program, args, { encoding: 'utf8' });
-const folderOf = (id: string): string => path.join(data, id);
+const directoryOf = (id: string): string => path.join(data, id);
 
 /** Writes a request where the volume's users can read it. */
 function tell(id: string, call: string, request: object): void {
-  mkdirSync(path.join(folderOf(id), '.driver'), { recursive: true });
-  writeFileSync(path.join(folderOf(id), '.driver', call), JSON.stringify(request));
+  mkdirSync(path.join(directoryOf(id), '.driver'), { recursive: true });
+  writeFileSync(path.join(directoryOf(id), '.driver', call), JSON.stringify(request));
 }
 
 function isMounted(target: string): boolean {
@@ -60,7 +60,7 @@ function unmount(target: string): void {
 }
 
 function loopDevice(id: string): string {
-  const file = `${folderOf(id)}.img`;
+  const file = `${directoryOf(id)}.img`;
   if (!existsSync(file)) run('dd', 'if=/dev/zero', `of=${file}`, 'bs=1M', 'count=8');
   const known = (): string | undefined =>
     run('losetup', '-a')
@@ -87,7 +87,7 @@ const node = {
   NodeStageVolume: (request: NodeStageVolumeRequest) => {
     const { volume_id: id = '', staging_target_path: staging = '', volume_capability: capability } = request;
     tell(id, 'stage', request);
-    if (capability?.mount !== undefined) bind(folderOf(id), staging, false);
+    if (capability?.mount !== undefined) bind(directoryOf(id), staging, false);
     return {};
   },
   NodeUnstageVolume: ({ volume_id: id = '', staging_target_path: staging = '' }: NodeUnstageVolumeRequest) => {
@@ -104,14 +104,14 @@ const node = {
       return {};
     }
     mkdirSync(target, { recursive: true });
-    bind(staging === '' ? folderOf(id) : staging, target, request.readonly === true);
+    bind(staging === '' ? directoryOf(id) : staging, target, request.readonly === true);
     return {};
   },
   NodeUnpublishVolume: ({ volume_id: id = '', target_path: target = '' }: NodeUnpublishVolumeRequest) => {
     unmount(target);
-    if (existsSync(`${folderOf(id)}.img`)) run('losetup', '-d', loopDevice(id));
+    if (existsSync(`${directoryOf(id)}.img`)) run('losetup', '-d', loopDevice(id));
     // An inline volume is removed with its pod.
-    if (id.startsWith('csi-')) rmSync(folderOf(id), { recursive: true, force: true });
+    if (id.startsWith('csi-')) rmSync(directoryOf(id), { recursive: true, force: true });
     return {};
   },
   NodeExpandVolume: (request: NodeExpandVolumeRequest) => {
@@ -173,7 +173,7 @@ const services = loadPackageDefinition(fromJSON(csiDescriptor, loaderOptions)) a
   readonly csi: { readonly v1: { readonly Node: ServiceClientConstructor } };
   readonly pluginregistration: { readonly Registration: ServiceClientConstructor };
 };
-const controller = controllerHandlers({ name, folder: data, segments });
+const controller = controllerHandlers({ name, directory: data, segments });
 const { csi } = loadPackageDefinition(
   fromJSON(parse(controllerServices, { keepCase: true }).root.toJSON(), loaderOptions),
 ) as unknown as { readonly csi: { readonly v1: Readonly<Record<keyof typeof controller, ServiceClientConstructor>> } };

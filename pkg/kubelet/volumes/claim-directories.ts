@@ -21,7 +21,7 @@ import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { copyDirectory, makeClaimFolder, partOf } from './copy-folder.ts';
+import { copyDirectory, makeClaimDirectory, partOf } from './copy-directory.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
 interface RunningCopy {
@@ -29,13 +29,13 @@ interface RunningCopy {
   readonly done: Promise<void>;
 }
 
-const isFolderName = (name: string): boolean => isDirectoryVolumeName(name) || isSnapshotDirectoryName(name);
+const isDirectoryName = (name: string): boolean => isDirectoryVolumeName(name) || isSnapshotDirectoryName(name);
 
 /**
  * Copies and removes the directories of PVCs and snapshots when a Node annotation requests it, and responds in the same
  * annotation. Failures are retried on each Node update. One directory is copied at a time.
  */
-export class ClaimFolders {
+export class ClaimDirectories {
   readonly #logger: Logger;
   readonly #root: string;
   readonly #removing = new Set<string>();
@@ -78,7 +78,7 @@ export class ClaimFolders {
   }
 
   async #tryRemove(name: string): Promise<Removal> {
-    if (!isFolderName(name)) return { kind: 'failed', message: `"${name}" is not a valid claim directory name` };
+    if (!isDirectoryName(name)) return { kind: 'failed', message: `"${name}" is not a valid claim directory name` };
     try {
       const directory = path.join(this.#root, name);
       for (const each of [partOf(directory), directory]) await removeTree(each);
@@ -100,14 +100,14 @@ export class ClaimFolders {
   }
 
   async #tryCopy(source: string, name: string, signal: AbortSignal): Promise<CopyState> {
-    const wrong = [source, name].find((each) => !isFolderName(each));
+    const wrong = [source, name].find((each) => !isDirectoryName(each));
     if (wrong !== undefined) return { kind: 'failed', message: `"${wrong}" is not a valid claim directory name` };
     const [from, to] = [path.join(this.#root, source), path.join(this.#root, name)];
     try {
       const found = await stat(to).catch(ifMissing);
       if (found !== undefined) return { kind: 'done', atMs: found.ctimeMs };
       // A claim's directory is created by its first pod. Before that, the volume is empty.
-      if (isDirectoryVolumeName(source)) await makeClaimFolder(from);
+      if (isDirectoryVolumeName(source)) await makeClaimDirectory(from);
       await copyDirectory(from, to, signal);
       return { kind: 'done', atMs: (await stat(to)).ctimeMs };
     } catch (err) {

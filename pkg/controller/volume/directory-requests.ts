@@ -4,16 +4,16 @@ import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer } from '../../client/informer.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { hostnameLabel } from './folder-volume.ts';
+import { hostnameLabel } from './directory-volume.ts';
 
 /** The pending or finished requests for one directory on a node. */
-export interface FolderWork {
+export interface DirectoryWork {
   readonly copy: DirectoryCopy | undefined;
   readonly removal: Removal | undefined;
 }
 
 /** Requests directory copies and removals from kubelets through Node annotations. */
-export class FolderRequests {
+export class DirectoryRequests {
   readonly #client: ApiClient;
   readonly #nodes: Informer<Node>;
   constructor(client: ApiClient, informer: Informer<Node>) {
@@ -76,7 +76,7 @@ export class FolderRequests {
   }
 }
 
-export function workOn({ metadata }: Node, directory: string): FolderWork {
+export function workOn({ metadata }: Node, directory: string): DirectoryWork {
   return {
     copy: copiesOf(metadata.annotations).get(directory),
     removal: removalsOf(metadata.annotations).get(directory),

@@ -1,11 +1,11 @@
 import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { parseSnapshotHandle } from '../../api/directory-copies.ts';
 import { quantityToInteger } from '../../api/quantity.ts';
-import { type FolderSource, sizeOf, SourceError } from '../volume/folder-sources.ts';
+import { type DirectorySource, sizeOf, SourceError } from '../volume/directory-sources.ts';
 import { pointsTo, snapshotGroup, volumeSnapshotContents, volumeSnapshots } from './types.ts';
 
 /** Finds the directory of a VolumeSnapshot, for claims that are restored from it. */
-export const snapshotFolders: FolderSource = {
+export const snapshotDirectories: DirectorySource = {
   group: snapshotGroup,
   kind: 'VolumeSnapshot',
   find: async (claim, name, { client }, signal) => {

@@ -11,7 +11,7 @@ import { nodes } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import { ClaimFolders } from './claim-folders.ts';
+import { ClaimDirectories } from './claim-directories.ts';
 
 let root: string;
 beforeEach(async () => {
@@ -35,7 +35,7 @@ async function answersTo(
     spec: {},
     status: {},
   } as unknown as Node);
-  const [directories, client] = [new ClaimFolders(silentLogger, root), new MemoryTransport(server).client(deps)];
+  const [directories, client] = [new ClaimDirectories(silentLogger, root), new MemoryTransport(server).client(deps)];
   if (first !== undefined) directories.observe(client, { ...node, metadata: { ...node.metadata, annotations: first } });
   directories.observe(client, node);
   const annotations = (): Readonly<Record<string, string>> => server.get(nodes, 'w1')?.metadata.annotations ?? {};

@@ -5,10 +5,10 @@ import type { Node, PersistentVolumeClaim } from '../../generated/types/core-v1.
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import { type ControllerRig, withRig } from '../testing/rig.ts';
 import { volumeBinderController } from './binder-controller.ts';
-import { folderProvisionerController } from './folder-provisioner.ts';
+import { directoryProvisionerController } from './directory-provisioner.ts';
 import { volumeProtectionController } from './protection-controllers.ts';
 
-const controllers = [volumeBinderController, folderProvisionerController([]), volumeProtectionController];
+const controllers = [volumeBinderController, directoryProvisionerController([]), volumeProtectionController];
 const uid = '0f1e2d3c-0000-4000-8000-000000000001';
 const name = `pvc-${uid}`;
 

@@ -22,7 +22,7 @@ async function run(command: string, args: readonly string[], signal: AbortSignal
  * Creates a claim's directory for its first pod, world-writable like an emptyDir. It appears atomically with this mode,
  * and later mode changes are preserved. Calls for one directory must not overlap.
  */
-export async function makeClaimFolder(directory: string): Promise<void> {
+export async function makeClaimDirectory(directory: string): Promise<void> {
   if (await exists(directory)) return;
   const fresh = path.join(path.dirname(directory), `.${path.basename(directory)}.new`);
   await mkdir(fresh, { recursive: true, mode: 0o755 });

@@ -25,8 +25,8 @@ import {
   volumeSnapshotClasses,
   volumeSnapshotContents,
 } from './types.ts';
-import { FolderRequests, workOn } from '../volume/folder-requests.ts';
-import { volumeHostname } from '../volume/folder-volume.ts';
+import { DirectoryRequests, workOn } from '../volume/directory-requests.ts';
+import { volumeHostname } from '../volume/directory-volume.ts';
 import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === directoryProvisioner;
@@ -46,12 +46,12 @@ interface SnapshotLocation extends DirectoryLocation {
  * Takes and deletes snapshots of `coxswain.local/folder` volumes, as csi-snapshotter does for a CSI driver. A snapshot is
  * a copy of the volume's directory, which the kubelet makes on the same node.
  */
-class FolderSnapshotter {
+class DirectorySnapshotter {
   readonly #context: ControllerContext;
   readonly #contents: Informer<VolumeSnapshotContent>;
   readonly #classes: Informer<VolumeSnapshotClass>;
   readonly #volumes: Informer<PersistentVolume>;
-  readonly #requests: FolderRequests;
+  readonly #requests: DirectoryRequests;
   readonly #events: EventRecorder;
   readonly informers: readonly AnyInformer[];
   constructor(context: ControllerContext, { informers }: ServedInformers) {
@@ -60,7 +60,7 @@ class FolderSnapshotter {
     this.#classes = informers.informer(volumeSnapshotClasses);
     this.#volumes = context.informers.informer(persistentVolumes);
     const nodeInformer = context.informers.informer(nodes);
-    this.#requests = new FolderRequests(context.client, nodeInformer);
+    this.#requests = new DirectoryRequests(context.client, nodeInformer);
     this.#events = context.recorder(directoryProvisioner);
     this.informers = [this.#contents, this.#classes, this.#volumes, nodeInformer];
   }
@@ -92,7 +92,11 @@ class FolderSnapshotter {
     const volume = this.#volumes.get(volumeHandle);
     if (volume === undefined || !isDirectoryVolume(volume))
       throw new SnapshotInputError(`${directoryProvisioner} has no volume ${volumeHandle}`);
-    return { hostname: volumeHostname(volume) ?? '', folder: `snapshot-${spec.volumeSnapshotRef.uid ?? ''}`, volume };
+    return {
+      hostname: volumeHostname(volume) ?? '',
+      directory: `snapshot-${spec.volumeSnapshotRef.uid ?? ''}`,
+      volume,
+    };
   }
 
   /** Prefers the handle in the status, because the source volume may have been deleted. */
@@ -108,11 +112,11 @@ class FolderSnapshotter {
     if (parameter !== undefined)
       throw new SnapshotInputError(`unknown parameter "${parameter}": ${directoryProvisioner} takes none`);
     const location = this.#locate(content);
-    const { hostname, folder, volume } = location;
+    const { hostname, directory, volume } = location;
     const node = this.#requests.nodeOf(hostname);
     if (node === undefined) throw new SnapshotInputError('the node of the volume is gone');
-    const { copy } = workOn(node, folder);
-    if (copy === undefined) await this.#requests.copy(node, volume?.metadata.name ?? '', folder, signal);
+    const { copy } = workOn(node, directory);
+    if (copy === undefined) await this.#requests.copy(node, volume?.metadata.name ?? '', directory, signal);
     else if (copy.state.kind === 'failed') await this.#fail(content, copy.state.message, signal);
     else if (copy.state.kind === 'done')
       await this.#setStatus(
@@ -161,7 +165,7 @@ class FolderSnapshotter {
   /** Removes the finished request from the Node once its result is in the content's status. */
   async #clearRequest(content: VolumeSnapshotContent, signal: AbortSignal): Promise<void> {
     const location = this.#knownLocation(content);
-    if (location !== undefined) await this.syncDirectory(location.folder, signal);
+    if (location !== undefined) await this.syncDirectory(location.directory, signal);
   }
 
   /** Requests the removal of the snapshot's directory. Returns whether it is gone. */
@@ -170,8 +174,8 @@ class FolderSnapshotter {
     const node = location && this.#requests.nodeOf(location.hostname);
     // A deleted node has taken the directory with it.
     if (location === undefined || node === undefined) return true;
-    const { removal } = workOn(node, location.folder);
-    if (removal === undefined) await this.#requests.remove(node, location.folder, signal);
+    const { removal } = workOn(node, location.directory);
+    if (removal === undefined) await this.#requests.remove(node, location.directory, signal);
     else if (removal.kind === 'failed')
       this.#events.record(content, {
         type: 'Warning',
@@ -199,15 +203,15 @@ class FolderSnapshotter {
     }
   }
 
-  watch(addContent: (name: string) => void, addFolder: (directory: string) => void): void {
-    const folderOf = (content: VolumeSnapshotContent): string =>
-      parseSnapshotHandle(content.status?.snapshotHandle ?? content.spec.source.snapshotHandle ?? '')?.folder ??
+  watch(addContent: (name: string) => void, addDirectory: (directory: string) => void): void {
+    const directoryOf = (content: VolumeSnapshotContent): string =>
+      parseSnapshotHandle(content.status?.snapshotHandle ?? content.spec.source.snapshotHandle ?? '')?.directory ??
       `snapshot-${content.spec.volumeSnapshotRef.uid ?? ''}`;
     this.#contents.onChange(({ object, kind }) => {
       if (!isOurs(object)) return;
-      const directory = folderOf(object);
+      const directory = directoryOf(object);
       if (kind !== 'deleted') addContent(object.metadata.name);
-      else addFolder(directory);
+      else addDirectory(directory);
     });
     this.#classes.onChange(({ object }) => {
       if (object.driver !== directoryProvisioner) return;
@@ -215,16 +219,16 @@ class FolderSnapshotter {
     });
     this.#requests.watch((directory) => {
       if (!isSnapshotDirectoryName(directory)) return;
-      const owner = this.#contents.list().find((content) => isOurs(content) && folderOf(content) === directory);
-      if (owner === undefined) addFolder(directory);
+      const owner = this.#contents.list().find((content) => isOurs(content) && directoryOf(content) === directory);
+      if (owner === undefined) addDirectory(directory);
       else addContent(owner.metadata.name);
     });
   }
 }
 
-export const folderSnapshotterController: ControllerFactory = (context): Runnable => {
+export const directorySnapshotterController: ControllerFactory = (context): Runnable => {
   const served = new ServedInformers(context);
-  const snapshotter = new FolderSnapshotter(context, served);
+  const snapshotter = new DirectorySnapshotter(context, served);
   const loop = new ControllerLoop(context, {
     name: 'folder-snapshotter-controller',
     waitFor: snapshotter.informers,

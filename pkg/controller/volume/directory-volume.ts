@@ -31,7 +31,7 @@ export function unsupportedClaimReason(
 }
 
 /** Returns the volume for a claim on the node of its first pod, or of the data that it starts with. */
-export function folderVolume(
+export function directoryVolume(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   node: Node,

@@ -17,9 +17,9 @@ import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../genera
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
-import { FolderRequests, workOn } from './folder-requests.ts';
-import { cloneOf, dataSourceOf, type FolderSource, FolderSources } from './folder-sources.ts';
-import { unsupportedClaimReason, folderVolume, volumeHostname } from './folder-volume.ts';
+import { DirectoryRequests, workOn } from './directory-requests.ts';
+import { cloneOf, dataSourceOf, type DirectorySource, DirectorySources } from './directory-sources.ts';
+import { unsupportedClaimReason, directoryVolume, volumeHostname } from './directory-volume.ts';
 
 /**
  * Creates, expands and deletes volumes for the provisioner `coxswain.local/folder`. It asks the kubelet to remove a
@@ -30,25 +30,25 @@ import { unsupportedClaimReason, folderVolume, volumeHostname } from './folder-v
  * A claim restored from a snapshot or another claim gets its volume on the node of that data once the copy is complete.
  * The scheduler follows the volume.
  */
-class FolderProvisioner {
+class DirectoryProvisioner {
   readonly #context: ControllerContext;
   readonly #volumes: Informer<PersistentVolume>;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #classes: Informer<StorageClass>;
   readonly #nodes: Informer<Node>;
   readonly #events: EventRecorder;
-  readonly #requests: FolderRequests;
-  readonly #sources: FolderSources;
+  readonly #requests: DirectoryRequests;
+  readonly #sources: DirectorySources;
   readonly informers: readonly AnyInformer[];
-  constructor(context: ControllerContext, sources: readonly FolderSource[]) {
+  constructor(context: ControllerContext, sources: readonly DirectorySource[]) {
     this.#context = context;
     this.#volumes = context.informers.informer(persistentVolumes);
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#classes = context.informers.informer(storageClasses);
     this.#nodes = context.informers.informer(nodes);
     this.#events = context.recorder(directoryProvisioner);
-    this.#requests = new FolderRequests(context.client, this.#nodes);
-    this.#sources = new FolderSources(context, this.#claims, this.#volumes, sources);
+    this.#requests = new DirectoryRequests(context.client, this.#nodes);
+    this.#sources = new DirectorySources(context, this.#claims, this.#volumes, sources);
     this.informers = [this.#volumes, this.#claims, this.#classes, this.#nodes];
   }
 
@@ -105,7 +105,7 @@ class FolderProvisioner {
   }
 
   async #requestCopy(claim: PersistentVolumeClaim, name: string, signal: AbortSignal): Promise<void> {
-    const { hostname, folder } = await this.#sources.find(claim, signal).catch((err: unknown) => {
+    const { hostname, directory } = await this.#sources.find(claim, signal).catch((err: unknown) => {
       this.#reject(claim, errorMessage(err));
       throw err;
     });
@@ -115,7 +115,7 @@ class FolderProvisioner {
       return;
     }
     await this.#sources.protect(claim, signal);
-    await this.#requests.copy(node, folder, name, signal);
+    await this.#requests.copy(node, directory, name, signal);
   }
 
   async #create(
@@ -125,7 +125,7 @@ class FolderProvisioner {
     signal: AbortSignal,
   ): Promise<void> {
     await this.#context.client
-      .create(persistentVolumes, folderVolume(claim, storageClass, node), { signal })
+      .create(persistentVolumes, directoryVolume(claim, storageClass, node), { signal })
       .catch((err: unknown) => {
         if (!hasCode(err, 'alreadyExists')) throw err;
       });
@@ -244,10 +244,10 @@ class FolderProvisioner {
     this.#volumes.onChange(({ object }) => {
       if (isDirectoryVolume(object)) volumeQueue(object.metadata.name);
     });
-    this.#requests.watch((folder) => {
-      if (!isDirectoryVolumeName(folder)) return;
-      volumeQueue(folder);
-      for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === folder) claimQueue(keyOf(claim));
+    this.#requests.watch((directory) => {
+      if (!isDirectoryVolumeName(directory)) return;
+      volumeQueue(directory);
+      for (const claim of this.#claims.list()) if (directoryVolumeName(claim) === directory) claimQueue(keyOf(claim));
     });
     this.#nodes.onChange(({ kind }) => {
       // Requeue volumes that wait for the removal of a directory on the deleted node.
@@ -258,10 +258,10 @@ class FolderProvisioner {
 }
 
 /** `sources` are the supported data sources other than claims. */
-export const folderProvisionerController =
-  (sources: readonly FolderSource[]): ControllerFactory =>
+export const directoryProvisionerController =
+  (sources: readonly DirectorySource[]): ControllerFactory =>
   (context) => {
-    const provisioner = new FolderProvisioner(context, sources);
+    const provisioner = new DirectoryProvisioner(context, sources);
     const loop: ControllerLoop = new ControllerLoop(context, {
       name: 'folder-provisioner-controller',
       waitFor: provisioner.informers,

@@ -14,12 +14,12 @@ export interface Snapshot {
 /**
  * Snapshots of directory volumes: a copy plus a metadata file. Creation and deletion are idempotent, as CSI requires.
  */
-export class SnapshotFolders {
+export class SnapshotDirectories {
   readonly #volumes: string;
   readonly #snapshots: string;
-  constructor(folder: string) {
-    this.#volumes = folder;
-    this.#snapshots = path.join(folder, 'snapshots');
+  constructor(directory: string) {
+    this.#volumes = directory;
+    this.#snapshots = path.join(directory, 'snapshots');
     mkdirSync(this.#snapshots, { recursive: true });
   }
 
@@ -30,9 +30,9 @@ export class SnapshotFolders {
   take(id: string, volume: string, group = ''): Snapshot {
     const known = this.get(id);
     if (known !== undefined) return known;
-    const folder = path.join(this.#volumes, volume);
-    if (!existsSync(folder)) throw new Error(`there is no volume ${volume}`);
-    cpSync(folder, path.join(this.#snapshots, id), { recursive: true });
+    const directory = path.join(this.#volumes, volume);
+    if (!existsSync(directory)) throw new Error(`there is no volume ${volume}`);
+    cpSync(directory, path.join(this.#snapshots, id), { recursive: true });
     const snapshot: Snapshot = {
       size_bytes: 2 ** 30,
       snapshot_id: id,
@@ -64,9 +64,9 @@ export class SnapshotFolders {
 
   /** Creates a volume, with the content of a snapshot if one is given. */
   makeVolume(volume: string, snapshot?: string): void {
-    const folder = path.join(this.#volumes, volume);
-    if (existsSync(folder)) return;
-    if (snapshot === undefined) mkdirSync(folder);
-    else cpSync(path.join(this.#snapshots, snapshot), folder, { recursive: true });
+    const directory = path.join(this.#volumes, volume);
+    if (existsSync(directory)) return;
+    if (snapshot === undefined) mkdirSync(directory);
+    else cpSync(path.join(this.#snapshots, snapshot), directory, { recursive: true });
   }
 }

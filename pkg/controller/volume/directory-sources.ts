@@ -10,7 +10,7 @@ import type {
   TypedLocalObjectReference,
 } from '../../generated/types/core-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
-import { volumeHostname } from './folder-volume.ts';
+import { volumeHostname } from './directory-volume.ts';
 
 /** On a claim while another one is made from its data; CSI's external-provisioner uses the same. */
 export const cloneFinalizer = 'provisioner.storage.kubernetes.io/cloning-protection';
@@ -35,7 +35,7 @@ export function cloneOf(claim: PersistentVolumeClaim): string | undefined {
 }
 
 /** A kind of data source other than claims. */
-export interface FolderSource {
+export interface DirectorySource {
   readonly group: string;
   readonly kind: string;
   /** Returns the directory with the data, for a claim in the object's namespace. Rejects like `FolderSources.find`. */
@@ -51,16 +51,16 @@ export const sizeOf = ({ spec }: PersistentVolumeClaim): bigint =>
   quantityToInteger(spec.resources?.requests?.['storage'] ?? '0');
 
 /** Finds the directory of a claim's data source, and protects a source claim while it is cloned. */
-export class FolderSources {
+export class DirectorySources {
   readonly #context: ControllerContext;
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #volumes: Informer<PersistentVolume>;
-  readonly #others: readonly FolderSource[];
+  readonly #others: readonly DirectorySource[];
   constructor(
     context: ControllerContext,
     claims: Informer<PersistentVolumeClaim>,
     volumes: Informer<PersistentVolume>,
-    others: readonly FolderSource[],
+    others: readonly DirectorySource[],
   ) {
     this.#context = context;
     this.#claims = claims;
@@ -102,7 +102,7 @@ export class FolderSources {
     const volume = this.#volumes.get(source.spec.volumeName ?? '');
     if (volume === undefined || !isDirectoryVolume(volume) || volume.spec.claimRef?.uid !== source.metadata.uid)
       throw new SourceError('claim in dataSource not bound or invalid');
-    return { hostname: volumeHostname(volume) ?? '', folder: volume.metadata.name };
+    return { hostname: volumeHostname(volume) ?? '', directory: volume.metadata.name };
   }
 
   /** Keeps the claim that this one is made from until `release`. */
