@@ -152,7 +152,7 @@ describe('options', () => {
   ];
   const parse = (...argv: string[]): Options => parseOptions({ name: 'x', version: '1', description: 'x', rows }, argv);
 
-  test("booleans may be bare, lists repeat and join, durations are Go's", () => {
+  test('parses bare booleans, repeated and comma-separated lists, and Go durations', () => {
     const options = parse('--secure', '--servers=a,b', '--servers', 'c', '--labels=k=v,l=w', '-v', '4', 'rest');
     expect(options.bool('secure')).toBe(true);
     expect(options.list('servers')).toEqual(['a', 'b', 'c']);

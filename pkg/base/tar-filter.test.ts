@@ -61,7 +61,7 @@ test.each<[string, readonly Buffer[], string]>([
   );
 });
 
-test('a damaged archive passes or gives a TarError', async () => {
+test('a corrupt archive either passes or throws a TarError', async () => {
   const random = new SeededRandom(1);
   for (let round = 0; round < 300; round++) {
     const bytes = Buffer.concat(valid);

@@ -60,7 +60,7 @@ class Input {
     return Buffer.concat(parts);
   }
 
-  /** Reads the padding after the last entry, so that a decompressor gets to its checksum. */
+  /** Reads the padding after the last entry, so that a decompressor verifies its checksum. */
   async finish(): Promise<void> {
     for (let bytes = 0; bytes <= headerBytesMax; ) {
       const next = await this.#chunks.next();
@@ -164,7 +164,10 @@ class Links {
   }
 }
 
-/** tar cannot create a path beyond PATH_MAX. It gets a link to a deep directory first, and continues below that link. */
+/**
+ * tar cannot create a path longer than PATH_MAX. So it is first given a link to a deep directory, and extracts the rest
+ * through that link.
+ */
 class Shortcuts {
   readonly #names = new Map<string, string>();
   /** Entries for new links, which must precede the entry that uses them. */
@@ -203,9 +206,9 @@ function componentsOf(name: string, strip: number): readonly string[] {
 }
 
 /**
- * Checks a tar stream on its way to GNU tar, which restores what Node cannot: owners in a user namespace, ACLs, extended
- * attributes and devices. Throws TarError before an entry that lies outside the target directory, lies behind a symbolic
- * link of the archive, or breaks the rules. Headers are written again, so that tar sees only what was checked.
+ * Validates a tar stream before it reaches GNU tar, which restores what Node cannot: owners in a user namespace, ACLs,
+ * extended attributes and devices. Throws TarError before an entry that is outside the target directory, is under a
+ * symbolic link from the archive, or violates the rules. Headers are re-encoded, so that tar sees only validated data.
  */
 export async function* filterTar(source: AsyncIterable<Buffer>, rules: TarRules = {}): AsyncGenerator<Buffer> {
   const { stripComponents = 0, bytesMax = Infinity, mustBePlain } = rules;

@@ -31,7 +31,7 @@ export function isMetered(): boolean {
   return left !== Infinity;
 }
 
-/** Reports whether work in `Sliced` should yield now: a part of the limit is spent. */
+/** Reports whether `Sliced` work has used enough of the step limit that it should yield. */
 export function shouldYield(): boolean {
   return left < sliceStepsMax - 50_000;
 }

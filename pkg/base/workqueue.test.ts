@@ -18,7 +18,7 @@ function make(workers: number): { readonly clock: VirtualClock; readonly queue: 
 }
 
 describe('WorkQueue', () => {
-  test('a key added while it runs runs once more, and never twice at once', async () => {
+  test('a key added during its reconcile is reconciled again, never concurrently', async () => {
     const { queue } = make(4);
     const stop = new AbortController();
     let running = 0;

@@ -93,7 +93,7 @@ export class WorkQueue {
     depth.set(this.#name, this.#queued.size);
   }
 
-  /** Adds the key after a delay. When the key is delayed already, the earlier time counts. */
+  /** Adds the key after a delay. If the key is already delayed, the earlier time wins. */
   addAfter(key: string, delayMs: number): void {
     if (this.#signal?.aborted) return;
     if (delayMs <= 0) {

@@ -151,7 +151,7 @@ describe('requests', () => {
 
 describe('events', () => {
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { namespace: 'x', name: 'p', uid: 'u' } };
-  test('repeated events are counted, similar ones combined, too many only counted', async () => {
+  test('repeated events are counted, similar ones combined, and excess ones rate-limited', async () => {
     const clock = new VirtualClock(Date.UTC(2020, 0));
     const recorder = new EventRecorder(client, { component: 'tester', host: 'h' }, { ...deps, clock });
     for (let i = 0; i < 3; i++) recorder.record(pod, { type: 'Normal', reason: 'Same', message: 'again' });
@@ -214,7 +214,7 @@ users: [{name: u, user: ${user}}]`;
     expect(() => parseKubeconfig(bad, { file: 'f' })).toThrow(message);
   });
 
-  test('in a pod: environment and mounted files; elsewhere an error names what is missing', () => {
+  test('in-cluster configuration uses the environment and mounted files, and reports what is missing', () => {
     writeFileSync(path.join(directory, 'token'), 't');
     writeFileSync(path.join(directory, 'namespace'), 'ns\n');
     expect(

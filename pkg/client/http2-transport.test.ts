@@ -243,7 +243,7 @@ describe('TLS transport', () => {
     await close(rig);
   });
 
-  test('requests and watches share one HTTP/2 connection; a restarted server is found again', async () => {
+  test('requests and watches share one HTTP/2 connection, which reconnects after a server restart', async () => {
     const rig = await http2Server();
     const client = connectClient({ server: rig.url, ca: inlineCa() }, deps);
     const watch = client.watch(nodes, { resourceVersion: '1' });

@@ -190,7 +190,7 @@ describe('informer', () => {
     });
   });
 
-  test('repeated bookmarks change nothing; a restarted server is found again', async () => {
+  test('repeated bookmarks change nothing, and the informer reconnects after a server restart', async () => {
     await withRig(async (rig) => {
       rig.put('a', 'red');
       await rig.converged();

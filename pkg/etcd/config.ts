@@ -19,7 +19,7 @@ export interface MemberConfig {
   readonly walDirectory: string;
   /** False for --unsafe-no-fsync. */
   readonly syncs: boolean;
-  /** The least that is added to the revision of restored data (see server/restored-revision.ts); 0 adds nothing. */
+  /** The minimum revision bump for restored data (see server/restored-revision.ts). Zero disables it. */
   readonly restoredBumpRevision: number;
   readonly listenPeerUrls: readonly URL[];
   readonly listenClientUrls: readonly URL[];
@@ -39,7 +39,7 @@ export interface MemberConfig {
 }
 
 const quotaDefaultBytes = 2 * 1024 ** 3;
-/** The first election, and that after the leader's process has ended, wait for a few ticks. */
+/** Caps the tick, because the first election and the one after a leader exits wait for a few ticks. */
 const tickMsMax = 300;
 
 /** Reads the options of a member. Throws OptionError with the name of the flag. */

@@ -108,7 +108,7 @@ test.each([
   [0o700, 0],
   [0o755, 1],
   [0o710, 1],
-])('warns of a directory with the permissions %o if others have some', async (mode, warnings) => {
+])('warns about directory mode %o if other users have access', async (mode, warnings) => {
   const data = path.join(root, `mode-${mode}`);
   mkdirSync(data);
   chmodSync(data, mode);

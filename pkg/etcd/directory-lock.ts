@@ -47,8 +47,8 @@ export interface DirectoryLock {
 const noLock: DirectoryLock = { release: () => Promise.resolve() };
 
 /**
- * Locks the directories of a member: that of its data, and that of its log if it is elsewhere. Also waits for a process of
- * upstream's etcd, whose data this member may take over. See lockDirectory.
+ * Locks a member's data directory, and its WAL directory if that is separate. Also waits for any upstream etcd process
+ * whose data this member may convert. See lockDirectory.
  */
 export async function lockMember(
   { dataDirectory, walDirectory }: { readonly dataDirectory: string; readonly walDirectory: string },
@@ -61,7 +61,7 @@ export async function lockMember(
     const upstream = await holdWhenFree(walDirectory, options, () =>
       Promise.resolve(isUsedByUpstream(walDirectory) ? { holder: undefined } : noLock),
     );
-    // A directory that is missing can belong to a disk that is not mounted, and must not be created.
+    // Do not create a missing directory, because it may be on a disk that is not mounted.
     return upstream === undefined || !isElsewhere || !existsSync(walDirectory)
       ? upstream
       : lockDirectory('wal-dir', walDirectory, options);
@@ -82,7 +82,7 @@ export async function lockDirectory(
   if ((statSync(directory).mode & othersMode) !== 0)
     options.logger.warn({ directory }, 'the data directory is accessible to other users; run chmod 700 on it');
   if (process.platform !== 'linux') return noLock;
-  // Releases that do not know the socket in the directory have only this one, which exists once per network namespace.
+  // Earlier releases use only this socket, which is scoped to the network namespace.
   const named = await holdWhenFree(directory, options, () => listen(`\0coxswain-etcd-${identity}`));
   if (named === undefined) return undefined;
   return withSecond(named, () => announceWhenFree(directory, options));
@@ -97,7 +97,7 @@ export function announceWhenFree(
   return holdWhenFree(directory, options, () => announce(directory, options, sockets));
 }
 
-/** Takes a second lock, and gives up the first one when that is not possible. */
+/** Acquires a second lock, and releases the first if that fails. */
 async function withSecond(
   first: DirectoryLock,
   take: () => Promise<DirectoryLock | undefined>,
@@ -118,7 +118,7 @@ async function withSecond(
   };
 }
 
-/** Another process has the lock; `holder` is undefined when it takes no more connections. */
+/** Another process holds the lock. `holder` is undefined if it no longer accepts connections. */
 export interface InUse {
   readonly holder: LockHolder | undefined;
 }
@@ -127,14 +127,14 @@ export interface LockHolder {
   ended(signal: AbortSignal): Promise<void>;
 }
 
-/** The sockets in a directory, by name. The simulation has its own. */
+/** The sockets in a directory, by name. The simulation provides its own implementation. */
 export interface DirectorySockets {
   list(): readonly string[];
   /** Atomic. */
   rename(from: string, to: string): void;
   /** Does nothing when there is none. */
   remove(name: string): void;
-  /** Listens until `release`. Rejects when the file system takes no sockets. */
+  /** Listens until `release`. Rejects if the file system does not support sockets. */
   listen(name: string): Promise<DirectoryLock | InUse>;
   /** Returns undefined if no process is listening. */
   reach(name: string): Promise<InUse | undefined>;
@@ -194,7 +194,7 @@ export async function announce(
 }
 
 function socketsIn(directory: string): DirectorySockets {
-  /** A socket's path has at most 108 bytes, and this one is short. */
+  /** Socket paths are limited to 108 bytes, so use a short path to the directory. */
   const at = <T>(name: string, use: (address: string) => Promise<T>): Promise<T> => {
     const fd = openSync(directory, 'r');
     return use(`/proc/self/fd/${fd}/${name}`).finally(() => closeSync(fd));

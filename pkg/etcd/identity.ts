@@ -57,7 +57,7 @@ export async function resolveIdentity(options: IdentityOptions): Promise<MemberI
   assertLogMatchesMarker(files, dataDirectory, walDirectory, known);
   if (known !== undefined) {
     await recordImport(options, known);
-    // A member that has joined since is not an initial one, also when the cluster was founded under these flags.
+    // A member that joined later is not an initial member, even if the cluster was bootstrapped with these flags.
     const isInitial =
       initialMembers.clusterId === known.clusterId && initialMembers.members.some(({ id }) => id === known.memberId);
     return {
@@ -80,7 +80,7 @@ function urlsOfOthers({ cluster, name }: MemberConfig): string[] {
   return [...cluster.initialCluster].flatMap(([other, urls]) => (other === name ? [] : urls));
 }
 
-/** Returns undefined if no member responds, or none that is in contact with a majority. */
+/** Returns undefined if no member that is in contact with a majority responds. */
 async function request(
   { config, credentialsFor, clock }: IdentityOptions,
   responseMaxMs: number,
@@ -105,7 +105,7 @@ async function join(options: IdentityOptions): Promise<MemberIdentity> {
       '--initial-cluster-state=existing requires the other members in --initial-cluster; "member add" prints the value',
     );
   const first = await fetchRemoteCluster({ urls, credentialsFor, clock, responseMaxMs: joinLookupMs });
-  // The first member of a cluster has no majority without the second, and knows all that was ever acknowledged.
+  // The first member of a cluster has no quorum without the second, but it has every acknowledged write.
   const remote = first.members.length <= 2 ? first : await request(options, joinLookupMs, true);
   const self = identifyInCluster(config.name, config.cluster.initialCluster, remote ?? first);
   if (self.clientUrls.length > 0) rejectLostData(self.id);
@@ -136,7 +136,7 @@ async function bootstrap(options: IdentityOptions, initialMembers: InitialMember
   return { memberId, initialMembers, knownMembers: [] };
 }
 
-/** A cluster whose members have published their names has run. Only a majority knows all that have. */
+/** If members have published their names, the cluster has already run. Only a quorum knows all such members. */
 async function rejectUnlessNew(
   options: IdentityOptions,
   memberId: bigint,

@@ -2,7 +2,7 @@ import type { Clock } from '../base/clock.ts';
 import { relaxed } from '../base/coalescing-clock.ts';
 import * as heap from '../base/heap.ts';
 
-/** The part of a member that this needs. */
+/** The subset of a member that idle detection uses. */
 export interface AppliedIndex {
   readonly appliedIndex: number;
 }

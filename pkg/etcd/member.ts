@@ -47,7 +47,7 @@ import { NodeFileSystem } from './wal/node-file-system.ts';
 export const etcdVersion = '3.6.8';
 /** How long a stopping leader waits for its successor. */
 const transferMaxMs = 500;
-/** The most that a pause of the process counts in deadlines: leases and the state of the disk are checked so often. */
+/** The maximum time that a process pause counts toward deadlines. Leases and the disk are checked at this interval. */
 const pauseLimitMs = 1000;
 
 export interface MemberDependencies {

@@ -91,7 +91,7 @@ describe('a clock that rarely wakes its process', () => {
     expect(real.pendingTimers).toBe(0);
   });
 
-  test('a pause counts until the next timer should have fired, and a little more', async () => {
+  test('a pause counts only until shortly after the next timer was due', async () => {
     const began = clock.monotonicMs();
     real.stopFor(60_000);
     real.advance(500);

@@ -40,7 +40,7 @@ export class RunningClock implements Clock {
   lostMs = 0;
   /** For periodic work. Its timers fire on a tick, up to one tick late, so that they do not wake an idle process. */
   readonly relaxed: BeatTimers;
-  /** `pauseMaxMs` is the most that a pause counts, at least 200. */
+  /** `pauseMaxMs` is the maximum time that a pause counts for. It must be at least 200. */
   constructor(clock: Clock, pauseMaxMs = stepMinMs) {
     this.#clock = clock;
     this.#beatMs = Math.max(stepMinMs, pauseMaxMs) - lateMaxMs;
@@ -88,7 +88,7 @@ export class RunningClock implements Clock {
     this.#beat = undefined;
     this.relaxed.clear();
   }
-  /** Reads the clock, knowing that a running process would have done so at `dueMs`. */
+  /** Reads the clock. `dueMs` is when the process would have read it had it not been paused. */
   #read(dueMs: number): number {
     const nowMs = this.#clock.monotonicMs();
     const lostMs = nowMs - Math.max(this.#seenMs + stepMinMs, dueMs + lateMaxMs);
@@ -148,7 +148,7 @@ class BeatTimers implements Clock {
     this.#waiting.add(waiting);
     return { cancel: () => this.#waiting.delete(waiting) };
   }
-  /** Runs what is due, and not what that adds. */
+  /** Runs the timers that are due, but not timers that they add. */
   fire(): void {
     const nowMs = this.monotonicMs();
     for (const waiting of [...this.#waiting])

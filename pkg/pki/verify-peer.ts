@@ -8,14 +8,15 @@ import { checkServerName, serverChecks } from '../base/server-checks.ts';
 import { sentIssuers, validChains, type ChainValidity } from './chains.ts';
 
 /**
- * Verifies TLS peers against a CA bundle by the rules of Go's crypto/x509. OpenSSL's rules differ in both directions:
- * for example, it takes a certificate that has its CA's subject for self-signed, and accepts a root that is no CA.
+ * Verifies TLS peers against a CA bundle by the rules of Go's crypto/x509. OpenSSL is stricter in some cases and laxer
+ * in others: for example, it treats a certificate with the same subject as its CA as self-signed, and accepts a root
+ * that is not a CA.
  */
 
 const usages = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2' } as const;
 const chainMax = 10;
 
-/** Has the `code` that Node.js gives the same failure. */
+/** Has the same `code` as the equivalent Node.js error. */
 export class CertificateError extends Error {
   override readonly name = 'CertificateError';
   readonly code: 'UNABLE_TO_VERIFY_LEAF_SIGNATURE' | 'CERT_HAS_EXPIRED';
@@ -35,7 +36,7 @@ const bundles = new BoundedCache<string, readonly X509Certificate[]>(32);
 const results = new BoundedCache<string, readonly ChainValidity[]>(1000);
 const peers = new WeakMap<object, X509Certificate | undefined>();
 
-/** Returns the certificate of the peer with the issuers that it sent. Node.js 20 returns those only once. */
+/** Returns the peer's certificate with the issuers that it sent. Node.js 20 returns the issuers only once. */
 export function peerCertificate(
   socket: Partial<Pick<TLSSocket, 'getPeerX509Certificate'>>,
 ): X509Certificate | undefined {

@@ -51,7 +51,7 @@ describe('the pool', () => {
   });
 });
 
-test('an address stays on a healthy node, and otherwise moves to the node with the fewest', () => {
+test('an address stays on a healthy node, and otherwise moves to the node with the fewest addresses', () => {
   const usable = ['w1', 'w2'];
   expect([
     ...assignAddresses([
@@ -214,7 +214,7 @@ test('a Service gets a finalizer and a status, and no annotation that its manife
   await done;
 });
 
-test('a restart keeps the addresses: nothing is released before invalid pool entry been read', async () => {
+test('a restart releases no address before the pool has been read', async () => {
   const { clock, server, transport, context } = rig();
   const metadata = { name: poolName, namespace: 'kube-system' };
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses: '10.0.0.200' } });
@@ -278,7 +278,7 @@ test('initializes a waiting node from the provider, and deletes a node without a
   await done;
 });
 
-test('each pod range has one route in the network of the provider', async () => {
+test("each pod CIDR has one route in the provider's network", async () => {
   const { clock, server, context } = rig();
   let routes: readonly Route[] = [{ name: 'old', nodeName: 'gone', destination: '172.16.9.0/24' }];
   const stop = new AbortController();

@@ -29,7 +29,7 @@ export interface CloudController {
   readonly make: (context: CloudContext) => Runnable;
 }
 
-/** The control loops of the provider `local`, as kube-controller-manager and cloud-controller-manager run them. */
+/** The controllers of the `local` provider, run by kube-controller-manager and cloud-controller-manager. */
 export const localControllers: readonly CloudController[] = [
   {
     name: 'service-lb-controller',

@@ -28,9 +28,9 @@ export interface Routes {
 }
 
 export interface Balancers {
-  /** Written into the Services that it serves. */
+  /** Recorded in the Services that this provider serves. */
   readonly name: string;
-  /** Whether Services of this class (undefined: without a class) are this provider's. */
+  /** Whether this provider serves Services of this class. Undefined means no class. */
   serves(loadBalancerClass: string | undefined): boolean;
   /**
    * Creates or updates the load balancer of a Service and returns its addresses. Idempotent. Throws BalancerError for
@@ -45,7 +45,7 @@ export interface Balancers {
   onChange(listener: () => void): void;
 }
 
-/** A cloud, as the controllers use it. A part that a provider lacks is absent, and its controller does not run. */
+/** The interface that controllers use to access a cloud. If a provider omits a part, its controller does not run. */
 export interface CloudProvider {
   readonly name: string;
   readonly instances?: Instances;

@@ -10,8 +10,8 @@ import type { Route, Routes } from './provider.ts';
 const compareAgainMs = 10_000;
 
 /**
- * Keeps one route in the provider's network for each pod range of a node, and sets the node's condition
- * NetworkUnavailable.
+ * Maintains one route in the provider's network for each pod CIDR of a node, and sets the node's NetworkUnavailable
+ * condition.
  */
 export class RouteController implements Runnable {
   readonly name = 'node-route-controller';

@@ -24,7 +24,7 @@ function otherConditions({ status }: Service): readonly Condition[] {
   return (status?.conditions ?? []).filter(({ type }) => type !== providerCondition);
 }
 
-/** Gives each Service of type LoadBalancer its load balancer, and writes into the status where it listens. */
+/** Provisions a load balancer for each Service of type LoadBalancer and publishes its addresses in the status. */
 export class ServiceController implements Runnable {
   readonly name = 'service-lb-controller';
   readonly #context: CloudContext;

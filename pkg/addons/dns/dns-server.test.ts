@@ -186,7 +186,7 @@ describe('a server on real sockets', () => {
     }
   });
 
-  test('the name of a new Service resolves at once, although NXDOMAIN was returned a moment ago', async () => {
+  test('the name of a new Service resolves immediately, even after an NXDOMAIN response', async () => {
     expect((await request('new.default.svc.cluster.local')).rcode).toBe('NXDOMAIN');
     addService('new', '10.96.0.8');
     await until(

@@ -73,7 +73,7 @@ export interface Reply {
   readonly freshness?: ReuseConditions;
 }
 
-/** Resolves a query. Returns a promise only when another server must be asked. */
+/** Resolves a query. Returns a promise only when another server must be queried. */
 export type Resolve = (query: Query) => Reply | Promise<Reply>;
 
 export function failedReply(rcode: Rcode): Reply {

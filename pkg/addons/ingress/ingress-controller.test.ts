@@ -32,7 +32,7 @@ function slice(name: string, address: string): object {
   };
 }
 
-test('an hour: one reload for what came together, a status once, and nothing while nothing changes', async () => {
+test('batches changes into one reload, writes the status once, and does nothing while idle for an hour', async () => {
   const server = new FakeApiServer(deps);
   const transport = new MemoryTransport(server);
   const client = transport.client(deps);

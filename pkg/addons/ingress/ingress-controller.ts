@@ -23,7 +23,7 @@ export interface IngressControllerOptions {
 export interface IngressControllerDependencies extends ClientDependencies {
   readonly client: ApiClient;
   readonly state: ClusterState;
-  /** Routes besides those of Ingresses; `state` has their watches. */
+  /** Route sources other than Ingresses. `state` runs their informers. */
   readonly others: readonly RouteSource[];
   readonly proxy: Proxy;
   readonly events: EventRecorder;
@@ -31,7 +31,7 @@ export interface IngressControllerDependencies extends ClientDependencies {
   readonly makeCertificate: () => Promise<Certificate>;
 }
 
-/** Changes that come together are one change for the proxy. */
+/** Changes within this interval are applied to the proxy as one batch. */
 const collectMs = 20;
 const everything = 'everything';
 

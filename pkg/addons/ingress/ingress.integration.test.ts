@@ -166,7 +166,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     expect((await get('/', 'vhost.example.com')).seen?.headers.host).toBe('inner.example.com');
   });
 
-  test('WebSocket and gRPC: connections that change their protocol, and trailers of HTTP/2', async () => {
+  test('proxies WebSocket upgrades and gRPC with HTTP/2 trailers', async () => {
     await rig.serveGrpc('shop', 'greeter');
     const rules = [rule('shop.example.com', row('/', 'web')), rule('grpc.example.com', row('/', 'greeter'))];
     ingress({ name: 'shop', spec: { rules } });
@@ -220,7 +220,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
       expect(await route('/', undefined, { headers: { 'x-canary': 'never' } })).toBe('web /');
   });
 
-  test('no request fails while endpoints and routes change all the time', async () => {
+  test('no request fails while endpoints and routes change continuously', async () => {
     ingress({ name: 'shop', spec: { rules: [rule('shop.example.com', row('/', 'web'))] } });
     await served('/', 'web /');
     const failed: string[] = [];

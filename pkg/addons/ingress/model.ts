@@ -5,12 +5,12 @@ export interface ProxyModel {
   readonly frontends: readonly Frontend[];
 }
 
-/** Ports that route by the same table. */
+/** A set of ports that share one routing table. */
 export interface Frontend {
   readonly name: string;
   /** Ports of the proxy's pod, not of a Service. */
   readonly ports: readonly FrontendPort[];
-  /** How many labels `*` in a host stands for: one in an Ingress, any number in the Gateway API. */
+  /** How many labels `*` in a host matches: one in an Ingress, any number in the Gateway API. */
   readonly wildcardLabels: 'one' | 'many';
   /**
    * How incoming forwarding headers are handled. An Ingress drops them, as ingress-nginx does, so that clients cannot
@@ -22,18 +22,18 @@ export interface Frontend {
 
 export interface FrontendPort {
   readonly port: number;
-  /** The first certificate is for clients that name no known host. */
+  /** The first certificate is the default, for clients that send no known server name. */
   readonly certificates?: readonly Certificate[];
 }
 
 export interface Certificate {
   /** The certificate, its chain and the key. */
   readonly pem: string;
-  /** Server names that it is for; empty: those in the certificate itself. */
+  /** The server names for which it is served. If empty, the names in the certificate are used. */
   readonly hosts: readonly string[];
 }
 
-/** A listener, or all Ingresses. A request is routed by the section with the most specific host, and by no other. */
+/** One Gateway listener, or all Ingresses. A request is routed only by the section with the most specific host. */
 export interface Section {
   /** A host, `*.example.com`, or empty for all. */
   readonly hostname: string;
@@ -45,7 +45,7 @@ export interface Route {
   readonly match: Match;
   /** Chosen at random by weight. Without any target, the response is 500. */
   readonly targets: readonly Target[];
-  /** Among equal matches the smallest wins: time of creation, then name, then position. */
+  /** Breaks ties between equal matches: the lowest creation time wins, then name, then position. */
   readonly order: readonly [created: string, name: string, position: number];
 }
 
@@ -53,7 +53,7 @@ export interface Match {
   readonly path: {
     readonly kind: 'exact' | 'prefix' | 'regex';
     readonly value: string;
-    /** For patterns. */
+    /** Applies to regular expressions. */
     readonly ignoreCase?: boolean;
   };
   readonly method?: string;
@@ -74,7 +74,7 @@ export interface Target {
 
 /** A Service port with the actions applied to its requests. Equal backends are merged in the proxy. */
 export interface Backend {
-  /** Without one, an action answers. */
+  /** If unset, an action sends the response. */
   readonly service?: ServicePortKey;
   readonly protocol?: BackendProtocol;
   /** For `https` and `h2`. */
@@ -86,7 +86,7 @@ export interface Backend {
   readonly stickyCookie?: string;
 }
 
-/** Whose certificates are taken. */
+/** How a backend's certificate is verified. */
 export interface BackendTls {
   /** The server's name, which its certificate must have. */
   readonly hostname: string;
@@ -122,7 +122,7 @@ export type Action =
       readonly scheme?: 'http' | 'https';
       readonly host?: string;
       readonly port?: number;
-      /** A whole address instead. */
+      /** A complete URL to use instead. */
       readonly location?: string;
       /** Only for this path. */
       readonly onlyPath?: string;

@@ -7,20 +7,20 @@ import type { Frontend } from './model.ts';
 /** An additional informer that `ClusterState` runs. */
 export interface Watch {
   readonly informer: AnyInformer;
-  /** Whether a change may alter the plan. Absent: each one may. */
+  /** Whether an event can affect the plan. If unset, every event can. */
   readonly isNews?: (event: InformerEvent<ApiObject>) => boolean;
 }
 
-/** Objects other than Ingresses that bring requests into the cluster. */
+/** A source of routes other than Ingresses. */
 export interface RouteSource {
   /** The informers that `ClusterState` runs for this source. */
   readonly watches: readonly Watch[];
-  /** Plans from the present state; `services` are those in the proxy's namespace. */
+  /** Computes a plan from the current state. `services` are the Services in the proxy's namespace. */
   plan(view: ClusterView, services: readonly Service[]): RoutePlan;
 }
 
 export interface RoutePlan {
   readonly frontends: readonly Frontend[];
-  /** Writes what follows from the plan to the API. It is called when the proxy has the frontends. */
+  /** Writes the results of the plan to the API server. Called after the proxy has loaded the frontends. */
   publish(signal: AbortSignal): Promise<void>;
 }

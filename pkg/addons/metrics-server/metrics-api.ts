@@ -37,7 +37,7 @@ export interface MetricsRequest {
   readonly name: string | undefined;
 }
 
-/** `cpu` in billionths of a core, so that an idle container does not read as zero. */
+/** `cpu` is in nanocores, so that an idle container does not report zero. */
 function usageList({ cores, memoryBytes }: Usage): Readonly<Record<string, string>> {
   return {
     cpu: `${Math.max(0, Math.round(cores * 1e9))}n`,
@@ -113,7 +113,7 @@ export function parseMetricsPath(path: string): MetricsRequest | undefined {
   return { resource, name, namespace };
 }
 
-/** Columns of `kubectl get pods.metrics.k8s.io`, which lets the server lay out its table. */
+/** Builds the server-side table for `kubectl get pods.metrics.k8s.io`. */
 function tableOf(items: readonly JsonObject[]): JsonObject {
   const sum = (item: JsonObject, resource: string): string => {
     const rows = (item['containers'] ?? [item]) as readonly { readonly usage: Readonly<Record<string, string>> }[];

@@ -20,7 +20,7 @@ const clock = new VirtualClock();
 const access = { addressTypes: ['InternalIP', 'Hostname'], port: 10250, useStatusPort: true, insecure: true } as const;
 
 describe('samples of a kubelet', () => {
-  it('reads nodes and containers, with the moment of each', () => {
+  it('parses node and container samples with their timestamps', () => {
     const sample = parseResourceSamples(
       [
         '# TYPE node_cpu_usage_seconds_total counter',
@@ -42,7 +42,7 @@ describe('samples of a kubelet', () => {
     });
   });
 
-  it('leaves out a pod of which one container is not measured', () => {
+  it('omits a pod if one of its containers has no sample', () => {
     const text = [
       'container_cpu_usage_seconds_total{container="a",namespace="n",pod="p"} 3 1',
       'container_memory_working_set_bytes{container="a",namespace="n",pod="p"} 1 1',
@@ -95,7 +95,7 @@ test('a kubelet is scraped at its preferred address and port', () => {
   );
 });
 
-test('a node has one connection, which ends with the node', async () => {
+test('keeps one connection per node and closes it when the node is deleted', async () => {
   const open = new Set<string>();
   const connect = jest.fn((config: ClientConfig) => {
     open.add(config.server);
@@ -179,7 +179,7 @@ class Rig {
   }
 }
 
-test('the table adds what the containers of a pod use, in whatever units', () => {
+test("the table sums a pod's container usage across units", () => {
   const use = (memoryBytes: number) => ({ atMs: 0, windowMs: 15_000, cores: 0.1, memoryBytes });
   const containers = new Map([
     ['a', use(2 * 1024 ** 2)],

@@ -40,7 +40,7 @@ function complete(draft: Draft, nowMs: number): UsagePoint | undefined {
   return { ...draft, cpuSeconds, memoryBytes, atMs: draft.atMs ?? nowMs };
 }
 
-/** Parses the text of /metrics/resource. Other metrics are skipped; `nowMs` is the moment of lines without one. */
+/** Parses the text of /metrics/resource, skipping other metrics. `nowMs` is the default timestamp. */
 export function parseResourceSamples(text: string, nowMs: number): NodeSample {
   const node: Draft = {};
   const drafts = new Map<string, Map<string, Draft>>();

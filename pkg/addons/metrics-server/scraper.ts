@@ -8,7 +8,7 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { parseResourceSamples } from './resource-samples.ts';
 import type { UsageStore } from './usage-store.ts';
 
-/** Returns the text of a kubelet's /metrics/resource. The signal is the node's, for all its requests. */
+/** Returns the text of a kubelet's /metrics/resource. All requests to a node share one signal. */
 export type ReadKubelet = (node: Node, signal: AbortSignal) => Promise<string>;
 
 export interface ScraperOptions {

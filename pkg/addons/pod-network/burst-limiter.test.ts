@@ -27,7 +27,7 @@ function result(name: string, bandwidth: object): PodAttachment {
   return parsed;
 }
 
-test('the limits of a pod, as containerd and as other runtimes write them', () => {
+test("parses a pod's bandwidth limits as written by containerd and other runtimes", () => {
   const both = [
     { device: 'vetha', bitsPerSecond: 1_000_000 },
     { device: 'bwpa', bitsPerSecond: 2_000_000 },
@@ -39,7 +39,7 @@ test('the limits of a pod, as containerd and as other runtimes write them', () =
   expect(result('a', {}).limits).toEqual([]);
 });
 
-test('a burst is a tenth of a second of traffic, within what connections need and tc takes', () => {
+test('a burst is 100 ms of traffic, bounded by the needs of a connection and the maximum of tc', () => {
   expect([1_000, 10_000_000, 1e15].map(burstBytes)).toEqual([15_000, 125_000, 536_870_912]);
 });
 

@@ -14,9 +14,9 @@ export interface BurstLimiterDependencies {
 }
 
 const bitsPerByte = 8;
-/** How long a pod that was silent may send at full speed, measured in traffic at its limit. */
+/** The burst allowed to a previously idle pod, in seconds of traffic at its rate limit. */
 const burstSeconds = 0.1;
-/** Ten packets, so that a connection with a low limit still gets going. */
+/** Ten packets, so that a connection with a low limit can still make progress. */
 const burstBytesMin = 15_000;
 /** The burst that runtimes request, which is the maximum that tc accepts. */
 const burstBytesMax = 2 ** 32 / bitsPerByte;
@@ -38,7 +38,7 @@ export function burstCommand({ device, bitsPerSecond }: BandwidthLimit): string 
 export class BurstLimiter implements Runnable {
   readonly name = 'burst limiter';
   readonly #deps: BurstLimiterDependencies;
-  /** Devices whose burst is changed already. */
+  /** Devices whose burst has already been reduced. */
   #limited: ReadonlySet<string> = new Set();
   constructor(deps: BurstLimiterDependencies) {
     this.#deps = deps;

@@ -90,7 +90,7 @@ describe.each([false, true])('with policies: %s', (hasPolicies) => {
     directory: ({ directory }) => directory,
     run: async (world, faultyRun) => run(world, faultyRun, hasPolicies),
     outcome,
-    // They are left alone in the same way with policies.
+    // Policies do not affect how user changes are handled, so test them only once.
     changes: hasPolicies
       ? {}
       : {

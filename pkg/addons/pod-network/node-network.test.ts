@@ -130,7 +130,7 @@ test('writes nothing in ten minutes without changes; detects a new node and remo
   }
   const { 'watch nodes': _, ...calls } = transport.takeCalls();
   expect(calls).toEqual({});
-  // Routes and one rule are looked for every 30 s.
+  // The routes and one rule are checked every 30 s.
   expect(kernel.takeCalls()).toEqual({ 'ip -4 route show': 20, 'iptables-nft -C': 20 });
   expect((await stat(path.join(directory, cniConfigName))).ctimeMs).toBe(config.ctimeMs);
   expect(signals.most).toBe(listeners);

@@ -30,7 +30,7 @@ import {
 
 export interface NodeNetworkOptions {
   readonly nodeName: string;
-  /** Contain all pod ranges of the cluster, one for each family; traffic to other addresses is masqueraded. */
+  /** The CIDRs that contain all pod ranges, one per IP family. Traffic to other addresses is masqueraded. */
   readonly clusterCidrs: readonly string[];
   /** Which nodes are reached through VXLAN: those not on a directly connected network, all, or none. */
   readonly tunnel: 'auto' | 'always' | 'never';
@@ -79,7 +79,7 @@ export class NodeNetwork implements Runnable {
   #bridgeRanges = '';
   /** Undefined until the first check, because a previous process may have left some. */
   #balancerAddresses: string | undefined;
-  /** Why the last round failed; undefined: it succeeded. */
+  /** The error of the last sync, or undefined if it succeeded. */
   #lastError: string | undefined = 'not yet synced';
   constructor(options: NodeNetworkOptions, deps: NodeNetworkDependencies) {
     this.#options = options;
@@ -213,8 +213,8 @@ export class NodeNetwork implements Runnable {
   }
 
   /**
-   * The bridge plugin fails if the bridge has an address of another range; pods behind such a bridge are unreachable
-   * anyway. No later one is stale: the plugin makes it with the present range.
+   * Removes the bridge if it has an address from another range, which would make the bridge plugin fail. Pods on such a
+   * bridge are unreachable anyway. One check is enough, because the plugin recreates the bridge with the current range.
    */
   async #removeStaleBridge(ranges: readonly string[]): Promise<void> {
     if (ranges.join() === this.#bridgeRanges) return;

@@ -6,19 +6,19 @@ export interface NodeRoute {
   readonly destination: string;
   /** The address of that node. */
   readonly gateway: string;
-  /** Packets go to the node in VXLAN packets, because it cannot be a next hop. */
+  /** Whether packets are encapsulated in VXLAN, because the node cannot be a next hop. */
   readonly tunnel: boolean;
 }
 
 /** The VXLAN device. It takes the remote end from the route, so it needs no per-node entry. */
 export const tunnelDevice = 'coxswain-vxlan';
-/** The port of VXLAN-GPE: what is wrapped are IP packets without an Ethernet header. */
+/** The VXLAN-GPE port. This mode encapsulates IP packets without an Ethernet header. */
 const tunnelPort = 4790;
 const tunnelId = 158;
 /** The encapsulation overhead per packet, assuming IPv6 between the nodes. */
 export const tunnelOverhead = 56;
 
-/** Commands for `ip -batch` that make the device. */
+/** Returns the `ip -batch` commands that create the device. */
 export const tunnelCommands = (mtu: number): string =>
   `link add ${tunnelDevice} mtu ${mtu} type vxlan dstport ${tunnelPort} external gpe\nlink set ${tunnelDevice} up\n`;
 

@@ -33,7 +33,7 @@ export function mapAmounts(amounts: Amounts, change: (amount: number, name: Reso
   );
 }
 
-/** Returns amount * by / of, rounded down, without losing digits on the way. */
+/** Returns amount * by / of, rounded down, without intermediate loss of precision. */
 export function proportion(amount: number, by: number, of: number): number {
   return Number((BigInt(amount) * BigInt(by)) / BigInt(of));
 }

@@ -69,7 +69,7 @@ describe('recommendations', () => {
     ]);
   });
 
-  test('a restarted process goes on with the same history', async () => {
+  test('a restarted process resumes with the same history', async () => {
     await begin(mode('Off'));
     await rig.use('800m', '700Mi', 60);
     const before = rig.recommended()['target'];
@@ -135,7 +135,7 @@ describe('recommendations', () => {
     ]);
   });
 
-  test('without autoscalers an hour costs watches only', async () => {
+  test('without autoscalers, an hour passes with no requests other than watches', async () => {
     rig = new VpaRig();
     rig.start();
     await settled();
@@ -170,7 +170,7 @@ describe('updates', () => {
     expect(rig.reasons()).toEqual(['EvictedByVPA', 'EvictedPod']);
   });
 
-  test('a busy API server is no reason to evict a pod: it is resized later', async () => {
+  test('a resize that fails on a busy API server is retried, and the pod is not evicted', async () => {
     await begin(mode('InPlaceOrRecreate'));
     rig.api.failNext(3, 429, 'TooManyRequests', (_, path) => path.endsWith('/resize'));
     await rig.use('900m', '500Mi', 60);
@@ -258,7 +258,7 @@ describe('admission', () => {
     expect(await review({ ...newPod(), metadata: { name: 'alone' } })).toEqual({ uid: 'r1', allowed: true });
   });
 
-  test('with mode Off it stays as it is', async () => {
+  test('with mode Off, the pod is unchanged', async () => {
     await begin(mode('Off'));
     await rig.use('900m', '1Mi', 10);
     expect(await review(newPod())).toEqual({ uid: 'r1', allowed: true });

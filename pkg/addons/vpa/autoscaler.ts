@@ -58,14 +58,16 @@ export class Autoscaler implements Runnable {
     const autoscalers = view.autoscalers.list(namespace);
     if (autoscalers.length === 0) return;
     const rows = await this.#assign(namespace, autoscalers, signal);
-    // Pods that are replaced get the recommendation that the admission knows: that of an earlier round.
+    // Replacement pods get the recommendation that the webhook has, which is from an earlier round.
     for (const { autoscaler, pods, isFirst } of rows)
       if (isFirst) await updater.update(autoscaler, pods, view.boundsIn(namespace), signal);
     const isComplete = await recommender.recommend(namespace, rows, signal);
     return { requeueAfterMs: isComplete ? intervalMs : Math.min(intervalMs, firstMs) };
   }
 
-  /** Finds the pods of each autoscaler. Of several with one target, the first acts and all recommend. */
+  /**
+   * Finds the pods of each autoscaler. If several have the same target, all recommend but only the first updates pods.
+   */
   async #assign(namespace: string, autoscalers: readonly VerticalPodAutoscaler[], signal: AbortSignal) {
     const rows = autoscalers.map((autoscaler) => ({ autoscaler, pods: [] as Pod[], isFirst: false }));
     for (const pod of this.#deps.view.podsIn(namespace)) {

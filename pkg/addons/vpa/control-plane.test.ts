@@ -49,7 +49,7 @@ const collections: Readonly<Record<string, string>> = {
   MutatingWebhookConfiguration: '/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations',
 };
 
-/** Stands in for metrics-server with custom objects served at its paths. */
+/** Fakes metrics-server with custom objects served at its paths. */
 const measuredPods: JsonObject = {
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',
@@ -162,7 +162,7 @@ const podsOf = async (app: string): Promise<readonly Pod[]> =>
     ({ metadata }) => metadata.deletionTimestamp === undefined,
   );
 
-/** Waits until both pods request what is recommended. */
+/** Waits until both pods request the recommended resources. */
 async function scaled(app: string): Promise<readonly Pod[]> {
   let found: readonly Pod[] = [];
   await until(`the pods of ${app} request 627m`, async () => {

@@ -34,8 +34,8 @@ function versionOf(definition: JsonObject): DefinedVersion {
   return versions[0] as DefinedVersion;
 }
 
-describe('the kinds', () => {
-  test.each(['verticalpodautoscalers', 'verticalpodautoscalercheckpoints'])('%s is a valid definition', (plural) => {
+describe('the CRDs', () => {
+  test.each(['verticalpodautoscalers', 'verticalpodautoscalercheckpoints'])('%s is a valid CRD', (plural) => {
     const definition = objectOf('CustomResourceDefinition', `${plural}.autoscaling.k8s.io`);
     const behavior = behaviorOf('apiextensions.k8s.io', 'v1', 'CustomResourceDefinition');
     const stored = behavior?.defaults?.(definition) ?? definition;
@@ -43,7 +43,7 @@ describe('the kinds', () => {
     expect((behavior?.validate?.({ ...stored, status }) ?? []).map(formatFieldError)).toEqual([]);
   });
 
-  test('an autoscaler of a tutorial passes, and kubectl shows it in columns', () => {
+  test('a typical autoscaler is valid and has printer columns', () => {
     const { schema, additionalPrinterColumns: columns = [] } = versionOf(
       objectOf('CustomResourceDefinition', 'verticalpodautoscalers.autoscaling.k8s.io'),
     );

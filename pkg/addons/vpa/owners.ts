@@ -26,7 +26,7 @@ const workloads: readonly Resource[] = [
   jobs,
   cronJobs,
 ] as readonly Resource[];
-/** Owned ones belong to their owner: a ReplicaSet to its Deployment, a Job to its CronJob. */
+/** Kinds that resolve to their owner, if they have one: a ReplicaSet to its Deployment, a Job to its CronJob. */
 const ownedKinds = new Set(['ReplicaSet', 'Job']);
 const remembered = 10_000;
 
@@ -68,7 +68,7 @@ export class Owners {
     options: RequestOptions,
   ): Promise<string | undefined> {
     const resource = workloadOf({ kind, apiVersion });
-    // Other kinds are known by their pods only.
+    // Other kinds cannot be checked directly, only through their pods.
     if (resource === undefined) return undefined;
     const found = await this.#read(resource, namespace, name, options);
     if (found === undefined) return `Cannot read targetRef. Reason: ${kind} ${namespace}/${name} does not exist`;

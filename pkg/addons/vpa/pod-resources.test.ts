@@ -49,12 +49,12 @@ describe('the resources of a container', () => {
     expect(found?.limits).toEqual(limits);
   });
 
-  test('stay as they are when its policy says Off', () => {
+  test('are unchanged when its policy is Off', () => {
     const autoscaler = autoscalerWith(target, { mode: 'Off' });
     expect(recommendedResources(podWith({}), autoscaler, { min: {}, max: {} })).toEqual([]);
   });
 
-  test('fit into the LimitRanges of the namespace, of which the narrowest count', () => {
+  test('fit the narrowest LimitRanges of the namespace', () => {
     const bounds = containerBounds([
       rangeWith('Container', { max: { cpu: '2' }, min: { memory: '1Gi' } }),
       rangeWith('Container', { max: { cpu: '800m' }, min: { memory: '2Gi' } }),

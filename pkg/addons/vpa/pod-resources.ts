@@ -19,7 +19,7 @@ export interface ContainerResources {
   readonly upperBound: Amounts;
 }
 
-/** Combines the LimitRanges of a namespace; the narrowest bound counts. */
+/** Combines the LimitRanges of a namespace. The narrowest bound wins. */
 export function containerBounds(ranges: readonly LimitRange[]): ContainerBounds {
   const items = ranges.flatMap(({ spec }) => spec.limits).filter(({ type }) => type === 'Container');
   const combine = (rows: readonly Amounts[], choose: (...values: number[]) => number): Amounts => {
@@ -42,11 +42,11 @@ export function containerBounds(ranges: readonly LimitRange[]): ContainerBounds 
 }
 
 export function requestsOf({ resources }: Container): Amounts {
-  // A limit without a request is the request.
+  // A missing request defaults to the limit.
   return { ...amountsOf(resources?.limits), ...amountsOf(resources?.requests) };
 }
 
-/** Returns requests that lie within the bounds of the namespace, and whose proportional limits do. */
+/** Adjusts requests so that they and their proportional limits are within the bounds of the namespace. */
 function capToBounds(amounts: Amounts, container: Container, { min, max }: ContainerBounds): Amounts {
   const [requests, limits] = [requestsOf(container), amountsOf(container.resources?.limits)];
   const requestMax = mapAmounts(max, (bound, name) => {

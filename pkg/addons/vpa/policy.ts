@@ -19,7 +19,7 @@ export function controlledResources({ controlledResources: names }: ContainerPol
   return names === undefined ? resourceNames : resourceNames.filter((name) => names.includes(name));
 }
 
-/** Moves amounts into a range. A bound that is absent or zero does not limit; the upper one wins. */
+/** Clamps amounts to a range. An absent or zero bound is ignored, and the upper bound takes precedence. */
 export function clamp(amounts: Amounts, min: Amounts, max: Amounts): Amounts {
   return mapAmounts(amounts, (amount, name) => Math.min(Math.max(amount, min[name] ?? 0), max[name] || Infinity));
 }

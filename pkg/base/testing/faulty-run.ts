@@ -78,7 +78,7 @@ export class FaultyRun {
   }
 }
 
-/** Walks of trees reach files through open directories. */
+/** Tree walks access files through open directories. */
 const isInOpenDirectory = (file: unknown): boolean => String(file).startsWith('/proc/self/fd/');
 
 const lives = new AsyncLocalStorage<FaultyRun>();

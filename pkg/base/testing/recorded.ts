@@ -9,7 +9,7 @@ export function recordedFacts<T>(name: string): T {
   return JSON.parse(unpacked(`facts/${name}.json.gz`)) as T;
 }
 
-/** The HTTP conversations with a real API server. */
+/** Returns HTTP exchanges recorded from a real API server. */
 export function recordedScenarios<T extends { readonly name: string }>(): readonly T[] {
   return unpacked('conversations/scenarios.jsonl.gz')
     .split('\n')

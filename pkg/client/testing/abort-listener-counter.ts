@@ -21,7 +21,7 @@ export class AbortListenerCounter {
     });
   }
 
-  /** The number of listeners of the signal with the most. */
+  /** The largest number of listeners on any one signal. */
   get most(): number {
     return Math.max(0, ...[...this.#listeners.values()].map(({ size }) => size));
   }

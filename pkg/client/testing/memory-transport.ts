@@ -39,9 +39,7 @@ export class MemoryTransport implements Transport {
     return new ApiClient({ server: 'http://memory' }, this, { token: () => undefined }, deps);
   }
 
-  /**
-   * Returns the number of requests by call since the last `takeCalls`: `{ 'list pods': 1, 'patch pods/status': 2 }`.
-   */
+  /** Returns the request counts since the last `takeCalls`: `{ 'list pods': 1, 'patch pods/status': 2 }`. */
   takeCalls(): Readonly<Record<string, number>> {
     const calls = Object.fromEntries(this.#calls);
     this.#calls.clear();

@@ -31,7 +31,7 @@ export class AuthStore implements AccessRules {
     return this.#revision;
   }
 
-  // --- switches
+  // --- enabling and disabling
 
   /** Throws rootUserNotExist or rootRoleNotExist. Enabling it again has no effect. */
   enable(): void {
@@ -81,7 +81,7 @@ export class AuthStore implements AccessRules {
   grantRole(name: string, role: string): void {
     const user = this.requireUser(name);
     if (role !== rootRole && !this.#roles.has(role)) throw new AuthError('roleNotFound');
-    // Already granted: without a change, callers keep their tokens.
+    // The role is already granted. Leave the revision unchanged, so that tokens stay valid.
     if (user.roles.includes(role)) return;
     this.#users.set(name, { ...user, roles: [...user.roles, role].sort(byText) });
     this.#changed();

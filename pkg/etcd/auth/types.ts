@@ -35,5 +35,5 @@ export interface AuthState {
   readonly roles: readonly Role[];
 }
 
-/** Its users may do everything. */
+/** Users with this role have all permissions. */
 export const rootRole = 'root';

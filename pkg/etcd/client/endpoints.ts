@@ -40,8 +40,8 @@ interface State extends Endpoint {
 }
 
 /**
- * The members of the cluster. One is used until it fails; a failed one is avoided for a time that doubles with each
- * failure. When all are avoided, the one whose time ends first is used.
+ * The members of the cluster. One member is used until it fails, and is then skipped with exponential back-off. If all
+ * are backing off, the one whose back-off ends first is used.
  */
 export class Endpoints {
   readonly #clock: Clock;
@@ -82,7 +82,7 @@ export class Endpoints {
     this.#current = this.#states.indexOf(first as State);
     return first as State;
   }
-  /** Makes a member the one that is used. */
+  /** Makes this member the current endpoint. */
   prefer(endpoint: Endpoint): void {
     this.#current = this.#states.indexOf(endpoint as State);
   }

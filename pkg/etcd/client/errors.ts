@@ -48,7 +48,7 @@ const byText: readonly (readonly [text: string, code: EtcdErrorCode])[] = [
   ['requested lease not found', 'leaseNotFound'],
   ['too many requests', 'unavailable'],
 ];
-/** Errors of requests that were rejected before they were proposed, or never sent. */
+/** Errors for requests that were rejected before they were proposed, or were never sent. */
 const notCarriedOut = [
   'too many requests',
   'No connection established',

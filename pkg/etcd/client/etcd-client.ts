@@ -186,7 +186,7 @@ export class EtcdClient {
     return (reply.responses ?? []).map(({ response_range: found }) => Number(found?.count ?? 0));
   }
 
-  /** The bytes that the database of one member takes on its disk. */
+  /** Returns the on-disk database size of one member, in bytes. */
   async databaseBytes({ timeoutMs = 2_000, signal }: EtcdCallOptions = {}): Promise<number> {
     return Number((await memberStatus(this.#endpoints.pick(), timeoutMs, signal)).dbSize ?? 0);
   }

@@ -21,7 +21,7 @@ interface Member {
   child: ChildProcess | undefined;
 }
 
-/** Real etcd members on loopback ports, for tests. Everything is gone after `stop`. */
+/** Real etcd members on loopback ports, for tests. `stop` removes their processes and data. */
 export class EtcdCluster {
   readonly #dir = mkdtempSync(path.join(tmpdir(), 'coxswain-etcd-'));
   readonly #members: readonly Member[];
@@ -86,7 +86,7 @@ export class EtcdCluster {
       { stdio: ['ignore', 'ignore', process.env['COXSWAIN_TEST_LOUD'] === undefined ? 'ignore' : 'inherit'] },
     );
   }
-  /** kill -9, as a power cut would. Resolves when the process is gone. */
+  /** Sends SIGKILL to simulate a crash. Resolves when the process has exited. */
   async killMember(index: number): Promise<void> {
     const member = must(this.#members[index], 'a member');
     const { child } = member;

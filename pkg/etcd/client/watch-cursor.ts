@@ -35,7 +35,7 @@ export class WatchCursor {
   #fragments: Event[] = [];
   #created = false;
   constructor(startRevision: number) {
-    assert(startRevision > 0, 'a watch starts at a revision');
+    assert(startRevision > 0, 'a watch needs a start revision');
     this.#next = startRevision;
   }
   /** The start revision for a new stream. */

@@ -18,6 +18,6 @@ export function badArguments(message: string): EtcdctlError {
 export function serverMessage(err: unknown): string {
   const text = err instanceof Error ? err.message : String(err);
   if (/^4 DEADLINE_EXCEEDED: /.test(text)) return 'context deadline exceeded';
-  // etcd3 puts the server's message in the place of a lease's ID.
+  // etcd3 substitutes the server's message for the lease ID in its error text.
   return text.replace(/^Lease (.*) is expired or revoked$/, '$1').replace(/^\d+ [A-Z_]+: /, '');
 }

@@ -145,7 +145,7 @@ async function status(invocation: Invocation): Promise<number> {
   return exitCode;
 }
 
-/** etcd3's own method calls the gRPC client by a name that it does not have. */
+/** etcd3's own method is broken: it calls a gRPC client method that does not exist. */
 function callHashKv(client: Etcd3, revision: bigint, options: object): Promise<IHashKVResponse> {
   const { client: pool } = client.maintenance as unknown as { readonly client: ICallable<unknown> };
   return pool.exec('Maintenance', 'HashKV', { revision: revision.toString() }, options);

@@ -7,7 +7,7 @@ import type { FlagTable } from './flags.ts';
 
 const digestBytes = 32;
 
-/** Passes a snapshot through, and throws at its end unless it ends with the SHA-256 of all that came before. */
+/** Passes a snapshot through, and throws at the end unless its trailer is the SHA-256 of the preceding bytes. */
 export async function* verifySnapshot(chunks: AsyncIterable<Pick<ISnapshotResponse, 'blob'>>): AsyncIterable<Buffer> {
   const hash = createHash('sha256');
   let tail = Buffer.alloc(0);

@@ -65,7 +65,7 @@ describe('checkpoints', () => {
     restarted.promote(0);
     expect([restarted.remainingSeconds(1n, 0), restarted.remainingSeconds(2n, 0)]).toEqual([1800, 60]);
   });
-  test('a renewal resets the last one', () => {
+  test('a renewal resets the last checkpoint', () => {
     const lessor = new Lessor(1);
     lessor.promote(0);
     lessor.grant(1n, 3600, 0);

@@ -24,7 +24,7 @@ export interface QueuePlace {
   /** The revision at which the key was created. Keys with a lower one are ahead in the queue. */
   readonly revision: number;
   readonly header: ResponseHeader | undefined;
-  /** The existing version of the key, if the lease was in the queue already. */
+  /** The existing version of the key, if the lease was already in the queue. */
   readonly held: Version | undefined;
 }
 
@@ -41,7 +41,7 @@ export class Session {
   async run(request: TxnRequest): Promise<TxnResponse> {
     return txn(this.#member, request, await this.#callerNow());
   }
-  /** The caller may wait for long, and users may change meanwhile. */
+  /** Authenticates the caller again, because users may change during a long wait. */
   async #callerNow(): Promise<Caller> {
     const { credentials } = this.#context;
     return credentials === undefined ? this.#caller : this.#member.access.callerOf(credentials());

@@ -11,7 +11,7 @@ import type { StoredVersion } from './value-arena.ts';
  */
 export interface KeyHistory {
   readonly key: Key;
-  /** Undefined for a moment only, while the first version is added. */
+  /** Undefined only while the first version is being added. */
   newest: StoredVersion | undefined;
 }
 

@@ -42,8 +42,8 @@ export class RevisionLog {
       yield must(this.#versions[i], 'version in log');
   }
   /**
-   * Ends the log before `revision`. `drop` gets the changes that were in it until now, and marks those as dropped, of
-   * any age, that no read can see any more.
+   * Truncates the log before `revision`. `drop` receives the removed changes, and marks as dropped all versions that
+   * are no longer visible to reads.
    */
   compact(revision: number, drop: (ended: readonly StoredVersion[]) => void): void {
     const end = this.#lowerBound(revision);

@@ -46,8 +46,8 @@ export class Store {
   /** The changes of the present write transaction. */
   #events: Version[] = [];
   /**
-   * One for all writes. An object with closures and a getter for each write would be costly: V8 gives each getter a
-   * hidden class, which it keeps until the next full garbage collection with everything that the closure refers to.
+   * Shared by all writes. A new object with closures and a getter for each write would be costly: V8 gives each getter
+   * a hidden class, and retains it and its closure until the next full garbage collection.
    */
   readonly #transaction: WriteTxn = this.#createTransaction();
   #bytes = 0;
@@ -221,7 +221,7 @@ export class Store {
     this.#compactRevision = revision;
     this.#log.compact(revision, (ended) => {
       const touched = new Set(ended.map((version) => version.key));
-      // A key whose newest past version lies exactly at `revision` loses the older ones too.
+      // If a key's newest past version is exactly at `revision`, its older versions are removed too.
       for (const version of this.#log.from(revision)) {
         if (version.modRevision > revision) break;
         touched.add(version.key);

@@ -3,8 +3,8 @@ import type { Key, Version } from './types.ts';
 /** Values share slabs of this size; a value above a quarter of it gets its own. */
 const slabBytes = 256 * 1024;
 /**
- * The size of slabs in a store with at least `largeStoreBytes` of values. With malloc's header it is a multiple of 2 MiB,
- * so that the kernel can use huge pages: a start mostly waits for new memory.
+ * The slab size in a store with at least `largeStoreBytes` of values. With malloc's header it is a multiple of 2 MiB,
+ * so that the kernel can use huge pages. Startup time is dominated by page faults.
  */
 const largeSlabBytes = 4 * 1024 * 1024 - 32;
 const largeStoreBytes = 4 * largeSlabBytes;

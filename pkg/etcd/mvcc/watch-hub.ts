@@ -90,7 +90,7 @@ export class WatchHub {
   commit(revision: number, versions: readonly Version[]): void {
     const [only] = versions;
     if (only !== undefined && versions.length === 1) {
-      // Nearly every revision. Its watchers share one list of events, and so its encoding.
+      // The common case. All watchers share one event list, and therefore its encoding.
       const plain = [{ version: only }];
       let withPrevious: readonly WatchEvent[] | undefined;
       this.#eachWatcher(only, (watcher) => {

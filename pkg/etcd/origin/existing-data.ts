@@ -18,7 +18,7 @@ export interface FoundData {
   readonly identity: WalIdentity;
   readonly hardState: HardState;
   readonly state: MemberState;
-  /** The log after `state`. The other members decide what is committed of it. */
+  /** The log entries after `state`. The other members decide which of them are committed. */
   readonly entries: readonly Entry[];
   /** The state lacks changes that are in the log. */
   readonly isBehind: boolean;

@@ -35,9 +35,9 @@ async function refusing<T>(dataDirectory: string, work: () => T | Promise<T>): P
 }
 
 /**
- * Converts a data directory of upstream's etcd: one made by `etcdctl snapshot restore`, or that of an etcd that has
- * run, however it ended. Keys, history, leases, users, members, ids and the end of the log are kept. Throws OptionError
- * when anything would be lost.
+ * Converts an upstream etcd data directory, either created by `etcdctl snapshot restore` or left by a member that
+ * stopped or crashed. Keys, history, leases, users, members, IDs and the tail of the log are preserved. Throws
+ * OptionError if anything would be lost.
  */
 export async function takeOverDirectory({ config, files, logger, pause }: ImportOptions): Promise<void> {
   const { dataDirectory, walDirectory, name } = config;

@@ -18,13 +18,13 @@ export interface Sibling {
   readonly clusterId: bigint | undefined;
   /** Its cluster was restored from a snapshot. */
   readonly isRestored: boolean;
-  /** Returns true when the member has published its name in the cluster, so it has run. */
+  /** Returns true if the member has published its name, which means that it has run. */
   knows(memberId: bigint): boolean;
 }
 
 /**
- * Finds the directories of the other members when each is named after its member: /data/e1 and /data/e2, or e1.etcd and
- * e2.etcd. Returns undefined when this member's directory is not, because then the directories around it may be
+ * Finds the directories of the other members if each is named after its member: /data/e1 and /data/e2, or e1.etcd and
+ * e2.etcd. Returns undefined if this member's directory is named differently, because its siblings may then be
  * unrelated.
  */
 export function placeOf(
@@ -58,7 +58,7 @@ export function readSibling(files: FileSystem, name: string, dataDirectory: stri
     };
   }
   const identity = identityInLog(files, walOf(dataDirectory));
-  // The member is just being created.
+  // The member is still being created.
   if (identity === undefined) return undefined;
   const { entries, snapshots } = replay(readSegments(files, walOf(dataDirectory)), identity);
   const published = (id: bigint): boolean =>

@@ -29,7 +29,10 @@ export interface UpstreamLog {
   readonly identity: WalIdentity;
   readonly term: number;
   readonly vote: bigint;
-  /** The last entry that this member knew to be committed. More can be: the log is ahead of this record. */
+  /**
+   * The last entry that this member knew to be committed. Later entries may be committed too, because this record lags
+   * behind the log.
+   */
   readonly commit: number;
   /** The index of the last entry, or of a later snapshot that this member got from its leader. */
   readonly last: number;

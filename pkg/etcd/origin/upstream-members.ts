@@ -33,8 +33,8 @@ const snapshotCodec = codec<Snapshot>('raftpb.Snapshot');
 const beginning: Base = { index: 0, term: 0, members: [], removed: [] };
 
 /**
- * Returns the members as of entry `index`, and the term of this entry. They follow from the log, and, when its beginning
- * was removed, from the snapshot before it.
+ * Returns the members as of entry `index`, and that entry's term. They are derived from the log and, if the log was
+ * compacted, from the preceding snapshot.
  */
 export function membersAt(
   files: FileSystem,
@@ -88,7 +88,7 @@ function readSnapshot(bytes: Buffer): Base | undefined {
       removed: Object.keys(cluster?.Children?.removed_members?.Children ?? {}).map(idOf),
     };
   } catch {
-    // Damaged, as upstream also treats it: an older one may be intact.
+    // Skip a corrupt snapshot, as upstream does. An older one may be intact.
     return undefined;
   }
 }

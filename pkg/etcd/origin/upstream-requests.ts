@@ -13,13 +13,13 @@ import type { UpstreamEntry } from './upstream-log.ts';
  */
 const v2Codec = codec<Request>('etcdserverpb.Request');
 
-/** The first byte of a Request: its id is a number, where an InternalRaftRequest has a message. */
+/** The first byte of a Request. Its first field is a number, whereas that of an InternalRaftRequest is a message. */
 const v2Tag = 0x08;
 const attributesPath = /^\/0\/members\/([0-9a-f]+)\/attributes$/;
 const ignored: ReadonlySet<string> = new Set(['header', 'ID', 'cluster_version_set', 'downgrade_info_set']);
 const nothing = Buffer.alloc(0);
 
-/** Converts an entry to one of our log. */
+/** Converts an upstream entry to our log format. */
 export function entryFrom({ term, index, change, request = nothing }: UpstreamEntry): Entry {
   return change === undefined
     ? { term, index, type: 'normal', data: requestFrom(request) }

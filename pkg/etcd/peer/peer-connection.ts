@@ -28,7 +28,7 @@ export interface PeerConnectionOptions {
   /** Called for every later reply of the peer. */
   readonly onAnswer: () => void;
   readonly onDrain: () => void;
-  /** Called with the socket of the connection, for its counts. */
+  /** Called with the connection's socket, for traffic metrics. */
   readonly onSocket: (socket: Socket) => void;
   /** Called once when the connection ends, except by `close`. */
   readonly onEnd: (reason: ConnectionEnd, err: Error) => void;
@@ -83,7 +83,7 @@ export class PeerConnection {
   write(frame: PeerFrame): void {
     if (!this.#ended) this.#socket.write(frameMessage(encodePeerFrame(frame)));
   }
-  /** Passes what `write` writes to the kernel at once, so that it wakes the peer only once. */
+  /** Flushes the output of `write` in one system call, so that the peer wakes only once. */
   writeTogether(write: () => void): void {
     this.#socket.cork();
     write();

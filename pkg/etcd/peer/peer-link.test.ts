@@ -266,7 +266,7 @@ describe('PeerLink', () => {
       { ...us, memberId: 2n, version: '4.0.0' },
       'incompatible protocol version: this member uses 4.0.0, the peer uses 3.6.8',
     ],
-  ])('%s is named on both sides', async (_, identity, text) => {
+  ])('%s is reported on both sides', async (_, identity, text) => {
     await pair.listen(identity);
     pair.link.connect();
     await until('we say why', () => pair.here.lines.length > 0);
@@ -285,7 +285,7 @@ describe('PeerLink', () => {
   });
 });
 
-test('a ping goes along with other traffic when the next one is due soon, and not before', async () => {
+test('a ping is piggybacked on other traffic only when it is due soon', async () => {
   const virtual = new VirtualClock();
   const running = new RunningClock(virtual, 600);
   const port = await freePort();

@@ -165,8 +165,7 @@ export class PeerLink {
         });
       return;
     }
-    // Messages without entries overtake waiting ones: Raft tolerates reordering, and a late heartbeat would cause an
-    // election.
+    // Messages without entries skip the queue: Raft tolerates reordering, and a late heartbeat would cause an election.
     const small = rest.filter((message) => message.entries.length === 0);
     if (small.length > 0) writeInFrames(connection, small);
     this.#backlog.push(...rest.filter((message) => message.entries.length > 0));

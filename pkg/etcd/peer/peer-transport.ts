@@ -3,11 +3,11 @@ import type { Message } from '../raft/types.ts';
 import type { MessageTransport, Peer } from '../server/raft-node.ts';
 import { PeerLink, type PeerLinkOptions } from './peer-link.ts';
 
-/** Limit of links to members that our log does not contain yet. Further ones get no responses until it does. */
+/** The limit on links to members that are not in our log yet. Further members get no responses until they are. */
 const unlistedMax = 16;
 
 export type PeerTransportOptions = Omit<PeerLinkOptions, 'peerId' | 'urls' | 'onConnected'> & {
-  /** Called when any peer has been connected. */
+  /** Called whenever a peer connects. */
   readonly onConnected: () => void;
 };
 

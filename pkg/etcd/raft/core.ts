@@ -25,9 +25,9 @@ export type OutgoingMessage = { readonly type: MessageType; readonly to: MemberI
 const empty = Buffer.alloc(0);
 const noEntries: readonly Entry[] = [];
 /**
- * Context of messages that get no response, because it would have nothing new for the leader: an append that only
- * carries the commit index to a member whose log is known to match, and a heartbeat to a member that has the whole log
- * and has responded since the last quorum check.
+ * The context of messages that need no response, because it would tell the leader nothing new: an append that only
+ * carries the commit index to a member whose log is known to match, and a heartbeat to an up-to-date member that has
+ * responded since the last quorum check.
  */
 export const noResponseContext = 'news';
 /** Context of vote requests after timeoutNow, which are granted in spite of the present leader's lease. */
@@ -38,9 +38,9 @@ const leasePrefix = 'lease:';
 const commitPrefix = 'commit:';
 
 /**
- * Messages that are sent only after the state behind them is on disk, because they promise it. Vote requests are among
- * them: they state the last entry of the candidate's log and imply that it campaigns once in this term. If a crash
- * undid either, late responses could elect it with another log.
+ * Messages that are sent only after the state that they report is on disk. This includes vote requests: they report the
+ * last entry of the candidate's log and imply that it campaigns only once in this term. If a crash undid either, late
+ * responses could elect it with a different log.
  */
 const sentAfterPersist: ReadonlySet<MessageType> = new Set<MessageType>([
   'appendResponse',
@@ -71,8 +71,8 @@ export class RaftCore {
   failedQuorumChecks = 0;
   transferee: MemberId = noMember;
   /**
-   * In this term a member was asked to campaign in spite of our lease. It may do so at any later time, so the lease is
-   * void for the rest of the term.
+   * Set when a member was told to campaign in this term despite our lease. It may do so at any later time, so the lease
+   * is void for the rest of the term.
    */
   leaseVoid = false;
   /** Index of the last configuration change in the log. No other may be proposed before it is applied. */

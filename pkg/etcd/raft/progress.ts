@@ -17,7 +17,7 @@ export class Progress {
   match = 0;
   next: number;
   state: 'probe' | 'replicate' | 'snapshot' = 'probe';
-  /** In state `snapshot`: the index of the snapshot that is on its way. Otherwise 0. */
+  /** The index of the in-flight snapshot in state `snapshot`, otherwise 0. */
   pendingSnapshot = 0;
   /** It has responded since the last quorum check. */
   recentActive = false;

@@ -48,7 +48,7 @@ export class Raft {
   readonly #core: RaftCore;
   #handedHardState: HardState;
   #handedApply: number;
-  /** The write that was handed out and is not confirmed yet. No further write is handed out until it is. */
+  /** The pending write, until it is confirmed. No other write is issued before then. */
   #outstanding: Persist | undefined;
 
   constructor(options: RaftOptions, restored: RestoredState) {
@@ -67,9 +67,9 @@ export class Raft {
   }
 
   /**
-   * The number of next ticks that do nothing but count, as long as nothing else is called: those of a follower before
-   * its election timeout, and of a leader without followers. Instead of ticking, the caller may sleep, and reports them
-   * with `idle` when it wakes, before it calls anything else.
+   * The number of upcoming ticks that only advance counters, provided that nothing else is called: those of a follower
+   * before its election timeout, and of a leader without followers. The caller may sleep instead of ticking, and must
+   * report the ticks with `idle` before any other call.
    */
   get idleTicks(): number {
     const { role, progress, conf, options, electionElapsed, electionTimeout, heartbeatElapsed } = this.#core;
@@ -143,8 +143,8 @@ export class Raft {
   }
 
   /**
-   * Campaigns after `ticks`, or now with 0, unless a leader appears before. For the first election of a new cluster, and
-   * for a member without others.
+   * Campaigns after `ticks`, or immediately if it is 0, unless a leader appears first. Used for the first election of a
+   * new cluster, and in single-member clusters.
    */
   hastenElection(ticks: number): void {
     const core = this.#core;
@@ -154,9 +154,9 @@ export class Raft {
   }
 
   /**
-   * Reports that the process of a member has certainly ended. If it was the leader and has missed a heartbeat, this
-   * member has no leader from now on and `hastenElection` takes effect; returns true then, once. With leaseReads its
-   * lease must run out first, so nothing changes.
+   * Reports that a member's process has definitely exited. If it was the leader and has missed a heartbeat, this member
+   * forgets the leader, `hastenElection` takes effect, and the call returns true once. With leaseReads this does
+   * nothing, because the lease must expire first.
    */
   reportGone(member: MemberId): boolean {
     const core = this.#core;
@@ -213,8 +213,8 @@ export class Raft {
   }
 
   /**
-   * Removes the log up to `index`, which must be applied. A member that is further behind gets a snapshot. While one is
-   * on its way, the entries after it stay: under load the member would otherwise need another one each time.
+   * Removes the log up to `index`, which must be applied. A member that is further behind gets a snapshot. The entries
+   * after an in-flight snapshot are kept; otherwise, under load, the member would keep needing new snapshots.
    */
   compact(index: number): void {
     const { progress, log } = this.#core;
@@ -350,7 +350,7 @@ export class Raft {
     }));
   }
 
-  // --- inside
+  // --- internals
 
   #tickFollower(): void {
     this.#core.electionElapsed++;

@@ -94,7 +94,8 @@ function accepted(core: RaftCore, message: Message, progress: Progress): void {
   if (!moved && !(progress.match === message.index && progress.state === 'probe')) return;
   if (progress.state === 'probe') progress.becomeReplicate();
   else if (progress.state === 'snapshot') {
-    // The entries that it needs next are in our log again, whether the snapshot or earlier appends brought it so far.
+    // The entries that the follower needs next are in our log, whether it got there by the snapshot or by earlier
+    // appends.
     if (progress.match + 1 >= core.log.firstIndex) progress.becomeReplicate();
   } else progress.inflights.freeTo(message.index);
 

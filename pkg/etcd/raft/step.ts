@@ -53,7 +53,7 @@ function answerEarlierTerm(core: RaftCore, message: Message): void {
   } else if (message.type === 'preVote') {
     core.send({ type: 'preVoteResponse', to: message.from, reject: true });
   } else if (message.type === 'vote') {
-    // Or a member that may never win raises the term as fast as a candidate that needs this vote.
+    // Otherwise, a member that cannot win could raise the term as fast as a candidate that needs this vote.
     core.send({ type: 'voteResponse', to: message.from, reject: true });
   }
 }

@@ -181,7 +181,7 @@ export interface Persist {
   readonly messages: readonly Message[];
 }
 
-/** All work that the state machine asks for. At most one `persist` is outstanding; the rest continues meanwhile. */
+/** The work that the caller must do next. At most one `persist` is outstanding; other work continues meanwhile. */
 export interface Ready {
   /** To be sent at once, in this order. Losing some is allowed. */
   readonly messages: readonly Message[];

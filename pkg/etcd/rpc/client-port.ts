@@ -48,10 +48,10 @@ export class ClientPort {
   #closed: Promise<void> | undefined;
   constructor(options: ClientPortOptions) {
     this.#options = options;
-    // A watch of the gateway may leave its request open for days.
+    // A gateway watch may keep its request open for days.
     this.#http = createHttp({ ...httpLimits, requestTimeout: 0 }, options.http);
     endStalledClients(this.#http);
-    // Node looks for unfinished headers only on servers that listen; this one gets its connections from `#server`.
+    // Node checks header timeouts only on listening servers, and this one receives its connections from `#server`.
     this.#http.emit('listening');
     const { tls } = options;
     if (tls === undefined) {
@@ -68,7 +68,7 @@ export class ClientPort {
     );
     server.on('tlsClientError', (err: Error & { readonly code?: string }, socket) => {
       options.logger.debug({ address: socket.remoteAddress, err: err.message }, 'client TLS handshake failed');
-      // Node leaves this one open.
+      // Node does not close the socket after a handshake timeout.
       if (err.code === 'ERR_TLS_HANDSHAKE_TIMEOUT') socket.destroy();
     });
     this.#server = server;

@@ -20,7 +20,7 @@ import { moveLeader } from './maintenance-move-leader.ts';
 import { maintenanceStatus } from './maintenance-status.ts';
 import { admin, known, type UnaryMethods } from './restricted.ts';
 
-/** The unary methods of the store. The server checks the permissions of requests for the log. */
+/** The unary methods of the store. For requests that go through the log, the server checks permissions. */
 export const storeMethods: UnaryMethods = {
   'etcdserverpb.KV': { Range: range, Put: put, DeleteRange: deleteRange, Txn: txn, Compact: admin(compact) },
   'etcdserverpb.Lease': {
@@ -47,5 +47,5 @@ export const storeMethods: UnaryMethods = {
   },
 };
 
-/** Methods of which gRPC gets an encoded response. */
+/** Methods that return an already encoded response to gRPC. */
 export const encodedMethods: UnaryMethods = { 'etcdserverpb.KV': { Range: encodedRange } };

@@ -1,16 +1,16 @@
 import { TransientMap } from '../../base/transient-map.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 
-/** How long a stopping member waits for pending calls to be answered ... */
+/** How long a stopping member waits for pending calls to complete. */
 const drainMaxMs = 1000;
-/** ... and for the responses to be sent. */
+/** How long it then waits for their responses to be sent. */
 const flushMaxMs = 200;
 const pollMs = 5;
 
 /** The functions that reject a pending call, keyed by an object that belongs to the call. */
 export type RejectCall = TransientMap<object, () => void>;
 
-/** The unary calls that are not answered yet. */
+/** Tracks the unary calls that are in progress. */
 export class PendingCalls {
   /** Calls that complete without waiting for other clients. */
   readonly independent: RejectCall = new TransientMap();

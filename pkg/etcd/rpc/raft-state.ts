@@ -4,7 +4,7 @@ import { checkNow } from '../server/permissions.ts';
 import type { Method } from './request.ts';
 import type { UnaryRpc } from './unary.ts';
 
-/** As many as one can look at. */
+/** The number of log entries to report, small enough to display. */
 const entriesMax = 40;
 
 const idText = (id: MemberId): string => (id === noMember ? '' : id.toString(16));

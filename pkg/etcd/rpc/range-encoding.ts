@@ -8,8 +8,8 @@ const response = codec<RangeResponse>('etcdserverpb.RangeResponse');
 const keyValueTag = 0x12;
 
 /**
- * Encodes a RangeResponse directly from the store: an object, a key and a value for each KeyValue take longer than
- * encoding it.
+ * Encodes a RangeResponse directly from the store, because allocating an object, a key and a value for each KeyValue
+ * costs more than encoding it.
  */
 export function encodeRange(header: ResponseHeader, { versions, count, more }: FoundKeys): Buffer {
   const start = response.encode({ header });

@@ -38,9 +38,7 @@ export function grpcError(cause: unknown): Partial<ServiceError> {
   }
 }
 
-/**
- * Returns true for clients that must not be served by a member without a leader, which they request in the metadata.
- */
+/** Returns true if the client's metadata requires the member to have a leader. */
 export function requiresLeader(call: ServerCall): boolean {
   return call.header('hasleader') === 'true';
 }
@@ -189,7 +187,7 @@ export function clientUnary(
   };
 }
 
-/** Creates the signal only when an RPC uses it. It aborts only if the client goes before the response. */
+/** Creates the signal only when an RPC uses it. It aborts only if the client disconnects before the response. */
 class CallerContext implements CallContext {
   answered = false;
   readonly credentials: () => CallerCredentials;

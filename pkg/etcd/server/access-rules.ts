@@ -10,7 +10,7 @@ export interface Caller {
 
 export const anonymous: Caller = { username: '', revision: 0 };
 
-/** May do everything. The member's own requests have this name. */
+/** The user with all permissions. The member's own requests use this name. */
 export const rootUser = 'root';
 
 export type AuthErrorCode =
@@ -39,7 +39,7 @@ export class AuthError extends Error {
   }
 }
 
-/** Who may read and write which keys. All checks pass while it is not enabled. */
+/** Key access permissions. All checks pass while auth is disabled. */
 export interface AccessRules {
   readonly enabled: boolean;
   /** Incremented by every change of the rules; 1 in a new cluster. */

@@ -22,7 +22,7 @@ export interface FoundKeys {
   readonly versions: readonly Version[];
   /** The number of keys in the range, regardless of the limit. */
   readonly count: number;
-  /** The limit has left some out. */
+  /** Whether the limit omitted some keys. */
   readonly more: boolean;
   readonly revision: number;
 }

@@ -29,8 +29,8 @@ export function isReadOnly(txn: TxnRequest): boolean {
 }
 
 /**
- * Returns true when the client accepts stale data: there are reads, and all are `serializable`. A transaction that only
- * compares has no such field, and mostly asks for the owner of something.
+ * Returns true if the client accepts stale data: the transaction has reads, and all are `serializable`. A compare-only
+ * transaction has no such field, and is typically an ownership check.
  */
 export function isSerializable(txn: TxnRequest): boolean {
   const reads = readsOf(txn);

@@ -170,7 +170,7 @@ test("ids are the same as upstream's", () => {
   expect(computeClusterId(ids).toString(16)).toBe('149967bff681a050');
 });
 
-test('a restored store is raised once, and only while nothing was written to it', () => {
+test("a restored store's revision is bumped once, and only before any write", () => {
   const state = newState();
   put(state, 'a', '1');
   put(state, 'a', '2');

@@ -4,19 +4,19 @@ import { isDiskFull, type FileSystem } from '../wal/file-system.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 
 /**
- * Shows that a member has data, and where its log is. Without this file, a log on a disk that is not mounted could not be
- * distinguished from that of a new member. Releases that do not know it ignore it.
+ * Records that a member has data, and where its log is. Without this file, a member whose WAL disk is not mounted would
+ * look like a new member. Earlier releases ignore it.
  */
 export interface BootstrapMarker extends WalIdentity {
   readonly walDirectory: string;
 }
 
-/** The record in the data directory of a member. */
+/** Returns the path of the marker in a member's data directory. */
 export function bootstrapMarkerFile(dataDirectory: string): string {
   return path.join(dataDirectory, 'member', 'begun');
 }
 
-/** Returns undefined when there is none. Throws WalError corrupt when it cannot be understood. */
+/** Returns undefined if there is no marker. Throws WalError corrupt if it cannot be parsed. */
 export function readBootstrapMarker(files: FileSystem, file: string): BootstrapMarker | undefined {
   if (!files.exists(file)) return undefined;
   try {
@@ -33,8 +33,8 @@ export function readBootstrapMarker(files: FileSystem, file: string): BootstrapM
 }
 
 /**
- * Writes the record unless it is there already. It is durable, and complete or absent, when this resolves. A full disk has
- * none until a later start: the member must run for clients to delete keys.
+ * Writes the marker atomically and durably, unless it already exists. On a full disk it is skipped until a later start,
+ * because the member must run for clients to delete keys.
  */
 export async function writeBootstrapMarker(files: FileSystem, file: string, record: BootstrapMarker): Promise<void> {
   const known = readBootstrapMarker(files, file);
@@ -72,8 +72,8 @@ async function writeWhole(files: FileSystem, file: string, bytes: Buffer): Promi
 }
 
 /**
- * Throws WalError when the member of a data directory has had a log and `identity`, that of the log which is there now,
- * is missing or another one's.
+ * Throws WalError if the marker shows that the member had a log, but the current log (`identity`) is missing or belongs
+ * to another member.
  */
 export function assertLogMatchesMarker(
   files: FileSystem,

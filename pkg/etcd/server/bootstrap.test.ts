@@ -25,7 +25,7 @@ function firstSegment(): string {
   return path.join(directory, name ?? '');
 }
 
-test('a directory without a log, and one in which nothing was written yet, have no identity', () => {
+test('a directory with a missing or empty log has no identity', () => {
   expect(identityInLog(files, directory)).toBeUndefined();
   mkdirSync(directory, { recursive: true });
   writeFileSync(path.join(directory, `${'0'.repeat(16)}-${'1'.padStart(16, '0')}.wal`), Buffer.alloc(segmentBytes));
@@ -48,7 +48,7 @@ test('the identity is found in a log whose first record repeats hundreds of snap
   expect(identityInLog(files, directory)).toEqual(identity);
 });
 
-test('a damaged or lost beginning is an error, never a new member', async () => {
+test('a corrupt or missing first segment is an error, not a new member', async () => {
   const wal = await Wal.create({ directory, identity, files, segmentBytes });
   await wal.append(
     { term: 1, vote: 0n, commit: 1 },

@@ -18,7 +18,7 @@ export const bootstrapTerm = 1;
 export function identityInLog(files: FileSystem, walDirectory: string): WalIdentity | undefined {
   const [first, ...later] = listSegments(files, walDirectory);
   if (first === undefined) return undefined;
-  // The first frame repeats all snapshots that were there, so it can be longer.
+  // The first frame lists all existing snapshots, so it can be longer.
   const head = decodeFrame(files.read(first.path, 0, headBytes), 0);
   const records = typeof head === 'string' ? readSegment(files, first).records : head.records;
   const metadata = records.find((record) => record.kind === 'metadata');

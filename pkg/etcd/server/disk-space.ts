@@ -58,7 +58,7 @@ export async function watchDiskSpace(
     check();
     wake();
   });
-  // The disk can have been full when this member was last stopped.
+  // The disk may have been full when this member last stopped.
   void server.linearize().then(
     () => {
       isOver ||= !wasFull && hasAlarm(server);
@@ -93,7 +93,7 @@ function hasQuota({ state, options: { limits } }: EtcdServer): boolean {
   return state.store.databaseBytes + limits.requestBytesMax < limits.quotaBytes;
 }
 
-/** Raises or disarms the alarm of this member, unless that is done. */
+/** Raises or disarms this member's alarm, unless it is already in that state. */
 async function changeAlarm(server: EtcdServer, action: 'ACTIVATE' | 'DEACTIVATE'): Promise<void> {
   if (hasAlarm(server) === (action === 'ACTIVATE')) return;
   try {

@@ -123,7 +123,7 @@ test("does not start over when a member's log is gone or replaced by another's",
   const other = path.join(directory, 'other');
   await (await Wal.create({ directory: other, identity: { clusterId: 5n, memberId: 2n }, files })).close();
   await expect(openAt(other, 2n)).rejects.toThrow('give the --wal-dir and the --data-dir of one member');
-  // It was moved to another place.
+  // The log was moved to another directory.
   await (await openAt(path.join(unmounted, 'wal'))).wal.close();
 });
 

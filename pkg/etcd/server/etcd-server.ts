@@ -32,7 +32,7 @@ import { SnapshotSchedule } from './snapshot-schedule.ts';
 import { applyRequest, type Applied, type ReplicatedState } from './state-machine.ts';
 
 export interface ServerLimits {
-  /** The least number of entries between snapshots. */
+  /** The minimum number of entries between snapshots. */
   readonly snapshotCount: number;
   /**
    * The number of applied entries to keep in memory, so that a member that is slightly behind needs no snapshot.
@@ -59,7 +59,7 @@ export interface EtcdServerOptions {
   readonly electionTicks: number;
   readonly preVote: boolean;
   readonly limits: ServerLimits;
-  /** Makes the rules of a new cluster. */
+  /** Creates the access rules of a new cluster. */
   readonly createRules: () => ReplicatedRules;
   /** Absent when this member issues no tokens. */
   readonly sessions?: Sessions;
@@ -287,8 +287,8 @@ export class EtcdServer implements NodeListener {
     return this.node.propose(encodeMemberChanges(changes, 'auto'), 'confChange');
   }
   /**
-   * Ends this member because it was removed. Other members report this too, because it may never get the log entry of
-   * its removal.
+   * Stops this member because it was removed. Other members also report the removal, because this one may never receive
+   * that log entry.
    */
   leave(reason: string): void {
     this.options.logger.error(
@@ -396,7 +396,7 @@ export class EtcdServer implements NodeListener {
     for (const listener of this.#stateListeners) listener(status);
   }
 
-  // --- inside
+  // --- internals
 
   #applyRequest(request: InternalRaftRequest): void {
     const id = String(request.header?.ID ?? request.ID ?? 0);
@@ -404,7 +404,7 @@ export class EtcdServer implements NodeListener {
       id,
       applyRequest(this.state, request, this.options.clock.monotonicMs(), this.#appliedIndex, this.options.sessions),
     );
-    // Earlier versions do not know this request. They find its effect in the snapshot.
+    // Earlier releases cannot apply this request, so take a snapshot that includes its effect.
     if (request.raise_revision !== undefined) this.#startSnapshot();
   }
   /**
@@ -462,7 +462,7 @@ export class EtcdServer implements NodeListener {
     membership.restore(state.members, state.removed);
     alarms.clear();
     for (const alarm of state.alarms) alarms.add(alarm);
-    // Changes of users that this member has missed may have ended any session.
+    // User changes that this member missed may have invalidated any session.
     if (state.auth?.revision !== auth.revision) this.options.sessions?.closedAll();
     auth.restore(state.auth);
   }

@@ -88,7 +88,7 @@ export function rejectLostData(memberId: bigint): never {
   );
 }
 
-/** The responding members are a minority, and may not know that this one has run. */
+/** Rejects the start when only a minority responds, since it may not know that this member has run. */
 export function rejectUncertain(memberId: bigint): never {
   throw new JoinError(
     'uncertain',

@@ -39,7 +39,7 @@ describe('LeaderLeases', () => {
     const response = await leasesOf(granted(), () => undefined).keepAlive({ ID: '7' }, true);
     expect(response.TTL).toBe(5);
   });
-  test('a renewal is in the log before it is confirmed, if the log says that less time is left', async () => {
+  test('a renewal is logged before it is confirmed if the last checkpoint has less time left', async () => {
     const lessor = granted();
     lessor.checkpoint(id, 2);
     const atOnce = leasesOf(lessor, () => {

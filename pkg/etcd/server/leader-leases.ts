@@ -76,7 +76,7 @@ export class LeaderLeases {
       await this.#server.proposeAsLeader({ lease_checkpoint: { checkpoints: [{ ID: id.toString() }] } });
     await this.#server.linearize();
     if (!this.#server.isLeader || this.#server.status.term !== term) throw new EtcdError('leaderChanged');
-    // The grant of the lease may have been applied only now, or its revocation, which an earlier leader has proposed.
+    // The lease's grant, or a revocation proposed by an earlier leader, may have been applied in the meantime.
     const ttl = this.#renew(id);
     return { header: this.#server.header(), ID: id.toString(), ...(ttl > 0 ? { TTL: ttl } : {}) };
   }

@@ -110,7 +110,7 @@ export function replayMemberChanges(membership: Membership, changes: Iterable<Bu
         membership.apply(change);
       }
     } catch {
-      // Refused, as when the entry was applied.
+      // The change was also rejected when the entry was first applied.
     }
   }
 }

@@ -69,14 +69,14 @@ export function checkLeaseKeys({ auth, lessor }: Guarded, caller: Caller, kind: 
   for (const key of lessor.get(id)?.keys ?? []) auth.checkAccess(caller, kind, key, '');
 }
 
-/** To revoke or renew a lease decides how long its keys exist, so the caller must be allowed to write them. */
+/** Revoking or renewing a lease affects the lifetime of its keys, so the caller needs write permission for them. */
 export function checkLeaseChange(guarded: Guarded, caller: Caller, id: bigint): void {
   guarded.auth.checkKnown(caller);
   checkLeaseKeys(guarded, caller, 'WRITE', id);
 }
 
 /**
- * Runs a check outside the log. This member may not have the latest permissions yet, so a denial counts only after it
+ * Runs a check outside the log. This member may not have the latest permissions yet, so a denial is final only after it
  * has caught up.
  */
 export async function checkNow(server: CatchingUp, check: (guarded: Guarded) => void): Promise<void> {

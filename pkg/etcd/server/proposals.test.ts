@@ -80,7 +80,7 @@ describe('Proposals', () => {
     await pass(1000);
     expect(late).toHaveLength(3);
   });
-  test('the proposer applies what all others read', () => {
+  test('the proposer applies the same request that other members decode', () => {
     const text = fc.constantFrom('', 'root', 'é', '\0', '\ud800', 'a\udc00b', '__proto__', 'x'.repeat(300));
     const number = fc.constantFrom('0', '1', '-1', '9007199254740993', '9223372036854775807');
     const op = fc.oneof(
@@ -104,7 +104,7 @@ describe('Proposals', () => {
         try {
           pending = proposals.propose(one as InternalRaftRequest);
         } catch {
-          // Refused: nothing may be in the log.
+          // The request was rejected, so the log must be empty.
           expect(taken).toEqual([]);
         }
         pending.catch(() => undefined);

@@ -8,14 +8,14 @@ import { EtcdError } from '../wire/errors.ts';
 import type { RequestIds } from './request-id.ts';
 import type { Applied } from './state-machine.ts';
 
-/** For requests in a log. */
+/** The codec for requests in the log. */
 export const requestCodec = storedCodec<InternalRaftRequest>('etcdserverpb.InternalRaftRequest');
 const newRequestCodec = codec<InternalRaftRequest>('etcdserverpb.InternalRaftRequest');
 
 /** The limit on pending requests in one member. More are rejected with tooManyRequests. */
 const pendingMax = 5000;
 const pendingBytesMax = 128 * 1024 * 1024;
-/** Limit of an entry, whatever --max-request-bytes allows: a larger one fits no frame to the other members. */
+/** The size limit of an entry, regardless of --max-request-bytes. A larger one would not fit in a peer frame. */
 const entryBytesMax = peerMessageBytesMax - 2 * 1024 * 1024;
 const slabBytes = 128 * 1024;
 
@@ -166,8 +166,8 @@ export class Proposals {
 }
 
 /**
- * Returns the request as it is read from its entry. Requests about keys contain only bytes and numbers, and a decoder has
- * made them, so they are not decoded again; a name may be text that cannot be written as UTF-8.
+ * Returns the request as other members will decode it. Key requests contain only bytes and numbers and came from a
+ * decoder, so they are returned unchanged. Other requests may contain names that are not valid UTF-8.
  */
 function asRead(request: InternalRaftRequest, bytes: Buffer): InternalRaftRequest {
   const aboutKeys = request.put ?? request.txn ?? request.delete_range;

@@ -124,7 +124,7 @@ describe('RaftNode', () => {
     await node.stop();
   });
 
-  describe('of a follower', () => {
+  describe('as a follower', () => {
     const tickMs = 100;
     let clock: CountingClock;
     let sent: string[];
@@ -191,7 +191,7 @@ describe('RaftNode', () => {
       }
       expect(campaigns()).toEqual([]);
       await clock.advanceAsync(50);
-      // The tenth tick after the heartbeat, which arrived between two.
+      // The tenth tick after the heartbeat, which arrived between two ticks.
       expect(campaigns()).toEqual(['1200 preVote 2', '1200 preVote 3']);
     });
 
@@ -206,7 +206,7 @@ describe('RaftNode', () => {
       expect(campaigns()).toEqual(['300 preVote 2', '300 preVote 3']);
     });
 
-    test('handles a message that arrived before a late election timeout first, and then waits for a whole one', async () => {
+    test('handles a message that arrived before a late election timeout, then waits for a full timeout', async () => {
       heartbeat();
       await clock.advanceAsync(900);
       clock.late(500, heartbeat);

@@ -69,7 +69,7 @@ export interface RaftNodeOptions {
 export class RaftNode {
   readonly #options: RaftNodeOptions;
   readonly #raft: Raft;
-  /** Set for the next tick that may do something, or an earlier one. */
+  /** Fires at or before the next tick that may do something. */
   #timer: Timer | undefined;
   /** Infinity: no timer is set. */
   #timerDueMs = Infinity;
@@ -185,7 +185,7 @@ export class RaftNode {
     const ticks = Math.min(idleTicks, Math.floor((nowMs + earlyMaxMs - this.#tickedMs) / tickMs));
     if (ticks <= 0) return;
     this.#raft.idle(ticks);
-    // What is left is at most the one tick that is due.
+    // At most the one due tick remains.
     this.#tickedMs = Math.max(this.#tickedMs + ticks * tickMs, nowMs - tickMs);
   }
   /**
@@ -209,7 +209,7 @@ export class RaftNode {
     this.#countIdleTicks();
     const nowMs = clock.monotonicMs();
     if (nowMs + earlyMaxMs - this.#tickedMs < tickMs) return;
-    // Only one: ticks that were missed while the process was suspended are not replayed.
+    // Count only one tick: ticks that were missed while the process was suspended are not replayed.
     this.#tickedMs = nowMs;
     this.#raft.tick();
     this.#schedule();
@@ -249,7 +249,8 @@ export class RaftNode {
   /** Applies entries, at least one, until the time is up. Returns false when entries are left. */
   #applyUntil(sliceEndMs: number): boolean {
     const { clock, listener } = this.#options;
-    // Raft has taken a snapshot from the leader that includes the rest; the state follows when that is in the log.
+    // Raft has accepted a snapshot from the leader that covers the remaining entries. The state is restored once the
+    // snapshot is recorded in the log.
     if ((this.#toApply[0]?.index ?? Infinity) <= this.#raft.appliedIndex) this.#toApply = [];
     let at = 0;
     while (at < this.#toApply.length) {
@@ -312,7 +313,7 @@ export class RaftNode {
   }
 }
 
-/** Adds the state to the message, which is what an operator reads first. */
+/** Adds the Raft state to the error message, which operators read first. */
 function withState(cause: AssertionError, raft: RaftStatus): AssertionError {
   const { state } = cause;
   const facts = Object.entries({ ...(typeof state === 'object' ? state : { value: state }), ...raft });

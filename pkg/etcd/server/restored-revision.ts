@@ -15,7 +15,7 @@ import type { EtcdServer } from './etcd-server.ts';
  */
 const revisionsPerMs = 100;
 const epochMs = Date.UTC(2025, 0, 1);
-/** Clients and codecs take larger numbers. It keeps a clock that is centuries ahead from using them up. */
+/** Keeps a clock that is centuries ahead from exhausting the range that clients and codecs support. */
 const revisionMax = 2 ** 48;
 
 const retryMs = 100;
@@ -36,8 +36,8 @@ export function isFreshlyRestored({ state, restored: { snapshot, entries, hardSt
 }
 
 /**
- * Raises the revision of a restored store before any client is served. The members agree on it through the log, because
- * they can begin minutes apart: each proposes its own, and the first one counts. Resolves when the store is raised here.
+ * Bumps the revision of a restored store before any client is served. Members can start minutes apart, so they agree
+ * through the log: each proposes a revision, and the first one wins. Resolves when the bump is applied on this member.
  */
 export async function raiseRestored(
   server: EtcdServer,

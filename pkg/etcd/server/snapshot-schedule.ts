@@ -4,8 +4,8 @@ import type { Store } from '../mvcc/store.ts';
 /** A snapshot writes at most this many changes for each one in the log since the last snapshot. */
 const writtenPerChange = 2;
 /**
- * The log in memory is released in sections that end at this size or after `snapshotCount` entries. Of large entries only
- * the last section and the present one are kept: a member that is further behind gets the state instead.
+ * The in-memory log is released in sections that end at this size or after `snapshotCount` entries. With large entries,
+ * only the previous and current sections are kept, and a member that is further behind gets a snapshot.
  */
 const sectionBytesMax = 8 * 1024 * 1024;
 
@@ -56,7 +56,7 @@ export class SnapshotSchedule {
     if (entries < this.#limits.snapshotCount) return false;
     return Math.max(entries, changesOf(store) - this.#savedChanges) * writtenPerChange >= store.storedCount;
   }
-  /** A snapshot of the state at `index`, the present one, has been taken or received. */
+  /** Records that a snapshot of the current state, at `index`, was taken or received. */
   saved(index: number, store: Contents): void {
     this.#savedIndex = index;
     this.#savedChanges = changesOf(store);

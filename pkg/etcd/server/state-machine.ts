@@ -116,7 +116,7 @@ function apply(state: ReplicatedState, request: InternalRaftRequest, nowMs: numb
     return { header: { revision: store.revision } };
   }
   if (request.raise_revision !== undefined) {
-    // Each member proposes one, and only the first finds the store as it was restored.
+    // Each member proposes a bump, but only the first still finds the restored revision.
     const to = clampedNumberOf(request.raise_revision.to);
     if (store.revision === clampedNumberOf(request.raise_revision.from) && to > store.revision) store.raise(to);
     return { header: { revision: store.revision } };

@@ -61,7 +61,7 @@ describe('Membership', () => {
     again.restore(membership.list(), [...membership.removed]);
     expect(again.isRemoved(2n)).toBe(true);
   });
-  test('the id of an added member depends on the present second', () => {
+  test('the ID of an added member depends on the current time in seconds', () => {
     const urls = ['http://10.0.0.4:2380'];
     expect(computeJoinerId(urls, 1_700_000_000_999)).toBe(computeMemberId(urls, '1700000000'));
     expect(computeJoinerId(urls, 1_700_000_001_000)).not.toBe(computeJoinerId(urls, 1_700_000_000_000));

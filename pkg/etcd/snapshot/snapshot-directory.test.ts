@@ -23,7 +23,7 @@ describe('purging snapshots', () => {
     for (const index of [10, 20, 25, 30, 1000, 1001]) await snapshots.receive(markAt(index), [Buffer.from('x')]);
     const recorded = [10, 20, 30].map(markAt);
     expect(snapshots.purge(recorded)).toBe(20);
-    // Those after 30 may be on their way to the log. The next one that it records removes them.
+    // Snapshots after 30 may not be recorded in the log yet. They are removed when the next one is recorded.
     expect(readdirSync(directory).sort()).toEqual(names(20, 30, 1000, 1001));
     expect(snapshots.purge([...recorded, markAt(1001)])).toBe(30);
     expect(readdirSync(directory).sort()).toEqual(names(30, 1001));

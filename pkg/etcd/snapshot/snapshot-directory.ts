@@ -115,8 +115,8 @@ export class SnapshotDirectory {
   }
 
   /**
-   * Removes all but the newest files that the log has recorded, and returns the index of the oldest one left. A file
-   * after them stays: it has just been received, and Raft may be about to record it.
+   * Removes all but the newest files that the log has recorded, and returns the index of the oldest one left. Later
+   * files are kept, because they were just received and Raft may be about to record them.
    */
   purge(recorded: readonly SnapshotMark[]): number {
     const found = this.#list();

@@ -6,7 +6,7 @@ import type { CapturedAuth } from '../snapshot/member-state.ts';
 import { applyAuth, simpleToken } from './apply-request.ts';
 import { captureAuth, releaseAuth } from './stored-users.ts';
 
-/** Users and roles as the rules of a member. */
+/** Implements a member's access rules with users and roles. */
 export class ReplicatedUsers implements ReplicatedRules {
   readonly store = new AuthStore();
 

@@ -2,12 +2,12 @@
  * The disk operations of a member. node-file-system.ts implements them; the simulation has a disk that loses and tears
  * unsynced writes.
  *
- * Durable are: a `sync`ed write, with all earlier writes to the same file; a file's name, once `syncDirectory` of its
- * directory has returned; and `truncate`, when it returns. Of an unsynced write, any part may be on the disk after a
- * crash.
+ * The following are durable: a `sync`ed write, with all earlier writes to the same file; a file's name, once
+ * `syncDirectory` of its directory has returned; and `truncate`, when it returns. After a crash, any part of an
+ * unsynced write may be on disk.
  *
  * An Error with `code` ENOSPC means that the disk is full and earlier writes are intact; the caller may retry later.
- * Any other error is final for the file: a later success proves nothing.
+ * Any other error is fatal for the file, even if a later call succeeds.
  */
 export interface FileSystem {
   /** Returns the names in a directory, unordered; none if it does not exist. Throws when it cannot be read. */
@@ -27,13 +27,13 @@ export interface FileSystem {
   rename(from: string, to: string): void;
   truncate(path: string, size: number): void;
   syncDirectory(path: string): void;
-  /** Opens an existing file for the writes that acknowledgements wait for. Other I/O does not delay them. */
+  /** Opens an existing file for latency-critical log writes. Other I/O does not delay them. */
   openLog(path: string): WalFile;
   /** Creates an empty file for sequential writes. */
   create(path: string): BulkFile;
   /**
-   * Creates or replaces a file of `size` zero bytes, which are durable, but not its name. Leaves no file behind when it
-   * fails.
+   * Creates or replaces a file of `size` zero bytes. Its content is durable on return, but its name is not. Leaves no
+   * file behind on failure.
    */
   prepare(path: string, size: number): Promise<void>;
   close(): Promise<void>;

@@ -15,7 +15,7 @@ describe('the log thread', () => {
     rmSync(directory, { recursive: true });
   });
 
-  test('writes each at its place, in the order of the calls, larger ones in pieces', async () => {
+  test('writes at the given offsets in call order, and splits large writes', async () => {
     const file = path.join(directory, 'log');
     const fd = openSync(file, 'w+');
     const large = Buffer.alloc(1_300_000, 'l');

@@ -48,7 +48,7 @@ interface Write {
   readonly reject: (err: Error) => void;
   /** Bytes passed to the thread so far. */
   done: number;
-  /** The time of the thread for them. */
+  /** The time that the thread has spent writing them. */
   tookMs: number;
 }
 

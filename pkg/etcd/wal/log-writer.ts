@@ -2,18 +2,18 @@ import { fdatasyncSync, writeSync } from 'node:fs';
 import { LogThread } from './log-thread.ts';
 
 /**
- * The largest synchronous write of a member of a larger cluster: one or a few small requests. A larger write means that
- * there is other work to do in the meantime.
+ * The largest synchronous write in a multi-member cluster: one or a few small requests. A larger write means that there
+ * is other work to do in the meantime.
  */
 const directBytesMax = 4096;
-/** The same for a member without others: the requests of some hundred clients, which all wait for this write. */
+/** The same limit in a single-member cluster: the requests of a few hundred clients, which all wait for this write. */
 const aloneBytesMax = 128 * 1024;
 /** When syncs take longer on average, all of them are done in the thread. */
 const fastMs = 2;
 const averageOver = 16;
 /** The assumed average of an unknown disk: about 50 quick syncs bring it below `fastMs`. */
 const unknownMs = 50;
-/** After a sync this slow, a member of a larger cluster uses only the thread for `calmMs`. */
+/** After a sync this slow, a member of a multi-member cluster uses only the thread for `calmMs`. */
 const slowMs = 20;
 const calmMs = 10_000;
 

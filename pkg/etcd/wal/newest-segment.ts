@@ -2,10 +2,9 @@ import path from 'node:path';
 import { isDiskFull, type FileSystem } from './file-system.ts';
 
 /**
- * An empty file whose name holds the number of the newest segment with records. Without it, a log whose newest segments
- * are missing would look like one that ends there. It is renamed after the first records of a segment are durable, so
- * it never promises a segment that a crash can lose, and the next directory sync covers it. Releases that do not know
- * it ignore it.
+ * Returns the name of an empty marker file that holds the number of the newest segment with records. Without it, the
+ * loss of the newest segments would go undetected. It is renamed only after the first records of a segment are durable,
+ * so it never names a segment that a crash can lose, and the next directory sync covers it. Earlier releases ignore it.
  */
 function nameOf(number: number): string {
   return `newest-${number.toString(16).padStart(16, '0')}`;

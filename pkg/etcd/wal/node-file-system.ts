@@ -109,7 +109,7 @@ export class NodeFileSystem implements FileSystem {
   }
   /** Writes in slices in the shared thread pool, so that it does not delay appends. */
   async prepare(path: string, size: number): Promise<void> {
-    // Filling the disk to find out would harm other processes that use it.
+    // Check the free space first, because filling the disk would harm other processes that use it.
     const { bavail, bsize } = statfsSync(dirname(path));
     if (bavail * bsize < size)
       throw Object.assign(

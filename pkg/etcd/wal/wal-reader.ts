@@ -75,7 +75,7 @@ export function readSegment(files: FileSystem, segment: Segment): SegmentContent
       throw new WalError('corrupt', `${segment.path} does not begin with a record that identifies its member`);
     firstSequence ??= frame.sequence;
     lastSequence = frame.sequence;
-    // One by one: a call takes no more than some 120,000 arguments, and one frame can have more small entries.
+    // Push one at a time: a call accepts only about 120,000 arguments, and a frame can have more entries than that.
     for (const record of frame.records) records.push(record);
     at = frame.end;
   }

@@ -9,7 +9,7 @@ export interface WalIdentity {
 
 export interface WalContent {
   readonly hardState: HardState;
-  /** Without gaps; the first may lie before the snapshot that the caller starts from. */
+  /** Contiguous entries. The first may precede the snapshot that the caller starts from. */
   readonly entries: readonly Entry[];
   /** Every snapshot that was recorded, oldest first. */
   readonly snapshots: readonly SnapshotMark[];

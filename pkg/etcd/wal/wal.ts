@@ -119,7 +119,7 @@ export class Wal {
     } finally {
       await synced;
     }
-    // A release that does not know the record may have written segments since.
+    // An earlier release without the marker may have written more segments since.
     await recordNewestSegment(files, directory, last.segment.number);
     wal.#adoptSpare();
     return { wal, content };
@@ -153,7 +153,7 @@ export class Wal {
   ): Promise<void> {
     for (const batch of batches) {
       const isLast = batch === batches.at(-1);
-      // A commit index must never lie beyond the entries that reached the disk.
+      // The commit index must never exceed the last entry on disk.
       const state =
         hardState === undefined || isLast
           ? hardState

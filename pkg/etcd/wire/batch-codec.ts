@@ -69,7 +69,7 @@ const entryRequires = bitsOf(tags.entryType, tags.entryTerm, tags.entryIndex);
 
 const noData = Buffer.alloc(0);
 
-// --- ids: 64 random bits, of which few different ones occur, so their encoding is cached
+// --- IDs: 64 random bits, with few distinct values, so their encoding is cached
 
 interface KnownId {
   readonly id: MemberId;

@@ -73,7 +73,7 @@ export function storedCodec<T>(name: string): Codec<T> {
   };
 }
 
-/** Half a surrogate pair was written with three bytes, each of which a decoder would replace by a U+FFFD of its own. */
+/** A lone surrogate was written as three bytes, and a decoder would replace each of them with U+FFFD. */
 function repairedText(bytes: Uint8Array): string {
   const text = Buffer.from(bytes).toString('latin1');
   return Buffer.from(text.replace(/\xed[\xa0-\xbf][\x80-\xbf]/g, '\xef\xbf\xbd'), 'latin1').toString();

@@ -69,7 +69,7 @@ const table = {
   electionNoLeader: [status.UNKNOWN, 'election: no leader'],
   electionNotLeader: [status.UNKNOWN, 'election: not leader'],
   sessionExpired: [status.UNKNOWN, 'mutex: session is expired'],
-  /** Not an error of upstream: a feature that this server does not have. */
+  /** Not an upstream error. Reports a feature that this server does not implement. */
   unsupported: [status.UNIMPLEMENTED, 'etcdserver: not supported by this server'],
 } as const;
 

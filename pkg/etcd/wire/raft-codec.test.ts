@@ -56,7 +56,7 @@ describe('messages', () => {
         },
       }),
     ],
-  ])('%s survives the wire', (_, sent) => {
+  ])('%s round-trips', (_, sent) => {
     expect(decodeRaftMessage(encodeRaftMessage(sent))).toEqual(sent);
     expect(decodePeerFrame(encodePeerFrame({ kind: 'batch', messages: [sent, sent] }))).toEqual({
       kind: 'batch',
@@ -151,7 +151,7 @@ describe('configuration changes', () => {
     ['an explicit set of none', { changes: [], transition: 'explicit' }, 0n, none],
     ['leaving the joint configuration', leaveJoint, 0n, none],
     ['leaving, with a context', leaveJoint, 0n, Buffer.from('x')],
-  ])('%s survives the log', (_, change, id, context) => {
+  ])('%s round-trips through the log', (_, change, id, context) => {
     expect(decodeConfChange(encodeConfChange(change, id, context))).toEqual({ change, id, context });
   });
 

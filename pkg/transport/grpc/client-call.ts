@@ -48,7 +48,7 @@ export class ClientCall extends ClientStream {
   }
   takeData(bytes: Buffer): void {
     const fault = this.#reader.push(bytes, (message) => {
-      // A copy: the decoded values refer to it, and would otherwise keep everything that arrived together in memory.
+      // Copy the message, because decoded values refer to it and would otherwise retain the whole network buffer.
       const copy = Buffer.from(message);
       if (this.#listener.message === undefined) this.#message = copy;
       else if (!this.#ended) this.#listener.message(copy);

@@ -73,7 +73,7 @@ beforeEach(() => {
   ended.length = 0;
 });
 
-test('messages larger than every window arrive whole, in both directions, beside short ones', async () => {
+test('messages larger than the flow-control windows arrive intact in both directions, alongside short ones', async () => {
   await withServer(echo, async (connection) => {
     const long = Buffer.alloc(9 * 1024 * 1024, 'abcdefg');
     const responses = await Promise.all([
@@ -90,7 +90,7 @@ test('messages larger than every window arrive whole, in both directions, beside
   });
 });
 
-test('more calls than the server allows at once wait for each other', async () => {
+test("calls beyond the server's concurrency limit are queued", async () => {
   let open = 0;
   let most = 0;
   const slow: Answer = (stream, body) => {

@@ -24,7 +24,7 @@ export class GrpcConnection extends ClientConnection {
   call(path: string, request: Buffer, done: (outcome: CallOutcome) => void): () => void {
     return this.start(path, request, { done });
   }
-  /** The same for a call with any number of responses, if the listener has `message`. */
+  /** Like `call`, but supports any number of responses if the listener has `message`. */
   start(path: string, request: Buffer, listener: ClientCallListener): () => void {
     let block = this.#blocks.get(path);
     if (block === undefined) {

@@ -106,7 +106,7 @@ it('decodes binary metadata', async () => {
   expect(received).toEqual(['\u0000\u00c8\u00ff', 'AMj/']);
 });
 
-it('names an unknown service, method or encoding', async () => {
+it('reports an unknown service, method or encoding', async () => {
   await server.start({ '/x.Y/Z': echo });
   const client = server.client();
   expect(await callServer(client, '/x.Y/Other', [])).toMatchObject({

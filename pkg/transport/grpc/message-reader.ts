@@ -7,7 +7,7 @@ export function frameMessage(message: Buffer): Buffer {
   message.copy(framed, messageHeaderBytes);
   return framed;
 }
-/** A message that is written when it is sent: a Buffer, or something that is cheaper to write than to hold as one. */
+/** A Buffer, or an object that serializes itself at send time to avoid allocating one. */
 export interface WritableMessage {
   readonly length: number;
   /** Writes `length` bytes to `target` at `at`, and returns their number. */
@@ -52,7 +52,7 @@ export class MessageReader {
     this.#parts.push(chunk);
     this.#bytes += chunk.length;
     while (this.#bytes >= this.#wanted) {
-      // Concatenated only when the wanted bytes are there: a long message arrives in many chunks.
+      // Concatenate only when enough bytes have arrived, because a long message comes in many chunks.
       const all = this.#parts.length === 1 ? (this.#parts[0] as Buffer) : Buffer.concat(this.#parts);
       const length = all.readUInt32BE(1);
       if (all[0] !== 0) return { kind: 'compressed' };

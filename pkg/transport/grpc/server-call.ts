@@ -17,7 +17,7 @@ export interface ServerCallListener {
   message(bytes: Buffer): void | Promise<void>;
   /** The client will send no more. */
   end?(): void;
-  /** The call is over, with a response or without one. Called once. */
+  /** Called once when the call ends, with or without a response. */
   closed?(): void;
 }
 
@@ -79,7 +79,7 @@ export class ServerCall {
     this.#stream.write(messageHeader(message.length));
     this.#stream.write(message, sent);
   }
-  /** As `write`, for several messages: joined, they cost a fraction of what they cost one by one. */
+  /** Like `write` for several messages, which is much cheaper than writing them one at a time. */
   writeAll(messages: readonly WritableMessage[], sent?: () => void): void {
     if (this.isOver) return;
     this.#begin();

@@ -7,8 +7,8 @@ const ok = trailerBlock({ 'grpc-status': '0', 'grpc-message': '' });
 const messageBytesMax = 8 * 1024;
 
 /**
- * Percent-encodes all but printable ASCII, as gRPC requires for grpc-message, and spaces at its ends: HTTP/2 has no
- * such values, and clients drop them.
+ * Percent-encodes everything except printable ASCII, as gRPC requires for grpc-message. Leading and trailing spaces are
+ * encoded too, because HTTP/2 forbids them and clients drop such values.
  */
 function escapeMessage(text: string): string {
   const escaped = [...Buffer.from(text)]

@@ -7,7 +7,7 @@ import type { Clock } from '../../base/clock.ts';
 const cancelledMs = 1000;
 const perStream = 4;
 
-/** Counts the requests that one client has cancelled lately. */
+/** Counts the requests that one client has cancelled recently. */
 export class Cancellations {
   readonly #clock: Clock;
   readonly #max: number;

@@ -37,7 +37,7 @@ export class ClientConnection {
     this.#frame(type, flag, id, payload);
     return !this.#closed;
   });
-  /** Headers whose CONTINUATION frames have not all come; undefined between headers. */
+  /** A header block that is waiting for CONTINUATION frames, if any. */
   #block: { readonly stream: number; readonly endStream: boolean; readonly parts: Buffer[]; bytes: number } | undefined;
   #nextStream = 1;
   /** The server's limit; undefined until its first SETTINGS, and if it has none. */
@@ -68,7 +68,7 @@ export class ClientConnection {
     this.#flushLater();
   }
 
-  /** Whether one more stream can begin at once. Until the server has sent its limit, a hundred can. */
+  /** Whether another stream can be opened immediately. The limit is 100 until the server sends its own. */
   get hasRoom(): boolean {
     return this.#calls.size + this.#queue.length < (this.#streamsMax ?? streamsBeforeSettings);
   }
@@ -94,7 +94,7 @@ export class ClientConnection {
     stream.unacknowledged = 0;
     this.#flushLater();
   }
-  /** Asks the server for a sign of life. */
+  /** Sends a PING and calls the callback when it is acknowledged. */
   ping(answered: () => void): void {
     this.#pong = answered;
     this.#writer.frame(frameTypes.ping, flags.none, 0, Buffer.alloc(8));
@@ -125,7 +125,7 @@ export class ClientConnection {
     for (const call of this.#queue.splice(0)) call.lose(reason, false);
   }
 
-  // --- out
+  // --- sending
 
   #flushLater(): void {
     if (this.#flushing || this.#closed) return;
@@ -137,7 +137,7 @@ export class ClientConnection {
   }
   #flush(): void {
     for (const id of this.#blocked) this.#sendBody(id, this.#calls.get(id) as ClientStream);
-    // Opening the last stream that the connection has ends the queue.
+    // Opening the last available stream ID clears the queue.
     while (this.#calls.size < (this.#streamsMax ?? Infinity)) {
       const call = this.#queue.shift();
       if (call === undefined) break;
@@ -184,7 +184,7 @@ export class ClientConnection {
     this.#blocked.delete(id);
   }
 
-  // --- in
+  // --- receiving
 
   #receive(chunk: Buffer): void {
     if (this.#closed) return;
@@ -318,7 +318,7 @@ export class ClientConnection {
   }
 }
 
-/** The shortest payloads of the frames that hold numbers. */
+/** The minimum payload length of frames with fixed fields. */
 const payloadBytesMin: Readonly<Record<number, number>> = {
   [frameTypes.resetStream]: 4,
   [frameTypes.windowUpdate]: 4,

@@ -4,7 +4,7 @@ import type { HeaderField } from './header-decoder.ts';
 export abstract class ClientStream {
   /** 0 until the request is sent. */
   id = 0;
-  /** As HPACK. */
+  /** HPACK-encoded. */
   readonly headers: Buffer;
   /** The unsent part of the body. */
   unsent: Buffer;

@@ -8,8 +8,8 @@ export interface Origin {
 }
 
 /**
- * HPACK (RFC 7541) is put together as text whose characters are the bytes. Headers are sent as literals without
- * indexing: they are short, and so the other side's dynamic table is never used.
+ * HPACK (RFC 7541) is built as a string with one character per byte. Headers are short, so they are sent as literals
+ * without indexing, and the peer's dynamic table is never used.
  */
 const literal = (text: string): string => number(0, 0x7f, text.length) + text;
 const named = (index: number, value: string): string => number(0, 0x0f, index) + literal(value);

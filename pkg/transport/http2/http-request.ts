@@ -7,7 +7,7 @@ export class Http2Request extends Readable {
   readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
-  /** Names and values in turn, as the client sent them. */
+  /** Alternating names and values, as the client sent them. */
   readonly rawHeaders: readonly string[];
   readonly socket: { readonly remoteAddress?: string | undefined };
   readonly #stream: ServerStream;
@@ -23,7 +23,7 @@ export class Http2Request extends Readable {
       raw.push(name, value);
       const to = name.startsWith(':') ? pseudoHeaders : headers;
       const before = to[name];
-      // A header may be called `constructor`, which every object has.
+      // A header may be named `constructor`, which every object inherits.
       to[name] = typeof before !== 'string' ? value : `${before}${name === 'cookie' ? '; ' : ', '}${value}`;
     }
     const { ':method': method = '', ':path': path = '', ':authority': ca } = pseudoHeaders;
@@ -36,7 +36,7 @@ export class Http2Request extends Readable {
     this.#stream = stream;
   }
 
-  /** For the listener of the stream. */
+  /** Called by the stream's listener. */
   receive(bytes: Buffer): void {
     this.#unread += bytes.length;
     this.#receivedBytes += bytes.length;

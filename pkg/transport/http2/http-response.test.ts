@@ -100,7 +100,7 @@ test("requests and responses have the properties of Node's own", async () => {
   });
 });
 
-test('every character that a header may have arrives', async () => {
+test('header values preserve every allowed character', async () => {
   // Node compresses a value if that makes it shorter.
   const characters = [...Array(256).keys()]
     .filter((code) => code >= 0x20 && code !== 0x7f)
@@ -113,7 +113,7 @@ test('every character that a header may have arrives', async () => {
   });
 });
 
-test('bodies go both ways at the pace of their readers', async () => {
+test('request and response bodies respect backpressure', async () => {
   const long = 'abcdefgh'.repeat(400_000);
   let waits = 0;
   const handler: Handler = (request, response) => {
@@ -134,7 +134,7 @@ test('bodies go both ways at the pace of their readers', async () => {
   });
 });
 
-test('a body that is shorter than announced never ends', async () => {
+test('a body that is shorter than its Content-Length never emits end', async () => {
   const seen: string[] = [];
   const handler: Handler = (request, response) => {
     request.on('data', (chunk: Buffer) => seen.push(chunk.toString()));
@@ -154,7 +154,7 @@ test('a body that is shorter than announced never ends', async () => {
   expect(seen).toEqual(['half', 'end', 'close', 'half', 'close']);
 });
 
-test('the same long buffer reaches several streams of one connection', async () => {
+test('one large buffer can be sent on several streams of a connection', async () => {
   const shared = Buffer.alloc(10_000, 'x');
   const responses: Http2Response[] = [];
   const handler: Handler = (_, response) => {
@@ -166,7 +166,7 @@ test('the same long buffer reaches several streams of one connection', async () 
   });
 });
 
-test('a response without a body ends with its headers, one that is cut short is an error', async () => {
+test('a response without a body ends with its headers, and a truncated one is an error', async () => {
   const closed: string[] = [];
   const handler: Handler = (request, response) => {
     response.on('close', () => closed.push(request.url));

@@ -3,7 +3,7 @@ import { httpDate } from '../../base/http-date.ts';
 import { responseBlock } from './header-encoder.ts';
 import type { ServerStream } from './server-stream.ts';
 
-/** Bytes that wait for the client, beyond which a writer should wait for `drain`. */
+/** The number of buffered bytes above which a writer should wait for `drain`. */
 const queuedBytesMax = 16 * 1024;
 
 /**
@@ -59,7 +59,7 @@ export class Http2Response extends EventEmitter {
   destroy(): void {
     this.#stream.reset('internalError');
   }
-  /** For the listener of the stream. */
+  /** Called by the stream's listener. */
   closed(): void {
     this.destroyed = true;
     this.emit('close');

@@ -36,9 +36,12 @@ function orderCodes(): readonly Codes[] {
   });
 }
 
-/** The codes of all characters that paths and tokens consist of are at most this long. */
+/** The maximum code length of the characters that occur in paths and tokens. */
 const quickBits = 12;
-/** What the next bits begin with: a byte in the upper bits, the length of its code in the lower four. 0 for a longer code. */
+/**
+ * A lookup table indexed by the next `quickBits` bits. Each entry has the decoded byte in its upper bits and the code
+ * length in its lower four, or is 0 for a longer code.
+ */
 const quick = new Uint16Array(2 ** quickBits);
 for (const [bits, { first, bytes }] of codesByBits.slice(0, quickBits + 1).entries())
   for (const [index, byte] of bytes.entries()) {
@@ -50,7 +53,7 @@ for (const [bits, { first, bytes }] of codesByBits.slice(0, quickBits + 1).entri
 export function decodeHuffman(bytes: Buffer): string | undefined {
   const text = Buffer.allocUnsafe(Math.ceil((bytes.length * 8) / bitsMin));
   let length = 0;
-  /** The last `bits` of it are not decoded yet. */
+  /** The low `bits` bits of this value are not decoded yet. */
   let held = 0;
   let bits = 0;
   for (const byte of bytes) {
@@ -73,7 +76,7 @@ export function decodeHuffman(bytes: Buffer): string | undefined {
   }
 }
 
-/** For codes of any length. */
+/** The slow path, for codes of any length. */
 function decodeBitwise(bytes: Buffer): string | undefined {
   let text = '';
   let code = 0;

@@ -4,7 +4,7 @@ import { relaxed } from '../../base/coalescing-clock.ts';
 /** How often a connection is checked while it waits for its client. */
 const checkIntervalMs = 10_000;
 
-/** How long a connection waits for its client, and for what. */
+/** The timeout for each phase in which a connection waits for its client. */
 const limitsMs = {
   /** The preface and the first SETTINGS frame. */
   greeting: 10_000,
@@ -12,11 +12,11 @@ const limitsMs = {
   headers: 30_000,
   /** Flushing the socket after everything was written. */
   rest: 60_000,
-  /** The client's end of the connection after that. */
+  /** The client closing its side of the connection after that. */
   close: 10_000,
 };
 
-/** What a connection is waiting for. `sign` changes whenever the client makes progress. */
+/** The phase that a connection is waiting in. `sign` changes whenever the client makes progress. */
 export interface Waiting {
   readonly kind: keyof typeof limitsMs | 'request';
   readonly sign: unknown;
@@ -46,7 +46,7 @@ export class IdleTimeouts {
     this.begin();
   }
 
-  /** The connection may have begun to wait. */
+  /** Call this when the connection may have started waiting. */
   begin(): void {
     if (this.#timer !== undefined || this.#stopped) return;
     this.#timer = relaxed(this.#options.clock).after(checkIntervalMs, () => {

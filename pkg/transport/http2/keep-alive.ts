@@ -6,13 +6,13 @@ export interface KeepAlive {
   readonly timeoutMs: number;
 }
 
-/** Asks a silent client for a sign of life. */
+/** Sends keep-alive PINGs to a silent client. */
 export class KeepAlivePings {
   readonly #clock: Clock;
   readonly #keepAlive: KeepAlive;
   readonly #connection: { readonly ping: () => void; readonly lost: () => void };
   #timer: Timer | undefined;
-  /** Set by the connection with everything that arrives. */
+  /** Set by the connection whenever data arrives. */
   received = false;
   constructor(
     clock: Clock,

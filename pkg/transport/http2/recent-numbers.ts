@@ -1,7 +1,7 @@
 /** The capacity, which exceeds the number of concurrent streams on one connection. */
 const keptMax = 1000;
 
-/** Remembers the numbers that were added last. */
+/** A bounded set of the most recently added numbers. */
 export class RecentNumbers {
   readonly #numbers = new Set<number>();
   add(number: number): void {

@@ -19,7 +19,7 @@ const tab = 0x09;
 const isBlank = (code: number): boolean => code === space || code === tab;
 
 /**
- * Fields that were found to be clean. Clients send most of them by their number in the header table, which gives the same
+ * Fields that have passed validation. Clients send most fields as an index into the header table, which yields the same
  * object each time.
  */
 const clean = new WeakSet<HeaderField>();
@@ -57,7 +57,7 @@ export function isWellFormed(fields: readonly HeaderField[]): boolean {
   );
 }
 
-/** Checks what follows a body: section 8.1 allows no pseudo-headers there. */
+/** Validates trailers, in which section 8.1 allows no pseudo-headers. */
 export function areTrailers(fields: readonly HeaderField[]): boolean {
   return fields.every((field) => !field.name.startsWith(':') && isClean(field));
 }

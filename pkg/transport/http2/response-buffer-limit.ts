@@ -3,7 +3,7 @@ const bytesMaxDefault = 256 * 1024 * 1024;
 
 /** A connection with buffered responses that its client has not read yet. */
 export interface Holder {
-  /** Bytes that wait now. */
+  /** The number of bytes currently buffered. */
   readonly queuedBytes: number;
   /** Closes the connection and synchronously discards its buffered data. */
   drop(): void;

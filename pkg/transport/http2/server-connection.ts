@@ -24,8 +24,8 @@ const receiveWindowBytes = 1024 * 1024;
 const controlRepliesMax = 1000;
 
 /**
- * The most that is buffered in the socket. The rest stays in the streams, where it can be counted and dropped. A client
- * that reads less than this in `stalledMs` is considered stalled.
+ * The maximum number of bytes buffered in the socket. The rest stays in the streams, where it can be counted and
+ * dropped. A client that reads less than this in `stalledMs` is considered stalled.
  */
 const socketBytesMax = 128 * 1024;
 /** Only bytes above this count toward the server's limit, because a list is always slightly ahead of its reader. */
@@ -191,7 +191,7 @@ export class ServerConnection implements StreamOwner, Holder {
     out.headers(flag, stream, first ? Buffer.concat([tableSizeZero, block]) : block, this.frameBytesMax);
   }
 
-  // --- out
+  // --- sending
 
   #flushLater(): void {
     if (this.#flushing || this.#closed) return;
@@ -263,7 +263,7 @@ export class ServerConnection implements StreamOwner, Holder {
     out.goAway(this.#lastStream, errorCodes[code], reason);
   }
 
-  // --- in
+  // --- receiving
 
   #receive(chunk: Buffer): void {
     if (this.#closed) return;
@@ -370,7 +370,7 @@ export class ServerConnection implements StreamOwner, Holder {
     const block = this.#block;
     if (block === undefined) throw new Http2Error('protocolError', 'CONTINUATION without HEADERS');
     block.parts.push(part);
-    // The 1 limits the number of empty CONTINUATION frames.
+    // Add 1, so that empty CONTINUATION frames also reach the limit.
     block.bytes += part.length + 1;
     if (block.bytes > this.#headerBytesMax) throw new Http2Error('enhanceYourCalm', 'too many headers');
     if ((flag & flags.endHeaders) === 0) return;
@@ -469,7 +469,7 @@ export class ServerConnection implements StreamOwner, Holder {
     this.#windowsMoved = true;
   }
 
-  // --- the end
+  // --- closing
 
   #waiting(): Waiting | undefined {
     const { writableLength } = this.#socket;

@@ -15,10 +15,10 @@ export interface StreamListener {
 export interface StreamOwner {
   /** Bytes of response bodies that the client still accepts on all streams together. */
   sendWindow: number;
-  /** Bytes that the client accepts on each new stream. A change counts for the open ones, too. */
+  /** The client's initial window size for each stream. A change also applies to open streams. */
   readonly streamWindow: number;
   readonly frameBytesMax: number;
-  /** Bytes of all bodies that are written and not sent. */
+  /** The total size of the bodies that are queued but not sent yet. */
   queuedBytes: number;
   /**
    * The bytes that the socket accepts now. The rest stays queued, and the stream stays scheduled, until the socket
@@ -59,7 +59,7 @@ export class ServerStream {
   #pieces: Buffer[] = [];
   #bytes = 0;
   #ending = false;
-  /** Sent after the last data; undefined: none, or sent. */
+  /** Sent after the last data. Undefined if there are none or they were already sent. */
   #trailers: Buffer | undefined;
   /** Set until its RST_STREAM is written. */
   #resetCode: number | undefined;

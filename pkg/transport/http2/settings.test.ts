@@ -25,7 +25,7 @@ it.each<[string, (out: FrameWriter, round: number) => void]>([
     (out, round) => out.frame(frameTypes.settings, 0, 0, Buffer.from([0, 4, 0, 0, round >> 8, round & 255])),
   ],
   ['WINDOW_UPDATE', (out) => out.number(frameTypes.windowUpdate, 0, 1)],
-])('%s frames that come together visit each open stream once', (_, change) => {
+])('a batch of %s frames visits each open stream once', (_, change) => {
   const visits = jest.spyOn(ServerStream.prototype, 'windowMoved');
   const socket = new Duplex({ read: () => undefined, write: (_chunk, _encoding, done) => done() });
   const opened: ServerStream[] = [];

@@ -17,7 +17,7 @@ export interface RemoteStreams {
   readonly resize?: Duplex;
   /** Receives the command's result, a Status as JSON. */
   readonly error: Duplex;
-  /** Resolves when the client has left. */
+  /** Resolves when the client has disconnected. */
   readonly closed: Promise<void>;
   /** Closes the connection after everything written has been sent. */
   close(): void;

@@ -74,7 +74,7 @@ test("has the output and the exit codes of upstream's etcdctl 3.5", async () => 
   ])
     for (const format of formats.filter((name) => name !== 'protobuf')) {
       const argv = [...(format === 'simple' ? [] : ['-w', format]), ...args];
-      // The status has the size of the file, so both clients ask the same server.
+      // The status includes the file size, so both clients query the same server.
       const other = args[1] === 'status' ? server : reference;
       const expected = shown(await runEtcdctl(tools35, other, argv, input), other);
       const actual = shown(await run(['--endpoints', server.endpoint, ...argv], { input }), server);

@@ -94,7 +94,7 @@ describe('the etcd3 client', () => {
     await watcher.cancel();
   });
 
-  test('locks exclude', async () => {
+  test('locks are mutually exclusive', async () => {
     const first = client.lock('l').ttl(5);
     await first.acquire();
     await expect(client.lock('l').acquire()).rejects.toThrow();

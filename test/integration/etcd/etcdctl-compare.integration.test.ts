@@ -41,12 +41,12 @@ for (const tools of [tools34, tools35])
         ['leases', leaseSteps],
         ['the cluster', clusterSteps],
         ['users and roles', authSteps],
-      ] as const)('about %s', async (_family, steps) => {
+      ] as const)('%s', async (_family, steps) => {
         const differences = await differencesOf(tools, real, ours, steps);
         expect(differences.join('\n\n')).toBe('');
       });
 
-      test.each([['simple'], ['json']] as const)('about watches, -w %s', async (format) => {
+      test.each([['simple'], ['json']] as const)('watches, -w %s', async (format) => {
         const watched = async (server: TestServer): Promise<string> => {
           const seen: string[] = [];
           const prefix = `watched-${format}`;

@@ -113,7 +113,7 @@ export const leaseSteps: readonly ScenarioStep[] = [
   step('lease grant x', { formats: simple }),
   step('lease list', {
     formats: ['simple'],
-    differs: { because: 'the ids and so their order differ; both list all', ours: /found 3 leases/ },
+    differs: { because: 'the IDs differ, and so does their order; both list all leases', ours: /found 3 leases/ },
   }),
   // It ends after two seconds.
   step('lease grant 0', { formats: ['json'] }),
@@ -212,11 +212,11 @@ export const authSteps: readonly ScenarioStep[] = [
   }),
   step('compaction 30', {
     formats: simple,
-    differs: { because: 'only root compacts here, as in 3.6.9; before, anybody could', ours: /user name is empty/ },
+    differs: { because: 'only root may compact, as in 3.6.9; earlier versions allowed any user', ours: /user name is empty/ },
   }),
   step(`endpoint hashkv ${admin}`, {
     formats: simple,
-    differs: { because: 'keys that lock and elect have left hold ids of leases', ours: /CLIENT, \d+/ },
+    differs: { because: 'the keys left by lock and elect contain lease IDs', ours: /CLIENT, \d+/ },
   }),
   ...[
     `get ra`,

@@ -101,8 +101,7 @@ export const httpRequests: readonly HttpStep[] = [
   post('maintenance/hash', {}, parsed),
   post('maintenance/defragment', {}, parsed),
   post('maintenance/transfer-leadership', { targetID: '1' }),
-  // An etcd goes down one minor version: 3.5 to 3.4, and ours, which is a 3.6, to 3.5. See downgrade in the member's
-  // README.
+  // etcd downgrades by one minor version: 3.5 to 3.4, and ours (3.6) to 3.5. See downgrade in the member's README.
   ...['x', '3', '3.0', '3.9', '4.0.0', '3.6', undefined].flatMap((version) =>
     ['VALIDATE', 'ENABLE'].map((action) => post('maintenance/downgrade', { action, version })),
   ),

@@ -166,7 +166,7 @@ describeReal('a directory that another process uses', () => {
   );
 
   test(
-    "so does one that takes over from upstream's etcd",
+    "a member that replaces upstream's etcd also waits for it and has all of its writes",
     async () => {
       const [e1] = cluster.members.splice(0, 3) as [TestMember];
       cluster.members.push(e1);

@@ -3,12 +3,12 @@ import { byGrpc, byHttp, callLine, outcomes } from './permission-calls.ts';
 import { permissionSteps } from './permission-scenario.ts';
 import { realEtcdPresent, TestServer } from './test-servers.ts';
 
-describe('who may call each RPC, by gRPC and over HTTP', () => {
+describe('permissions for each RPC, over gRPC and HTTP', () => {
   let server: TestServer;
   afterEach(() => server.destroy());
 
   // The last request of the steps disables auth, so they can be repeated.
-  test('of our etcd, as in 3.6.14', async () => {
+  test('match etcd 3.6.14', async () => {
     server = await TestServer.start('ours', ['--bcrypt-cost', '4']);
     const wanted = permissionSteps.map((step) => callLine(step, step.expected));
     expect(await outcomes(server, byGrpc, permissionSteps)).toEqual(wanted);

@@ -77,7 +77,7 @@ test.each([
   'the data of a member of %s',
   async (release, keys) => {
     run('tar', '-xzf', path.join(stores, release, 'members.tgz'), '-C', cluster.directory);
-    // Without the other members, whose addresses are those of another network.
+    // Start without the other members, whose addresses are on another network.
     cluster.start(member, '--data-dir', path.join(cluster.directory, 'etcd/etcd-0'), '--force-new-cluster');
     expect(await held()).toBe(keys);
   },

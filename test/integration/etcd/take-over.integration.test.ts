@@ -111,7 +111,7 @@ describe.each([tools34, tools35].filter((tools) => tools.present))("upstream's e
         ['--snapshot-count=10', '--unsafe-no-fsync'].slice(0, tools.release === '3.4' ? 1 : 2),
       );
       await eventually(() => Promise.resolve(ctl(alone, ['put', 'k0', 'x'])), waitMaxMs);
-      // A segment of the log has 64 MB, and the first is needed until a later snapshot was taken.
+      // A log segment is 64 MB, and the first is needed until a later snapshot is taken.
       for (let i = 0; i < 80; i++) ctl(alone, ['put', `k${i % 3}`], 'x'.repeat(1_000_000));
       const before = hashes(alone);
       await cluster.end(member, 'SIGKILL');

@@ -13,7 +13,7 @@ const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
 /** kube-proxy's health port, which cloud load balancers also probe. */
 const proxyHealthPort = 10256;
 const probePeriodMs = 5_000;
-/** After a probe that has failed. */
+/** The probe interval after a failed probe. */
 const suspicionPeriodMs = 1_000;
 const failuresMax = 2;
 

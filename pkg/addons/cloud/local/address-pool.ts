@@ -6,7 +6,7 @@ export interface PoolRange extends AddressRange {
   readonly family: IpFamily;
 }
 
-/** Reads a list like "192.168.1.200-192.168.1.250, 10.1.0.0/28, fd00::100". Throws BalancerError. */
+/** Parses a list like "192.168.1.200-192.168.1.250, 10.1.0.0/28, fd00::100". Throws BalancerError. */
 export function parsePool(text: string): readonly PoolRange[] {
   return text
     .split(/[,\n]/)
@@ -29,7 +29,7 @@ export function poolHas(pool: readonly PoolRange[], address: string): boolean {
 }
 
 export interface AddressClaim {
-  /** Families that the Service has, in its order. */
+  /** The Service's IP families, in order. */
   readonly families: readonly IpFamily[];
   /** Its current addresses. */
   readonly current: readonly string[];
@@ -65,7 +65,7 @@ export function allocateAddresses(
 }
 
 function lowestFree(pool: readonly PoolRange[], family: IpFamily, taken: ReadonlySet<string>): string | undefined {
-  // Ends after as many steps as addresses are taken, however large the range is.
+  // The number of iterations is bounded by the number of allocated addresses, not by the size of the range.
   for (const range of pool.filter((row) => row.family === family))
     for (let value = range.first; value <= range.last; value++) {
       const address = addressText(value, family);

@@ -7,7 +7,7 @@ import { allocateAddresses, parsePool, type PoolRange } from './address-pool.ts'
 
 /** The ConfigMap in kube-system whose key `addresses` is the pool. Without it, Services without a class are left alone. */
 export const poolName = 'load-balancer-addresses';
-/** The class that always means this provider. */
+/** The load balancer class that always selects this provider. */
 export const localClass = 'coxswain.io/local';
 
 /**
@@ -20,7 +20,7 @@ export class LocalProvider implements CloudProvider, Balancers {
   readonly #services: Informer<Service>;
   readonly #logger: Logger;
   readonly #listeners: (() => void)[] = [];
-  /** Addresses that were given out and that the informer may not show yet, by the Service's key. */
+  /** Allocated addresses that the informer may not show yet, by Service key. */
   readonly #given = new Map<string, readonly string[]>();
   /** Undefined: no pool is configured, and only Services with this provider's class are served. */
   #pool: readonly PoolRange[] | undefined;
@@ -47,7 +47,7 @@ export class LocalProvider implements CloudProvider, Balancers {
       this.#pool = text === undefined ? undefined : parsePool(text);
     } catch (err) {
       if (!(err instanceof BalancerError)) throw err;
-      // Services keep their addresses until the text is right again.
+      // Services keep their addresses until the pool is valid again.
       this.#fault = err;
     }
     this.#logger.info({ pool: text, cause: this.#fault?.message }, 'pool of load-balancer addresses');

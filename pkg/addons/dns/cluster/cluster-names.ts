@@ -41,6 +41,6 @@ export interface ClusterNames {
   servicesAt(address: string): readonly ServiceRow[];
   endpointsAt(address: string): readonly EndpointRow[];
   hasPod(namespace: string, address: string): boolean;
-  /** Returns the token that becomes invalid when these methods would return something else for the key. */
+  /** Returns a token that is invalidated when the data for this key changes. */
   tokenOf(thing: 'namespace' | 'service' | 'address', key: string): InvalidationToken;
 }

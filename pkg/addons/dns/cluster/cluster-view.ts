@@ -117,7 +117,7 @@ function sliceAddresses(slice: EndpointSlice): readonly string[] {
 }
 
 function podAddresses({ spec, status }: Pod): readonly string[] {
-  // A pod in the host network has the node's address; a finished pod has no address any more.
+  // A host network pod has the node's address, and a terminated pod no longer has an address.
   if (spec.hostNetwork === true || status.phase === 'Succeeded' || status.phase === 'Failed') return [];
   return canonical((status.podIPs ?? []).flatMap((row) => row.ip ?? []));
 }

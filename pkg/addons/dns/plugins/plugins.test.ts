@@ -204,7 +204,7 @@ describe('forward', () => {
     stop.abort(new Error('test over'));
   });
 
-  test('a resolver that does not answer for long is checked four times a minute', async () => {
+  test('an upstream that stays unresponsive is checked four times a minute', async () => {
     let requested = 0;
     const { ask, clock, stop } = rig('forward . 192.0.2.1', () => {
       requested++;

@@ -3,13 +3,13 @@ import { keyPairErrors } from '../../../base/key-pair.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 
-/** A value, or the problem with the reference to it. */
+/** A value, or the reason why the reference to it could not be resolved. */
 export type Resolved<T> = { readonly value: T } | { readonly fault: string };
 
-/** Secrets are replaced, never changed: each is checked once. */
+/** Secret objects are immutable in the cache, so each is checked once. */
 const checked = new WeakMap<Secret, Resolved<string>>();
 
-/** A certificate with its chain and key in one text, as the proxy reads it. */
+/** Returns a certificate, its chain and its key as one PEM bundle, the format that the proxy reads. */
 export function certificateOf(view: ClusterView, namespace: string, name: string): Resolved<string> {
   const secret = view.secret(namespace, name);
   if (secret === undefined) return { fault: `Secret ${namespace}/${name} of type kubernetes.io/tls does not exist` };
@@ -29,8 +29,8 @@ function check({ data }: Secret): Resolved<string> {
 }
 
 /**
- * Returns OpenSSL's objection to a certificate, chain or key, such as a 1024-bit key, for which the proxy would reject
- * its whole configuration. It uses Debian's default security level, as the proxy does; Node's is lower.
+ * Returns the OpenSSL error for a certificate, chain or key (such as a 1024-bit key) that would make the proxy reject
+ * its whole configuration. Uses Debian's default security level, as the proxy does; Node's is lower.
  */
 function openSslFault(cert: string, key: string): string | undefined {
   try {

@@ -14,8 +14,8 @@ const serviceLabel = 'kubernetes.io/service-name';
 const byService = 'service';
 
 /**
- * The controller's informer caches. `onChange` is told whether more than endpoints changed. Endpoints of Services
- * without routes are not reported.
+ * The controller's informer caches. The argument of `onChange` indicates whether anything other than endpoints changed.
+ * Endpoints of Services without routes are not reported.
  */
 export class ClusterState implements LifecycleService {
   readonly name = 'cluster state';
@@ -112,7 +112,7 @@ function serviceKey({ metadata }: Pick<EndpointSlice, 'metadata'> | ApiObject): 
 
 function isOnlyStatus(before: ApiObject, after: ApiObject): boolean {
   const { generation } = after.metadata;
-  // Only objects with a status subresource count generations, and annotations and labels do not raise them.
+  // Only objects with a status subresource have a generation, and annotation and label changes do not increment it.
   return (
     generation !== undefined &&
     generation === before.metadata.generation &&

@@ -34,7 +34,7 @@ export function serversOf(service: Service, port: number, slices: readonly Endpo
     if (found === undefined || slice.addressType === 'FQDN') return [];
     return (slice.endpoints ?? []).map((endpoint) => ({ ...endpoint, port: found, family: slice.addressType }));
   });
-  // A pod of a dual-stack Service is in a slice of each family: one of its addresses is enough.
+  // A pod of a dual-stack Service appears in one slice per family. One of its addresses is enough.
   const families = new Set(rows.map(({ family }) => family));
   const usable = families.size > 1 ? rows.filter(({ family }) => family === 'IPv4') : rows;
   const servers = trafficEndpoints(usable).map(({ addresses: [address = ''], port: number }) => ({

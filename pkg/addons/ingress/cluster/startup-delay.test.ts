@@ -6,11 +6,11 @@ import { waitForClusterStartup } from './startup-delay.ts';
 const { signal } = new AbortController();
 
 test.each([
-  ['a cluster of this moment, without an Ingress', 0, Infinity, 30],
-  ['one with an Ingress after some seconds', 0, 3, 3],
-  ['one of 20 seconds ago', 20, Infinity, 10],
-  ['one of yesterday', 86_400, Infinity, 0],
-])('the proxy waits for the start of %s', async (_, age, ingressAt, seconds) => {
+  ['a new cluster without an Ingress', 0, Infinity, 30],
+  ['a cluster that gets an Ingress after three seconds', 0, 3, 3],
+  ['a 20-second-old cluster', 20, Infinity, 10],
+  ['a day-old cluster', 86_400, Infinity, 0],
+])('the proxy waits for cluster startup: %s', async (_, age, ingressAt, seconds) => {
   const clock = new VirtualClock(Date.UTC(2026, 0, 1));
   const begunMs = clock.monotonicMs();
   const passed = (): number => (clock.monotonicMs() - begunMs) / 1_000;
@@ -22,7 +22,7 @@ test.each([
   let endedAt: number | undefined;
   void waitForClusterStartup(client, { clock, signal }).then(() => (endedAt = passed()));
   for (let second = 0; second <= 60 && endedAt === undefined; second++) await clock.advanceAsync(1_000);
-  // The clock is moved by a second at a time.
+  // The clock advances in steps of one second.
   expect((endedAt ?? 0) - seconds).toBeLessThanOrEqual(1);
   expect(endedAt).toBeGreaterThanOrEqual(seconds);
 });

@@ -49,7 +49,7 @@ export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[
   if (failures.length > 0) throw failures[0];
 }
 
-/** Fails when the object has changed since it was read: the plan is then made again. */
+/** Fails if the object has changed since it was read, in which case the plan is recomputed. */
 export async function changeObject<T extends ApiObject>(
   client: ApiClient,
   resource: Resource<T>,

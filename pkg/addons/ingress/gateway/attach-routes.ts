@@ -52,7 +52,7 @@ export function attachRoute(route: AnyRoute, context: AttachContext): Attachment
         listener,
         routes: routesOf(route, hostnames, listener.listener, routeContext, findings),
       });
-    // References are checked even where no listener takes the route.
+    // References are checked even if no listener accepts the route.
     const [first] = checked.listeners;
     if (listeners.length === 0 && first !== undefined) routesOf(route, [''], first.listener, routeContext, findings);
     const previous = status?.parents?.find(
@@ -114,7 +114,7 @@ function listenersFor(
   return { accepted: { type: 'Accepted', status: true, reason: 'Accepted' }, listeners: matching };
 }
 
-/** The hosts of a route that a listener is for. */
+/** Returns the intersection of a listener's hostname with a route's hostnames. */
 function intersect(own: string, hostnames: readonly string[]): readonly string[] {
   if (hostnames.length === 0) return [own];
   return hostnames.flatMap((hostname) => {

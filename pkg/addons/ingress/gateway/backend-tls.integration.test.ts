@@ -18,7 +18,7 @@ function cas(name: string, text: string): void {
   rig.server.seed(configMaps, { metadata: { namespace: infra, name }, data: { 'ca.crt': text } } as never);
 }
 
-/** Seeds a Service of the TLS server with a route of its own, /NAME. */
+/** Creates a Service for the TLS server, with its own route at /NAME. */
 async function serveTls(name: string): Promise<void> {
   await rig.serve(infra, name, 443);
   rig.setEndpoints(infra, name, [(server.address() as AddressInfo).port]);
@@ -96,7 +96,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
     expect(await it.ask('same', '/other-authority')).toBe('503');
   });
 
-  test('backendtlspolicy-invalid-ca-certificate-ref, -invalid-kind, and what is not supported', async () => {
+  test('backendtlspolicy-invalid-ca-certificate-ref, -invalid-kind, and unsupported settings', async () => {
     const ref = (name: string, kind = 'ConfigMap'): object => ({ caCertificateRefs: [{ group: '', kind, name }] });
     const cases: Readonly<Record<string, readonly [validation: object, ...conditions: readonly string[]]>> = {
       absent: [ref('absent'), 'Accepted=False NoValidCACertificate', 'ResolvedRefs=False InvalidCACertificateRef'],
@@ -130,7 +130,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
     expect(await it.ask('same', '/disputed')).toBe('localhost');
   });
 
-  test('requests are not mirrored to a Service that wants TLS', async () => {
+  test('requests are not mirrored to a Service that requires TLS', async () => {
     await serveTls('secret');
     policy('secret', {});
     const requestMirror = { backendRef: { name: 'secret', port: 443 } };

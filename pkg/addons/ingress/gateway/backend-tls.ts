@@ -7,7 +7,7 @@ import type { BackendTlsPolicy } from './types.ts';
 /** A BackendTLSPolicy with the validation results that do not depend on Gateways. */
 export interface CheckedPolicy {
   readonly policy: BackendTlsPolicy;
-  /** The Services that it is for, as NAMESPACE/NAME. */
+  /** The target Services, as NAMESPACE/NAME. */
   readonly services: readonly string[];
   readonly findings: readonly Finding[];
   /** Absent if the policy is invalid, in which case no request may reach its Services. */
@@ -16,7 +16,7 @@ export interface CheckedPolicy {
 
 export interface TlsPolicies {
   readonly all: readonly CheckedPolicy[];
-  /** By port of a Service, as `keyOfServicePort` writes it. */
+  /** Keyed by Service port, in the format of `keyOfServicePort`. */
   readonly byPort: ReadonlyMap<string, CheckedPolicy>;
 }
 
@@ -29,7 +29,10 @@ interface Target {
 
 const keyOf = ({ namespace, name, section }: Target): string => `${namespace}/${name}/${section}`;
 
-/** Finds the policy of each port: one that names the port goes before one for the whole Service, then the older one. */
+/**
+ * Finds the policy for each port. A policy that names the port takes precedence over one for the whole Service;
+ * otherwise the older policy wins.
+ */
 export function checkTlsPolicies(policies: readonly BackendTlsPolicy[], view: GatewayView): TlsPolicies {
   const winners = new Map<string, { readonly target: Target; readonly checked: CheckedPolicy }>();
   const all = [...policies].sort(olderFirst).map((policy) => {
@@ -52,7 +55,7 @@ export function checkTlsPolicies(policies: readonly BackendTlsPolicy[], view: Ga
             : findings,
       ...(tls !== undefined && { tls }),
     };
-    // One that lost a Service to an older policy still holds for its others.
+    // A policy that conflicts with an older one for one Service still applies to its other Services.
     for (const target of targets) if (!winners.has(keyOf(target))) winners.set(keyOf(target), { target, checked });
     return checked;
   });

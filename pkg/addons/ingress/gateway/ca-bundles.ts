@@ -7,7 +7,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 export const caBundleKey = 'ca.crt';
 
 export interface GatewayView extends ClusterView {
-  /** Only those with a key `ca.crt`, and only that key. */
+  /** Returns only ConfigMaps with a `ca.crt` key, trimmed to that key. */
   configMap(namespace: string, name: string): ConfigMap | undefined;
 }
 

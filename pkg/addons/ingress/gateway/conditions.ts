@@ -7,7 +7,7 @@ export interface Finding {
   readonly message?: string;
 }
 
-/** The types that are written here. Others belong to other controllers. */
+/** The condition types that this controller writes. Others belong to other controllers. */
 const ownTypes = new Set([
   'Accepted',
   'Programmed',

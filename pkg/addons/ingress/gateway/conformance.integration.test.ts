@@ -16,8 +16,8 @@ const secretIn = (name: string, namespace = 'vault'): object => ({
 const app = (name: string, namespace = apps): object => ({ name, namespace, port: 8080 });
 
 /**
- * The cases of the Gateway API's public conformance suite (v1.4.1) that need its core features only, in our own words:
- * each is named after its file there. `httproute-disallowed-kind` is missing, because it needs TLSRoute.
+ * Independent implementations of the core cases of the Gateway API conformance suite (v1.4.1). Each is named after its
+ * upstream file. `httproute-disallowed-kind` is missing, because it needs TLSRoute.
  */
 (existsSync('/usr/sbin/haproxy') ? describe : describe.skip)('core conformance, with a real proxy', () => {
   beforeAll(async () => {
@@ -341,7 +341,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
         ['/s4', '404', { host: 'anotherwildcard.io' }],
         ['/s5', '404', { host: 'wildcard.io' }],
       ]);
-      // Those that are not accepted do not count.
+      // Routes that are not accepted do not count.
       await rig.until('the routes of each listener', () => it.attached('hosts').join() === '2,1,1');
     });
 

@@ -89,7 +89,7 @@ function onlyCas({ apiVersion, kind, metadata, data = {} }: ConfigMap): ConfigMa
   };
 }
 
-/** Many ConfigMaps change often, and few have such a key. */
+/** Whether the event affects a CA bundle. Many ConfigMaps change often, but few have a `ca.crt` key. */
 function changesCas(event: InformerEvent<ApiObject>): boolean {
   const of = (object: ApiObject | undefined): string | undefined =>
     (object as ConfigMap | undefined)?.data?.[caBundleKey];

@@ -3,7 +3,7 @@ import type { Service, ServicePort } from '../../../generated/types/core-v1.ts';
 import type { NewObject } from '../../../client/resource.ts';
 import type { CheckedGateway } from './attach-routes.ts';
 
-/** Upstream's label for what belongs to a Gateway. */
+/** The upstream label for resources that belong to a Gateway. */
 const nameLabel = 'gateway.networking.k8s.io/gateway-name';
 const namespaceLabel = 'coxswain.io/gateway-namespace';
 const nameMax = 63;
@@ -12,14 +12,14 @@ export interface ServiceOptions {
   /** Namespace and labels of the proxy's pods. */
   readonly namespace: string;
   readonly selector: Readonly<Record<string, string>>;
-  /** The lowest port of the proxy that a Gateway may get. */
+  /** The lowest proxy port that can be allocated to a Gateway. */
   readonly firstPort: number;
 }
 
 export interface PlannedService {
   readonly gateway: CheckedGateway;
   readonly service: NewObject<Service>;
-  /** From the port of a listener to the proxy's. */
+  /** Maps listener ports to proxy ports. */
   readonly proxyPorts: ReadonlyMap<number, number>;
 }
 
@@ -55,7 +55,7 @@ export function planServices(
       return { name: `p${port}`, port, protocol: 'TCP', targetPort, ...(nodePort !== undefined && { nodePort }) };
     });
     const proxyPorts = new Map(planned.map((row) => [row.port, Number(row.targetPort)]));
-    // A Gateway keeps its address while none of its listeners is valid, when a certificate is replaced for example.
+    // A Gateway keeps its address while it has no valid listener, for example while a certificate is being replaced.
     const ports = planned.length === 0 ? former : planned;
     if (ports.length === 0) return [];
     return [{ gateway: checked, proxyPorts, service: serviceOf(checked, name, ports, options) }];
@@ -97,8 +97,8 @@ function serviceOf(
 const labelOf = (name: string): string => name.slice(0, nameMax).replace(/[^a-z0-9]+$/, '');
 
 /**
- * Names each Gateway's Service `gateway-NAMESPACE-NAME`. `a/b-c` and `a-b/c` would have the same: the first has it, and the
- * other's name ends with a digest. A Gateway whose Service exists keeps the name, and so its address.
+ * Names each Gateway's Service `gateway-NAMESPACE-NAME`. On a collision, such as `a/b-c` and `a-b/c`, the first Gateway
+ * gets the name and the other gets a hash suffix. A Gateway whose Service exists keeps its name, and so its address.
  */
 function serviceNames(
   gateways: readonly CheckedGateway[],
@@ -124,7 +124,7 @@ function serviceNames(
   );
 }
 
-/** Undefined if the text is no name of a Service, or may be that of many Gateways. */
+/** Returns undefined if the result would be an invalid or ambiguous Service name. */
 function plainName(namespace: string, name: string): string | undefined {
   const full = `gateway-${namespace}-${name}`;
   return full.length <= nameMax && !name.includes('.') ? full : undefined;

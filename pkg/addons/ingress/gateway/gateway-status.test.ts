@@ -5,7 +5,7 @@ import { gatewayStatus } from './gateway-status.ts';
 import { checkListeners } from './listeners.ts';
 import type { Gateway } from './types.ts';
 
-/** "Type=Status Reason" of a Gateway whose Service got this address. */
+/** Returns the conditions, as "Type=Status Reason", of a Gateway whose Service has this address. */
 function conditionsFor(spec: object, assigned: string): readonly string[] {
   const listeners = [{ name: 'http', port: 80, protocol: 'HTTP' }];
   const gateway = { metadata: { namespace: 'a', name: 'b' }, spec: { listeners, ...spec } } as unknown as Gateway;

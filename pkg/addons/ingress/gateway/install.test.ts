@@ -7,7 +7,7 @@ import { ClientError } from '../../../client/client-error.ts';
 import { bundleVersion, channelAnnotation, gatewayDefinitions, versionAnnotation } from './crds/definitions.ts';
 import { installGatewayApi } from './install.ts';
 
-test('definitions are created, and replaced when they are older and of the same channel', async () => {
+test('CRDs are created, and upgraded if they are older and from the same channel', async () => {
   const present = (version: string, channel: string, served: readonly string[]): JsonObject => ({
     metadata: { annotations: { [versionAnnotation]: version, [channelAnnotation]: channel } },
     spec: { versions: served.map((name) => ({ name, served: true })) },

@@ -44,7 +44,7 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
     } catch (err) {
       if (hasCode(err, 'alreadyExists')) return;
       signal.throwIfAborted();
-      // The new kinds are served a moment after their definitions exist.
+      // The new kinds are served shortly after their CRDs are created.
       if (!hasCode(err, 'notFound'))
         logger.warn({ cause: errorMessage(err) }, 'failed to install the Gateway API; retrying');
       await sleep(clock, againMs / (hasCode(err, 'notFound') ? 10 : 1), { signal });
@@ -53,9 +53,9 @@ export async function installGatewayApi(client: ApiClient, deps: InstallDependen
 }
 
 /**
- * Gives up this controller's ownership of the definitions' fields, so that `kubectl apply --server-side` of another
- * release has no conflicts. One field that never differs stays owned: in an object without any manager, the first apply
- * would treat all fields as owned by `before-first-apply`.
+ * Releases this controller's ownership of the CRDs' fields, so that `kubectl apply --server-side` of another release
+ * has no conflicts. One constant field stays owned: if an object has no field manager, the first apply treats all
+ * fields as owned by `before-first-apply`.
  */
 export async function disownGatewayApi(client: ApiClient, signal: AbortSignal): Promise<void> {
   const manager = client.config.userAgent;

@@ -13,7 +13,7 @@ export interface CheckedListener {
   readonly supportedKinds: readonly RouteKind[];
   readonly certificates: readonly Certificate[];
   readonly findings: readonly Finding[];
-  /** Whether the proxy listens for it. */
+  /** Whether the proxy serves this listener. */
   readonly usable: boolean;
 }
 
@@ -56,14 +56,17 @@ export function checkListeners(
   });
 }
 
-/** A port speaks one protocol, and each of its hosts belongs to one listener. */
+/** Detects listener conflicts: a port serves one protocol, and each hostname on a port belongs to one listener. */
 function conflictOf(listener: Listener, all: readonly Listener[]): string | undefined {
   const others = all.filter((row) => row !== listener && row.port === listener.port);
   if (others.some(({ protocol }) => protocol !== listener.protocol)) return 'ProtocolConflict';
   return others.some(({ hostname = '' }) => hostname === (listener.hostname ?? '')) ? 'HostnameConflict' : undefined;
 }
 
-/** A client may send requests for one listener on a connection that it made to another, with the other's certificate. */
+/**
+ * Detects overlapping hostnames. A client may reuse a connection to one listener, and its certificate, for requests to
+ * another.
+ */
 function overlapOf(listener: Listener, all: readonly Listener[]): Finding | undefined {
   if (listener.protocol !== 'HTTPS') return undefined;
   const { hostname: own = '', port } = listener;
@@ -131,7 +134,7 @@ export function admits(
   try {
     return selectorMatches(selector, view.namespaceLabels(route.namespace));
   } catch {
-    // An operator that does not exist selects nothing.
+    // A selector with an unknown operator matches nothing.
     return false;
   }
 }

@@ -31,7 +31,7 @@ export interface GatewayObjects {
 
 export interface GatewayPlan {
   readonly frontends: readonly Frontend[];
-  /** Of these, the addresses are read when the statuses are written. */
+  /** The Services whose addresses are read when the statuses are written. */
   readonly services: readonly PlannedService[];
   readonly classes: readonly StatusOf<GatewayClass>[];
   readonly routes: readonly { readonly object: HttpRoute | GrpcRoute; readonly status: RouteStatus }[];
@@ -70,7 +70,7 @@ export function planGateways(
   const routesAt = new Map<CheckedListener, (readonly Route[])[]>();
   const routes = [...objects.httpRoutes.map(fromHttp), ...objects.grpcRoutes.map(fromGrpc)].flatMap((route) => {
     const { parents, attached } = attachRoute(route, context);
-    // Two references of one route to a listener are one route there.
+    // A route that references a listener twice is counted once.
     const seen = new Map(attached.map((row) => [row.listener, row.routes]));
     for (const [listener, rows] of seen) routesAt.set(listener, [...(routesAt.get(listener) ?? []), rows]);
     const others = (route.object.status?.parents ?? []).filter((row) => row.controllerName !== gatewayControllerName);

@@ -18,7 +18,7 @@ export interface GatewayUse {
   readonly services: ReadonlySet<string>;
 }
 
-/** The Services that routes lead to. */
+/** Returns the Services that the routes use as backends. */
 export function servicesOf(routes: readonly Route[]): ReadonlySet<string> {
   const targets = routes.flatMap((route) => route.targets.flatMap(({ backend }) => backend.service ?? []));
   return new Set(targets.map(({ namespace, name }) => `${namespace}/${name}`));

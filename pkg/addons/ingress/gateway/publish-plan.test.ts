@@ -10,7 +10,7 @@ import { withoutGateways } from './gateway-api.ts';
 import { planServices } from './gateway-services.ts';
 import { ensureServices } from './publish-plan.ts';
 
-test('the Services of Gateways go when the Gateway API is switched off, and no others', async () => {
+test('disabling the Gateway API deletes the Services of Gateways, and no others', async () => {
   const deps = { clock: new VirtualClock(), random: new SeededRandom(1), logger: silentLogger };
   const server = new FakeApiServer(deps);
   const labels = { 'coxswain.io/gateway-namespace': 'shop' };

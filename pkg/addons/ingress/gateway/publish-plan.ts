@@ -33,7 +33,7 @@ export async function publishPlan(
   );
 }
 
-/** Creates, changes and deletes the Services of Gateways. Returns those that exist now. */
+/** Creates, updates and deletes the Services of Gateways. Returns the resulting Services. */
 export async function ensureServices(
   client: ApiClient,
   planned: readonly PlannedService[],
@@ -69,7 +69,7 @@ async function createService(
   try {
     return await client.create(services, service, { signal });
   } catch (err) {
-    // Created a moment ago, and not seen yet.
+    // The Service was just created and is not in the informer cache yet.
     if (!hasCode(err, 'alreadyExists')) throw err;
     return client.get(services, { name, namespace }, { signal });
   }

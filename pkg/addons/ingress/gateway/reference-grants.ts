@@ -11,7 +11,7 @@ interface To {
   readonly name: string;
 }
 
-/** Whether an object of the Gateway API may refer to a Secret or Service: always in its own namespace. */
+/** Whether a Gateway API object may reference a Secret or Service. References within a namespace are always allowed. */
 export function isPermitted(grants: readonly ReferenceGrant[], from: From, to: To): boolean {
   if (from.namespace === to.namespace) return true;
   return grants.some(

@@ -3,7 +3,7 @@ import type { ClusterView } from '../cluster/cluster-view.ts';
 import { fromGrpc, fromHttp, routesOf } from './route-rules.ts';
 import type { GrpcRoute, HttpRoute } from './types.ts';
 
-test('gRPC goes over HTTP/2, with TLS where the port says so', () => {
+test('gRPC uses HTTP/2, with TLS if the port requires it', () => {
   const protocolsOf = (appProtocol: string | undefined): readonly unknown[] => {
     const service = { metadata: {}, spec: { ports: [{ port: 80, appProtocol }] } };
     const view = { service: () => service } as unknown as ClusterView;

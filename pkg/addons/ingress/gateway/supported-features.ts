@@ -1,4 +1,6 @@
-/** By the names of the Gateway API's conformance profiles, in their order; GatewayClasses list them in their status. */
+/**
+ * Feature names from the Gateway API conformance profiles, in the same order. GatewayClasses list them in their status.
+ */
 export const supportedFeatures: readonly string[] = [
   'BackendTLSPolicy',
   'GRPCRoute',

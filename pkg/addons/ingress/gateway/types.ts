@@ -1,7 +1,7 @@
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import type { LabelSelector } from '../../../generated/types/meta-v1.ts';
 
-/** The parts of the Gateway API that are served here; `crds` has the whole schema. */
+/** The supported subset of the Gateway API. See `crds` for the full schema. */
 export const gatewayGroup = 'gateway.networking.k8s.io';
 
 export interface Condition {

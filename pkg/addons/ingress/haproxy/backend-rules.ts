@@ -1,7 +1,7 @@
 import type { Action, Backend } from '../model.ts';
 import { anyOf, escapeRegex, line, literal, word } from './quoting.ts';
 
-/** Sent when no timeout is wanted: HAProxy warns about a proxy without one. */
+/** Used in place of no timeout, because HAProxy warns about a proxy without one. */
 const noTimeoutMs = 24 * 3_600_000;
 
 /** The lines of a backend, without its servers. */

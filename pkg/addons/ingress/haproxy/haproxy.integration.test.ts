@@ -19,7 +19,7 @@ const server = (port: number): Server => ({ address: '10.0.0.1', port });
 const portsOf = (slots: readonly Slot[]): readonly (number | undefined)[] => slots.map((slot) => slot.server?.port);
 
 describe('server slots', () => {
-  test('servers keep their lines, the line of a lost one is used last, and there are spare lines', () => {
+  test('servers keep their slots, a freed slot is reused last, and spare slots exist', () => {
     const first = assignSlots([], [server(1), server(2)]);
     expect(portsOf(first)).toEqual([1, 2, undefined, undefined]);
     const second = assignSlots(first, [server(2), server(3)]);
@@ -81,7 +81,7 @@ describe('route table', () => {
     expect(groups[0]?.choices.map(({ match }) => match)).toEqual([{ method: 'POST' }, {}]);
   });
 
-  test('a wildcard stands for one label of an Ingress, and for any number in the Gateway API', () => {
+  test('a wildcard matches one label in an Ingress, and any number in the Gateway API', () => {
     expect(coversHost('*.a.com', 'x.a.com', 'one')).toBe(true);
     expect(coversHost('*.a.com', 'y.x.a.com', 'one')).toBe(false);
     expect(coversHost('*.a.com', 'y.x.a.com', 'many')).toBe(true);
@@ -95,7 +95,7 @@ test('user input cannot inject a directive', () => {
   expect(line('say "$HOME"\\')).toBe('"say \\"\\$HOME\\"\\\\\\n"');
 });
 
-test('a number that HAProxy could not read becomes its largest', () => {
+test('a number that is too large for HAProxy is clamped', () => {
   expect(backendRules({ actions: [{ kind: 'limit-body', bytes: 1e29 }] })).toEqual([
     'http-request deny deny_status 413 if { req.hdr_val(content-length) gt 9007199254740991 }',
   ]);
@@ -195,7 +195,7 @@ describe('Proxy', () => {
   });
   const config = (): string => readFileSync(path.join(directory, 'current/haproxy.cfg'), 'utf8');
 
-  test('endpoints change without a reload, and the file follows', async () => {
+  test('endpoints change without a reload, and the configuration file is updated', async () => {
     expect(await proxy.apply(model(), () => [server(1)])).toBe('reloaded');
     expect(await proxy.apply(model(), () => [server(1)])).toBe('unchanged');
     expect(await proxy.apply(model(), () => [server(2)])).toBe('endpoints');
@@ -206,7 +206,7 @@ describe('Proxy', () => {
     expect(await proxy.apply(model(), () => [1, 2, 3, 4, 5].map(server))).toBe('reloaded');
   });
 
-  test('a path with a space has no row in the table of paths, where keys end at spaces', async () => {
+  test('a path with a space is left out of the path map, whose keys end at a space', async () => {
     const rows = (): string => readFileSync(path.join(directory, 'current/f-prefixes.map'), 'utf8');
     await proxy.apply(model('/a b'), () => [server(1)]);
     expect(rows()).toBe('');

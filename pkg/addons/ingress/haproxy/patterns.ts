@@ -1,6 +1,6 @@
 import { RE2JS } from 're2js';
 
-/** Only RE2 takes `a(?i)+`. */
+/** Only RE2 accepts `a(?i)+`. */
 const repeatedFlags = /\(\?[imsU-]+\)[*+?{]/;
 
 /** Whether the text is a valid RE2 (Go) regular expression that `toPcre` can translate. */
@@ -17,7 +17,7 @@ export function isPattern(text: string): boolean {
 const quoted = /\\Q([\s\S]*?)(?:\\E|$)/y;
 const codePoint = /\\x(?:\{([0-9A-Fa-f]+)\}|([0-9A-Fa-f]{2}))/y;
 const setInClass = /\[:\^?\w+:\]|\\[dDsSwW]|\\[pP](?:\{[^}]*\}|.)/y;
-/** PCRE2 repeats them only in a group. */
+/** PCRE2 allows a quantifier on an assertion only inside a group. */
 const repeatedAssertion = /(?:[$^]|\\[AzbB])(?=[*+?{])/y;
 const character = /\\[0-7]{1,3}|\\[\s\S]|[\s\S]/uy;
 

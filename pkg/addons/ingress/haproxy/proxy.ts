@@ -74,7 +74,7 @@ export class Proxy {
       if (commands.length === 0) return 'unchanged';
       if (await this.#change(model, slots, commands, this.#loaded.id)) return 'endpoints';
     }
-    // The current process serves until the new one has started, and a stopping one accepts no changes.
+    // The current process serves until the new one has started, and a process that is stopping accepts no changes.
     if (this.#loaded !== undefined) await this.#send(commands).catch(() => '');
     const id = `${version}-${this.#deps.clock.nowMs().toString(36)}`;
     await this.#load(this.#render(model, slots, id), id, signal);
@@ -93,7 +93,7 @@ export class Proxy {
     });
   }
 
-  /** Returns false when the running proxy does not know what is to be changed. */
+  /** Returns false if the running proxy cannot apply the change. */
   async #change(
     model: ProxyModel,
     slots: Map<string, readonly Slot[]>,
@@ -133,7 +133,7 @@ export class Proxy {
     try {
       await this.#reload(id, signal);
     } catch (err) {
-      // A proxy that starts again must find the configuration that worked.
+      // Restore the last valid configuration, in case the proxy restarts.
       if (former !== undefined) {
         await this.#point(former);
         await rm(path.join(directory, id), { recursive: true, force: true });

@@ -7,14 +7,14 @@ import type { Slot } from './server-slots.ts';
 import { argument, word } from './quoting.ts';
 
 export interface Rendered {
-  /** By file name; `haproxy.cfg` names the others below `directory`. */
+  /** Keyed by file name. `haproxy.cfg` refers to the other files under `directory`. */
   readonly files: Readonly<Record<string, string>>;
-  /** By name in the configuration. */
+  /** Keyed by backend name. */
   readonly backends: ReadonlyMap<string, Backend>;
 }
 
 export interface RenderOptions {
-  /** Where the files will lie. */
+  /** The directory to which the files will be written. */
   readonly directory: string;
   readonly socketDirectory: string;
   readonly ipv6: boolean;
@@ -31,7 +31,7 @@ const failure: Target = {
 /** Random numbers below this select one of several targets. */
 const diceSides = 1_000_000;
 
-/** Names a backend after its Service, and after all else that sets it apart. */
+/** Derives a backend's name from its Service and its other distinguishing settings. */
 export function backendName(backend: Backend): string {
   const { service, ...rest } = backend;
   const digest = createHash('sha256').update(JSON.stringify(rest)).digest('hex').slice(0, 8);
@@ -39,7 +39,7 @@ export function backendName(backend: Backend): string {
   return `${start}_${digest}`;
 }
 
-/** All backends of a model, each once. */
+/** Returns the distinct backends of a model. */
 export function backendsOf({ frontends }: ProxyModel): ReadonlyMap<string, Backend> {
   const targets = frontends.flatMap(({ sections }) =>
     sections.flatMap(({ routes }) => routes.flatMap((route) => targetsOf(route.targets))),
@@ -70,7 +70,7 @@ export function render(model: ProxyModel, options: RenderOptions): Rendered {
   return { files: { ...files, 'haproxy.cfg': `${text}\n` }, backends };
 }
 
-/** Every address of the pod. */
+/** Binds to all addresses of the pod. */
 function addressOf(port: number, { ipv6 }: RenderOptions): string {
   return ipv6 ? `:::${port} v4v6` : `:${port}`;
 }
@@ -151,7 +151,7 @@ function withTargets(section: Frontend['sections'][number]): Frontend['sections'
   return { ...section, routes: section.routes.map((route) => ({ ...route, targets: targetsOf(route.targets) })) };
 }
 
-/** A later rule that finds something replaces what an earlier one found: the most specific lookup is the last. */
+/** A later match overrides an earlier one, so the most specific lookup comes last. */
 function lookups(
   { wildcardLabels }: Frontend,
   table: RouteTable,
@@ -175,7 +175,7 @@ function lookups(
   ];
 }
 
-/** The first choice that holds replaces the group's name, so that the later ones no longer apply. */
+/** The first matching choice replaces the group's name, so that later choices no longer apply. */
 function choiceRules(groups: readonly Group[]): readonly string[] {
   const split = groups.some(({ choices }) => choices.some(({ targets }) => targets.length > 1));
   return [
@@ -187,7 +187,7 @@ function choiceRules(groups: readonly Group[]): readonly string[] {
   ];
 }
 
-/** More conditions than this do not fit on one line, which has at most 64 words; those get names. */
+/** A line has at most 64 arguments, so a rule with more conditions than this uses named ACLs. */
 const conditionsMax = 6;
 
 function choiceRule(group: string, choice: number, { match, targets }: Choice): readonly string[] {
@@ -208,7 +208,7 @@ function choiceRule(group: string, choice: number, { match, targets }: Choice): 
   return [...names.map((name, index) => `acl ${name} ${inner[index]}`), ...rules];
 }
 
-/** Each as it stands between braces. */
+/** Returns anonymous ACL expressions, without the surrounding braces. */
 function conditionsOf({ path, method, headers = [], query = [] }: Partial<Match>): readonly string[] {
   return [
     ...(path === undefined ? [] : [pathCondition(path)]),
@@ -280,7 +280,7 @@ function renderBackend(
 
 const addressText = (address: string): string => (address.includes(':') ? `[${address}]` : address);
 
-/** Runs beside the request: the client never waits for the copy. */
+/** Runs in the background, so the client never waits for the mirrored request. */
 const mirrorScript = `core.register_action("mirror", { "http-req" }, function(txn, url)
   local method, path, body = string.lower(txn.sf:method()), txn.sf:pathq(), txn.f:req_body()
   local headers = {}

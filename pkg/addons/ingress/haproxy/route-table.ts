@@ -1,16 +1,16 @@
 import type { Frontend, Match, Route, Section, Target } from '../model.ts';
 
 /**
- * A frontend's routes in a form that the proxy can look up. A request finds the id of its host, and by `ID|PATH` the
- * name of a backend or of a group:
+ * A frontend's routes as lookup tables for the proxy. The proxy looks up the ID of the request's host, then uses
+ * `ID|PATH` to find a backend or a group:
  *
  *   hosts      shop.example.com   h1
  *   wildcards  .example.com       h2
  *   exact      h1|/login          web_shop_login
- *   prefixes   h1|/cart/          g1        -> the first choice of g1 whose conditions hold
+ *   prefixes   h1|/cart/          g1        -> the first choice of g1 whose conditions match
  *   prefixes   h1|/               web_shop
  *
- * The keys of prefixes end with a slash, and so does what is looked up: `/cart` matches /cart and /cart/1, not /cartoon.
+ * Prefix keys and lookup paths both end with a slash, so `/cart` matches /cart and /cart/1 but not /cartoon.
  */
 export interface RouteTable {
   readonly hosts: readonly Row[];

@@ -1,21 +1,21 @@
 import type { Server } from '../model.ts';
 
-/** A server line of a backend. The running proxy can give a line another address, but cannot get another line. */
+/** A `server` line of a backend. The running proxy can change a slot's address, but cannot add slots. */
 export interface Slot {
   readonly name: string;
   readonly server: Server | undefined;
 }
 
 const slotsMin = 4;
-/** Spare lines, so that a rollout and a small scale-up need no reload. */
+/** Spare slots, so that a rollout or a small scale-up needs no reload. */
 const spareShare = 1.5;
 
 const same = (a: Server | undefined, b: Server): boolean => a?.address === b.address && a.port === b.port;
 
 /**
- * Places servers in lines: those that have one keep it. Returns more lines than before when they do not suffice.
+ * Assigns servers to slots. A server that has a slot keeps it. Adds slots if there are not enough.
  *
- *   [a b - -] with [b c]  ->  [- b c -]   the line of a is the last to be used again
+ *   [a b - -] with [b c]  ->  [- b c -]   the slot of a is reused last
  */
 export function assignSlots(previous: readonly Slot[], servers: readonly Server[]): readonly Slot[] {
   const kept = previous.map((slot) =>

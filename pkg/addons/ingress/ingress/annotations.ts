@@ -7,7 +7,7 @@ const prefix = 'nginx.ingress.kubernetes.io/';
 export interface IngressSettings {
   readonly regex: boolean;
   readonly rewriteTarget: string | undefined;
-  /** Undefined: to HTTPS where the host has a certificate. */
+  /** If undefined, requests are redirected to HTTPS when the host has a certificate. */
   readonly redirectToHttps: boolean | undefined;
   readonly protocol: BackendProtocol | undefined;
   readonly serverTimeoutMs: number | undefined;
@@ -18,7 +18,7 @@ export interface IngressSettings {
     | {
         readonly weight: number;
         readonly header: string | undefined;
-        /** Of the header; without one, `always` and `never` decide. */
+        /** The header value that selects the canary. If unset, the values `always` and `never` apply. */
         readonly value: string | undefined;
       }
     | undefined;
@@ -96,7 +96,7 @@ const protects = (name: string): boolean => name.startsWith('auth-') || name ===
 
 const isOn = (text: string | undefined): boolean => text?.toLowerCase() === 'true';
 
-/** A number with the unit k, m or g, as nginx writes sizes; 0 is without a limit. */
+/** Parses an nginx size with the unit k, m or g. Zero means no limit. */
 function bytesOf(text: string): number | undefined {
   const match = /^(\d+)([kmg]?)$/i.exec(text.trim());
   if (match === null) return undefined;

@@ -1,9 +1,9 @@
 import type { Ingress, IngressClass } from '../../../generated/types/networking-v1.ts';
 
-/** `spec.controller` of the classes that are served here. */
+/** The `spec.controller` of the IngressClasses that this controller serves. */
 export const ingressControllerName = 'coxswain.io/ingress-controller';
 const defaultAnnotation = 'ingressclass.kubernetes.io/is-default-class';
-/** From before there were classes; still in many charts. */
+/** The legacy annotation that predates IngressClass. Many charts still use it. */
 const classAnnotation = 'kubernetes.io/ingress.class';
 
 /** Whether this controller serves an Ingress, based on its class, the legacy annotation or the default class. */

@@ -29,9 +29,9 @@ interface Planned extends Route {
   readonly canary: IngressSettings['canary'];
 }
 
-/** After every route of a rule. */
+/** Sorts the default backend after all routes of rules. */
 const defaultPosition = 1_000_000;
-/** Sorts after every time of creation. */
+/** Sorts after every creation timestamp. */
 const afterAll = '~';
 
 /** Computes the routes, certificates and problems of all given Ingresses. */
@@ -166,7 +166,7 @@ class OneIngress {
     return (this.#settings.redirectToHttps ?? hasCertificate) ? [{ kind: 'require-https', status: 308 }] : [];
   }
 
-  /** As in nginx, the target replaces the whole path, and $1 is what the first parentheses of the rule's path matched. */
+  /** As in nginx, the target replaces the whole path, and $1 is the first capture group of the rule's path. */
   #rewrite({ path }: Match): readonly Action[] {
     const { rewriteTarget } = this.#settings;
     if (rewriteTarget === undefined || rewriteTarget === '') return [];
@@ -180,7 +180,7 @@ function timeText(time: Ingress['metadata']['creationTimestamp']): string {
   return typeof time === 'string' ? time : formatTime(0);
 }
 
-/** Gives canaries their share of the routes that other Ingresses have for the same host and path. */
+/** Adds canaries as weighted targets to the routes of other Ingresses with the same host and path. */
 function withCanaries(planned: readonly Planned[]): readonly Route[] {
   const canaries = planned.filter(({ canary }) => canary !== undefined);
   const plain = planned.filter(({ canary }) => canary === undefined);

@@ -146,7 +146,7 @@ export class EdgeRig {
     rmSync(this.#directory, { recursive: true, force: true });
   }
 
-  /** Starts another process of a backend; gives its port. */
+  /** Starts another server for a backend and returns its port. */
   async listen(name: string): Promise<number> {
     const server = createServer((requested, response) => {
       requested.resume().on('end', () => {
@@ -168,7 +168,7 @@ export class EdgeRig {
     return (server.address() as AddressInfo).port;
   }
 
-  /** A backend that speaks HTTP/2 without TLS, and answers like a gRPC server. */
+  /** Starts a backend that serves HTTP/2 without TLS and responds like a gRPC server. */
   async serveGrpc(namespace: string, name: string): Promise<void> {
     const server = createHttp2();
     server.on('stream', (stream) => {
@@ -271,7 +271,7 @@ export class EdgeRig {
       .find(({ metadata }) => (metadata.namespace ?? '') === namespace && metadata.name === name);
   }
 
-  /** The port on which the proxy takes what is sent to a Gateway's port. */
+  /** Returns the proxy port that receives the traffic for a Gateway's port. */
   gatewayPort(namespace: string, name: string, port: number): number {
     const service = this.object(services, 'kube-system', `gateway-${namespace}-${name}`);
     return Number(service?.spec.ports?.find((row) => row.port === port)?.targetPort ?? 0);

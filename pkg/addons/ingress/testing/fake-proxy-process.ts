@@ -6,7 +6,7 @@ import type { RuntimeApi } from '../haproxy/proxy.ts';
 export class FakeProxyProcess {
   readonly commands: string[] = [];
   reloads = 0;
-  /** Refuses the next configurations. */
+  /** Rejects subsequent configurations. */
   refusing = false;
   readonly #directory: string;
   #failed = 0;

@@ -12,7 +12,7 @@ export const infra = 'infra';
 
 type Refs = readonly (string | object)[];
 
-/** A rule: its matches, and Services of the same namespace or whole references. */
+/** Builds a rule from its matches and backends, given as Service names in the same namespace or as full references. */
 export function rule(matches: readonly object[], refs: Refs, more: object = {}): object {
   const backendRefs = refs.map((ref) => (typeof ref === 'string' ? { name: ref, port: 8080 } : ref));
   return { ...(matches.length > 0 && { matches }), ...(refs.length > 0 && { backendRefs }), ...more };
@@ -84,7 +84,7 @@ export class GatewayCases {
     return this.#rig.object(gateways, infra, gateway)?.status ?? {};
   }
 
-  /** "Type=Status Reason", of a Gateway or, with the listener's name, of a listener. */
+  /** Checks a condition of a Gateway, or of the named listener, given as "Type=Status Reason". */
   async gatewayHas(gateway: string, wanted: string, listener?: string): Promise<void> {
     await this.#rig.until(`${gateway} ${listener ?? ''}: ${wanted}`, () => {
       const status = this.status(gateway);

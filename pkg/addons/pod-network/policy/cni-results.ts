@@ -22,7 +22,7 @@ export interface PodAttachment {
   readonly limits: readonly BandwidthLimit[];
 }
 
-/** Knows the addresses of this node's pods before their containers start. */
+/** Provides the addresses of this node's pods before their containers start. */
 export interface Attachments extends Runnable {
   /** The newest owner of each address comes last. */
   list(): readonly PodAttachment[];
@@ -54,7 +54,7 @@ function limitsOf({ capabilityArgs, result }: CachedResult): readonly BandwidthL
   ].flatMap(({ device, rate = 0 }) => (device === undefined || rate === 0 ? [] : { device, bitsPerSecond: rate }));
 }
 
-/** Parses a file of the CNI library's cache; undefined for one that is not complete or names no pod. */
+/** Parses a libcni cache file. Returns undefined if it is incomplete or names no pod. */
 export function parseResult(text: string): PodAttachment | undefined {
   let cached: CachedResult;
   try {
@@ -75,8 +75,8 @@ export function parseResult(text: string): PodAttachment | undefined {
 }
 
 /**
- * Follows the results that the runtime's CNI library keeps, one file for each pod, written when the pod's network is
- * set up. The API has the address only after the containers are running.
+ * Watches the runtime's libcni cache, which has one file per pod, written when the pod's network is set up. The API
+ * server learns a pod's address only after its containers are running.
  */
 export class CniResults implements Attachments {
   readonly name = 'CNI results';
@@ -111,7 +111,7 @@ export class CniResults implements Attachments {
     }
   }
 
-  /** Without a watch (the limit of inotify instances), addresses are known once the API has them. */
+  /** If the watch fails, for example at the inotify instance limit, addresses come from the API server instead. */
   #watch(): FSWatcher | undefined {
     try {
       const watcher = watch(this.#directory, { persistent: false }, (_, name) => {

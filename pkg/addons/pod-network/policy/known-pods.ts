@@ -2,8 +2,8 @@ import type { Attachments } from './cni-results.ts';
 import type { PolicyPod } from './policy-pod.ts';
 
 /**
- * Returns the pods with the addresses that they have now. For pods of this node, the network plugin's results count
- * more than the API, which learns an address late and keeps it for a while after the plugin has given it to another pod.
+ * Returns the pods with their current addresses. For pods on this node, CNI results take precedence over the API
+ * server, which learns an address late and keeps it for a while after the plugin has reassigned it.
  */
 export function knownPods(
   pods: readonly PolicyPod[],

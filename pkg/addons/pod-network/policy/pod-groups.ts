@@ -56,7 +56,7 @@ export class PodGroups {
   }
 }
 
-/** Equal for selectors that select the same pods by the same words. */
+/** Returns a key that is equal for identical selectors in the same scope. */
 export function selectorKey(
   namespace: string,
   podSelector: LabelSelector | undefined,

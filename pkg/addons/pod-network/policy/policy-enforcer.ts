@@ -21,7 +21,7 @@ import { policyTable, renderPolicies } from './render.ts';
 export interface PolicyEnforcerDependencies extends ClientDependencies {
   readonly client: ApiClient;
   readonly nodes: Informer<Node>;
-  /** Makes the source of addresses; it runs only while there are policies. */
+  /** Creates the source of pod addresses, which runs only while policies exist. */
   readonly attachments: () => Attachments;
   readonly run: CommandRunner;
 }
@@ -39,8 +39,8 @@ interface Watched {
 }
 
 /**
- * Keeps the kernel's rules for this node's pods as the cluster's NetworkPolicies demand. While there are none, there are
- * no rules, and neither pods nor namespaces are watched.
+ * Keeps the kernel rules for this node's pods in sync with the cluster's NetworkPolicies. While no policy exists, there
+ * are no rules, and neither pods nor namespaces are watched.
  */
 export class PolicyEnforcer implements Runnable {
   readonly name = 'network policies';
@@ -51,10 +51,10 @@ export class PolicyEnforcer implements Runnable {
   readonly #views = new WeakMap<Pod, PolicyPod>();
   /** Undefined while no policy exists: then nothing is watched and no rules are written. */
   #watched: Watched | undefined;
-  /** Undefined: not known, so the next transaction starts with an empty table. */
+  /** Undefined if the kernel state is unknown, in which case the next transaction starts with an empty table. */
   #applied: NftTable | undefined;
   #checkedMs = 0;
-  /** Why the last round failed; undefined: it succeeded, or none was needed. */
+  /** The error of the last sync, or undefined if it succeeded or none was needed. */
   #lastError: string | undefined;
   constructor(nodeName: string, deps: PolicyEnforcerDependencies) {
     this.#nodeName = nodeName;
@@ -113,7 +113,7 @@ export class PolicyEnforcer implements Runnable {
     await this.#write(watched);
   }
 
-  /** Makes packets between two pods of this node pass the rules: they do not leave the bridge. */
+  /** Enables bridge filtering, so that the rules also apply to packets between two pods on this node. */
   async #filterBridge(): Promise<void> {
     const settings = ['iptables', 'ip6tables'].map((name) => `net.bridge.bridge-nf-call-${name}=1`);
     const { code, stderr } = await this.#deps.run('sysctl', ['-w', ...settings], '');
@@ -161,7 +161,7 @@ export class PolicyEnforcer implements Runnable {
     return view;
   }
 
-  /** Whether something that policies look at has changed. Most changes are of other fields of the status. */
+  /** Whether a field that affects policies has changed. Most updates change only other status fields. */
   #isRelevant({ kind, object, previous }: InformerEvent<Pod>): boolean {
     return kind !== 'updated' || jsonText(this.#view(object)) !== jsonText(this.#view(previous));
   }

@@ -42,7 +42,10 @@ function policy(name: string, namespace: string, spec: NetworkPolicy['spec']): N
   return { apiVersion: 'networking.k8s.io/v1', kind: 'NetworkPolicy', metadata: { name, namespace }, spec };
 }
 
-/** Decides as the kernel does with the rendered rules: by set and range, at the end that this node has. */
+/**
+ * Evaluates a plan as the kernel evaluates the rendered rules: by sets and ranges, for the end of the connection that
+ * is on this node.
+ */
 function planAllows(plan: PolicyPlan, connection: Connection, direction: Direction): boolean {
   const [own, other] = direction === 'ingress' ? [connection.to, connection.from] : [connection.from, connection.to];
   const keys = plan.pods.get(own)?.[direction] ?? [];
@@ -185,7 +188,7 @@ const podRanges = [
   { family: 'IPv6' as const, cidr: 'fd00::/64' },
 ];
 
-test('every plan decides as the definition of the API does', () => {
+test('every plan agrees with a reference implementation of the API', () => {
   const outside = ['192.168.1.7', '192.168.1.8', 'fd01::7'];
   const addresses = [...pods.flatMap((row) => row.addresses), ...outside];
   const connection = fc
@@ -261,7 +264,7 @@ const usable = nft('add table inet test\n')[0] === 0;
   );
 });
 
-test('a thousand pods and 200 policies need few rules: sets, and no rule for a pair', () => {
+test('1,000 pods and 200 policies need few rules, because sets replace per-pair rules', () => {
   const many = Array.from({ length: 1000 }, (_, i) =>
     pod(`p${i}`, `n${i % 20}`, { app: `app-${i % 50}` }, [`172.16.${i >> 8}.${i & 255}`], i % 3 === 0 ? 'w1' : 'w2'),
   );

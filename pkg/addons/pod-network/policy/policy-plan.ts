@@ -10,7 +10,7 @@ export const directions: readonly Direction[] = ['ingress', 'egress'];
 
 export type PortMatch =
   | { readonly protocol: Protocol; readonly first: number; readonly last: number }
-  /** The port that the destination pod calls by this name; a key of `PolicyPlan.portSets`. */
+  /** A named port of the destination pod; a key of `PolicyPlan.portSets`. */
   | { readonly protocol: Protocol; readonly portSet: string };
 
 /** Allows connections whose other end is a peer and whose destination port matches. */
@@ -23,9 +23,9 @@ export interface AllowRule {
 
 /** The effect of a cluster's policies on the pods of one node. */
 export interface PolicyPlan {
-  /** Addresses of the pods that a selector finds. Rules of several policies with equal selectors share a set. */
+  /** The addresses of the pods that each selector matches. Rules with equal selectors share a set. */
   readonly podSets: ReadonlyMap<string, readonly string[]>;
-  /** Pairs of an address and the number of the port that has this name there. */
+  /** For each named port, pairs of a pod address and the port number on that pod. */
   readonly portSets: ReadonlyMap<string, readonly (readonly [address: string, port: number])[]>;
   /** By "DIRECTION NAMESPACE/NAME": the rules of each policy that selects a pod of this node. */
   readonly policies: ReadonlyMap<string, readonly AllowRule[]>;
@@ -116,7 +116,7 @@ class Planner {
   }
 }
 
-/** Computes what the policies of a cluster mean for the pods of one node. Pods without an address are left out. */
+/** Computes the effect of a cluster's policies on the pods of one node. Pods without an address are omitted. */
 export function planPolicies(input: PolicyInput): PolicyPlan {
   const planner = new Planner(input);
   const policies = new Map<string, readonly AllowRule[]>();

@@ -25,8 +25,8 @@ export interface PolicyPod {
 }
 
 /**
- * Returns undefined for a pod that policies do not apply to: one on the node's network, or one that has ended and whose
- * address another pod may have.
+ * Returns undefined for a pod that policies do not apply to: a host network pod, or a terminated pod, whose address may
+ * have been reassigned.
  */
 export function policyPod(pod: Pod): PolicyPod | undefined {
   const { metadata, spec, status } = pod;
@@ -53,7 +53,7 @@ export function policyPod(pod: Pod): PolicyPod | undefined {
   };
 }
 
-/** Keeps what `policyPod` reads: each node holds all pods of the cluster. */
+/** Keeps only the fields that `policyPod` reads, because each node caches all pods of the cluster. */
 export function slimPod({ apiVersion, kind, metadata, spec, status }: Pod): Pod {
   const { name, namespace, uid, resourceVersion, labels } = metadata;
   const withPorts = (containers: readonly Container[] = []): readonly Container[] =>

@@ -20,7 +20,7 @@ const client = (family: IpFamily): string => `ct original ${words[family].ip} sa
 const server = (family: IpFamily): string => `ct reply ${words[family].ip} saddr`;
 const serverPort = 'ct reply proto-src';
 
-/** The end at which the policy's pod is, and the other one. */
+/** The end of the connection that the policy selects, and its peer. */
 const subject = { ingress: server, egress: client } as const;
 const peer = { ingress: client, egress: server } as const;
 
@@ -30,9 +30,7 @@ const alwaysAllowed = [
   'ct state related icmpv6 type { destination-unreachable, packet-too-big, time-exceeded, parameter-problem } accept',
 ];
 
-/**
- * Names of chains and sets: letters that nft takes, and a hash of the whole name, since other characters are left out.
- */
+/** Builds a chain or set name from the characters that nft accepts, plus a hash of the full name to keep it unique. */
 function named(kind: string, id: string): string {
   const hash = createHash('sha256').update(id).digest('hex').slice(0, 12);
   return `${kind}-${hash}-${id.replace(/[^A-Za-z0-9/._-]/g, '.')}`.slice(0, 120);
@@ -69,7 +67,7 @@ function portMatches(ports: readonly PortMatch[] | undefined, families: readonly
   return [...matches];
 }
 
-/** Numbers and disjoint ranges of numbers, in order. */
+/** Merges ports into a sorted list of numbers and disjoint ranges. */
 function joinedPorts(ports: readonly PortMatch[]): readonly string[] {
   const ranges: { first: number; last: number }[] = [];
   for (const port of ports.flatMap((row) => ('portSet' in row ? [] : [row])).sort((a, b) => a.first - b.first)) {
@@ -82,7 +80,7 @@ function joinedPorts(ports: readonly PortMatch[]): readonly string[] {
 
 export interface RenderInput {
   readonly plan: PolicyPlan;
-  /** The node's pod ranges. An address in them that is no known pod's is closed. */
+  /** The node's pod ranges. Traffic is denied for addresses in them that belong to no known pod. */
   readonly podRanges: readonly { readonly family: IpFamily; readonly cidr: string }[];
 }
 
@@ -155,7 +153,7 @@ export function renderPolicies({ plan, podRanges }: RenderInput): NftTable {
         ),
         ...families.map((family) => `${subject[direction](family)} vmap @${setName(direction, 'pods', family)}`),
         ...podRanges.map(({ family, cidr }) => `${subject[direction](family)} ${cidr} drop`),
-        // Packets that conntrack gives no connection: the rules above cannot judge them.
+        // The rules above cannot evaluate packets that conntrack does not associate with a connection.
         ...podRanges.map(
           ({ family, cidr }) =>
             `ct state invalid,untracked ${words[family].ip} ${direction === 'ingress' ? 'daddr' : 'saddr'} ${cidr} drop`,

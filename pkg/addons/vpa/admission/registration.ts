@@ -50,7 +50,7 @@ export class WebhookRegistration implements Runnable {
     return runServices([this.#configurations, registering], signal);
   }
 
-  /** Returns undefined without a configuration, and an empty text without a certificate in it. */
+  /** Returns undefined if the configuration does not exist, and an empty string if it has no CA bundle. */
   #presentBundle(): string | undefined {
     const webhook = this.#configurations.get(configurationName)?.webhooks?.find(({ name }) => name === webhookName);
     return webhook === undefined ? undefined : (webhook.clientConfig.caBundle ?? '');

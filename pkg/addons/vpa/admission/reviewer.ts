@@ -17,7 +17,7 @@ export interface ReviewerDependencies {
   readonly logger: Logger;
 }
 
-/** Less than the API server waits for the webhook. */
+/** Shorter than the API server's webhook timeout. */
 const deadlineMs = 4_000;
 
 /** Handles admission reviews: applies recommendations to new pods and rejects invalid autoscalers. */
@@ -41,7 +41,7 @@ export class Reviewer {
         patch: Buffer.from(JSON.stringify(patch)).toString('base64'),
       };
     } catch (err) {
-      // A pod with the resources that its owner wrote is better than none.
+      // Admitting the pod with its original resources is better than rejecting it.
       this.#deps.logger.warn(
         { namespace: request.namespace, pod: request.name, cause: errorMessage(err) },
         'admitting pod without its recommendation',
@@ -61,7 +61,7 @@ export class Reviewer {
 
   #reviewAutoscaler({ uid, object, operation, name = '' }: AdmissionRequest): AdmissionResponse {
     const autoscaler = object as VerticalPodAutoscaler | undefined;
-    // One that is being deleted must stay changeable, whatever an earlier version had accepted.
+    // An object that is being deleted must remain updatable, even if it is no longer valid.
     if (operation === 'DELETE' || autoscaler === undefined || autoscaler.metadata.deletionTimestamp !== undefined)
       return { uid, allowed: true };
     const errors = autoscalerErrors(autoscaler).map(formatFieldError);

@@ -1,6 +1,6 @@
 import { createCa, createCertificate } from '../../../pki/certificates.ts';
 
-/** Longer than a process lives: each one makes its own. */
+/** Longer than any process runs. Each process creates its own certificate. */
 const lifetimeMs = 10 * 365 * 24 * 3_600_000;
 
 /** Creates a certificate for the webhook's Service, given as NAME.NAMESPACE, and the CA that signs it. */

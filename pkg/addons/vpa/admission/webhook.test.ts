@@ -18,7 +18,7 @@ const stop = new AbortController();
 let running: Promise<void>;
 let call: (body: object) => Promise<unknown>;
 
-/** The API server's own client, by the name of the Service, as the manifest configures it. */
+/** Uses the API server's webhook client and the Service name, as configured in the manifest. */
 beforeAll(async () => {
   const [port = 0] = await freePorts(1);
   const { ca, ...tls } = await webhookCertificate('vpa-webhook.kube-system', clock.nowMs());

@@ -3,7 +3,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { AdmissionReview } from '../../../generated/types/admission-v1.ts';
 import type { Reviewer } from './reviewer.ts';
 
-/** More than the largest object that the API server stores, twice: the old and the new one. */
+/** Large enough for two objects of the maximum size: the old and the new one. */
 const bodyMaxBytes = 8 * 1024 * 1024;
 
 async function readBody(request: IncomingMessage): Promise<string> {

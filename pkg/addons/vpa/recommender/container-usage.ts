@@ -6,7 +6,7 @@ export const checkpointVersion = 'v3';
 const cpuSampleWeight = 0.1;
 
 export interface MemoryRules {
-  /** One peak counts for each pod in this time. */
+  /** Each pod contributes one memory peak per interval. */
   readonly intervalMs: number;
   /** After this many intervals without a sample the history is forgotten. */
   readonly intervalCount: number;
@@ -20,7 +20,7 @@ interface PodWindow {
   oomAtMs: number;
   endMs: number;
   peakBytes: number;
-  /** The peak is in the histogram as a sample of this window, which a higher one replaces. */
+  /** Whether the peak was added to the histogram for this window. A higher peak replaces it. */
   counted: boolean;
 }
 
@@ -54,7 +54,7 @@ export class ContainerUsage {
     return usage;
   }
 
-  /** `podStartMs` tells whether the pod's memory is part of the restored history already. */
+  /** `podStartMs` determines whether the restored history already includes the pod's memory. */
   addSample(
     pod: { readonly uid: string; readonly startMs: number },
     sample: { readonly atMs: number; readonly cores: number; readonly bytes: number },
@@ -112,7 +112,7 @@ export class ContainerUsage {
   ): PodWindow {
     const known = this.#pods.get(uid);
     if (known !== undefined) return known;
-    // A pod of the restored history has a peak there, which is at most the highest of all.
+    // The restored history already has a peak for this pod, no higher than the overall maximum.
     const restored = startMs < this.#restoredMs;
     const window: PodWindow = {
       cpuAtMs: 0,

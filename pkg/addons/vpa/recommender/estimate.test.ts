@@ -8,7 +8,7 @@ const startMs = Date.UTC(2026, 0, 1);
 const rules: MemoryRules = { intervalMs: dayMs, intervalCount: 8, bumpRatio: 1.2, bumpMinBytes: 1e8 };
 
 describe('a histogram', () => {
-  test('gives the end of the bucket below which a part of the weight lies', () => {
+  test('returns the upper bound of the bucket that contains a percentile', () => {
     const histogram = new DecayingHistogram(cpuScale);
     expect(histogram.percentile(0.9)).toBe(0);
     for (let index = 1; index <= 10; index++) histogram.add(index, 1, startMs);
@@ -27,7 +27,7 @@ describe('a histogram', () => {
     expect(histogram.percentile(0.9999)).toBeLessThan(2e8);
   });
 
-  test('is the same after it was stored, also years later', () => {
+  test('is unchanged after a save and load, even years later', () => {
     const histogram = new DecayingHistogram(memoryScale);
     for (let day = 0; day < 800; day++) histogram.add(1e8 + day * 1e6, 1, startMs + day * dayMs);
     const restored = new DecayingHistogram(memoryScale);
@@ -85,7 +85,7 @@ describe('container usage', () => {
   });
 });
 
-test('the bounds of an estimate narrow with the history', () => {
+test('the bounds of an estimate narrow as the history grows', () => {
   const usage = new ContainerUsage(startMs);
   const after: Record<string, readonly (number | undefined)[]> = {};
   for (let minute = 0; minute <= 7 * 1440; minute++) {

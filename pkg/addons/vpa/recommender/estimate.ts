@@ -10,23 +10,23 @@ export interface Estimate {
 const safetyMargin = 0.15;
 const dayMs = 24 * 3_600_000;
 const samplesADay = 24 * 60;
-/** For a whole pod: its containers share them. */
+/** The minimum for a whole pod, divided among its containers. */
 const podMin = { cpu: 25, memory: 250 * 1024 * 1024 };
-/** An upper bound without any confidence is infinite. */
+/** Caps the upper bound, which is infinite at zero confidence. */
 const amountMax = 1e14;
 
 function scaled(amount: number, factor: number): number {
   return amount === 0 ? 0 : Math.min(amountMax, Math.floor(amount * factor));
 }
 
-/** Grows from 0 by one a day, and more slowly when samples are missing. */
+/** Returns the confidence, which grows from 0 by 1 per day, or more slowly if samples are missing. */
 function confidenceOf({ firstMs, lastMs, samples }: ContainerUsage): number {
   return Math.min((lastMs - firstMs) / dayMs, samples / samplesADay);
 }
 
 /**
- * Returns what a container should request, in a pod of `containers`. The bounds are wide at first, so that a short
- * history restarts no pod:
+ * Estimates the requests of one container in a pod with `containers` containers. The bounds start wide, so that a short
+ * history causes no pod restarts:
  *
  *   history      lower bound   upper bound
  *   5 minutes    * 0.6         * 289

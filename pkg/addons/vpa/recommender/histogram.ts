@@ -1,7 +1,7 @@
 import { formatTime, parseTime } from '../../../api/meta/time.ts';
 import type { HistogramCheckpoint } from '../types.ts';
 
-/** Buckets grow by a twentieth each: bucket 0 ends at `first`, the last one starts above `max`. */
+/** Each bucket is 5% larger than the previous one. Bucket 0 ends at `first`, and the last starts above `max`. */
 export interface HistogramScale {
   readonly first: number;
   readonly max: number;
@@ -12,7 +12,7 @@ export const memoryScale: HistogramScale = { first: 1e7, max: 1e12 };
 
 const growth = 0.05;
 const halfLifeMs = 24 * 3_600_000;
-/** A bucket with less weight is empty: a thousandth of the lightest sample. */
+/** A bucket with less weight counts as empty. This is a thousandth of the minimum sample weight. */
 const emptyWeight = 0.0001;
 const savedWeightMax = 10_000;
 /** Weights double every half-life, and stay exact this far from the reference time. */
@@ -22,8 +22,8 @@ const indexOf = (scale: HistogramScale, value: number): number =>
   Math.log((value * growth) / scale.first + 1) / Math.log(1 + growth);
 
 /**
- * How much was used for how long. A sample loses half of its weight in a day: instead of shrinking the old ones, each
- * new sample is heavier by 2^(age of the reference time in days). Stored as upstream's recommender stores it.
+ * A usage histogram whose samples have a half-life of one day. Instead of decaying old samples, it weights each new
+ * sample by 2^(days since the reference time). The checkpoint format is that of the upstream recommender.
  */
 export class DecayingHistogram {
   readonly #scale: HistogramScale;
@@ -42,7 +42,7 @@ export class DecayingHistogram {
     this.#total += grown;
   }
 
-  /** Takes back a sample that was added with the same arguments. */
+  /** Removes a sample that was added with the same arguments. */
   subtract(value: number, weight: number, atMs: number): void {
     const grown = weight * this.#growthAt(atMs);
     const bucket = this.#bucketOf(value);
@@ -51,7 +51,7 @@ export class DecayingHistogram {
     this.#total = Math.max(0, this.#total - grown);
   }
 
-  /** Returns the end of the bucket below which `part` (0 to 1) of all weight lies; 0 without samples. */
+  /** Returns the upper bound of the bucket that contains the percentile `part` (0 to 1), or 0 without samples. */
   percentile(part: number): number {
     let sum = 0;
     let found = -1;
@@ -76,7 +76,7 @@ export class DecayingHistogram {
     };
   }
 
-  /** Throws when the checkpoint is damaged, and then changes nothing. */
+  /** Throws if the checkpoint is corrupt, leaving the histogram unchanged. */
   load({ bucketWeights = {}, totalWeight = 0, referenceTimestamp }: HistogramCheckpoint): void {
     const rows = Object.entries(bucketWeights).map(([bucket, weight]) => [Number(bucket), Number(weight)] as const);
     const wrong = rows.find(([bucket, weight]) => !(bucket in this.#weights) || !(weight >= 0));

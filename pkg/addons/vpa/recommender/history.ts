@@ -13,7 +13,7 @@ interface HistoryDependencies {
   readonly logger: Logger;
 }
 
-/** The usage of an autoscaler's containers by their names, kept in one checkpoint each. */
+/** The usage of an autoscaler's containers by name, with one checkpoint for each. */
 export class History {
   readonly containers = new Map<string, ContainerUsage>();
   readonly #deps: HistoryDependencies;
@@ -58,7 +58,7 @@ export class History {
     return usage;
   }
 
-  /** Stores what has changed. The checkpoints belong to the autoscaler, and are collected with it. */
+  /** Saves the changed checkpoints. They are owned by the autoscaler and garbage collected with it. */
   async save(autoscaler: VerticalPodAutoscaler, options: RequestOptions): Promise<void> {
     const { client, clock } = this.#deps;
     const { apiVersion, kind, metadata } = autoscaler;

@@ -56,8 +56,8 @@ export class Recommender {
   }
 
   /**
-   * Takes one sample of each container of a namespace, with one request for all of its autoscalers. Returns whether all
-   * that have pods have a recommendation too.
+   * Samples every container in a namespace, with one request for all of its autoscalers. Returns whether every
+   * autoscaler that has pods also has a recommendation.
    */
   async recommend(
     namespace: string,
@@ -169,7 +169,7 @@ export class Recommender {
     );
   }
 
-  /** Looks at the target only when it has no pods: it may not exist. */
+  /** Checks whether the target exists, but only if it has no pods. */
   async #faultOf(autoscaler: VerticalPodAutoscaler, pods: number, signal: AbortSignal): Promise<string | undefined> {
     const unsupported = unsupportedIn(autoscaler);
     if (unsupported !== undefined) return `${unsupported.field}: ${unsupported.why}`;

@@ -35,7 +35,7 @@ const kindRows: readonly KindRow[] = [verticalPodAutoscalers, checkpoints, podMe
 
 export const namespace = 'shop';
 
-/** One Deployment `web` whose pods use what a test says, and the autoscaler's process on virtual time. */
+/** Runs the VPA on a virtual clock, with one Deployment `web` whose pod usage is set by the test. */
 export class VpaRig {
   readonly clock = new VirtualClock(Date.UTC(2026, 0, 1));
   readonly deps = { clock: this.clock, random: new SeededRandom(1), logger: silentLogger };
@@ -100,7 +100,7 @@ export class VpaRig {
     await this.#running;
   }
 
-  /** Each pod uses this much for so many minutes. */
+  /** Sets the usage of each pod and advances the clock by the given minutes. */
   async use(cpu: string, memory: string, minutes: number): Promise<void> {
     for (let minute = 0; minute < minutes; minute++) {
       for (const { metadata } of this.pods()) this.#measure(metadata.name ?? '', { cpu, memory });

@@ -27,7 +27,7 @@ export class ReplicaGroup {
     );
   }
 
-  /** Counts a pod as away. */
+  /** Counts a pod as unavailable. */
   take({ status }: Pod): void {
     if (status.phase === 'Pending') return;
     this.#running--;
@@ -48,7 +48,7 @@ export function groupPods(pods: readonly Pod[]): readonly (readonly Pod[])[] {
   return [...groups.values()];
 }
 
-/** Returns how many pods the controller of a group wants; for one without a count, how many there are. */
+/** Returns the desired replica count of a group's controller, or the current number of pods if it has none. */
 export async function wantedReplicas(client: ApiClient, pods: readonly Pod[], signal: AbortSignal): Promise<number> {
   const [first] = pods;
   const controller = first === undefined ? undefined : controllerOf(first);

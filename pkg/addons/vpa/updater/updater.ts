@@ -21,7 +21,7 @@ export interface UpdaterDependencies {
   readonly events: EventRecorder;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Whether pods that are made now get their recommendation. Without that, evicting them would never end. */
+  /** Whether the webhook applies recommendations to new pods. Without it, eviction would loop forever. */
   readonly isAdmitting: () => boolean;
 }
 
@@ -81,14 +81,14 @@ export class Updater {
       const state = inPlace ? resizeStateOf(pod, nowMs) : 'none';
       if (state === 'failed') failed.push({ pod, wanted, how: 'evict' });
       const urgency = state === 'none' ? urgencyOf(pod, autoscaler, wanted, nowMs) : undefined;
-      // A pod that has no node yet has nothing to resize; the next round looks again.
+      // An unscheduled pod has nothing to resize. The next round checks it again.
       if (urgency === undefined || (inPlace && pod.status.phase === 'Pending')) return [];
       return [{ urgency, task: { pod, wanted, how: inPlace ? 'resize' : 'evict' } satisfies Task }];
     });
     return [...failed, ...urgent.sort((a, b) => byUrgency(a.urgency, b.urgency)).map(({ task }) => task)];
   }
 
-  /** Returns whether the pod is changed or on its way out. */
+  /** Returns whether the pod was resized or evicted. */
   async #change(autoscaler: VerticalPodAutoscaler, { pod, wanted, how }: Task, signal: AbortSignal): Promise<boolean> {
     if (how === 'resize') {
       const outcome = await this.#resize(pod, wanted, signal);

@@ -105,7 +105,7 @@ test.each([
   [5, 'RRRRR', 2],
   [5, 'RRRRP', 2],
   [5, 'RRR', 0],
-])('of %d wanted pods (%s) so many may go at a time: %d', (count, phases, expected) => {
+])('with %d desired replicas (%s), %d may be evicted at a time', (count, phases, expected) => {
   const pods = [...phases].map((phase) => podWith('1', { phase: phase === 'R' ? 'Running' : 'Pending' }));
   const group = new ReplicaGroup(pods, count);
   const gone = pods.filter((pod) => {

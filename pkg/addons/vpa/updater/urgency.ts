@@ -5,10 +5,10 @@ import { requestsOf, type ContainerResources } from '../pod-resources.ts';
 import { policyOf } from '../policy.ts';
 import type { EvictionRequirement, VerticalPodAutoscaler } from '../types.ts';
 
-/** How much a pod needs other resources. */
+/** How urgently a pod needs its resources updated. */
 export interface Urgency {
   readonly scaleUp: boolean;
-  /** Sum over cpu and memory of the change, as a part of the request. */
+  /** The relative change of the request, summed over CPU and memory. */
   readonly change: number;
 }
 
@@ -49,8 +49,8 @@ function isAllowed(
 }
 
 /**
- * Returns undefined for a pod that stays as it is: its requests are within the bounds, and it is either young or nearly
- * right.
+ * Returns undefined if the pod needs no update: its requests are within the bounds, and it is either new or close to
+ * the target.
  */
 export function urgencyOf(
   pod: Pod,

@@ -17,7 +17,7 @@ interface Definition {
   readonly plural: string;
   readonly shortNames?: readonly string[];
   readonly clusterScoped?: true;
-  /** The first is stored. */
+  /** The first is the storage version. */
   readonly versions: readonly string[];
   /** Not served; an earlier release may have stored objects in it. */
   readonly formerVersion?: string;
@@ -135,7 +135,7 @@ function definition({ kind, plural, shortNames, clusterScoped, columns, schema, 
   };
 }
 
-/** The CustomResourceDefinitions of what is served here, in the order in which others refer to them. */
+/** Returns the CRDs that this controller supports, in dependency order. */
 export function gatewayDefinitions(): readonly JsonObject[] {
   return rows.map(definition);
 }

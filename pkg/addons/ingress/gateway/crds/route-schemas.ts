@@ -167,7 +167,7 @@ const timeouts = withRules(object({ backendRequest: duration, request: duration 
   'backendRequest must not exceed request',
 ]);
 
-/** A prefix can be replaced only where the rule has exactly one. */
+/** A prefix can be replaced only if the rule has exactly one prefix match. */
 const onePrefix = "self.matches.size() == 1 && has(self.matches[0].path) && self.matches[0].path.type == 'PathPrefix'";
 const replacesPrefix = (of: string): string =>
   `${of}.exists(f, (has(f.requestRedirect) && has(f.requestRedirect.path) && f.requestRedirect.path.type == 'ReplacePrefixMatch') || (has(f.urlRewrite) && has(f.urlRewrite.path) && f.urlRewrite.path.type == 'ReplacePrefixMatch'))`;
@@ -204,7 +204,7 @@ const httpRule = withRules(
 const matchesMax = 128;
 const rulesMax = 16;
 
-/** Adds up the matches of all rules; the language has no sum. */
+/** Adds up the matches of all rules explicitly, because CEL has no sum function. */
 function matchesBelowMax(): readonly [string, string] {
   const terms = Array.from(
     { length: rulesMax },

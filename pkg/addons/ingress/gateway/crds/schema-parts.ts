@@ -8,7 +8,7 @@ const label = '[a-z0-9]([-a-z0-9]*[a-z0-9])?';
 export const subdomain = `${label}(\\.${label})*`;
 const hostPattern = `^(\\*\\.)?${subdomain}$`;
 const headerToken = "^[A-Za-z0-9!#$%&'*+\\-.^_\\x60|~]+$";
-/** DOMAIN/PATH, as controllers name themselves. */
+/** A controller name, in the form DOMAIN/PATH. */
 export const domainPath = `${subdomain}\\/[A-Za-z0-9\\/\\-._~%!$&'()*+,;=:]+$`;
 export const gatewayGroupName = 'gateway.networking.k8s.io';
 
