@@ -12,7 +12,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 
 /** A request after load balancing, which is when NetworkPolicies apply. */
-export interface Connection {
+export interface RoutedRequest {
   /** Undefined for a client outside the cluster. */
   readonly client: Pod | undefined;
   /** Undefined if the endpoint is not a pod. */
@@ -36,7 +36,7 @@ const blocked = (blockedAt: 'dns' | 'pod', en: string, ko: string): PolicyVerdic
 /** Evaluates the NetworkPolicies of both ends of a request. Returns undefined if none applies. */
 export function policyVerdict(
   cluster: ClusterState,
-  { client, server, endpoint, protocol }: Connection,
+  { client, server, endpoint, protocol }: RoutedRequest,
 ): PolicyVerdict | undefined {
   const dns = policyNames(client === undefined ? [] : policiesBlockingDns(cluster, client));
   if (dns !== '')

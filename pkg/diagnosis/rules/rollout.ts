@@ -42,7 +42,7 @@ export const stalledRollout: WorkloadRule = (workload, context) => {
   };
 };
 
-/** Finds a DaemonSet that matches no node. Platforms ship such DaemonSets for optional features, so those are skipped. */
+/** Finds a DaemonSet that matches no node, except those that platforms install for optional features. */
 export const emptyDaemonSet: WorkloadRule = ({ id, kind, name, namespace, object }, context) => {
   if (kind !== 'DaemonSet' || namespace === 'kube-system') return undefined;
   const { metadata, spec, status } = object as DaemonSet;

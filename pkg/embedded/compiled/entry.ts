@@ -6,7 +6,7 @@ import type * as Library from '../library.ts';
  */
 const nodeRequire = process.getBuiltinModule('node:module').createRequire(__filename);
 const library = nodeRequire('./testing/load.cjs') as typeof Library;
-export const { startControlPlane, VirtualClock } = library;
+export const { startControlPlane, VirtualClock, diagnose, diagnoseOnFailure, formatDiagnosis } = library;
 
 interface Runner {
   readonly expect?: { readonly getState?: () => { readonly currentTestName?: string } };

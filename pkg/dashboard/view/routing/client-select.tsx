@@ -5,7 +5,7 @@ import type { PodOfService } from './hops.tsx';
 
 const clientsMax = 200;
 
-/** Returns one running pod per workload. Pods in the Service's namespace come first, with its backends after the others. */
+/** Returns one running pod per workload: those in the Service's namespace, then its backends, then the rest. */
 export function clientsOf(
   { workloads }: Model,
   { service }: ServiceView,
