@@ -7,7 +7,7 @@ import { TlsTransport } from '../../../pkg/client/http2-transport.ts';
 import { parseKubeconfig } from '../../../pkg/client/kubeconfig.ts';
 import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/control-plane.ts';
 import { runKubectl } from '../../../pkg/kubectl/run.ts';
-import { normaliseOutput } from '../../parity/replay/command-output.ts';
+import { normalizeOutput } from '../../parity/replay/command-output.ts';
 import { Placeholders } from '../../parity/replay/placeholders.ts';
 import { fetched, run, type Outcome } from './server.ts';
 
@@ -170,7 +170,7 @@ function comparable({ code, stdout, stderr }: Outcome): Outcome {
   const places = new Map(Object.values(namespaces).map((name) => [name, 'NAMESPACE']));
   const placeholders = new Placeholders([commands, manifests], new Map());
   const normal = (text: string): string =>
-    normaliseOutput(text, { placeholders, places, generated: ['web', 'p', 'kube-api-access'] })
+    normalizeOutput(text, { placeholders, places, generated: ['web', 'p', 'kube-api-access'] })
       .replace(/^(diff -u -N|---|\+\+\+) .*$/gm, '$1')
       .replace(/^Waiting for deployment .*\n/gm, '')
       .replace(/(web-<hash>)-\w{5}\b/g, '$1-POD')
