@@ -99,8 +99,8 @@ export const accessRows: readonly OptionRow[] = (
 ).map((row) => ({ ...row, group }));
 
 /**
- * Returns the delegated authentication and authorization that the flags of `accessRows` configure. Without a kubeconfig
- * flag it uses `own`, or else the pod's service account if there is one.
+ * Returns the delegated authentication and authorization configured by `accessRows`. Without a kubeconfig flag, it
+ * falls back to `own` and then to the pod's service account.
  */
 export function delegatedAccess(options: Options, deps: ClientDependencies, own?: ApiClient): DelegatedAccess {
   const clientOf = (flag: string): ApiClient | undefined => {

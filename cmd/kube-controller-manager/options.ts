@@ -72,7 +72,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'leader-elect-resource-lock',
     type: 'string',
     default: 'leases',
-    description: 'Kind of the lock; only leases are supported.',
+    description: 'Type of the lock object; only leases are supported.',
   },
   {
     name: 'bind-address',
@@ -84,7 +84,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'secure-port',
     type: 'int',
     default: '10257',
-    description: 'HTTPS port of these endpoints; 0 disables them.',
+    description: 'HTTPS port for health checks and metrics; 0 disables it.',
   },
   {
     name: 'tls-cert-file',

@@ -9,7 +9,7 @@ import { runLeaderElection } from '../../pkg/client/leader-election.ts';
 import { delegatedAccess } from './access.ts';
 import { read } from './config.ts';
 
-/** Runs the controllers while this process holds the Lease of the flags --leader-elect-resource-*. */
+/** Runs the controllers while this process holds the Lease named by the --leader-elect-resource-* flags. */
 export function lead(
   options: Options,
   client: ApiClient,

@@ -93,7 +93,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     );
   const proxies = families.map(proxyOf);
   logger.info({ backend, families, node: nodeName }, 'starting');
-  // They are enforced in the forward hook; IPVS takes requests from the input hook and sends them by the output hook.
+  // NetworkPolicies are enforced in the forward hook, but IPVS moves packets from the input hook to the output hook.
   if (settings.mode === 'ipvs')
     logger.warn(
       {},

@@ -113,7 +113,7 @@ function registryCredentials(
   const providers = new CredentialProviders(config === '' ? [] : readProviderConfig(config ?? '', binDir ?? ''), deps);
   const directories = [options.string('root-dir'), process.cwd(), path.join(homedir(), '.docker'), '/.docker'];
   const host = new HostImages(deps);
-  // On a node that is its own host, Docker's configuration can name credential helpers.
+  // If the node runs directly on the host, Docker's configuration can name credential helpers.
   const ofHelpers = async (image: string): Promise<readonly AuthConfig[]> => {
     const [server = ''] = image.split('/');
     const login = await hostCredentials(server, { home: homedir(), env: process.env }, { onlyHelpers: true });

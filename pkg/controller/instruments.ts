@@ -11,7 +11,7 @@ export const creationSkew = published(
   ),
 );
 export const nodeEvictions = published(
-  new Counter('node_collector_evictions_total', 'Nodes whose pods were evicted, by zone.', ['zone']),
+  new Counter('node_collector_evictions_total', 'Number of nodes whose pods were evicted, by zone.', ['zone']),
 );
 
 const about = ['completion_mode', 'result'];
@@ -19,7 +19,7 @@ const jobSyncs = published(new Counter('job_controller_job_syncs_total', 'Syncs 
 const jobSyncTimes = published(
   new Histogram(
     'job_controller_job_sync_duration_seconds',
-    'Time of a sync of a Job, in seconds.',
+    'Duration of a Job sync, in seconds.',
     [...about, 'action'],
     exponentialBounds(0.004, 2, 15),
   ),
@@ -32,7 +32,7 @@ const jobPodsFinished = published(
 );
 
 /**
- * What a sync did to the pods. `reconciling` means nothing, because it is waiting for earlier changes or the Job is
+ * The action of a sync on the pods. `reconciling` means none: the sync is waiting for earlier changes, or the Job is
  * finishing.
  */
 export type JobSyncAction = 'reconciling' | 'tracking' | 'pods_created' | 'pods_deleted';

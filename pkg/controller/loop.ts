@@ -10,7 +10,7 @@ import { reconcileStep, type OwnerLookup } from './reconcile-step.ts';
 export interface LoopOptions {
   readonly name: string;
   readonly workers?: number;
-  /** These informers must have their initial list before the first reconcile. The first has the objects that keys name. */
+  /** These informers must sync before the first reconcile. The queue's keys refer to objects of the first one. */
   readonly waitFor: readonly (OwnerLookup & {
     waitForSync(options: { readonly signal?: AbortSignal }): Promise<void>;
   })[];

@@ -4,7 +4,7 @@ import type { ApiObject } from '../client/resource.ts';
 /** Unobserved writes expire, because resource versions go back when a server is restored from a backup. */
 const expiryMs = 300_000;
 
-/** The part of an informer that has its revision. */
+/** The part of an informer that exposes its revision. */
 export interface Observed {
   readonly resourceVersion: string;
 }
@@ -15,8 +15,8 @@ interface Written {
 }
 
 /**
- * Tracks updates that a controller made but has not yet seen in its informers. Until then the cache shows its objects as
- * they were before, and a sync would do the same work again. Creations and deletions have their `Expectations`.
+ * Tracks updates that a controller has made but not yet observed in its informers. Until then the cache is stale, and a
+ * sync would repeat the work. Creations and deletions use `Expectations` instead.
  *
  *   note(a, jobs, {version 7}); jobs are at 6   -> not seen
  *   jobs are at 7, or later                     -> seen
@@ -51,7 +51,7 @@ export class OwnWrites {
   }
 }
 
-/** Versions can be compared when they are decimal numbers, as those of Kubernetes are. Others count as the oldest. */
+/** Kubernetes resource versions are decimal numbers and can be compared. Any other value counts as the oldest. */
 function versionOf({ resourceVersion = '' }: { readonly resourceVersion?: string | undefined }): bigint {
   return /^\d+$/.test(resourceVersion) ? BigInt(resourceVersion) : 0n;
 }

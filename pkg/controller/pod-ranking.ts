@@ -5,7 +5,7 @@ import type { Pod } from '../generated/types/core-v1.ts';
 const phaseOrder: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 const costAnnotation = 'controller.kubernetes.io/pod-deletion-cost';
 
-/** Below 0: `a` is deleted before `b`. */
+/** Returns a negative number if `a` should be deleted before `b`. */
 type DeletionOrder = (a: Pod, b: Pod) => number;
 
 /**
@@ -60,7 +60,7 @@ const leastUsedFirst: DeletionOrder = (a, b) =>
   (phaseOrder[a.status?.phase ?? ''] ?? 0) - (phaseOrder[b.status?.phase ?? ''] ?? 0) ||
   Number(isPodReady(a)) - Number(isPodReady(b));
 
-/** Restarts of sidecars count when those of the other containers are the same. */
+/** Sidecar restarts break ties between the restart counts of regular containers. */
 const mostRestartsFirst: DeletionOrder = (a, b) => restarts(b) - restarts(a) || sidecarRestarts(b) - sidecarRestarts(a);
 
 function restarts({ status }: Pod): number {
@@ -94,7 +94,7 @@ function deletionCost(pod: Pod): number {
   return /^(0|-?[1-9]\d*)$/.test(text) && Math.abs(Number(text)) <= 2 ** 31 - 1 ? Number(text) : 0;
 }
 
-/** Upstream's steps: powers of two of nanoseconds. */
+/** Buckets ages by powers of two of nanoseconds, as upstream does. */
 function ageMagnitude(atMs: number, nowMs: number): number {
   return atMs >= nowMs ? -1 : Math.floor(Math.log2((nowMs - atMs) * 1e6));
 }

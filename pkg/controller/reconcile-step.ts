@@ -11,13 +11,13 @@ const sources: Readonly<Record<string, string>> = {
   'endpointslice-controller': 'pkg/controller/endpointslice/endpointslice-controller.ts#reconcile',
 };
 
-/** The informer for the objects that a loop's keys name. */
+/** The informer for the objects that the queue's keys refer to. */
 export interface OwnerLookup {
   readonly resource?: Pick<Resource, 'group' | 'plural'>;
   get?(key: string): ApiObject | undefined;
 }
 
-/** A reconcile that wrote something. `heard`: the revision of the object that it acted on. */
+/** Describes a reconcile that made a write. `heard` is the revision of the object that it acted on. */
 export function reconcileStep(
   name: string,
   key: string,

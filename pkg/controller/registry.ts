@@ -82,7 +82,7 @@ export interface ControllerEntry {
   readonly account: string;
   /** The controller starts only when --controllers names it. */
   readonly onDemand?: true;
-  /** Creates the controller, or returns the reason for which it has nothing to do with these options. */
+  /** Creates the controller, or returns why these options disable it. */
   readonly make: (options: ControllerOptions) => ControllerFactory | { readonly disabledBecause: string };
 }
 

@@ -1,6 +1,6 @@
 import type { LabelSelector } from '../generated/types/meta-v1.ts';
 
-/** A selector as upstream's messages show it, in Go's syntax. */
+/** Formats a selector in Go syntax, as in upstream's messages. */
 export function selectorText(selector: LabelSelector | undefined): string {
   if (selector === undefined) return 'nil';
   const labels = Object.entries(selector.matchLabels ?? {})

@@ -8,11 +8,14 @@ export interface ServedKind {
   /** As in "deployments.apps"; the core group has no name. */
   readonly resource: string;
   readonly plural: string;
-  /** It has the subresource scale. */
+  /** Whether it has a scale subresource. */
   readonly scales: boolean;
 }
 
-/** Looks a kind up in discovery, as references to objects name only that. Undefined when the server does not have it. */
+/**
+ * Looks up a kind in discovery, since object references do not name the resource. Returns undefined if it is not
+ * served.
+ */
 export async function servedKind(
   client: ApiClient,
   { apiVersion = 'v1', kind }: { readonly apiVersion?: string | undefined; readonly kind: string },
@@ -30,7 +33,7 @@ export async function servedKind(
   return { root, resource: group === '' ? plural : `${plural}.${group}`, plural, scales };
 }
 
-/** Returns the path of an object's subresource scale. */
+/** Returns the path of an object's scale subresource. */
 export function scalePath({ root, plural }: ServedKind, namespace: string, name: string): string {
   return `${root}/namespaces/${encodeURIComponent(namespace)}/${plural}/${encodeURIComponent(name)}/scale`;
 }

@@ -2,7 +2,7 @@ import { readdirSync } from 'node:fs';
 import path from 'node:path';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy host.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 /** Runs a pod from its creation to its deletion while the runtime call with this number fails. */

@@ -104,7 +104,7 @@ interface Logs {
 
 const logOf = ({ directory }: Logs): string => path.join(directory, '0.log');
 
-/** Rotates the log of a container. The runtime has opened it under its name, and opens that name again on request. */
+/** Rotates a container's log. The runtime holds the file open, and reopens the original name on request. */
 async function rotate(logs: Logs, faultyRun: FaultyRun): Promise<void> {
   const log = logOf(logs);
   const container = { id: 'c', name: 'c', state: 'CONTAINER_RUNNING', logPath: log } as RuntimeContainer;
@@ -131,7 +131,7 @@ testIdempotence<Logs>('the log of a container', {
   run: rotate,
   outcome: (logs) => ({
     isOpen: existsSync(logOf(logs)),
-    // Until the next rotation, a log and its compressed copy may both be there.
+    // A log and its compressed copy may both exist until the next rotation.
     files: Object.fromEntries(
       readdirSync(logs.directory)
         .filter((name) => !name.endsWith('.tmp'))

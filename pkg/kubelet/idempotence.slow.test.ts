@@ -43,7 +43,7 @@ class Lives {
   get dataDir(): string {
     return path.join(this.directory, this.rig.pod('web')?.metadata.uid ?? '', 'volumes/kubernetes.io~empty-dir/data');
   }
-  /** The logs that collectors find. */
+  /** The logs that have symlinks for log collectors. */
   get #linked(): ReadonlySet<string> {
     const links = path.join(this.rig.directory, 'links');
     return new Set(readdirSync(links).map((name) => readlinkSync(path.join(links, name))));
@@ -132,7 +132,7 @@ const noDirectory = '/nowhere';
 test.each(Object.entries(changes))(
   '%s: the next kubelet completes the work of one that was killed',
   async (_, { pods: specs, change }) => {
-    /** Returns what is left after one kubelet has run, another one was perhaps killed, and a last one has run. */
+    /** Runs a kubelet, optionally kills a second one, runs a final one, and returns the resulting state. */
     const after = async (killedAtWrite?: number): Promise<unknown> => {
       const lives = await node(...specs);
       const run = async (limits = {}): Promise<boolean> => {

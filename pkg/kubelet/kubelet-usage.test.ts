@@ -8,7 +8,7 @@ import { KubeletUsage } from './kubelet-usage.ts';
 // Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
-test("the usage of a node is that of its root cgroup, and a pod's that of its own", async () => {
+test("node usage comes from the root cgroup, and pod usage from the pod's cgroup", async () => {
   const rig = new KubeletRig();
   await rig.start();
   rig.run('web');

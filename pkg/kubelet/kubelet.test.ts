@@ -164,7 +164,7 @@ test('ten minutes with a static pod, one with probes, one with a ConfigMap and a
   expect(api).toEqual({ 'update leases': 60, 'patch nodes/status': 2 });
   const { listContainers: lists = 0, listPodSandboxes: sandboxLists, ...others } = runtime;
   expect(others).toEqual({ version: 60, status: 60, execSync: 120, listImages: 12, imageFilesystems: 2 });
-  // All are listed every second, and those of one pod at each sync.
+  // All containers are listed every second, and a pod's containers on each sync.
   expect(lists).toBeGreaterThanOrEqual(600);
   expect(lists).toBeLessThan(680);
   expect(sandboxLists).toBe(lists);
@@ -277,7 +277,7 @@ test('ten minutes without the container runtime: the node reports it, and is rea
   await rig.advanceSeconds(12);
   expect(isReadyNode()).toBe(false);
   await rig.advanceSeconds(10 * minute);
-  // Its message contains the duration, but is not written every second.
+  // The message includes the duration, but is not updated every second.
   expect(calls().api['patch nodes/status']).toBeLessThanOrEqual(62);
   rig.runtime.isAway = false;
   await rig.advanceSeconds(2);

@@ -4,7 +4,7 @@ import { savedAtFile } from '../base/restored-node.ts';
 import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
-// Time is virtual, but files are real, and slow on a busy host.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -82,7 +82,7 @@ test('a sandbox whose pause process has died is stopped before its successor sta
   expect(stop.mock.calls).toEqual([[old?.id]]);
 });
 
-test('logs go with their containers and pods, and a new instance never appends to an old log', async () => {
+test('logs are removed with their containers and pods, and a new instance never appends to an old log', async () => {
   const logs = path.join(rig.directory, 'logs');
   await run({});
   const directory = path.dirname(rig.runtime.named('p')[0]?.logPath ?? '');

@@ -5,7 +5,7 @@ import type { Container, Pod, PodCondition } from '../generated/types/core-v1.ts
 import { podsCheckpoint } from './placement/allocation-files.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
-// The tests use real files, which take real time.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -101,7 +101,7 @@ test('an evicted pod stays failed with the reason', async () => {
   expect(rig.runtime.named('web')).toHaveLength(1);
 });
 
-test("upstream's kubelet finds what was applied to running containers, and restarts none", async () => {
+test("checkpoints the applied resources, so that upstream's kubelet restarts no containers", async () => {
   const web = sized('web', '100m', '64Mi');
   await run('web', web);
   resize('web', sized('web', '200m', '64Mi'));
@@ -113,7 +113,7 @@ test("upstream's kubelet finds what was applied to running containers, and resta
     const { data } = JSON.parse(readFileSync(path.join(rig.directory, name), 'utf8')) as { data: string };
     expect(JSON.parse(data)).toEqual({ entries: { [uid]: { ContainerResources: { web: resources } } } });
   }
-  // The checksum that upstream's kubelet has for this text.
+  // The checksum that upstream's kubelet computes for this text.
   const requests = { cpu: '1Ki', memory: '1Ki' };
   expect(podsCheckpoint(new Map([['pod1', { containers: { container1: { requests } } }]])).checksum).toBe(1178570812);
   rig.startKubelet();

@@ -5,7 +5,7 @@ import { settingsFrom } from './settings/config.ts';
 import { KubeletUsage } from './kubelet-usage.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
-// The tests use real files, which take real time.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -50,7 +50,7 @@ test('LimitedSwap needs cgroup v2', () => {
   expect(assert(1)).toThrow('swap feature is enabled and LimitedSwap but it is only supported with cgroupv2');
 });
 
-test('without any setting no container has swap', async () => {
+test('containers have no swap by default', async () => {
   rig.startKubelet();
   await run('web', sized('512Mi'));
   expect(swapMax('web')).toBe('0');

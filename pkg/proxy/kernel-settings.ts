@@ -18,7 +18,7 @@ function isOn(file: string): boolean {
   try {
     return Number(readFileSync(file, 'utf8')) !== 0;
   } catch {
-    // Without the module there are no tracked connections either.
+    // Without the conntrack module, no connections are tracked.
     return false;
   }
 }
@@ -46,7 +46,7 @@ export function kernelValues(
     ['net/netfilter/nf_conntrack_udp_timeout_stream', seconds(conntrack.udpStreamMs), conntrack.udpStreamMs > 0],
     ['net/ipv4/conf/all/route_localnet', '1', localhostNodePorts],
     ['net/ipv4/ip_forward', '1', mode === 'ipvs'],
-    // Clients leave a backend of weight 0, or one that is gone, at their next packet.
+    // Move clients off a removed or zero-weight backend on their next packet.
     ['net/ipv4/vs/expire_nodest_conn', '1', mode === 'ipvs'],
     ['net/ipv4/vs/expire_quiescent_template', '1', mode === 'ipvs'],
     // kube-ipvs0 holds load balancer addresses, which another host may announce.

@@ -23,7 +23,7 @@ import type { ProxySettings } from './settings.ts';
 
 export interface ProxyDependencies {
   readonly services: Informer<Service>;
-  /** Needs an index 'service' by `serviceKeyOf`. */
+  /** Requires a 'service' index keyed by `serviceKeyOf`. */
   readonly slices: Informer<EndpointSlice>;
   /** Contains this node, possibly others too. */
   readonly nodes: Informer<Node>;
@@ -85,7 +85,7 @@ function localBackends(ports: readonly ServicePortModel[]): ReadonlyMap<number, 
   return new Map([...ips].map(([port, { service, here }]) => [port, { service, count: here.size }]));
 }
 
-/** A Service and its endpoints come in several events; they are written together. */
+/** A Service and its endpoints arrive as separate events, which are batched for this long. */
 const gatherMs = 5;
 
 /**
@@ -276,7 +276,9 @@ export class Proxy implements Runnable {
     return true;
   }
 
-  /** After each change of a UDP port, and at the start: backends may have changed while no proxy ran. */
+  /**
+   * Runs after each change to a UDP port, and at startup, because backends may have changed while the proxy was down.
+   */
   async #dropStaleFlows({ came }: PortChanges): Promise<void> {
     if (!came.some(({ protocol }) => protocol === 'UDP')) return;
     const listing = await this.#conntrack(['-L', '-p', 'udp']);

@@ -37,7 +37,7 @@ export interface ServicePortModel {
   readonly serving: readonly string[];
   /** Ready backends, restricted by topology hints; if there are none, terminating ones that still serve. */
   readonly cluster: readonly ServiceBackend[];
-  /** The same for this node only. */
+  /** Like `cluster`, but limited to this node. */
   readonly local: readonly ServiceBackend[];
 }
 
@@ -67,7 +67,7 @@ interface Candidate extends ServiceBackend {
   readonly hints: EndpointHints | undefined;
 }
 
-/** In the order of their addresses. */
+/** Returns the candidate backends, sorted by address. */
 function candidates(
   slices: readonly EndpointSlice[],
   portName: string,

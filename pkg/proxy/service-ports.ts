@@ -31,9 +31,9 @@ export class ServicePorts {
   /** The Services with a health port. */
   readonly #checked = new Set<string>();
   #zone: string | undefined;
-  /** Undefined: to be sorted again. */
+  /** Undefined if it must be sorted again. */
   #sorted: readonly ServicePortModel[] | undefined;
-  /** `slices` needs an index 'service' by `serviceKeyOf`. */
+  /** `slices` requires a 'service' index keyed by `serviceKeyOf`. */
   constructor(services: Pick<Informer<Service>, 'get'>, slices: Pick<Informer<EndpointSlice>, 'byIndex'>) {
     this.#services = services;
     this.#slices = slices;
@@ -42,7 +42,7 @@ export class ServicePorts {
   get isEmpty(): boolean {
     return this.#ports.size === 0;
   }
-  /** In the order of their ids. */
+  /** All ports, sorted by ID. */
   get all(): readonly ServicePortModel[] {
     this.#sorted ??= [...this.#ports.values()].flat().sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0));
     return this.#sorted;

@@ -20,7 +20,7 @@ test('fills in the defaults, also for a duration of zero', () => {
   });
 });
 
-test('each mode reads its own group, and nftables opens node ports at the primary address only', () => {
+test('each mode reads its own section, and nftables serves node ports only on the primary address', () => {
   const groups =
     'iptables: {masqueradeAll: true, masqueradeBit: 5, syncPeriod: 5m, minSyncPeriod: 1s}\n' +
     'nftables: {masqueradeAll: false, masqueradeBit: 6, syncPeriod: 6m, minSyncPeriod: 2s}\n';

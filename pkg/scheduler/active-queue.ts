@@ -5,7 +5,7 @@ export interface QueuedPod {
   readonly pod: Pod;
   readonly attempts: number;
   readonly addedMs: number;
-  /** Plugins that rejected it last time; empty if none did. */
+  /** The plugins that rejected the pod in its last attempt, if any. */
   readonly rejectedBy: readonly string[];
 }
 

@@ -346,7 +346,7 @@ test('the search continues until enough nodes fit or all were checked', () => {
   expect([1, 30, 100].map((percentage) => search(pod('a'), 999, percentage)[1])).toEqual([100, 300, 1000]);
 });
 
-test('the first victims use up a budget', () => {
+test('the first victims exhaust a disruption budget', () => {
   const [a, b] = ['a', 'b'].map((name) => ({
     ...pod(name),
     metadata: { name, namespace: 'default', labels: { app: 'x' } },

@@ -53,8 +53,8 @@ const sampledPercentMin = 5;
 const noScores: Scores = { nodes: [], points: new Map() };
 
 /**
- * Returns how many feasible nodes are enough to choose from. `percentage` is percentageOfNodesToScore; with 0 it depends
- * on the number of nodes: all of 99, 42 % of 1000, 5 % of 6000 and more.
+ * Returns the number of feasible nodes to find. `percentage` is percentageOfNodesToScore. If it is 0, the result adapts
+ * to the cluster size: all of 99 nodes, 42% of 1000, and 5% of 6000 or more.
  */
 export function enoughNodes(count: number, percentage = 0): number {
   if (count < sampledNodesMin || percentage >= 100) return count;
@@ -97,7 +97,7 @@ export function scheduleOne(
     };
   }
   ended?.('PreFilter', 'Success');
-  // Preemption made room for this pod there: use that node if the pod fits.
+  // Try the nominated node first.
   const nominated = snapshot.get(snapshot.nominations.nodeOf(pod) ?? '');
   if (nominated !== undefined && nodeRejectionOf(prepared, nominated) === undefined) {
     ended?.('Filter', 'Success');

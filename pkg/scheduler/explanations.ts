@@ -20,9 +20,9 @@ export interface PodExplanation {
   /** When the cycle ended, in milliseconds since 1970. */
   readonly atMs: number;
   readonly message: string;
-  /** By name of the node. */
+  /** Keyed by node name. */
   readonly refusals: Readonly<Record<string, NodeRejection>>;
-  /** By name of the node, then by plugin. */
+  /** Keyed by node name, then by plugin. */
   readonly scores: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }
 

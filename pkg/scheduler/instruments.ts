@@ -76,7 +76,7 @@ export class StepTimer {
     this.#clock = clock;
     this.#sinceMs = clock.monotonicMs();
   }
-  /** A step has ended, and the next one begins. */
+  /** Ends the current step and starts the next. */
   readonly ended = (point: ExtensionPoint, status: StepStatus): void => {
     const nowMs = this.#clock.monotonicMs();
     extensionPoints.observeMs(nowMs - this.#sinceMs, [point, status, this.#profile]);

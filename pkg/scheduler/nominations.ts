@@ -4,8 +4,9 @@ import type { Pod } from '../generated/types/core-v1.ts';
 const none: readonly Pod[] = [];
 
 /**
- * Pods for which preemption made room on a node, until they are bound, deleted or placed elsewhere. A nomination counts
- * from the decision on; the pod's status.nominatedNodeName is written afterwards and restores it after a restart.
+ * Tracks pods that preemption has nominated to a node, until they are bound, deleted or nominated elsewhere. A
+ * nomination takes effect immediately. It is then written to status.nominatedNodeName, which restores it after a
+ * restart.
  */
 export class Nominations {
   readonly #nodeOf = new Map<string, string>();
@@ -26,7 +27,7 @@ export class Nominations {
     this.#byNode.set(nodeName, there.set(key, pod));
   }
 
-  /** Returns whether there was one. */
+  /** Returns whether the pod had a nomination. */
   remove(pod: Pod): boolean {
     const key = keyOf(pod);
     const nodeName = this.#nodeOf.get(key);
@@ -39,8 +40,8 @@ export class Nominations {
   }
 
   /**
-   * Updates the nomination from a pod without a node. Its status may be older than the decision: only a nomination that
-   * disappears from the status was withdrawn.
+   * Updates the nomination from an unscheduled pod. Its status may be stale, so a nomination is withdrawn only when it
+   * disappears from the status.
    */
   seen(pod: Pod, previous: Pod | undefined): void {
     const named = pod.status?.nominatedNodeName ?? '';

@@ -66,7 +66,7 @@ export class PodBinder {
       });
   }
 
-  /** Resolves when everything that was started has ended. */
+  /** Resolves when all bindings have finished. */
   async idle(): Promise<void> {
     await Promise.allSettled(this.#running);
   }

@@ -37,9 +37,9 @@ export interface PreemptionCandidate extends PreemptionPlan {
 }
 
 /**
- * Finds the node where evicting pods of lower priority makes room. Chooses like upstream: fewest violated budgets, then
- * the lowest highest priority of a victim, then the smallest sum of priorities, then the fewest victims, then the
- * latest start time. `message` is added to the FailedScheduling message.
+ * Finds a node where evicting lower-priority pods lets the pod fit. As upstream does, it prefers the fewest PDB
+ * violations, then the lowest maximum victim priority, then the smallest sum of priorities, then the fewest victims,
+ * then the latest start time. `message` is added to the FailedScheduling message.
  */
 export function planPreemption(input: PreemptionInput): PreemptionResult {
   const { pod, snapshot } = input.prepared;
@@ -53,7 +53,7 @@ export function planPreemption(input: PreemptionInput): PreemptionResult {
   return { kind: 'none', message: `0/${snapshot.nodes.length} nodes are available: ${countedReasons(failed)}.` };
 }
 
-/** Returns the nodes where evictions make room, and for all others that were tried why they do not. */
+/** Returns the candidate nodes, and the reason why preemption does not help on each other node that was tried. */
 export function preemptionCandidates(input: PreemptionInput): {
   readonly candidates: readonly PreemptionCandidate[];
   readonly failed: readonly Pick<NodeRejection, 'reasons'>[];

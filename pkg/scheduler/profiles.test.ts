@@ -5,7 +5,7 @@ import { SchedulerRig } from './testing/scheduler-rig.ts';
 const everyScore = { disabled: [{ name: '*' }], enabled: [{ name: 'NodeResourcesFit' }] };
 const resources = [{ name: 'cpu', weight: 1 }];
 
-/** Two nodes, of which the first is half full. Returns where a pod of each profile goes. */
+/** Returns the node that each profile chooses, out of two nodes of which the first is half full. */
 async function placesOf(...profiles: readonly ProfileSettings[]): Promise<readonly unknown[]> {
   const rig = new SchedulerRig({ profiles });
   for (const name of ['used', 'empty']) rig.node(name, { cpu: '4', memory: '8Gi', pods: '110' });
@@ -61,7 +61,7 @@ const nodeIn = (key: string, value: string): NodeSelectorTerm => ({
   matchExpressions: [{ key, operator: 'In', values: [value] }],
 });
 
-test('affinity that a profile adds holds for all of its pods', async () => {
+test("a profile's addedAffinity applies to all of its pods", async () => {
   const rig = new SchedulerRig({
     profiles: [
       {
@@ -101,7 +101,7 @@ test('a resource that a profile ignores is not checked', async () => {
   await rig.end();
 });
 
-test('a pod with restart rules for all containers needs a kubelet that has them', async () => {
+test('a pod with a RestartAllContainers rule needs a kubelet that supports it', async () => {
   const rig = new SchedulerRig();
   rig.node('old', { cpu: '4', memory: '8Gi', pods: '110' });
   const rule = { action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [9] } };

@@ -17,7 +17,7 @@ export interface SchedulerParts {
   readonly informers: readonly Runnable[];
 }
 
-/** Keeps of a Service what it selects. */
+/** Trims a Service to its selector. */
 function selectorOf({ apiVersion, kind, metadata, spec }: Service): Service {
   const { annotations: _, labels: __, managedFields: ___, ...identity } = metadata;
   const { selector } = spec ?? {};
@@ -51,7 +51,7 @@ export interface BuildOptions extends Pick<SchedulerOptions, 'backoffMs'> {
   readonly deviceTaintRules?: boolean;
 }
 
-/** Gives each profile its plugins. `claims` has the one for ResourceClaims. */
+/** Builds the plugins of each profile. `claims` provides the DynamicResources plugin. */
 export function buildProfiles(
   profiles: readonly ProfileSettings[] | undefined,
   claims: Pick<ClaimBinder, 'plugin' | 'classOf'>,
@@ -62,7 +62,7 @@ export function buildProfiles(
   return settings.map((profile) => ({ ...profile, plugins: pluginsOf(all, { ...profile, isClaimable }) }));
 }
 
-/** Returns how long drivers may prepare the devices of a pod, by its profile. */
+/** Returns the device preparation timeout of a pod's profile. */
 export function devicesMaxMs(profiles: readonly ProfileSettings[] = []): (pod: Pod) => number | undefined {
   const limits = new Map(profiles.map((profile) => [profile.schedulerName, profile.devicesMaxMs]));
   return (pod) => limits.get(schedulerOf(pod));

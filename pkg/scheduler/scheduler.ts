@@ -60,7 +60,7 @@ export interface SchedulerDependencies extends ClientDependencies {
   readonly client: ApiClient;
   /** Includes the informers that `claims` reads. Scheduling starts when all have synced. */
   readonly informers: SchedulerInformers;
-  /** Its plugin is one of the profile's. */
+  /** Its plugin is included in the profiles. */
   readonly claims: Pick<DeviceClaims, 'follow' | 'assume' | 'bind' | 'forget' | 'release'>;
   readonly events: Pick<PodEvents, 'record'>;
 }
@@ -139,7 +139,7 @@ export class Scheduler implements Runnable {
     traceDecision(steps, clock, { pod, snapshot, plugins, tookMs: clock.monotonicMs() - startMs, explanation: kept });
   }
 
-  /** All pods that have not ended. */
+  /** Returns all pods that have not terminated. */
   pods(): readonly Pod[] {
     return this.#deps.informers.pods.list();
   }
@@ -474,7 +474,7 @@ function specChanged(before: Pod, after: Pod): boolean {
   return (old === undefined || old !== now) && !sameJson(before.spec, after.spec);
 }
 
-/** Whether a plugin keeps the pod from being tried at all. */
+/** Reports whether a PreEnqueue plugin blocks the pod. */
 function isGated(pod: Pod, { plugins }: Profile): boolean {
   return plugins.some(({ plugin }) => plugin.preEnqueue?.(pod) !== undefined);
 }

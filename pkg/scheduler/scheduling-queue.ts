@@ -49,7 +49,7 @@ export class SchedulingQueue {
   readonly #clock: Clock;
   readonly #active = new ActiveQueue();
   readonly #backoff = new Map<string, { readonly entry: QueuedPod; readonly timer: Timer }>();
-  /** Pods of `#backoff` that may be tried before their time. */
+  /** Pods in `#backoff` that may be retried before their back-off expires. */
   readonly #rejected = new ActiveQueue();
   readonly #unschedulable = new Map<string, Unschedulable>();
   readonly #inFlight = new Map<string, { readonly entry: QueuedPod; readonly events: ClusterEvent[] }>();

@@ -5,7 +5,7 @@ import { claimNames } from '../api/volumes.ts';
 import type { Node, Pod } from '../generated/types/core-v1.ts';
 import { TrimmedObjects } from './trimmed-objects.ts';
 
-/** Has every kind of field that a decision depends on, among others. */
+/** Includes every field that scheduling depends on, and some that it does not. */
 const pod = {
   apiVersion: 'v1',
   kind: 'Pod',
@@ -53,7 +53,7 @@ const pod = {
 } as unknown as Pod;
 
 describe('trimmed objects', () => {
-  test('a trimmed pod requests, uses and claims the same', () => {
+  test('a trimmed pod has the same requests, usage and claims', () => {
     const trimmed = new TrimmedObjects().pod(pod);
     expect(podRequests(trimmed, { withStatus: true })).toEqual(podRequests(pod, { withStatus: true }));
     expect(hostPorts(trimmed)).toEqual(hostPorts(pod));
@@ -70,7 +70,7 @@ describe('trimmed objects', () => {
     expect(JSON.stringify(trimmed)).not.toMatch(/note|env|projected|serviceAccountName|Ready/);
   });
 
-  test('pods of one workload share what they have in common', () => {
+  test('pods of one workload share their common fields', () => {
     const trimmed = new TrimmedObjects();
     const [first, second] = [trimmed.pod(pod), trimmed.pod(structuredClone(pod))];
     expect(second.spec.containers).toBe(first.spec.containers);

@@ -2,7 +2,7 @@ import { BoundedCache } from '../base/bounded-cache.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Container, ContainerStatus, Node, Pod } from '../generated/types/core-v1.ts';
 
-/** Parts of pods that are remembered; the least recently used are forgotten first. */
+/** The size of the LRU cache of shared pod fields. */
 const partsMax = 10_000;
 /** The conditions that decisions and their messages depend on. */
 const conditions = ['PodScheduled', 'DisruptionTarget', 'PodResizePending'];
@@ -106,7 +106,7 @@ function trimContainer({ name, image, ports, resources, restartPolicy, restartPo
   });
 }
 
-/** Leaves out undefined fields. The caller gives all fields of T that are required. */
+/** Omits undefined fields. The caller must provide all required fields of T. */
 function present<T extends object>(fields: { readonly [K in keyof T]?: T[K] | undefined }): T {
   const result: Record<string, unknown> = {};
   for (const key in fields) if (fields[key] !== undefined) result[key] = fields[key];

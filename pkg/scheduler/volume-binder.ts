@@ -46,7 +46,7 @@ export function volumeInformers(client: ApiClient, deps: ClientDependencies): Vo
   };
 }
 
-/** The usual limit for binding, including the time a provisioner needs to create a volume. */
+/** The default binding timeout, including the time to provision a volume. */
 const bindMaxMs = 600_000;
 const lookMs = 100;
 const writesMax = 5;
@@ -236,7 +236,7 @@ function isOlder({ metadata }: ApiObject, written: ApiObject): boolean {
   return BigInt(metadata.resourceVersion ?? 0) < BigInt(written.metadata.resourceVersion ?? 0);
 }
 
-/** Returns undefined if another node has been selected for the claim by now. */
+/** Returns undefined if another node has since been selected for the claim. */
 function annotatedLike(
   current: PersistentVolumeClaim,
   { metadata }: PersistentVolumeClaim,
@@ -247,7 +247,7 @@ function annotatedLike(
   return { ...current, metadata: { ...current.metadata, annotations } };
 }
 
-/** Returns undefined if another claim has the volume by now. */
+/** Returns undefined if the volume has since been bound to another claim. */
 function reservedLike(current: PersistentVolume, { spec }: PersistentVolume): PersistentVolume | undefined {
   const claim = { metadata: spec.claimRef ?? {}, spec: {}, status: {} } as PersistentVolumeClaim;
   return current.spec.claimRef === undefined || isVolumeReservedFor(current, claim)

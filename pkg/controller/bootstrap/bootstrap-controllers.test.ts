@@ -14,7 +14,7 @@ function token(id: string, fields: Readonly<Record<string, string>>): Secret {
   };
 }
 
-test('cluster-info is signed with every token that has a secret, whatever its form', async () => {
+test('cluster-info is signed with every token that has a secret, even a malformed one', async () => {
   await withRig([bootstrapSignerController], async (rig) => {
     rig.server.seed(configMaps, {
       apiVersion: 'v1',
@@ -34,7 +34,7 @@ test('cluster-info is signed with every token that has a secret, whatever its fo
   });
 });
 
-test('an expired token is removed, whatever its form', async () => {
+test('an expired token is removed, even a malformed one', async () => {
   await withRig([tokenCleanerController], async (rig) => {
     rig.server.seed(secrets, token('short0', { 'token-secret': 'x', expiration: '2020-01-01T00:00:00Z' }));
     rig.server.seed(secrets, token('stays0', { 'token-secret': 'x' }));

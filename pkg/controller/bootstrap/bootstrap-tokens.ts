@@ -25,8 +25,8 @@ export function expirationMs(secret: Secret): number | undefined {
 }
 
 /**
- * Returns the token in a Secret; undefined when the Secret has none. A secret part of an unusual form signs, too, although
- * the API server accepts no request with it.
+ * Returns the token in a Secret, or undefined if it has none. A malformed token secret is still used for signing,
+ * although the API server rejects it for authentication.
  */
 export function bootstrapToken(secret: Secret): BootstrapToken | undefined {
   const value = (name: string): string => valueOf(secret, name);

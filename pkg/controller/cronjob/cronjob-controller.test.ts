@@ -44,7 +44,7 @@ test('time zones, periods, missed start times, invalid schedules', () => {
     latestMs: at('2024-01-01T00:00:00'),
     missed: 'many',
   });
-  // Suspended for weeks, and resumed on a Sunday: the runs of the working days are over.
+  // Suspended for weeks and resumed on a Sunday, so the weekday runs have passed.
   expect(missed('0 9-17 * * 1-5', '2024-05-01T12:30:00', '2024-06-02T12:00:00').latestMs).toBeUndefined();
   for (const bad of ['* * * *', '60 * * * *', '*/0 * * * *', '5-1 * * * *', '@sometimes'])
     expect(() => parseSchedule(bad, undefined)).toThrow();

@@ -49,7 +49,10 @@ export const cronJobController: ControllerFactory = (context) => {
   return loop;
 };
 
-/** Undefined if there is no future run. For an invalid schedule it is now, so that the sync records an event. */
+/**
+ * Returns the delay until the next run, or undefined if there is none. An invalid schedule is due immediately, so that
+ * the sync records an event.
+ */
 function waitOf({ metadata, spec, status }: Persisted<CronJob>, nowMs: number): number | undefined {
   const lastMs = parseTime(status?.lastScheduleTime ?? metadata.creationTimestamp) ?? 0;
   try {
@@ -63,7 +66,7 @@ function finishedCondition({ status }: Persisted<Job>): 'Complete' | 'Failed' | 
   return (['Complete', 'Failed'] as const).find((type) => isConditionTrue(status?.conditions, type));
 }
 
-/** One sync of one CronJob. What changes its status is collected and written once, also when a later step fails. */
+/** One sync of one CronJob. Status changes are collected and written once, even if a later step fails. */
 class CronJobSync {
   readonly #context: ControllerContext;
   readonly #events: EventRecorder;
@@ -107,7 +110,7 @@ class CronJobSync {
     this.#cron = await this.#context.client.update(cronJobs, changed, { subresource: 'status', signal });
   }
 
-  /** Returns whether this job succeeded later than all that are known. */
+  /** Returns whether this is the most recent successful job. */
   #noteSuccess(job: Persisted<Job>): boolean {
     const { completionTime } = job.status ?? {};
     const isLater = (parseTime(completionTime) ?? 0) > (parseTime(this.#status.lastSuccessfulTime) ?? 0);
@@ -172,7 +175,7 @@ class CronJobSync {
     );
   }
 
-  /** A job that is not in the cache may have been created a moment ago, so the server is asked. */
+  /** Queries the API server, because a job that is missing from the cache may have just been created. */
   async #dropMissing(signal: AbortSignal): Promise<void> {
     for (const { namespace, name = '', uid } of this.#status.active ?? []) {
       if (this.#jobs.some(({ metadata }) => metadata.uid === uid)) continue;
@@ -253,7 +256,7 @@ class CronJobSync {
     }
   }
 
-  /** When the last job was due, or else when the CronJob was created. */
+  /** Returns the last schedule time, or else the CronJob's creation time. */
   #lastMs(): number {
     return parseTime(this.#status.lastScheduleTime ?? this.#cron.metadata.creationTimestamp) ?? 0;
   }
@@ -349,7 +352,7 @@ class CronJobSync {
         throw err;
       }
     }
-    // Created before, but the status that names it was not written.
+    // An earlier sync created the job but failed to update the status.
     const existing = await this.#context.client.get(jobs, { namespace, name }, { signal });
     return isControlledBy(existing, this.#cron) && !this.#isActive(existing) ? existing : undefined;
   }

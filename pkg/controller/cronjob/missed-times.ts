@@ -26,7 +26,7 @@ export function missedTimes(schedule: Schedule, earliestMs: number, nowMs: numbe
   const gapMs = second - first;
   const count = Math.floor((nowMs - first) / gapMs) + 1;
   let latestMs: number | undefined;
-  // Begins one gap early, for gaps that differ a little.
+  // Start one interval early, because intervals can vary slightly.
   for (
     let at = nextTime(schedule, first + (count - 2) * gapMs);
     at !== undefined && at <= nowMs;

@@ -39,7 +39,7 @@ export function nextTime(schedule: Schedule, afterMs: number): number | undefine
   let at = secondMs + 1000;
   let now = clock.read(at);
   const lastYear = now.year + searchYears;
-  /** From the first step on, lower fields begin at their first value. */
+  /** After the first increment, lower fields are reset to their minimum. */
   let stepped = false;
   const move = (to: number): LocalTime => {
     stepped = true;
@@ -58,7 +58,7 @@ export function nextTime(schedule: Schedule, afterMs: number): number | undefine
     while (!dayMatches(schedule, now)) {
       start(() => clock.write({ ...now, hour: 0, minute: 0, second: 0 }));
       move(clock.write({ ...now, day: now.day + 1 }));
-      // Where the clocks change at midnight, the day begins at 23 or 1 o'clock.
+      // If daylight saving time changes at midnight, the day starts at 23:00 or 01:00.
       if (now.hour !== 0) move(at + (now.hour > 12 ? 24 - now.hour : -now.hour) * hourMs);
       if (now.day === 1) continue search;
     }

@@ -1,16 +1,16 @@
 export interface LocalTime {
   readonly year: number;
-  /** From 1. */
+  /** 1 is January. */
   readonly month: number;
   readonly day: number;
   readonly hour: number;
   readonly minute: number;
   readonly second: number;
-  /** From 0, Sunday. */
+  /** 0 is Sunday. */
   readonly weekDay: number;
 }
 
-/** Offsets change on a quarter of an hour. */
+/** UTC offsets change only on quarter-hour boundaries. */
 const blockMs = 900_000;
 /** The limit on cached offsets per zone. */
 const blocksMax = 10_000;

@@ -46,7 +46,7 @@ export function placement(set: DaemonSet, node: Node): DaemonPlacement {
   return { run: false, stay: !untolerated(['NoExecute']) };
 }
 
-/** A toleration of the template that is also one of ours is replaced by it, whatever its seconds. */
+/** A daemon toleration replaces the same toleration in the template, regardless of tolerationSeconds. */
 function tolerationsOf(spec: PodSpec): readonly Toleration[] {
   const extra = spec.hostNetwork === true ? [...daemonTolerations, hostNetworkToleration] : daemonTolerations;
   return extra.reduce((all: readonly Toleration[], added) => {

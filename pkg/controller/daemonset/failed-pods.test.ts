@@ -5,7 +5,7 @@ const set = (generation: number): DaemonSet =>
   ({ metadata: { namespace: 'x', name: 'agent', generation } }) as unknown as DaemonSet;
 const minuteMs = 60_000;
 
-/** Lets a node's pods fail as soon as they are replaced, and returns the pauses between them in seconds. */
+/** Fails a node's pods as soon as they are replaced, and returns the delays between them in seconds. */
 function pauses(failed: FailedPods, count: number, fromMs: number): readonly number[] {
   let nowMs = fromMs;
   return Array.from({ length: count }, () => {

@@ -21,7 +21,10 @@ export class FailedPods {
   /** By "namespace/set node". */
   readonly #byNode = new Map<string, Failures>();
 
-  /** Returns 0 if the node's failed pod may be replaced now, which then counts; else the milliseconds until it may. */
+  /**
+   * Returns 0 and records the attempt if the node's failed pod may be replaced now. Otherwise returns the remaining
+   * back-off in milliseconds.
+   */
   replace(set: DaemonSet, node: string, nowMs: number): number {
     for (const [id, { failedAtMs }] of this.#byNode) if (nowMs - failedAtMs > forgottenAfterMs) this.#byNode.delete(id);
     const id = `${keyOf(set)} ${node}`;

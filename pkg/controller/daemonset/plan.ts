@@ -66,7 +66,7 @@ export function placementPlan(view: DaemonView): DaemonPlan {
       const running = alive.filter((pod) => !isPodTerminal(pod)).sort(scheduledThenOldest);
       finished.push(...alive.filter(isPodTerminal));
       remove.push(...(surging ? surplusOfSurge(view, running) : running.slice(1)));
-      // With a surge the next pod does not wait until the last one has ended.
+      // With maxSurge, the new pod does not wait for the old one to terminate.
       if (surging && run && running.length === 0) create.push(name);
     }
   }
@@ -112,7 +112,7 @@ export function rollingPlan(view: DaemonView): DaemonPlan {
     const pods = (byNode.get(name) ?? []).filter((pod) => !isPodTerminating(pod));
     const updated = pods.filter((pod) => isUpdated(view.set, pod, view.hash));
     const old = pods.filter((pod) => !updated.includes(pod));
-    // `placementPlan` removes the surplus first; until then the node counts as one that changes.
+    // `placementPlan` removes surplus pods first. Until then, the node counts as being updated.
     if (updated.length > 1 || old.length > 1) crowded++;
     else rows.push({ name, eligible: eligible.has(name), updated: updated[0], old: old[0] });
   }
@@ -153,10 +153,12 @@ function replacePlan(view: DaemonView, rows: readonly NodeRow[], unavailableMax:
 }
 
 /**
- *   old available, new missing      one more may start, up to the limit
- *   old unavailable, new missing    the new one starts at once, whatever the limit
- *   old there, new available        the old one goes
- *   old on a node that should have none: it goes when enough others are available
+ * Plans a rolling update with maxSurge:
+ *
+ *   old available, new missing      create the new pod, up to maxSurge
+ *   old unavailable, new missing    create the new pod, regardless of maxSurge
+ *   old present, new available      delete the old pod
+ *   old on an ineligible node       delete it once enough other pods are available
  */
 function surgePlan(view: DaemonView, rows: readonly NodeRow[], surgeMax: number, desired: number): DaemonPlan {
   let [surging, availableCount] = [0, 0];

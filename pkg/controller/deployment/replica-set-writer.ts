@@ -85,7 +85,7 @@ export class ReplicaSetWriter {
     return message;
   }
 
-  /** Sets the size and the annotations about it; writes nothing when both are up to date. */
+  /** Sets the replica count and its annotations. Does nothing if both are up to date. */
   async resize(deployment: Deployment, set: ReplicaSet, to: number, signal: AbortSignal): Promise<ReplicaSet> {
     const annotations = { ...set.metadata.annotations, ...replicaAnnotations(deployment) };
     const from = replicasOf(set);
@@ -99,7 +99,7 @@ export class ReplicaSetWriter {
     return updated;
   }
 
-  /** Returns the written ReplicaSets by those that were given. */
+  /** Returns a map from each given ReplicaSet to its updated version. */
   async resizeAll(
     deployment: Deployment,
     steps: readonly Resize[],
@@ -126,7 +126,10 @@ export class ReplicaSetWriter {
     );
   }
 
-  /** Its name is derived from its template, so after a rollback a new one may have the same name and must be kept. */
+  /**
+   * The name is derived from the template, so a rollback may create another ReplicaSet with this name, which must be
+   * kept.
+   */
   async remove(set: ReplicaSet, signal: AbortSignal): Promise<void> {
     const { namespace, name = '', uid } = set.metadata;
     await this.#client

@@ -65,7 +65,7 @@ describe('rolling update', () => {
       '0/4(4)',
     ]);
   });
-  test('without surge an old replica is removed first', () => {
+  test('with maxSurge 0, an old replica is removed first', () => {
     expect(transcript(deployment(3, 0, 1), 3)).toEqual([
       '2/0(0)',
       '2/1(0)',
@@ -78,7 +78,7 @@ describe('rolling update', () => {
       '0/3(3)',
     ]);
   });
-  test('without unavailability a new replica is created first', () => {
+  test('with maxUnavailable 0, a new replica is created first', () => {
     expect(transcript(deployment(2, 1, 0), 2)).toEqual(['2/1(0)', '2/1(1)', '1/1(1)', '1/2(1)', '1/2(2)', '0/2(2)']);
   });
   test('unavailable replicas are removed first', () => {
@@ -108,7 +108,7 @@ test.each([
   ]).toEqual([more, fewer]);
 });
 
-test('the first ReplicaSet starts at full size, a later one at what the old ones leave free', () => {
+test('the first ReplicaSet starts at full size; later ones are limited by the old ReplicaSets', () => {
   expect(sizeOfNew(deployment(3, 1, 1), [], 0)).toBe(3);
   expect(sizeOfNew(deployment(3, 1, 1), [set('o', 3)], 0)).toBe(1);
   expect(sizeOfNew(deployment(3, 1, 1), [set('o', 5)], 0)).toBe(0);

@@ -18,13 +18,13 @@ export function offeredDevices(
     );
 }
 
-/** When a pod must be evicted because of device taints, and the rules that some of those taints come from. */
+/** The eviction time of a pod due to device taints, and the DeviceTaintRules that contribute to it. */
 export interface DeviceEviction {
   readonly dueMs: number;
   readonly rules: readonly DeviceTaintRule[];
 }
 
-/** The taints with the effect NoExecute, of slices and of rules. */
+/** The NoExecute taints from ResourceSlices and DeviceTaintRules. */
 export class EvictingTaints {
   readonly #ofSlices: ReadonlyMap<string, readonly DeviceTaint[]>;
   readonly #rules: readonly DeviceTaintRule[];
@@ -37,7 +37,7 @@ export class EvictingTaints {
     this.#rules = rules.filter(({ spec }) => spec.taint.effect === 'NoExecute');
   }
 
-  /** Returns undefined for a pod that may stay. A toleration without a start counts from `seenMs`. */
+  /** Returns undefined if the pod need not be evicted. Toleration of a taint without timeAdded counts from `seenMs`. */
   evictionOf(pod: Pod, claim: (key: string) => ResourceClaim | undefined, seenMs: number): DeviceEviction | undefined {
     if ((pod.spec.nodeName ?? '') === '') return undefined;
     const dues: number[] = [];

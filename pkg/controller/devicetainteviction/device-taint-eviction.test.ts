@@ -23,7 +23,7 @@ function slice(name: string, generation: number, taints: readonly DeviceTaint[])
   } as unknown as ResourceSlice;
 }
 
-/** A pod with a claim that has this device. */
+/** Creates a pod whose claim is allocated this device. */
 function user(rig: ControllerRig, name: string, device: string, tolerations: readonly DeviceToleration[] = []): void {
   rig.server.seed(pods, {
     apiVersion: 'v1',
@@ -80,7 +80,7 @@ test('evicts pods from a tainted device unless their claim tolerates the taint',
   });
 });
 
-test('a pod may stay when the latest generation of the pool has no taint', async () => {
+test("does not evict a pod if the pool's latest generation has no taint", async () => {
   await withRig([deviceTaintEvictionController(false)], async (rig) => {
     rig.server.seed(resourceSlices, slice('one', 1, []));
     user(rig, 'stays', 'a', tolerating(3600));

@@ -15,7 +15,7 @@ export interface RuleEffects {
 
 const count = (number: number, one: string, many: string): string => `${number} ${number === 1 ? one : many}`;
 
-/** Returns the condition with the progress of the eviction of pods by a rule, without its time. */
+/** Returns the condition that reports a rule's eviction progress, without a transition time. */
 export function ruleCondition(
   { metadata, spec: { taint } }: DeviceTaintRule,
   { offeredDevices, allocatedDevices, pending, evicted }: RuleEffects,

@@ -16,7 +16,7 @@ const periodMs = 10_000;
 
 export interface RuleStatus {
   readonly loop: ControllerLoop;
-  /** Call when a pod is to be evicted, or was, because of these rules. */
+  /** Call this when these rules schedule or complete a pod eviction. */
   readonly concerns: (rules: readonly DeviceTaintRule[], evicted: boolean) => void;
 }
 
@@ -94,7 +94,7 @@ export function deviceTaintRuleStatus(context: ControllerContext, rules: Informe
       for (const { metadata } of concerned) {
         const { uid = '', name = '' } = metadata;
         if (evicted) evictions.set(uid, (evictions.get(uid) ?? 0) + 1);
-        // Later, when the watch has brought the changes of the pods.
+        // Wait for the watch to deliver the pod changes.
         loop.queue.addAfter(name, periodMs);
       }
     },

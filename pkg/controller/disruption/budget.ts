@@ -26,8 +26,8 @@ export function needsScale({ maxUnavailable, minAvailable }: PodDisruptionBudget
 }
 
 /**
- * Computes the expected and the required healthy pods. `expectedPods` is the sum of desired replicas of the pods'
- * controllers or, if the budget does not need that, the number of pods. A budget without a number expects none, and
+ * Computes the expected and desired healthy pod counts. `expectedPods` is the total scale of the pods' controllers, or
+ * the pod count if the PDB does not need the scale. A PDB without minAvailable and maxUnavailable expects no pods and
  * allows no disruption.
  */
 export function expectation(
@@ -45,9 +45,9 @@ export function expectation(
 export interface PendingEvictions {
   /** Evictions that were granted but not yet followed by a deletion, by pod name with their time. */
   readonly disruptedPods: Readonly<Record<string, string>>;
-  /** Pods that should have been deleted long ago. */
+  /** Evicted pods that were not deleted in time. */
   readonly overdue: readonly Pod[];
-  /** Until the next one of `disruptedPods` is overdue. */
+  /** The time until the next entry of `disruptedPods` expires. */
   readonly recheckMs: number | undefined;
 }
 
@@ -93,8 +93,8 @@ export interface Counts {
 }
 
 /**
- * Returns the status for these counts. A condition keeps its transition time while its status is unchanged, and its text
- * while no count changes.
+ * Returns the status for these counts. A condition keeps its transition time unless its status changes, and its message
+ * unless a count changes.
  */
 export function budgetStatus(
   { metadata: { generation = 0 }, status: before }: PodDisruptionBudget,
@@ -118,7 +118,7 @@ export function budgetStatus(
   return { ...counts, conditions: withCondition(conditions, { status, reason, message: '' }, generation, now) };
 }
 
-/** Returns the status after the counts could not be computed: they stay, but no disruption is allowed. */
+/** Returns the fail-safe status after a failed computation: it keeps the counts and allows no disruption. */
 export function failedStatus({ status }: PodDisruptionBudget, message: string, now: string): PodDisruptionBudgetStatus {
   const { currentHealthy = 0, desiredHealthy = 0, expectedPods = 0, observedGeneration = 0 } = status ?? {};
   const failure = { status: 'False', reason: 'SyncFailed', message } as const;

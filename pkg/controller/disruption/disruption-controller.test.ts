@@ -92,7 +92,7 @@ test('a custom resource counts with the replicas of its scale', async () => {
   expect(await scale.of([owned, owned], new AbortController().signal)).toBe(7);
 });
 
-test('compares the replicas that the controllers want with the ready pods', async () => {
+test("compares the controllers' desired replicas with the ready pods", async () => {
   await withRig([disruptionController], async (rig) => {
     rig.server.seed(replicaSets, {
       apiVersion: 'apps/v1',

@@ -25,7 +25,7 @@ import { staleDisruptions } from './stale-disruptions.ts';
 
 const name = 'disruption-controller';
 
-/** Keeps the status of PodDisruptionBudgets up to date; the eviction API decides by it. */
+/** Keeps the status of PodDisruptionBudgets up to date for the eviction API. */
 export const disruptionController: ControllerFactory = (context) => {
   const { clock } = context;
   const budgets = context.informers.informer(podDisruptionBudgets);
@@ -60,7 +60,7 @@ export const disruptionController: ControllerFactory = (context) => {
     const { disruptedPods, overdue, recheckMs } = evictionsOf(budget, all, nowMs);
     for (const pod of overdue) {
       const { namespace = '' } = budget.metadata;
-      // Upstream names the budget by its namespace alone.
+      // Upstream's message has the namespace in place of the PDB's name.
       const message = `Pod was expected by PDB ${namespace}/${namespace} to be deleted but it wasn't`;
       recorder.record(pod, { type: 'Warning', reason: 'NotDeleted', message });
     }
@@ -85,7 +85,7 @@ export const disruptionController: ControllerFactory = (context) => {
         return { status: failedStatus(budget, message, formatTime(clock.nowMs())), recheckMs: undefined };
       });
       await write(context, budget, status, signal);
-      // An eviction is overdue after its last moment, not at it.
+      // An eviction expires just after its deadline.
       return recheckMs === undefined ? undefined : { requeueAfterMs: recheckMs + 1 };
     },
   });

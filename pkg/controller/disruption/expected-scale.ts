@@ -10,7 +10,7 @@ import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
 import { scalePath, servedKind } from '../served-kind.ts';
 
-/** A controller of pods that has a number of replicas. */
+/** A workload controller with a replica count. */
 export interface Scaled extends ApiObject {
   readonly spec?: { readonly replicas?: number };
 }
@@ -20,7 +20,7 @@ interface ScaleOfOwner {
   readonly replicas: number;
 }
 
-/** Finds how many pods the controllers of some pods want. */
+/** Computes the total desired replicas of the controllers that own a set of pods. */
 export class ExpectedScale {
   readonly #client: ApiClient;
   readonly #byKind: Readonly<Record<string, AnyInformer>>;

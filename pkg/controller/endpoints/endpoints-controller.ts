@@ -18,8 +18,8 @@ const managedByLabel = 'endpoints.kubernetes.io/managed-by';
 const capacityAnnotation = 'endpoints.kubernetes.io/over-capacity';
 
 /**
- * Maintains the Endpoints object of every service with a selector and deletes it with the service. Users may create
- * Endpoints without a service: those stay.
+ * Maintains the Endpoints object of every Service with a selector, and deletes it with the Service. Endpoints that
+ * users create without a Service are kept.
  */
 export const endpointsController: ControllerFactory = (context) => {
   const serviceInformer = context.informers.informer(services);

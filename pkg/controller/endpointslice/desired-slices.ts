@@ -90,7 +90,10 @@ function endpointOf(service: Service, pod: Pod, addresses: readonly string[], no
   };
 }
 
-/** The hints of `spec.trafficDistribution`. Those of an annotation depend on all endpoints: see `withZoneHints`. */
+/**
+ * Returns the hints for `spec.trafficDistribution`. Annotation-based hints depend on all endpoints; see
+ * `withZoneHints`.
+ */
 function hintsOf(service: Service, nodeName: string | undefined, zone: string | undefined): EndpointHints | undefined {
   const { trafficDistribution = '' } = service.spec;
   if (wantsZoneHints(service) || !['PreferClose', 'PreferSameZone', 'PreferSameNode'].includes(trafficDistribution))

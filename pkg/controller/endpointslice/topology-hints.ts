@@ -16,7 +16,7 @@ const disabled = 'Topology Aware Hints has been disabled';
 export class TopologyHints {
   readonly #nodes: Informer<Node>;
   readonly #events: EventRecorder;
-  /** Undefined: to be computed from the nodes again. */
+  /** Undefined if it must be recomputed from the nodes. */
   #shares: ZoneShares | HintsDisabled | undefined;
   /** Key of the Service and address type -> the last event's text. */
   readonly #reported = new Map<string, string>();
@@ -30,7 +30,7 @@ export class TopologyHints {
     });
   }
 
-  /** `slices` are all those of one address type. They are returned as they are if they get no zone hints. */
+  /** `slices` are all slices of one address type. They are returned unchanged if they get no zone hints. */
   add<T extends PlacedEndpoints>(service: Service, type: AddressType, slices: readonly T[]): readonly T[] {
     const key = keyOf(service);
     const id = idOf(key, type);

@@ -2,7 +2,7 @@ import { isZeroQuantity, quantityToMilli } from '../../api/quantity.ts';
 import { sameTyped } from '../../base/same-json.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 
-/** Each zone's part of the cluster's allocatable CPU; all parts together are 1. */
+/** Each zone's fraction of the cluster's allocatable CPU. The fractions sum to 1. */
 export type ZoneShares = ReadonlyMap<string, number>;
 
 /** Why endpoints get no zone hints, with upstream's message. */
@@ -18,7 +18,7 @@ interface NodeCapacity {
 export const zoneLabel = 'topology.kubernetes.io/zone';
 const controlPlaneLabels = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
-/** Returns what the node adds to its zone; undefined for control-plane nodes and for those that are not ready. */
+/** Returns the node's zone and CPU, or undefined for control plane nodes and nodes that are not ready. */
 function nodeCapacity({ metadata: { labels = {} }, status }: Node): NodeCapacity | undefined {
   const isReady = status?.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
   if (!isReady || controlPlaneLabels.some((label) => labels[label] !== undefined)) return undefined;

@@ -6,7 +6,7 @@ import { wantsZoneHints, withZoneHints, type PlacedEndpoints } from './zone-hint
 
 const endpoint = (name: string, zone: string, ready = true): Endpoint =>
   ({ addresses: [name], conditions: { ready }, ...(zone === '' ? {} : { zone }) }) as Endpoint;
-/** "a a b" is a slice with an endpoint for each word, in that zone; "-" has none, and "a!" is not ready. */
+/** "a a b" is a slice with one endpoint in each listed zone. "-" has no zone, and "a!" is not ready. */
 const slice = (zones: string, id = ''): PlacedEndpoints => ({
   existing: undefined,
   endpoints: zones
@@ -72,7 +72,7 @@ test('slices that do not change keep their hints while every zone has enough end
   expect(shown(withZoneHints([x, y], shares({ a: 0.25, b: 0.75 })))).toBe('a a b b | b b');
 });
 
-test('hints that trafficDistribution left are replaced', () => {
+test('replaces hints left over from trafficDistribution', () => {
   const { endpoints } = slice('a b');
   const hints = { forZones: [{ name: 'a' }], forNodes: [{ name: 'n' }] };
   const existing = { endpoints: endpoints.map((row) => ({ ...row, hints })) };
@@ -83,7 +83,7 @@ test('hints that trafficDistribution left are replaced', () => {
   ]);
 });
 
-test('whatever the zones are, no endpoint is overloaded by more than a fifth, and the next sync changes nothing', () => {
+test('for any zone layout, no endpoint is overloaded by more than 20%, and the next sync changes nothing', () => {
   const random = new SeededRandom(5);
   const upTo = (max: number): number => 1 + Math.floor(random.next() * max);
   let hintedTimes = 0;
@@ -111,7 +111,7 @@ test('whatever the zones are, no endpoint is overloaded by more than a fifth, an
   expect(hintedTimes).toBeGreaterThan(500);
 });
 
-test('annotations: the deprecated one decides if both are there', () => {
+test('the deprecated annotation takes precedence if both are set', () => {
   const wants = (annotations?: object): boolean => wantsZoneHints({ metadata: { annotations } } as unknown as Service);
   const [mode, hints] = ['service.kubernetes.io/topology-mode', 'service.kubernetes.io/topology-aware-hints'];
   expect([wants(), wants({ [mode]: 'Auto' }), wants({ [hints]: 'auto' }), wants({ [mode]: 'AUTO' })]).toEqual([
@@ -123,7 +123,7 @@ test('annotations: the deprecated one decides if both are there', () => {
   expect(wants({ [mode]: 'Auto', [hints]: 'Disabled' })).toBe(false);
 });
 
-describe('the CPU of zones', () => {
+describe('zone CPU shares', () => {
   const node = (zone: string, cpu: string, ready = 'True', labels: object = {}): Node =>
     ({
       metadata: { labels: { ...(zone === '' ? {} : { 'topology.kubernetes.io/zone': zone }), ...labels } },
@@ -131,7 +131,7 @@ describe('the CPU of zones', () => {
     }) as unknown as Node;
   const controlPlane = { 'node-role.kubernetes.io/control-plane': '' };
 
-  test('counts ready nodes that are not for the control plane', () => {
+  test('counts ready worker nodes', () => {
     const nodes = [node('a', '1'), node('a', '500m'), node('b', '4500m'), node('', '8', 'False')];
     expect(zoneShares([...nodes, node('c', '8', 'True', controlPlane)])).toEqual(shares({ a: 0.25, b: 0.75 }));
   });

@@ -3,10 +3,10 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint } from '../../generated/types/discovery-v1.ts';
 import type { HintsDisabled, ZoneShares } from './zone-capacity.ts';
 
-/** How much more traffic than its fair part an endpoint may get because of the hints. */
+/** The maximum fraction by which hints may overload an endpoint. */
 const overloadMax = 0.2;
 
-/** The endpoints that a slice will have, and the slice that has them now. */
+/** The desired endpoints of a slice, and the existing slice. */
 export interface PlacedEndpoints {
   readonly existing: { readonly endpoints?: readonly Endpoint[] | undefined } | undefined;
   readonly endpoints: readonly Endpoint[];
@@ -21,7 +21,7 @@ interface ZoneQuota {
 
 type Quotas = ReadonlyMap<string, ZoneQuota>;
 
-/** Of a zone without ready worker nodes: its endpoints serve other zones. */
+/** The quota of a zone without ready worker nodes. Its endpoints serve other zones. */
 const unneeded: ZoneQuota = { min: 0, max: 0, fair: 0 };
 
 /** Returns whether an annotation asks for zone hints; `spec.trafficDistribution` has no effect then. */
@@ -39,13 +39,13 @@ export function sameButHints(left: readonly Endpoint[], right: readonly Endpoint
 }
 
 /**
- * Hints every ready endpoint for one zone, so that each zone gets endpoints in proportion to its share. An endpoint
- * serves its own zone, unless another one has too few:
+ * Assigns every ready endpoint to one zone, so that each zone gets endpoints in proportion to its share. An endpoint
+ * serves its own zone unless another zone has too few:
  *
  *   shares a 1/2, b 1/2; endpoints in a a a b   ->  hints a a b b
  *
- * Slices that do not change otherwise keep their hints while every zone has enough endpoints, so that a new pod does
- * not cause a write of each slice. The result is stable: given back as `existing`, it does not change.
+ * Otherwise unchanged slices keep their hints while every zone has enough endpoints, so that a new pod does not rewrite
+ * every slice. The result is stable: passing it back as `existing` changes nothing.
  */
 export function withZoneHints<T extends PlacedEndpoints>(
   slices: readonly T[],
@@ -103,7 +103,7 @@ function keptHints(slices: readonly PlacedEndpoints[], quotas: Quotas): Readonly
   return kept;
 }
 
-/** Returns the zone that the endpoint is hinted for; '' if its hints are not of the kind that is made here. */
+/** Returns the endpoint's hinted zone, or '' if its hints were not produced by this algorithm. */
 function onlyZone(endpoint: Endpoint | undefined): string {
   const { forZones = [], forNodes = [] } = endpoint?.hints ?? {};
   return forZones.length === 1 && forNodes.length === 0 ? (forZones[0]?.name ?? '') : '';
@@ -114,7 +114,7 @@ class ZonePlan {
   readonly zones: Map<Endpoint, string>;
   readonly #quotas: Quotas;
   readonly #counts = new Map<string, number>();
-  /** The endpoints that may still go to another zone, by the zone that has them. */
+  /** The endpoints that can still be reassigned, by their current zone. */
   readonly #movable = new Map<string, Endpoint[]>();
   constructor(quotas: Quotas, ready: readonly Endpoint[], kept: ReadonlyMap<Endpoint, string>) {
     this.#quotas = quotas;
@@ -174,7 +174,7 @@ class ZonePlan {
   }
 }
 
-/** Of equal zones, the first by name, so that the result does not depend on the order of nodes. */
+/** Ties are broken by zone name, so that the result does not depend on node order. */
 function greatest(zones: readonly string[], valueOf: (zone: string) => number): string | undefined {
   return [...zones].sort((a, b) => valueOf(b) - valueOf(a) || (a < b ? -1 : 1))[0];
 }

@@ -4,13 +4,13 @@ import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 const ownersMax = 500;
 
 /**
- * Owners that do not exist on the server. The key includes all fields of the reference, because one with the right UID
- * but a wrong name or namespace is dangling even though the UID's owner exists.
+ * Caches owners that are known not to exist. The key includes every field of the reference, because a reference with
+ * the right UID but a wrong name or namespace is dangling.
  */
 export class AbsentOwners {
   readonly #keys = new Set<string>();
 
-  /** Returns true for a reference of a dependent in the namespace. */
+  /** Returns whether the owner of a dependent in this namespace is known to be absent. */
   has(reference: OwnerReference, namespace: string): boolean {
     return this.#keys.has(keyOf(reference, '')) || this.#keys.has(keyOf(reference, namespace));
   }

@@ -20,7 +20,7 @@ function map(name: string, owners: readonly ConfigMap[] = [], extra: object = {}
     metadata: { namespace: 'x', name, ...(owners.length === 0 ? {} : { ownerReferences }), ...extra },
   };
 }
-/** Creates the namespace x, which its controller must empty before it goes. */
+/** Creates namespace x with the finalizer of the namespace controller. */
 function addNamespace(rig: ControllerRig): void {
   rig.server.store.create(rig.server.store.collection('', 'v1', 'namespaces'), '', {
     metadata: { name: 'x' },
@@ -215,7 +215,7 @@ describe('owner graph', () => {
     expect(graph.size).toBe(1);
   });
 
-  test('an owner that is observed late leads to a check of those that name it wrongly', () => {
+  test('observing an owner late rechecks dependents with mismatched references', () => {
     const graph = new OwnerGraph();
     graph.observe(object('right', ['owner']));
     graph.observe(object('copied', ['owner'], { namespace: 'y' }));

@@ -136,12 +136,12 @@ class GarbageCollector implements Runnable {
     );
   }
 
-  /** Looks up an unobserved owner by each name that its dependents use for it. */
+  /** Looks up an unobserved owner under each distinct reference of its dependents. */
   async #lookFor(uid: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const responses = await Promise.allSettled(
       this.#graph.claims(uid).map(({ reference, namespace }) => this.#ownerState(reference, namespace, signal)),
     );
-    // Dependents that name it wrongly were added when it was observed.
+    // Dependents with mismatched references were enqueued when the owner was observed.
     if (this.#graph.node(uid)?.virtual !== true) return;
     const absent = responses.filter((response) => response.status === 'fulfilled' && response.value === 'dangling');
     if (absent.length === responses.length) {
@@ -178,7 +178,7 @@ class GarbageCollector implements Runnable {
   async #orphan(uid: string, signal: AbortSignal): Promise<void> {
     const node = this.#graph.node(uid);
     if (node === undefined || !node.orphansDependents) return;
-    // A dependent of a kind that was just installed may not be known yet. It would keep its reference, and be deleted.
+    // Dependents of a newly installed kind may not be known yet. They would keep their references and be deleted.
     if (!this.#monitors.synced) throw new Error('not all resources have been listed; the owner is kept until then');
     await Promise.all(
       this.#graph.dependentsOf(uid).map(async (dependent) => {

@@ -2,8 +2,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { OwnerReference } from '../../generated/types/meta-v1.ts';
 
 /**
- * One object in the graph. A `virtual` one is known only from owner references; the server must be asked whether it
- * exists.
+ * An object in the graph. A `virtual` object is known only from owner references, and its existence must be verified.
  */
 export interface GraphNode {
   readonly uid: string;
@@ -68,7 +67,7 @@ export class OwnerGraph {
       .filter((node) => node !== undefined);
   }
 
-  /** Returns the different references to an owner: some may be wrong. */
+  /** Returns the distinct references to an owner, some of which may be invalid. */
   claims(uid: string): readonly OwnerClaim[] {
     const claims = this.dependentsOf(uid).flatMap(({ namespace, owners }) =>
       owners.filter((reference) => reference.uid === uid).map((reference) => ({ reference, namespace })),

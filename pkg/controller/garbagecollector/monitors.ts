@@ -17,7 +17,7 @@ const timeoutMs = 30_000;
 interface Monitor {
   readonly informer: Informer<ApiObject>;
   readonly startedMs: number;
-  /** Absent for a shared informer, which its own service runs. */
+  /** Absent for shared informers, which are run elsewhere. */
   readonly own?: { readonly link: LinkedSignal; readonly done: Promise<void> };
 }
 
@@ -101,7 +101,7 @@ export class Monitors {
       this.#monitors.delete(id);
       monitor.own.link.abort();
       await monitor.own.done;
-      // Its objects stay in the graph: perhaps only the preferred version of the resource changed.
+      // Keep its objects in the graph, because only the preferred version of the resource may have changed.
     }
     this.#complete ||= failed.length === 0 || this.#isOverdue(this.#startedMs);
   }

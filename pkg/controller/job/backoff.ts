@@ -5,7 +5,7 @@ import type { ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 const baseMs = 10_000;
 const maxMs = 600_000;
 
-/** The failures of a job since its last success. They delay its next pod, longer with each one. */
+/** The consecutive failures of a Job since its last success. They determine the back-off for its next pod. */
 export interface FailureStreak {
   readonly count: number;
   readonly lastMs: number;
@@ -13,7 +13,7 @@ export interface FailureStreak {
 
 export const noFailures: FailureStreak = { count: 0, lastMs: 0 };
 
-/** Continues the streak with pods that have ended since. */
+/** Updates the streak with newly finished pods. */
 export function continueStreak(
   before: FailureStreak,
   succeeded: readonly Pod[],
@@ -50,7 +50,7 @@ export function finishedMs(pod: Pod): number {
   return parseTime(creationTimestamp) ?? 0;
 }
 
-/** Undefined when one of the containers has not ended. */
+/** Returns undefined if a container has not terminated. */
 function latestEndMs(statuses: readonly ContainerStatus[], beforeMs: number | undefined): number | undefined {
   let latestMs = beforeMs;
   for (const { state } of statuses) {

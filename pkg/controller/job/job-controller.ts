@@ -259,7 +259,7 @@ class JobController implements Runnable {
   }
 }
 
-/** The plan's action on the pods. A Job that ends deletes them as part of that. */
+/** Returns the plan's action on the pods. Finishing a Job includes deleting its pods. */
 function actionOf({ status, remove, end, create }: JobPlan): JobSyncAction {
   if (status.conditions?.some(({ type }) => type === 'FailureTarget' || type === 'SuccessCriteriaMet') === true)
     return 'reconciling';

@@ -25,7 +25,9 @@ export interface JobPlan {
   readonly release: readonly Pod[];
   /** No longer needed and therefore not counted: their finalizer is removed before they are deleted. */
   readonly remove: readonly Pod[];
-  /** Still running when the job ends: deleted now, and their finalizer is removed with that of the others. */
+  /**
+   * Pods that still run when the Job finishes. They are deleted now, and their finalizers are removed with the others.
+   */
   readonly end: readonly Pod[];
   /** One entry for each pod to create: its index for an Indexed job, otherwise undefined. */
   readonly create: readonly (number | undefined)[];
@@ -61,7 +63,7 @@ interface Tally {
   readonly completed: ReadonlySet<number>;
   /** Failed indexes, which are not retried. */
   readonly lost: ReadonlySet<number>;
-  /** Pods that have ended since the status was written. */
+  /** Pods that have finished since the last status update. */
   readonly fresh: { readonly succeeded: readonly Pod[]; readonly failed: readonly Pod[] };
   /** Failed pods that are kept until their index has a replacement. */
   readonly awaiting: ReadonlyMap<number, Pod>;
@@ -226,7 +228,7 @@ function total({ succeeded, uncounted }: Tally): number {
   return succeeded + uncounted.succeeded.length;
 }
 
-/** Returns why the job ends, whatever its pods still do. */
+/** Returns the reason for the Job to finish, regardless of pods that are still running. */
 function evaluateOutcome(
   job: Job,
   counted: Tally,
@@ -268,7 +270,7 @@ function restartsOf(pods: readonly Pod[]): number {
     .reduce((sum, { restartCount }) => sum + restartCount, 0);
 }
 
-/** A job without a number of completions is complete when one pod has succeeded and the others have ended. */
+/** A Job without `completions` is complete once one pod has succeeded and all others have terminated. */
 function completion(job: Job, counted: Tally, staying: readonly Pod[]): Outcome | undefined {
   return staying.length === 0 && total(counted) >= (job.spec.completions ?? 1)
     ? { type: 'Complete', reason: 'CompletionsReached', message: 'Reached expected number of succeeded pods' }
@@ -302,7 +304,7 @@ function wantedOf(job: Job, counted: Tally, active: readonly Pod[]): number {
   return total(counted) > 0 ? active.length : parallelism;
 }
 
-/** Returns the pods to remove: those with an invalid index or another pod's, and those above the parallelism. */
+/** Returns the pods to remove: those with an invalid or duplicate index, and those in excess of the parallelism. */
 function surplusOf(job: Job, counted: Tally, active: readonly Pod[]): readonly Pod[] {
   const ordered = [...active].sort(leastWorkFirst);
   const invalid = new Set<Pod>();
@@ -333,7 +335,7 @@ function missing(
   return free.slice(0, count);
 }
 
-/** Returns how long an index with its own back-off limit must still wait, by the failures of that index. */
+/** Returns the remaining back-off of an index when backoffLimitPerIndex is set. */
 function indexWaitMs(replaced: Pod | undefined, nowMs: number): number {
   return replaced === undefined
     ? 0

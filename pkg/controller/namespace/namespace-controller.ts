@@ -25,7 +25,7 @@ export const namespaceController: ControllerFactory = (context) => {
   enqueueChanges(informer, loop.queue, (namespace) =>
     namespace.metadata.deletionTimestamp === undefined ? undefined : namespace.metadata.name,
   );
-  // Most pods end long before their grace period does.
+  // Most pods terminate well before their grace period expires.
   podInformer.onChange(({ kind, object }) => {
     const { namespace = '' } = object.metadata;
     if (kind !== 'deleted' || informer.get(namespace)?.metadata.deletionTimestamp === undefined) return;

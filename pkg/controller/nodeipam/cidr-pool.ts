@@ -13,7 +13,7 @@ export class CidrError extends Error {
   readonly code = 'BAD_CIDR';
 }
 
-/** Reads `172.16.0.0/16`, ignoring the bits behind the prefix. Throws CidrError for any other text. */
+/** Parses a CIDR such as `172.16.0.0/16`, ignoring host bits. Throws CidrError if it is invalid. */
 export function parseCidrBlock(text: string): CidrBlock {
   const cidr = parseCidr(text);
   if (cidr === undefined) throw new CidrError(`"${text}" is not a CIDR such as 172.16.0.0/16`);
@@ -29,8 +29,9 @@ export function formatCidrBlock({ base, prefix, bits }: CidrBlock): string {
 }
 
 /**
- * Allocates blocks of equal size from one range. The search continues after the last allocated block, so that a
- * released block is not reused immediately. A block is free when no node has it: users may give one to two nodes.
+ * Allocates equally sized blocks from one range. The search continues after the last allocated block, so that a
+ * released block is not reused immediately. Users can assign one block to several nodes, so a block is free only when
+ * no node holds it.
  */
 export class CidrPool {
   readonly range: CidrBlock;
@@ -64,7 +65,7 @@ export class CidrPool {
     return undefined;
   }
 
-  /** Gives the holder every block that these touch, and takes what it had before. */
+  /** Assigns every block that overlaps these CIDRs to the holder, and releases its previous blocks. */
   hold(holder: string, cidrs: readonly CidrBlock[]): void {
     this.#take(holder, [...new Set(cidrs.flatMap((cidr) => this.#blocks(cidr)))]);
   }

@@ -61,7 +61,7 @@ export const nodeIpamController =
       const { uid = '' } = object.metadata;
       const blocks = podCidrs(object);
       if (kind !== 'deleted' && blocks.length === 0) return;
-      // They may differ from the blocks that were allocated for it.
+      // The node's CIDRs may differ from those that were allocated for it.
       for (const pool of pools) pool.hold(uid, kind === 'deleted' ? [] : blocks.map(parseCidrBlock));
       assigned.delete(uid);
     });

@@ -38,7 +38,7 @@ test('a block that a deleted node shared with others is not given to a new one',
   await withRig([nodeIpamController(options)], async (rig) => {
     rig.server.seed(nodes, node('one', block('172.16.0.0/24')));
     rig.server.seed(nodes, node('twin', block('172.16.0.0/24')));
-    // From the time of a larger mask.
+    // This block was assigned with an earlier, larger mask.
     rig.server.seed(nodes, node('wide', block('172.16.2.0/23')));
     rig.server.seed(nodes, node('first'));
     await rig.until('the only free one', () => rig.server.get(nodes, 'first')?.spec.podCIDR === '172.16.1.0/24');

@@ -71,15 +71,15 @@ export function evictionTaint(node: Node): Taint | undefined {
   return ready === 'Unknown' ? evicting[1] : undefined;
 }
 
-/** Whether pods are evicted from a node already, for whatever readiness. */
+/** Reports whether the node already has the not-ready or unreachable NoExecute taint. */
 export function isEvicting(node: Node): boolean {
   return node.spec?.taints?.some((taint) => evicting.some((other) => sameTaint(other, taint))) ?? false;
 }
 
 /**
- * Returns the taints that a node should have. NoSchedule taints follow its conditions, and so does the NoExecute taint of
- * a node with `evict` (the caller limits the rate). Taints of others are kept in order. Returns the same list when nothing
- * changes.
+ * Returns the desired taints of a node, or the same list if nothing changes. NoSchedule taints follow the node's
+ * conditions. So does the NoExecute taint if `evict` is set, which the caller rate-limits. Other taints are kept in
+ * order.
  */
 export function desiredTaints(node: Node, evict: boolean, nowMs: number): readonly Taint[] {
   const current = node.spec?.taints ?? [];

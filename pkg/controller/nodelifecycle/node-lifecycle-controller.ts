@@ -159,7 +159,7 @@ class NodeLifecycleController implements Runnable {
     const taints = desiredTaints(node, evict, nowMs);
     if (taints !== (node.spec?.taints ?? [])) await this.#writeTaints(node, taints, signal);
     if (evict && !isEvicting(node)) nodeEvictions.add([zoneInMetrics(node)]);
-    // Before what may fail and be tried again: the event is recorded once.
+    // Update this before any step that may be retried, so that the event is recorded once.
     this.#lastReady.set(name, ready);
     if (ready !== 'True' && ready !== undefined) {
       if (before === 'True')

@@ -176,7 +176,7 @@ test('a taint that replaces another does not restart the toleration period', () 
   expect(evictionMs(pod('p', 'n'), taint('node.kubernetes.io/unreachable'), 300_000, 240_000)).toBe(0);
 });
 
-test('taints follow conditions; taints of others are kept; NoExecute is rate-limited and replaced when the condition changes', () => {
+test('taints follow conditions; unrelated taints are kept; NoExecute is rate-limited and replaced when the condition changes', () => {
   const foreign: Taint = { key: 'mine', effect: 'NoExecute' };
   const notReady = node('n', 'False', { spec: { taints: [foreign], unschedulable: true } });
   expect(keys(desiredTaints(notReady, false, 0))).toBe('mine:NoExecute not-ready:NoSchedule unschedulable:NoSchedule');
@@ -242,7 +242,7 @@ test('pods that only the pod garbage collector removes', () => {
   expect(names(0)).toEqual(['stranded', 'unbound']);
 });
 
-test('conflicts neither repeat the event of a lost node nor keep other pods from being marked', async () => {
+test('conflicts neither repeat the NodeNotReady event nor prevent other pods from being marked', async () => {
   const deps = { clock: new SystemClock(), random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
   const transport = new MemoryTransport(server);

@@ -2,8 +2,8 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { readiness } from './node-health.ts';
 
 /**
- * `normal`: most nodes are ready. `partial`: more than two, and more than the unhealthy share, are not. `full`: none is
- * ready.
+ * `normal`: most nodes are ready. `partial`: more than two nodes are not ready, and they exceed the unhealthy
+ * threshold. `full`: no node is ready.
  */
 export type ZoneState = 'normal' | 'partial' | 'full';
 
@@ -20,7 +20,7 @@ export function zoneKey(node: Node): string {
   return `${labels['topology.kubernetes.io/region'] ?? ''}:${labels['topology.kubernetes.io/zone'] ?? ''}`;
 }
 
-/** The zone as metrics name it, with upstream's separator. */
+/** Returns the zone's metric label, with upstream's separator. */
 export function zoneInMetrics(node: Node): string {
   const zone = zoneKey(node);
   return zone === ':' ? '' : zone.replace(':', ':\0:');
@@ -32,7 +32,10 @@ export function zoneState(nodes: readonly Node[], unhealthyShare: number): ZoneS
   return dead > 2 && dead / nodes.length >= unhealthyShare ? 'partial' : 'normal';
 }
 
-/** Whether all nodes of all zones seem down. More likely this manager has lost its connection: nothing is evicted. */
+/**
+ * Reports whether all nodes in all zones appear to be down. The controller manager has then probably lost its
+ * connection, so nothing is evicted.
+ */
 export function isOutage(nodes: readonly Node[]): boolean {
   return nodes.every((node) => readiness(node) !== 'True');
 }

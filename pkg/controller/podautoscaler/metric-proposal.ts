@@ -4,9 +4,9 @@ import type { Tolerance } from './tolerance.ts';
 
 export interface MetricQuery {
   readonly namespace: string;
-  /** The replicas that the target should have. */
+  /** The target's spec.replicas. */
   readonly current: number;
-  /** The replicas that it has. */
+  /** The target's status.replicas. */
   readonly present: number;
   /** The label selector of the target's pods, as its scale subresource reports it. */
   readonly selector: string;

@@ -10,7 +10,7 @@ import type { MetricProposal, MetricQuery } from './metric-proposal.ts';
 import { externalProposal, objectProposal, podsProposal } from './other-metrics.ts';
 import { MetricUnavailable, replicasFor, type Sample } from './replica-count.ts';
 
-/** Computes the replica count that one metric calls for. */
+/** Computes the desired replica count for one metric. */
 export async function proposalOf(
   client: ApiClient,
   metric: MetricSpec,
@@ -49,7 +49,7 @@ async function resourceProposal(
       target,
       samples,
     });
-    // Whole bytes have a binary suffix, as metrics-server writes them.
+    // Whole byte values use a binary suffix, as in metrics-server.
     const averageValue =
       name === 'memory' && averageMilli % 1000n === 0n
         ? quantityOfInteger(averageMilli / 1000n, 'BinarySI')

@@ -64,14 +64,14 @@ function identifier(metric: MetricIdentifier): MetricIdentifier {
   return { name: metric.name, ...(metric.selector !== undefined && { selector: metric.selector }) };
 }
 
-/** The status of a metric of the whole target, in the terms of its goal. */
+/** Returns the current value of an Object or External metric, in the form that its target type uses. */
 function currentValue(target: MetricTarget, milli: bigint, replicas: number) {
   return target.averageValue === undefined
     ? { value: quantityOfMilli(milli) }
     : { averageValue: quantityOfMilli(BigInt(Math.ceil(Number(milli) / Math.max(1, replicas)))) };
 }
 
-/** An average over the pods of the target. */
+/** Proposes replicas for a Pods metric, which is averaged over the target's pods. */
 export async function podsProposal(asker: Asker, { metric, target }: Source<'pods'>): Promise<MetricProposal> {
   const { query } = asker;
   try {
@@ -101,7 +101,7 @@ export async function podsProposal(asker: Asker, { metric, target }: Source<'pod
   }
 }
 
-/** A number of one other object, such as the requests per second of an Ingress. */
+/** Proposes replicas for an Object metric, such as the request rate of an Ingress. */
 export async function objectProposal(asker: Asker, source: Source<'object'>): Promise<MetricProposal> {
   const { metric, target, describedObject } = source;
   const { query } = asker;
@@ -125,7 +125,7 @@ export async function objectProposal(asker: Asker, source: Source<'object'>): Pr
     const replicas = replicasForTotal({ ...query, milli, target });
     const current = currentValue(target, milli, query.present);
     const status = { type: 'Object', object: { metric: identifier(metric), current, describedObject } };
-    // Upstream calls an average over the pods external here, too.
+    // Upstream's message also says "external" for an Object metric with an AverageValue target.
     const source =
       target.averageValue === undefined
         ? `${kind} metric ${metric.name}`
@@ -140,7 +140,7 @@ export async function objectProposal(asker: Asker, source: Source<'object'>): Pr
   }
 }
 
-/** A number from outside of the cluster, such as the length of a queue: the sum of all series that match. */
+/** Proposes replicas for an External metric, such as a queue length. All matching series are summed. */
 export async function externalProposal(asker: Asker, { metric, target }: Source<'external'>): Promise<MetricProposal> {
   const { client, query, signal } = asker;
   const selected = selectorQuery(metric);

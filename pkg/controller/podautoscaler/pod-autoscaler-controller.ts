@@ -118,7 +118,8 @@ export class PodAutoscaler {
       "the HPA controller was able to get the target's current scale",
     );
     const key = keyOf(autoscaler);
-    // The number that a new autoscaler finds counts as proposed, so it does not shrink at once.
+    // A new autoscaler records the current replica count as a recommendation, so that it does not scale down
+    // immediately.
     if (!this.#history.has(key)) {
       const found = { replicas: scale.spec.replicas ?? 0, atMs: this.#context.clock.nowMs() };
       this.#history.set(key, { proposals: [found], changes: [] });

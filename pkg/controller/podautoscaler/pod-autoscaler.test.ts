@@ -68,7 +68,7 @@ test('errors when no replica count can be computed', () => {
   );
 });
 
-test('an autoscaler without pods of its own', () => {
+test('an autoscaler with a missing or ambiguous selector', () => {
   const selectors = new PodSelectors();
   const all = [pod('a')];
   expect(selectors.select('shop/one', '', all)).toMatchObject({ event: 'SelectorRequired' });
@@ -115,7 +115,7 @@ test('bounds, the stabilization window for scaling down, and scaling policies', 
   );
 });
 
-describe('metrics of other APIs', () => {
+describe('custom and external metrics', () => {
   const items = (values: readonly string[]): object => ({
     items: values.map((value, i) => ({
       describedObject: { kind: 'Pod', name: `p${i}` },

@@ -3,7 +3,7 @@ import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts'
 import { errorMessage } from '../../base/errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
-/** Why an autoscaler has no pods of its own; the text of its event and its condition. */
+/** The event and condition text for a missing, invalid or ambiguous selector. */
 export interface SelectorProblem {
   readonly event: 'SelectorRequired' | 'InvalidSelector' | 'AmbiguousSelector';
   readonly message: string;
@@ -15,7 +15,7 @@ interface Selection {
   readonly requirements: readonly Requirement[];
 }
 
-/** Which pods each autoscaler scales by. Two that select the same pods would fight. */
+/** Tracks the pod selector of each autoscaler. Two autoscalers that select the same pods would conflict. */
 export class PodSelectors {
   readonly #byAutoscaler = new Map<string, Selection>();
 
@@ -30,7 +30,7 @@ export class PodSelectors {
     this.#byAutoscaler.delete(key);
   }
 
-  /** Returns the pods of an autoscaler, which are among `all` of its namespace, unless it shares them with others. */
+  /** Returns the pods in `all` that the autoscaler selects, or a problem if another autoscaler selects them too. */
   select(key: string, selector: string, all: readonly Pod[]): readonly Pod[] | SelectorProblem {
     if (selector === '')
       return {

@@ -15,7 +15,7 @@ export interface Sample {
 }
 
 export interface UsageQuery extends Pick<MetricQuery, 'current' | 'pods' | 'tolerance' | 'nowMs'> {
-  /** Undefined for a metric that is no resource. */
+  /** Undefined unless this is a resource metric. */
   readonly resource: string | undefined;
   /** Restricts a resource to this container; undefined for all containers. */
   readonly container: string | undefined;
@@ -38,8 +38,8 @@ export class MetricUnavailable extends Error {
 }
 
 /**
- * Computes the replica count that brings the usage of pods to its target. Pods without metrics are assumed to use amounts
- * that reduce the change, never increase it.
+ * Computes the replica count that brings pod usage to the target. Pods without metrics are given values that dampen the
+ * change.
  */
 export function replicasFor(query: UsageQuery): ReplicaCount {
   const { current, pods, samples, tolerance } = query;
@@ -70,7 +70,7 @@ export function replicasFor(query: UsageQuery): ReplicaCount {
 const nameOf = (pod: Pod): string => pod.metadata.name ?? '';
 
 interface PodGroups {
-  /** How many pods count with their samples. */
+  /** The number of pods whose samples are used. */
   readonly ready: number;
   readonly unready: readonly string[];
   readonly missing: readonly string[];
@@ -93,9 +93,9 @@ function groupPods({ pods, samples, resource, nowMs }: UsageQuery): PodGroups {
   return { ready, unready, missing, ignored };
 }
 
-/** A pod's CPU usage is ignored during startup. For this long, it must have been ready for a whole window. */
+/** The CPU initialization period. During it, a sample counts only if the pod was ready for the whole window. */
 const startupMs = 300_000;
-/** A pod that became unready later than this after its start has been ready before. */
+/** A pod that turned unready later than this after starting is assumed to have been ready before. */
 const firstReadinessMs = 30_000;
 
 function startsUp(pod: Pod, { atMs, windowMs }: Sample, nowMs: number): boolean {
@@ -142,7 +142,7 @@ function goalOf(query: UsageQuery): Goal {
   };
 }
 
-/** Requests for the whole pod count before those of its containers, but not for one container. */
+/** Pod-level requests take precedence over container requests, except for a ContainerResource metric. */
 function requestOf(pod: Pod, { resource = '', container }: UsageQuery): bigint {
   if (container === undefined && hasOwnRequests(pod)) {
     const own = podRequests(pod)[resource];

@@ -14,8 +14,8 @@ export interface RatioQuery extends Pick<MetricQuery, 'current' | 'present' | 'p
 const replicasMax = 2 ** 31 - 1;
 
 /**
- * Returns the replica count that brings a whole-target metric to its goal. A `Value` is shared among the currently
- * ready pods; an `AverageValue` is the goal per pod.
+ * Returns the replica count for an Object or External metric. A `Value` target scales with the ready pods, and an
+ * `AverageValue` target applies per pod.
  */
 export function replicasForTotal({ milli, target, current, present, pods, tolerance }: RatioQuery): number {
   const total = Number(milli);

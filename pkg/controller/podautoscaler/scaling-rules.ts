@@ -3,7 +3,7 @@ import type { HorizontalPodAutoscaler, HPAScalingRules } from '../../generated/t
 /** Recent proposals and scaling operations of one autoscaler. */
 export interface ScalingHistory {
   readonly proposals: readonly { readonly replicas: number; readonly atMs: number }[];
-  /** Positive `by`: replicas were added. */
+  /** `by` is positive for a scale-up. */
   readonly changes: readonly { readonly by: number; readonly atMs: number }[];
 }
 
@@ -15,12 +15,12 @@ export interface ConditionReason {
 export interface Limited {
   readonly replicas: number;
   readonly stabilized: ConditionReason;
-  /** The ScalingLimited condition: whether a limit changed the number, and which one. */
+  /** The ScalingLimited condition, which reports the limit that changed the replica count, if any. */
   readonly limited: ConditionReason & { readonly status: 'True' | 'False' };
 }
 
 const downWindowMs = 300_000;
-/** Without its own policies an autoscaler at most doubles the replicas, or scales up to this number. */
+/** Without scaling policies, a scale-up is limited to the greater of this number and twice the current replicas. */
 const scaleUpMinimum = 4;
 
 const reasons = {
@@ -64,7 +64,7 @@ export function limitReplicas(
 ): Limited {
   const { minReplicas = 1, maxReplicas, behavior } = spec;
   if (behavior === undefined) {
-    // The highest proposal of the window counts, also when the number grows.
+    // Use the highest recommendation in the window, even when scaling up.
     const recent = history.proposals.filter(({ atMs }) => atMs >= nowMs - downWindowMs);
     const steady = Math.max(proposed, ...recent.map(({ replicas }) => replicas));
     const rate = Math.max(2 * current, scaleUpMinimum);
@@ -109,7 +109,10 @@ function bounded(
     : { replicas: broken.replicas, stabilized, limited: { status: 'True', ...broken.why } };
 }
 
-/** Limits a scale-up to the lowest proposal of its stabilization window, and a scale-down to the highest of its own. */
+/**
+ * Limits a scale-up to the lowest recommendation in the scale-up window, and a scale-down to the highest in the
+ * scale-down window.
+ */
 function stabilize(
   current: number,
   proposed: number,
@@ -142,7 +145,7 @@ function rateLimit(
   return (rules.selectPolicy === 'Min') === (direction === 'up') ? Math.min(...proposals) : Math.max(...proposals);
 }
 
-/** Adds what was proposed, before any limit, and forgets what is older than all windows. */
+/** Records the recommendation before limits are applied, and drops those older than every window. */
 export function withProposal(
   { spec: { behavior } }: HorizontalPodAutoscaler,
   { proposals, changes }: ScalingHistory,
@@ -160,8 +163,8 @@ export function withProposal(
 }
 
 /**
- * Records a scaling event, which only policies need. It replaces one that is older than all policy periods of its
- * direction; those of the other direction may be longer and still count the rest.
+ * Records a scaling event for the policies. It replaces one event that is older than all policy periods of its
+ * direction. The rest are kept, because periods of the other direction may be longer.
  */
 export function withChange(
   { spec: { behavior } }: HorizontalPodAutoscaler,

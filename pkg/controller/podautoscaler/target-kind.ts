@@ -1,7 +1,7 @@
 import type { ApiClient } from '../../client/api-client.ts';
 import { servedKind, type ServedKind } from '../served-kind.ts';
 
-/** Looks up the kind that an autoscaler names. Throws when the server does not have it. */
+/** Looks up the kind of the scale target. Throws if the API server does not serve it. */
 export async function targetKind(
   client: ApiClient,
   reference: { readonly apiVersion?: string | undefined; readonly kind: string },

@@ -1,7 +1,7 @@
 import { quantityToMilli } from '../../api/quantity.ts';
 import type { HorizontalPodAutoscalerSpec } from '../../generated/types/autoscaling-v2.ts';
 
-/** The replica count is kept while a metric differs from its target by no more than these shares. */
+/** The fractions by which a metric may deviate from its target without triggering scaling. */
 export interface Tolerance {
   readonly down: number;
   readonly up: number;
@@ -15,7 +15,7 @@ export function toleranceOf({ behavior }: Pick<HorizontalPodAutoscalerSpec, 'beh
   return { down: share(behavior?.scaleDown?.tolerance), up: share(behavior?.scaleUp?.tolerance) };
 }
 
-/** `ratio` is that of the metric to its target. */
+/** `ratio` is the metric's value divided by its target. */
 export function isWithin({ down, up }: Tolerance, ratio: number): boolean {
   return 1 - down <= ratio && ratio <= 1 + up;
 }

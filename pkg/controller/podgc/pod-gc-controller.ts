@@ -130,8 +130,8 @@ async function remove(
 ): Promise<void> {
   const key = splitKey(keyOf(pod));
   try {
-    // No kubelet will report the end of this pod: without this update, a pod that a finalizer keeps would be shown as
-    // running forever.
+    // No kubelet will report this pod's termination. Without this update, a pod held by a finalizer would appear to run
+    // forever.
     if (!isPodTerminal(pod)) {
       const { generation, uid } = pod.metadata;
       const condition = {

@@ -33,7 +33,7 @@ export interface ReplicaKind<T extends ApiObject> {
   readonly view: (object: T) => ReplicaOwner;
 }
 
-/** Keeps the number of pods that an owner wants. Shared by ReplicaSets and ReplicationControllers. */
+/** Maintains the desired number of pods for a ReplicaSet or ReplicationController. */
 export class ReplicaController<T extends ApiObject> implements Runnable {
   readonly name: string;
   readonly #context: ControllerContext;

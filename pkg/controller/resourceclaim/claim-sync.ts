@@ -21,7 +21,7 @@ export async function syncClaim(
   const { namespace = '' } = claim.metadata;
   const users = claim.status?.reservedFor ?? [];
   const uses = async ({ name, uid }: ResourceClaimConsumerReference): Promise<boolean> => {
-    // The informer may still have the pod's predecessor: only the server knows that a pod does not exist.
+    // The cache may still have an earlier pod of this name, so confirm with the API server that the pod does not exist.
     const known = informers.pods.get(`${namespace}/${name}`);
     const pod =
       known?.metadata.uid === uid ? known : await readOrUndefined(client.get(pods, { namespace, name }, { signal }));
@@ -52,7 +52,9 @@ export async function syncClaim(
   }
 }
 
-/** Whether the claim's own pod will not run any more. The garbage collector deletes claims of pods that are gone. */
+/**
+ * Reports whether the pod that owns the claim has terminated. Claims of deleted pods are left to the garbage collector.
+ */
 function isOfEndedPod(claim: ResourceClaim, informers: ClaimInformers): boolean {
   const owner = owningPod(claim);
   const pod = owner && informers.pods.get(`${claim.metadata.namespace ?? ''}/${owner.name}`);

@@ -1,4 +1,4 @@
-/** Which claims a pod needs, and which of a claim's users still count. */
+/** Determines which claims a pod needs, and which consumers of a claim are still active. */
 import { isPodTerminal } from '../../api/pod.ts';
 import { claimEntries, claimNameOf, owningPod, podClaimAnnotation } from '../../api/devices/resource-claims.ts';
 import type { NewObject } from '../../client/resource.ts';
@@ -22,7 +22,7 @@ export function resourceClaimKeys(pod: Pod): readonly string[] {
   });
 }
 
-/** Whether the claim was made for this entry of the pod. */
+/** Reports whether the claim was generated for this entry in the pod's resourceClaims. */
 export function isMadeFor(claim: ResourceClaim, pod: Pod, entry: PodResourceClaim): boolean {
   return owningPod(claim)?.uid === pod.metadata.uid && claim.metadata.annotations?.[podClaimAnnotation] === entry.name;
 }

@@ -11,7 +11,7 @@ import type { ControllerContext } from '../contracts.ts';
 import { isNamespaceTerminating } from '../pod-control.ts';
 import { claimFromTemplate, isMadeFor, isPodDone } from './pod-claims.ts';
 
-/** Claims by the uid of the pod that they were made for. */
+/** Indexes claims by the UID of their owning pod. */
 export const ownerIndex = 'owning pod';
 
 export interface ClaimInformers {
@@ -20,7 +20,7 @@ export interface ClaimInformers {
   readonly templates: Informer<ResourceClaimTemplate>;
 }
 
-/** Gives pods the claims of their templates. */
+/** Creates the ResourceClaims of pods from their templates. */
 export class PodSync {
   readonly #context: ControllerContext;
   readonly #informers: ClaimInformers;

@@ -68,7 +68,7 @@ test('a pod gets its own claim from the template, which is named in its status a
   });
 });
 
-test('the last pod that ends frees the devices of a common claim', async () => {
+test('the devices of a shared claim are freed when its last pod terminates', async () => {
   await withRig([resourceClaimController], async (rig) => {
     const entry = [{ name: 'gpu', resourceClaimName: 'shared' }];
     const users = ['p', 'q'].map((name) => pod(rig, name, entry, 'n'));
@@ -107,7 +107,7 @@ test('a manually bound pod has its claim reserved when it is allocated for anoth
   await withRig([resourceClaimController], async (rig) => {
     sharedClaim(rig, {});
     const user = pod(rig, 'p', [{ name: 'gpu', resourceClaimName: 'shared' }], 'n');
-    // A second one shows that the controller has seen the first.
+    // A second pod shows that the controller has processed the first.
     template(rig);
     pod(rig, 'q', [{ name: 'gpu', resourceClaimTemplateName: 't' }]);
     await rig.until('the other claim', () => rig.server.all(resourceClaims).length === 2);
@@ -155,7 +155,7 @@ test('a restarted controller does not recreate a claim that its informer has not
   );
 });
 
-test('a pod that ends frees the devices that it had as extended resources', async () => {
+test('a terminated pod frees the devices that it requested as extended resources', async () => {
   await withRig([resourceClaimController], async (rig) => {
     const { metadata } = pod(rig, 'p', undefined, 'n');
     rig.server.change(pods, 'x/p', (found) => ({

@@ -13,8 +13,8 @@ const podPrefix = 'pod:';
 const claimPrefix = 'claim:';
 
 /**
- * Makes the ResourceClaims of pods from their templates, and frees the devices of claims that no pod uses any more. The
- * queue holds keys of pods and of claims.
+ * Creates ResourceClaims for pods from their templates, and deallocates claims that are no longer in use. The queue
+ * holds both pod and claim keys.
  */
 export const resourceClaimController: ControllerFactory = (context) => {
   const informers = {
@@ -45,7 +45,7 @@ export const resourceClaimController: ControllerFactory = (context) => {
     if (kind !== 'deleted') loop.queue.add(`${claimPrefix}${keyOf(object)}`);
     const owner = owningPod(object);
     if (owner !== undefined) loop.queue.add(`${podPrefix}${object.metadata.namespace ?? ''}/${owner.name}`);
-    // The claim may have got devices for another pod.
+    // The claim may have been allocated for another pod.
     for (const pod of informers.pods.byIndex(userIndex, keyOf(object)))
       if ((pod.spec.nodeName ?? '') !== '') loop.queue.add(`${podPrefix}${keyOf(pod)}`);
   });

@@ -9,9 +9,9 @@ const collectionsMax = 200;
 const whole = new Set(['resource.k8s.io/resourceclaims', 'resource.k8s.io/deviceclasses']);
 
 /**
- * Informers for resources that are counted only because a quota names them (count/RESOURCE.GROUP). Each starts when it
- * is first requested. They hold only metadata, except for ResourceClaims, whose spec contains the number of devices, and
- * the classes of these. A resource that the server does not serve is looked up again at the next request.
+ * Informers for resources that are counted only because a quota names them (count/RESOURCE.GROUP). Each starts on first
+ * use. They hold only metadata, except for ResourceClaims and DeviceClasses, which are needed to count devices. A
+ * resource that is not served is looked up again on the next request.
  */
 export class CountedCollections {
   readonly #client: ApiClient;

@@ -135,7 +135,7 @@ test('devices of a class: the maximum that a claim may allocate', async () => {
   });
 });
 
-test('devices count by the names under which pods request them, once for each pod that did', () => {
+test('devices are counted under their extended resource names, once per requesting pod', () => {
   const gpu = (count: number) => ({ deviceClassName: 'gpu', allocationMode: 'ExactCount', count });
   const claim = (name: string, request: object, metadata: object = {}): ApiObject => ({
     ...{ apiVersion: 'resource.k8s.io/v1', kind: 'ResourceClaim', metadata: { namespace: 'a', name, ...metadata } },
@@ -170,7 +170,7 @@ test('devices count by the names under which pods request them, once for each po
   expect(used).toEqual(Object.fromEntries(names.map((name) => [name, '5'])));
 });
 
-test('a pod that should be gone does not count', () => {
+test('a pod past its deletion grace period is not counted', () => {
   const metadata = { name: 'lost', deletionTimestamp: '2030-01-01T00:00:30Z', deletionGracePeriodSeconds: 30 };
   const collections = [{ group: '', plural: 'pods', objects: [{ ...pod('lost', '1'), metadata }] }];
   const used = (time: string): unknown =>
@@ -179,7 +179,7 @@ test('a pod that should be gone does not count', () => {
   expect(used('2030-01-01T00:01:01Z')).toEqual({ pods: '0', 'count/pods': '1' });
 });
 
-test('a claim counts in whole bytes, and with what it got if that is more', () => {
+test('a PVC is counted in whole bytes, by its allocated size if that is larger', () => {
   const used = (storage: string, allocated?: string): unknown => {
     const claim = {
       apiVersion: 'v1',

@@ -27,7 +27,7 @@ const recountPeriodMs = 300_000;
 
 const finished = (pod: Pod): boolean => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 
-/** Returns the fields of a pod that can change, and with them its usage or the quota scopes it belongs to. */
+/** Returns the mutable pod fields that affect quota usage or scopes. */
 const counted = ({ containers, initContainers, resources, activeDeadlineSeconds }: Pod['spec']): readonly unknown[] => [
   containers,
   initContainers,

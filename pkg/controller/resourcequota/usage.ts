@@ -56,8 +56,8 @@ export function sameQuantities(left: ResourceList | undefined, right: ResourceLi
 }
 
 /**
- * Returns the resource that a quota name such as count/RESOURCE or count/RESOURCE.GROUP refers to, and ResourceClaims
- * for devices, of which some count by the names that pods give them; undefined for other names.
+ * Returns the resource that a quota name such as count/RESOURCE.GROUP refers to. Device quotas, including those with
+ * extended resource names, refer to ResourceClaims. Returns undefined for other names.
  */
 export function countedResource(name: string): { readonly group: string; readonly plural: string } | undefined {
   if (canUse(deviceClaims.group, deviceClaims.plural, name)) return deviceClaims;

@@ -49,7 +49,7 @@ test('the controller marks one Secret and deletes another', async () => {
   const rig = new ControllerRig();
   const today = rig.clock.nowMs();
   const listed = { ...account, secrets: [{ name: 'old' }, { name: 'marked' }] };
-  // Before the start: the next pass is a day later.
+  // Seed this before starting, because the next pass is a day later.
   rig.server.seed(serviceAccounts, {
     apiVersion: 'v1',
     kind: 'ServiceAccount',

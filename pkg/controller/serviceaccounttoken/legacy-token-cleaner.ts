@@ -65,7 +65,7 @@ export const legacyTokenCleaner =
     const accounts = context.informers.informer(serviceAccounts);
     const podInformer = context.informers.informer(pods);
 
-    /** Uses count from the day after the one on which the first server began to record them. */
+    /** Usage tracking is reliable from the day after the first API server enabled it. */
     const isTrackedLongEnough = async (nowMs: number, signal: AbortSignal): Promise<boolean> => {
       const tracking = await client.get(configMaps, { namespace: 'kube-system', name: trackingConfigMap }, { signal });
       const sinceMs = parseDay(tracking.data?.['since']);
@@ -94,7 +94,7 @@ export const legacyTokenCleaner =
       if (!(await isTrackedLongEnough(nowMs, signal))) return;
       for (const secret of tokens.list())
         await clean(secret, nowMs, signal).catch((err: unknown) => {
-          // The next pass is a day away: one failure must not keep the other tokens until then.
+          // Continue after a failure, because the next pass is a day away.
           if (!signal.aborted && !hasCode(err, 'notFound', 'conflict'))
             logger.warn({ secret: keyOf(secret), cause: errorMessage(err) }, 'failed to clean up an unused token');
         });

@@ -44,7 +44,7 @@ export function signLegacyToken(signingKeyPem: string, secret: Secret, account: 
   return `${content}.${signature.toString('base64url')}`;
 }
 
-/** The account that the Secret names by its annotations. */
+/** Returns the service account named in the Secret's annotations. */
 export function accountOf(secret: Secret): { readonly name: string; readonly uid: string } {
   return {
     name: secret.metadata.annotations?.[nameAnnotation] ?? '',
@@ -111,7 +111,7 @@ export const tokenController =
         if (secret.metadata.deletionTimestamp !== undefined) return;
         const { name, uid } = accountOf(secret);
         if (name === '') return;
-        // The server is asked before a Secret is deleted, because the cache may not contain a new account yet.
+        // Check with the API server before deleting a Secret, because a new account may be missing from the cache.
         const accountKey = { namespace: secret.metadata.namespace ?? '', name };
         const account =
           accounts.get(`${accountKey.namespace}/${name}`) ??

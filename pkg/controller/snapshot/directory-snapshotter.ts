@@ -31,7 +31,7 @@ import { catchInputError, SnapshotInputError } from './snapshot-input-error.ts';
 
 const isOurs = ({ spec }: VolumeSnapshotContent): boolean => spec.driver === directoryProvisioner;
 
-/** The snapshot controller decides when a bound content may be deleted. An unbound one needs no permission. */
+/** The snapshot controller decides when a bound content may be deleted. An unbound content can always be deleted. */
 function isDeletable({ metadata, spec }: VolumeSnapshotContent): boolean {
   const isUnbound = spec.source.snapshotHandle !== undefined && (spec.volumeSnapshotRef.uid ?? '') === '';
   return metadata.deletionTimestamp !== undefined && (isUnbound || metadata.annotations?.[beingDeleted] !== undefined);
@@ -172,7 +172,7 @@ class DirectorySnapshotter {
   async #removeDirectory(content: VolumeSnapshotContent, signal: AbortSignal): Promise<boolean> {
     const location = this.#knownLocation(content);
     const node = location && this.#requests.nodeOf(location.hostname);
-    // A deleted node has taken the directory with it.
+    // If the node was deleted, so was the directory.
     if (location === undefined || node === undefined) return true;
     const { removal } = workOn(node, location.directory);
     if (removal === undefined) await this.#requests.remove(node, location.directory, signal);

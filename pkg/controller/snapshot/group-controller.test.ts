@@ -31,7 +31,7 @@ const content = (rig: ControllerRig, name = 'groupsnapcontent-g1'): VolumeGroupS
   rig.server.get(volumeGroupSnapshotContents, name);
 const members = (rig: ControllerRig): readonly VolumeSnapshot[] => rig.server.all(volumeSnapshots);
 
-/** Two disks of a driver for the app, and one of another app. */
+/** Seeds two CSI volumes for the app, and one for another app. */
 function seedDisks(rig: ControllerRig): void {
   for (const [name, app] of [
     ['rows', 'db'],

@@ -27,9 +27,9 @@ export interface GroupDeletionDeps {
 }
 
 /**
- * Deletes a group as a whole. It waits while a claim is being restored from one of its snapshots. Then its content is
- * marked for deletion by the driver, and is deleted if its policy says so. The group is removed once the content is
- * settled, and its member snapshots, which cannot be deleted individually, go last.
+ * Deletes a group snapshot, waiting while a PVC is being restored from one of its members. The content is marked for
+ * deletion by the driver, and deleted if its deletionPolicy is Delete. The group is removed next. Its member snapshots
+ * cannot be deleted individually and are removed last.
  */
 export class GroupDeletion {
   readonly #deps: GroupDeletionDeps;

@@ -27,7 +27,10 @@ export interface GroupMembersDeps {
   readonly volumes: Informer<PersistentVolume>;
 }
 
-/** Gives each snapshot of a group a VolumeSnapshot and a VolumeSnapshotContent, from which claims can be restored. */
+/**
+ * Creates a VolumeSnapshot and a VolumeSnapshotContent for each member of a group, so that PVCs can be restored from
+ * it.
+ */
 export class GroupMembers {
   readonly #deps: GroupMembersDeps;
   constructor(deps: GroupMembersDeps) {

@@ -81,9 +81,9 @@ export const volumeGroupSnapshotClasses = row<VolumeGroupSnapshotClass>(
 
 const domain = 'groupsnapshot.storage.kubernetes.io';
 
-/** On a content until the sidecar has deleted or retained the snapshots. */
+/** Protects a content until the sidecar has deleted or retained the snapshots. */
 export const groupContentFinalizer = `${domain}/volumegroupsnapshotcontent-bound-protection`;
-/** On a group until its content is gone, or stays without it. */
+/** Protects a group until its content is deleted or retained. */
 export const groupFinalizer = `${domain}/volumegroupsnapshot-bound-protection`;
 
 /** Tells the sidecar that it may delete the snapshots of a terminating content. */
@@ -91,14 +91,14 @@ export const groupBeingDeleted = `${domain}/volumegroupsnapshot-being-deleted`;
 export const defaultGroupClass = `${domain}/is-default-class`;
 export const groupSecretName = `${domain}/deletion-secret-name`;
 export const groupSecretNamespace = `${domain}/deletion-secret-namespace`;
-/** On the content of a group member, so that the sidecar does not take it again. */
+/** Marks the content of a group member, so that the sidecar does not take the snapshot again. */
 export const groupHandle = `${groupSnapshotGroup}/volumeGroupSnapshotHandle`;
 
-/** The name of the content that is made for a group. */
+/** Returns the name of a group's dynamically provisioned content. */
 export const groupContentNameOf = ({ metadata }: VolumeGroupSnapshot): string =>
   `groupsnapcontent-${metadata.uid ?? ''}`;
 
-/** Whether the content belongs to this very group, and not to an earlier one of the same name. */
+/** Reports whether the content belongs to this group rather than an earlier one of the same name. */
 export function pointsToGroup({ spec }: VolumeGroupSnapshotContent, { metadata }: VolumeGroupSnapshot): boolean {
   const { namespace, name, uid } = spec.volumeGroupSnapshotRef;
   return namespace === metadata.namespace && name === metadata.name && uid === metadata.uid;

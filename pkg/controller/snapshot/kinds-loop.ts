@@ -10,7 +10,7 @@ interface KindsLoopOptions<Kind extends string> extends Pick<LoopOptions, 'name'
   readonly watch: (add: (kind: Kind, key: string) => void) => void;
 }
 
-/** One queue for objects of several kinds. A write to an object that is gone by now is not repeated. */
+/** Runs one queue for objects of several kinds. Writes to deleted objects are not retried. */
 export function kindsLoop<Kind extends string>(
   context: ControllerContext,
   { name, waitFor, syncs, watch }: KindsLoopOptions<Kind>,

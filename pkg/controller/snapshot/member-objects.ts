@@ -34,7 +34,7 @@ export const memberContentName = (group: VolumeGroupSnapshot, info: SnapshotInfo
 export const groupReference = (group: VolumeGroupSnapshot): OwnerReference =>
   ownerReference(group, group.apiVersion, 'VolumeGroupSnapshot');
 
-/** Returns one snapshot of a group, of a volume that may be gone already. */
+/** Returns the VolumeSnapshot of a group member. Its source volume may no longer exist. */
 export function newMember(
   group: VolumeGroupSnapshot,
   info: SnapshotInfo,
@@ -53,7 +53,7 @@ export function newMember(
   };
 }
 
-/** Returns the content of one snapshot of a group. It has no class: the driver took it by that of the group. */
+/** Returns the content of a group member. It has no class, because the driver used the group's class. */
 export function newMemberContent(
   { spec, status, metadata }: VolumeGroupSnapshotContent,
   info: SnapshotInfo,
@@ -89,7 +89,7 @@ export function newMemberContent(
   };
 }
 
-/** The driver's report about one snapshot of a group. */
+/** Returns the content status of a group member, as reported by the driver. */
 export function memberContentStatus(
   { status }: VolumeGroupSnapshotContent,
   { snapshotHandle = '', creationTime, restoreSize, readyToUse = false }: SnapshotInfo,

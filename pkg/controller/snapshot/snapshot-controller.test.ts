@@ -214,7 +214,7 @@ test.each([
   });
 });
 
-test('a snapshot whose content is gone is not taken again: it would have later data', async () => {
+test('a snapshot whose content is gone is not retaken, because the data would be newer', async () => {
   await withSnapshots(async (rig) => {
     seedSnapshot(rig, 'first', ofClaim('data'));
     await rig.until('ready', () => isReady(rig));

@@ -269,7 +269,7 @@ class SnapshotBinder {
     };
     this.#claims.onChange(({ object }) => {
       addSnapshotsOf(keyOf(object));
-      // The snapshot may have been ready before the cache had the finalizer that kept the claim for it.
+      // The snapshot may have become ready before the cache observed the PVC's finalizer.
       if (object.metadata.finalizers?.includes(sourceClaimFinalizer) === true) add('claim', keyOf(object));
       const restored = restoredSnapshot(object);
       if (restored !== undefined) add('snapshot', restored);

@@ -24,7 +24,10 @@ export interface SnapshotDeletionDeps {
   readonly writer: SnapshotWriter;
 }
 
-/** The name of the content that is made for a snapshot of a claim. Those of a group are named before they exist. */
+/**
+ * Returns the name of the content for a snapshot of a PVC. Contents of group members are named before the snapshots
+ * exist.
+ */
 export const contentNameOf = (snapshot: VolumeSnapshot): string =>
   groupOf(snapshot) === undefined
     ? `snapcontent-${snapshot.metadata.uid ?? ''}`
@@ -39,8 +42,8 @@ export function restoredSnapshot({ metadata, spec }: PersistentVolumeClaim): str
 }
 
 /**
- * Deletes a snapshot in a safe order. It waits while a claim is being restored from it. Then its content is marked for
- * deletion by the driver, and is deleted if its policy says so. The snapshot is removed last.
+ * Deletes a snapshot, waiting while a PVC is being restored from it. The content is marked for deletion by the driver,
+ * and deleted if its deletionPolicy is Delete. The snapshot is removed last.
  */
 export class SnapshotDeletion {
   readonly #deps: SnapshotDeletionDeps;
@@ -49,7 +52,7 @@ export class SnapshotDeletion {
   }
 
   async sync(snapshot: VolumeSnapshot, signal: AbortSignal): Promise<void> {
-    // Its group goes first.
+    // Its group must be deleted first.
     if (snapshot.metadata.finalizers?.includes(inGroupFinalizer) === true) return;
     const { context, claims, writer } = this.#deps;
     const { namespace, name = '' } = snapshot.metadata;

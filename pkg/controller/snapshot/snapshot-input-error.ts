@@ -1,4 +1,4 @@
-/** A snapshot's source or class is missing or invalid. The message goes into its status, as upstream words it. */
+/** A snapshot's source or class is missing or invalid. The message matches upstream and is written to the status. */
 export class SnapshotInputError extends Error {
   override readonly name = 'SnapshotInputError';
 }

@@ -12,7 +12,7 @@ export interface SnapshotSource {
   readonly handle: string;
 }
 
-/** Returns the driver that can take snapshots of the volume, and its name for it; undefined if there is none. */
+/** Returns the driver that can snapshot the volume and the volume's handle, or undefined if there is none. */
 function driverOf(volume: Persisted<PersistentVolume>): Omit<SnapshotSource, 'volume'> | undefined {
   const { csi } = volume.spec;
   if (csi !== undefined) return { driver: csi.driver, handle: csi.volumeHandle };

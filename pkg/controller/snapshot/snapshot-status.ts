@@ -3,8 +3,8 @@ import { formatTime } from '../../api/meta/time.ts';
 import type { VolumeSnapshotContent, VolumeSnapshotStatus } from './types.ts';
 
 /**
- * Returns the status of a snapshot when this content is its own. The time and the size are kept once they are
- * known, since claims rely on them; whether it is ready always follows the driver.
+ * Returns the status of a snapshot that is bound to this content. The creation time and size never change once known,
+ * because PVCs rely on them. Readiness always follows the driver.
  */
 export function followContent(
   before: VolumeSnapshotStatus | undefined,

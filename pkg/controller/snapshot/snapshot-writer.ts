@@ -13,8 +13,8 @@ import {
 } from './types.ts';
 
 /**
- * Writes of the snapshot controller. All carry the version that was read: one based on an older state fails and is
- * repeated.
+ * Makes the snapshot controller's writes. Each carries the resourceVersion that was read, so a stale write fails and is
+ * retried.
  */
 export class SnapshotWriter {
   readonly #context: ControllerContext;
@@ -62,7 +62,7 @@ export class SnapshotWriter {
     await this.#setFinalizers(resource, object, [...finalizers, ...added], signal);
   }
 
-  /** Does nothing if the object has none of them. */
+  /** Does nothing if the object has none of these finalizers. */
   async dropFinalizers<T extends ApiObject>(
     resource: Resource<T>,
     object: T,

@@ -77,15 +77,15 @@ export const volumeSnapshotClasses = row<VolumeSnapshotClass>('volumesnapshotcla
 
 const domain = 'snapshot.storage.kubernetes.io';
 
-/** On a content until the sidecar has deleted or retained the snapshot. */
+/** Protects a content until the sidecar has deleted or retained the snapshot. */
 export const contentFinalizer = `${domain}/volumesnapshotcontent-bound-protection`;
-/** On a snapshot whose content will be deleted with it. */
+/** Protects a snapshot whose content will be deleted with it. */
 export const boundFinalizer = `${domain}/volumesnapshot-bound-protection`;
-/** On a snapshot, since a claim may be restored from it. */
+/** Protects a snapshot while a PVC may be restored from it. */
 export const sourceFinalizer = `${domain}/volumesnapshot-as-source-protection`;
-/** On a snapshot that belongs to a group, until the group is gone. */
+/** Protects a member snapshot until its group is deleted. */
 export const inGroupFinalizer = `${domain}/volumesnapshot-in-group-protection`;
-/** On a claim of which a snapshot is being taken. */
+/** Protects a PVC while a snapshot of it is being taken. */
 export const sourceClaimFinalizer = `${domain}/pvc-as-source-protection`;
 
 /** Tells the sidecar that it may delete the snapshot of a terminating content. */
@@ -94,13 +94,13 @@ export const defaultClassAnnotation = `${domain}/is-default-class`;
 export const deletionSecretName = `${domain}/deletion-secret-name`;
 export const deletionSecretNamespace = `${domain}/deletion-secret-namespace`;
 
-/** Returns the group that a snapshot was taken in, as it refers to it. */
+/** Returns the snapshot's reference to its group. */
 export const groupOf = ({ metadata }: Pick<VolumeSnapshot, 'metadata'>): OwnerReference | undefined =>
   metadata.ownerReferences?.find(
     ({ kind, apiVersion }) => kind === 'VolumeGroupSnapshot' && apiVersion.startsWith('groupsnapshot.storage.k8s.io/'),
   );
 
-/** Whether the content belongs to this very snapshot, and not to an earlier one of the same name. */
+/** Reports whether the content belongs to this snapshot rather than an earlier one of the same name. */
 export function pointsTo({ spec }: VolumeSnapshotContent, { metadata }: VolumeSnapshot): boolean {
   const { namespace, name, uid } = spec.volumeSnapshotRef;
   return namespace === metadata.namespace && name === metadata.name && uid === metadata.uid;

@@ -89,7 +89,7 @@ export function statefulSteps(view: StatefulView): readonly StatefulStep[] {
   const outdated =
     leaving.blocked || view.set.spec.updateStrategy?.type === 'OnDelete' ? undefined : nextOutdated(view, arranged);
   if (outdated === undefined) return steps;
-  // It may have ended, and be among those to delete already.
+  // The pod may have terminated and already be marked for deletion.
   const others = steps.filter((step) => step.kind !== 'delete' || step.pod !== outdated);
   return [...others, { kind: 'delete', pod: outdated, forUpdate: true }];
 }
@@ -156,7 +156,7 @@ function nextOutdated(view: StatefulView, { first, wanted, byOrdinal, partition 
   return undefined;
 }
 
-/** A pod that these steps delete for an update does not count as one of the current revision any more. */
+/** Computes the status. Pods that these steps delete for an update no longer count toward the current revision. */
 export function statefulStatus(view: StatefulView, steps: readonly StatefulStep[]): StatefulSetStatus {
   const { set, pods } = view;
   const wanted = set.spec.replicas ?? 1;

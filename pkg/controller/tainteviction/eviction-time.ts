@@ -30,8 +30,8 @@ function arrivalMs(pod: Pod): number {
 }
 
 /**
- * Returns when the first NoExecute taint is no longer tolerated, possibly in the past; undefined for never. `sinceMs`
- * has the time from which the seconds of a toleration count.
+ * Returns when the first NoExecute taint stops being tolerated, possibly in the past, or undefined for never.
+ * tolerationSeconds count from `sinceMs`.
  */
 export function toleratedUntilMs(
   tolerations: readonly Toleration[] | undefined,

@@ -5,7 +5,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { withRig } from '../testing/rig.ts';
 import { PodEvictions } from './pod-evictions.ts';
 
-test('a pod is evicted once, even if the informer still shows it as it was', async () => {
+test('a pod is evicted once, even if the informer is stale', async () => {
   let context: ControllerContext | undefined;
   const capture: ControllerFactory = (given) => {
     context = given;

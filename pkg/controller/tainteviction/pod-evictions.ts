@@ -9,7 +9,7 @@ import { pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
 
-/** The text of a pod's events and of its condition DisruptionTarget. */
+/** The messages of a pod's events and DisruptionTarget condition. */
 export interface EvictionTexts {
   readonly event: string;
   readonly marking: (key: string) => string;
@@ -28,7 +28,7 @@ export class PodEvictions {
   readonly #events: EventRecorder;
   readonly #texts: EvictionTexts;
   readonly #waiting = new Map<string, { readonly sinceMs: number; readonly dueMs: number }>();
-  /** Deleted pods, by uid. An informer may still show them as they were before. */
+  /** Deleted pods, by UID. A stale informer may still list them. */
   readonly #evicted = new Set<string>();
 
   constructor(context: ControllerContext, events: EventRecorder, texts: EvictionTexts) {
@@ -51,18 +51,18 @@ export class PodEvictions {
     return this.#waiting.has(uid);
   }
 
-  /** Call when the pod may stay. */
+  /** Call this when the pod no longer needs to be evicted. */
   cancel(pod: Pod): void {
     if (this.#waiting.delete(pod.metadata.uid ?? '')) this.#record(pod, this.#texts.cancelling);
   }
 
-  /** Call when the pod ends for another reason, or is gone. */
+  /** Call this when the pod is deleted or terminates for another reason. */
   forget({ metadata: { uid = '' } }: Pod): void {
     this.#waiting.delete(uid);
     this.#evicted.delete(uid);
   }
 
-  /** Deletes the pod if its time has come, and only once. */
+  /** Deletes the pod if its eviction is due, at most once. */
   async evict(pod: Pod, dueMs: number, signal: AbortSignal): Promise<EvictionResult> {
     const { uid = '' } = pod.metadata;
     if (this.#evicted.has(uid)) return { evicted: false };
@@ -81,7 +81,7 @@ export class PodEvictions {
   }
 }
 
-/** Deletes the pod; its condition DisruptionTarget says why. A pod that is gone already counts as deleted. */
+/** Sets the DisruptionTarget condition and deletes the pod. A pod that is already gone counts as deleted. */
 async function deletePod(
   context: ControllerContext,
   pod: Pod,

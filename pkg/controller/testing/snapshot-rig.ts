@@ -29,7 +29,7 @@ import { volumeBinderController } from '../volume/binder-controller.ts';
 import { directoryProvisionerController } from '../volume/directory-provisioner.ts';
 import { type ControllerRig, withRig } from './rig.ts';
 
-/** When a node of the rig reports that its copies were made. */
+/** The time at which the rig's node reports its copies as complete. */
 export const copiedAtMs = 1_700_000_000_000;
 
 /** Responds as kubelets do, without touching any directory. A copy of `pvc-full` fails. */

@@ -22,7 +22,7 @@ test('every node gets the annotation; other annotations are kept', async () => {
   });
 });
 
-test('a larger step begins above the upper bound, a smaller one below the lower bound', () => {
+test('the TTL rises above the upper bound and falls below the lower bound', () => {
   expect([
     nextStep(0, 100),
     nextStep(0, 101),

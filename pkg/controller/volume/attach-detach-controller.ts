@@ -21,7 +21,7 @@ import {
 
 const claimIndex = 'attach-detach: claims';
 const handleIndex = 'attach-detach: driver and handle';
-/** How long an attachment that was just created counts as present although the informer does not have it. */
+/** How long a newly created attachment is assumed to exist while it is missing from the informer. */
 const expectedMs = 30_000;
 
 /**
@@ -57,13 +57,13 @@ class AttachDetach {
   }
 
   #users(volume: Persisted<PersistentVolume>): readonly Pod[] {
-    // Its claim is gone; pods may use a later one of the same name.
+    // The volume's PVC is gone. Pods may be using a newer PVC of the same name.
     if (volume.status.phase === 'Released' || volume.status.phase === 'Failed') return [];
     const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
     return this.#pods.byIndex(claimIndex, `${namespace}/${name}`);
   }
 
-  /** An attachment names one of the PersistentVolumes of its volume, which may be gone. */
+  /** An attachment refers to one of the volume's PersistentVolumes, which may have been deleted. */
   #attachmentsOf(
     volumes: readonly Persisted<PersistentVolume>[],
     driver: string,
@@ -159,7 +159,7 @@ class AttachDetach {
     for (const pod of users) if (pod.spec.nodeName === node) this.#events.record(pod, { type, reason, message });
   }
 
-  /** Writes which volumes are attached to a node: upstream's kubelet waits for that. */
+  /** Updates the node's volumesAttached status, which upstream's kubelet waits for. */
   async syncNode(name: string, signal: AbortSignal): Promise<void> {
     const node = this.#nodes.get(name);
     if (node === undefined) return;

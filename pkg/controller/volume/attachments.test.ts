@@ -101,14 +101,14 @@ test('a released volume is not attached for a pod with a later claim of the same
     });
     const later = attachmentName('i', 'd', 'w1');
     await rig.until('the later one', () => rig.server.get(volumeAttachments, later) !== undefined);
-    // When it is there a second time, the controller has dealt with all that came before.
+    // Once the attachment is recreated, the controller has processed all earlier events.
     rig.server.remove(volumeAttachments, later);
     await rig.until('it again', () => rig.server.get(volumeAttachments, later) !== undefined);
     expect(rig.server.all(volumeAttachments).map(({ spec }) => spec.source.persistentVolumeName)).toEqual(['later']);
   });
 });
 
-test('a driver whose volumes need no attaching gets no attachments', async () => {
+test('creates no attachments for a driver that does not require them', async () => {
   await withRig([attachDetachController], async (rig) => {
     rig.server.seed(csiDrivers, {
       apiVersion: 'storage.k8s.io/v1',
@@ -119,7 +119,7 @@ test('a driver whose volumes need no attaching gets no attachments', async () =>
     rig.server.seed(nodes, node('w1'));
     rig.server.seed(persistentVolumes, volume);
     rig.server.seed(pods, user('p', 'w1'));
-    // Another volume shows that the controller has worked.
+    // A second volume shows that the controller has processed the first.
     rig.server.seed(persistentVolumes, {
       ...volume,
       metadata: { name: 'other' },

@@ -3,11 +3,11 @@ import { isPodTerminal } from '../../api/pod.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { VolumeAttachment } from '../../generated/types/storage-v1.ts';
 
-/** How long the volume of a deleted pod stays attached to a node that does not report any more. */
+/** How long the volume of a deleted pod stays attached to an unresponsive node. */
 export const unmountWaitMs = 360_000;
 const outOfService = 'node.kubernetes.io/out-of-service';
 
-/** Returns the names that upstream gives: kubelets look for the attachment of a volume under it. */
+/** Returns upstream's name for the VolumeAttachment, under which kubelets look it up. */
 export function attachmentName(handle: string, driver: string, node: string): string {
   return `csi-${sha256(`${handle}${driver}${node}`).toString('hex')}`;
 }
@@ -25,7 +25,7 @@ export interface AttachmentInputs {
   readonly volume: PersistentVolume;
   /** The pods that use the volume's claim. */
   readonly pods: readonly Pod[];
-  /** Those of this volume. */
+  /** The attachments of this volume. */
   readonly attachments: readonly VolumeAttachment[];
   readonly node: (name: string) => Node | undefined;
   /** Milliseconds since this volume was last needed on the node. */

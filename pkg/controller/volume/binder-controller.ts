@@ -32,7 +32,7 @@ const provisionerAnnotations = [
   'volume.kubernetes.io/storage-provisioner',
 ];
 
-/** Whether the volume is unneeded once its claim is bound to another one. */
+/** Reports whether the volume was provisioned for its PVC, and so is unneeded if the PVC binds to another volume. */
 const wasMadeForClaim = ({ metadata, spec }: PersistentVolume): boolean =>
   metadata.annotations?.[provisionedBy] !== undefined && spec.persistentVolumeReclaimPolicy === 'Delete';
 
@@ -77,7 +77,9 @@ class Binder {
     return retryMs;
   }
 
-  /** Gives a claim the default class that came after it. Returns whether it did: the change queues the claim again. */
+  /**
+   * Retroactively assigns the default StorageClass. Returns whether it did, in which case the update requeues the PVC.
+   */
   async #assignDefaultClass(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<boolean> {
     const storageClassName = leavesClassOpen(claim)
       ? defaultClass(this.#classes.list(), storageClassMarkers)
@@ -89,8 +91,8 @@ class Binder {
   }
 
   /**
-   * Returns whether the scheduler chooses the volume, together with the node of the first pod: it reserves one, or names
-   * the node for the provisioner. Any other volume may be out of that node's reach.
+   * Reports whether binding waits for the scheduler, which reserves a volume or selects a node for the provisioner. Any
+   * other volume might be inaccessible from the pod's node.
    */
   #isDelayed(claim: PersistentVolumeClaim): boolean {
     return this.#classes.get(classOf(claim))?.volumeBindingMode === 'WaitForFirstConsumer';
@@ -142,7 +144,7 @@ class Binder {
   }
 
   async #requestProvisioning(claim: PersistentVolumeClaim, provisioner: string, signal: AbortSignal): Promise<void> {
-    // This process is the provisioner itself, which records its own events.
+    // The built-in provisioner records its own events.
     if (provisioner !== directoryProvisioner)
       this.#recorder.record(claim, {
         type: 'Normal',
@@ -175,7 +177,7 @@ class Binder {
       await pending();
       return undefined;
     }
-    // When both name each other, a user has bound them.
+    // If both refer to each other, a user has pre-bound them.
     const why =
       volume.spec.claimRef !== undefined
         ? undefined

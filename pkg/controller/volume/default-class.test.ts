@@ -20,7 +20,7 @@ const claim = (name: string, spec: object = {}): PersistentVolumeClaim =>
     status: { phase: 'Pending' },
   }) as unknown as PersistentVolumeClaim;
 
-test('a claim that waits without a class gets the default class that is made after it', async () => {
+test('a pending claim without a class gets a default class that is created later', async () => {
   await withRig([volumeBinderController], async (rig) => {
     rig.server.seed(storageClasses, marked('later', 'false'));
     rig.server.seed(persistentVolumeClaims, claim('none', { storageClassName: '' }));

@@ -95,7 +95,7 @@ test('the volume of a deleted node is deleted without a request to the kubelet',
   });
 });
 
-test('a claim whose selected node is gone is given back to the scheduler', async () => {
+test('a claim whose selected node is gone is rescheduled', async () => {
   await withRig(controllers, async (rig) => {
     seed(rig);
     rig.server.seed(persistentVolumeClaims, {

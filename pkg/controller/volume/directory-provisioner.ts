@@ -148,7 +148,7 @@ class DirectoryProvisioner {
     const volume = this.#volumes.get(claim.spec.volumeName ?? '');
     const storage = claim.spec.resources?.requests?.['storage'];
     if (volume === undefined || storage === undefined || !isDirectoryVolume(volume)) return;
-    // Any claim can name any volume, and carry the annotation of a completed binding.
+    // Any claim can name any volume and set the bind-completed annotation, so verify the binding.
     if (claim.status.phase !== 'Bound' || volume.spec.claimRef?.uid !== claim.metadata.uid) return;
     const { client } = this.#context;
     if (compareQuantities(String(storage), String(volume.spec.capacity?.['storage'] ?? '0')) > 0) {
@@ -176,7 +176,7 @@ class DirectoryProvisioner {
       return;
     }
     if (!isDirectoryVolume(volume)) return;
-    // The copy that a restored claim requested is now its volume.
+    // The copy requested for a restored claim has become its volume.
     for (const node of this.#requests.nodesWith(name))
       if (workOn(node, name).copy !== undefined) await this.#requests.clear(node, name, signal);
     const isUnused = volume.status.phase === 'Released' || volume.status.phase === 'Failed';
@@ -185,11 +185,11 @@ class DirectoryProvisioner {
       if (isDeleted) await this.#letGo(volume, signal);
       return;
     }
-    // A volume that is deleted before its claim waits for the claim: the finalizer of pv-protection is there until then.
+    // A volume that is deleted before its claim is held by the pv-protection finalizer until the claim is gone.
     if (!isUnused && !(isDeleted && volume.status.phase !== 'Bound')) return;
     const node = this.#requests.nodeOf(volumeHostname(volume));
     const removal = node === undefined ? undefined : workOn(node, name).removal;
-    // A deleted node has taken the directory with it.
+    // If the node was deleted, so was the directory.
     if (node === undefined || removal?.kind === 'done') await this.#delete(volume, signal);
     else if (removal === undefined) await this.#requests.remove(node, name, signal);
     else if (removal.kind === 'failed')

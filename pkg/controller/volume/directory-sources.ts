@@ -12,10 +12,10 @@ import type {
 import type { ControllerContext } from '../contracts.ts';
 import { volumeHostname } from './directory-volume.ts';
 
-/** On a claim while another one is made from its data; CSI's external-provisioner uses the same. */
+/** Protects a PVC while it is being cloned. The CSI external-provisioner uses the same finalizer. */
 export const cloneFinalizer = 'provisioner.storage.kubernetes.io/cloning-protection';
 
-/** The data source of a claim cannot be used, now or ever. */
+/** The data source of a PVC is temporarily or permanently unusable. */
 export class SourceError extends Error {
   override readonly name = 'SourceError';
   readonly code = 'DATA_SOURCE';
@@ -38,7 +38,7 @@ export function cloneOf(claim: PersistentVolumeClaim): string | undefined {
 export interface DirectorySource {
   readonly group: string;
   readonly kind: string;
-  /** Returns the directory with the data, for a claim in the object's namespace. Rejects like `FolderSources.find`. */
+  /** Returns the source directory for a claim in the object's namespace. Rejects like `DirectorySources.find`. */
   find(
     claim: PersistentVolumeClaim,
     name: string,
@@ -105,7 +105,7 @@ export class DirectorySources {
     return { hostname: volumeHostname(volume) ?? '', directory: volume.metadata.name };
   }
 
-  /** Keeps the claim that this one is made from until `release`. */
+  /** Protects the source PVC of this clone until `release` is called. */
   async protect(claim: PersistentVolumeClaim, signal: AbortSignal): Promise<void> {
     const source = this.#claims.get(cloneOf(claim) ?? '');
     if (source === undefined || source.metadata.finalizers?.includes(cloneFinalizer) === true) return;

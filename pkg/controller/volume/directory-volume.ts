@@ -30,7 +30,7 @@ export function unsupportedClaimReason(
   return undefined;
 }
 
-/** Returns the volume for a claim on the node of its first pod, or of the data that it starts with. */
+/** Returns the PersistentVolume for a claim, on the node of its first pod or of its data source. */
 export function directoryVolume(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,

@@ -36,7 +36,7 @@ async function protect<T extends ApiObject>(
   }
 }
 
-/** Whether only finalizers keep a pod. */
+/** Reports whether the pod exists only because of its finalizers. */
 function isGone({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp !== undefined && metadata.deletionGracePeriodSeconds === 0;
 }
@@ -54,7 +54,7 @@ export const claimProtectionController: ControllerFactory = (context) => {
   const podInformer = context.informers.informer(pods, { indexes: { claim: (pod) => volumeClaimKeys(pod) } });
   const inUse = async (claim: PersistentVolumeClaim, signal: AbortSignal): Promise<boolean> => {
     if (podInformer.byIndex('claim', keyOf(claim)).some((pod) => uses(pod, claim))) return true;
-    // The cache may be stale and removing the finalizer cannot be undone, so the server is asked as well.
+    // Also query the API server, because the cache may be stale and removing the finalizer cannot be undone.
     const { items } = await context.client.list(pods, { namespace: claim.metadata.namespace }, { signal });
     return items.some((pod) => uses(pod, claim));
   };

@@ -33,7 +33,7 @@ const claimIn = (rig: ControllerRig, name = 'new'): PersistentVolumeClaim | unde
 const annotations = (rig: ControllerRig): Readonly<Record<string, string>> =>
   rig.server.get(nodes, 'w1')?.metadata.annotations ?? {};
 
-test('a claim with the data of a snapshot waits for it, and gets its volume on the same node', async () => {
+test('a claim restored from a snapshot waits for it, and gets its volume on the same node', async () => {
   await withSnapshots(async (rig) => {
     seedClaim(rig, snapshot('first'));
     await rig.until('it waits', () => rig.events().some((event) => event.includes('error getting snapshot first')));
@@ -47,7 +47,7 @@ test('a claim with the data of a snapshot waits for it, and gets its volume on t
   });
 });
 
-test('a claim is cloned, and is kept until that is done', async () => {
+test('a source claim is protected until its clone is complete', async () => {
   await withSnapshots(async (rig) => {
     seedClaim(rig, claim('data'));
     await rig.until('bound', () => claimIn(rig)?.status.phase === 'Bound');
@@ -56,7 +56,7 @@ test('a claim is cloned, and is kept until that is done', async () => {
   });
 });
 
-test('a snapshot stays while a claim waits for its data', async () => {
+test('a snapshot is protected while a claim is being restored from it', async () => {
   await withSnapshots(async (rig) => {
     seedSnapshot(rig, 'first', { source: { persistentVolumeClaimName: 'data' } });
     const stored = (): unknown => rig.server.get(volumeSnapshots, 'ns/first');

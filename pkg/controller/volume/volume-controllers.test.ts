@@ -97,18 +97,21 @@ test.each([
   ['Delete', { csi: { driver: 'd', volumeHandle: 'h' }, hostPath: undefined }, 'Released'],
   ['Delete', {}, 'Failed'],
   ['Recycle', { csi: { driver: 'd', volumeHandle: 'h' }, hostPath: undefined }, 'Failed'],
-])('a volume with the policy %s that no provisioner made, %j, is %s after its claim', async (policy, source, phase) => {
-  await withRig([volumeBinderController], async (rig) => {
-    const claimRef = { namespace: 'ns', name: 'c', uid: 'gone' };
-    const spec = { persistentVolumeReclaimPolicy: policy, claimRef, ...source };
-    rig.server.seed(persistentVolumes, volume('v', '1Gi', spec, 'Bound'));
-    await rig.until('reclaimed', () => rig.server.get(persistentVolumes, 'v')?.status.phase !== 'Bound');
-    expect(rig.server.get(persistentVolumes, 'v')?.status.phase).toBe(phase);
-  });
-});
+])(
+  'a statically provisioned volume with the policy %s, %j, is %s after its claim is deleted',
+  async (policy, source, phase) => {
+    await withRig([volumeBinderController], async (rig) => {
+      const claimRef = { namespace: 'ns', name: 'c', uid: 'gone' };
+      const spec = { persistentVolumeReclaimPolicy: policy, claimRef, ...source };
+      rig.server.seed(persistentVolumes, volume('v', '1Gi', spec, 'Bound'));
+      await rig.until('reclaimed', () => rig.server.get(persistentVolumes, 'v')?.status.phase !== 'Bound');
+      expect(rig.server.get(persistentVolumes, 'v')?.status.phase).toBe(phase);
+    });
+  },
+);
 
 test.each([{}, { volumeName: 'v' }])(
-  'a claim gets the volume that is reserved for it, whatever their classes: %j',
+  'a claim gets the volume that is reserved for it, regardless of class: %j',
   async (named) => {
     await withRig([volumeBinderController], async (rig) => {
       rig.server.seed(persistentVolumes, volume('v', '2Gi', { claimRef: { namespace: 'ns', name: 'c' } }));
@@ -283,7 +286,7 @@ test.each([
   });
 });
 
-test('a claim whose node was chosen does not get a volume that is out of its reach', async () => {
+test('a claim with a selected node is not bound to a volume that the node cannot access', async () => {
   await withRig([volumeBinderController], async (rig) => {
     rig.server.seed(storageClasses, {
       apiVersion: 'storage.k8s.io/v1',
@@ -335,7 +338,7 @@ test('a claim that gets a volume with a smaller file system reports that size', 
   });
 });
 
-test('a volume for a claim that the cache does not know yet is kept, although one of that name was deleted', async () => {
+test('a volume is kept if its claim is not cached yet, although an earlier claim of that name was deleted', async () => {
   const { metadata, ...rest } = claim('c', '1Gi');
   const live = { ...rest, metadata: { ...metadata, uid: 'uid-new' } };
   const behind: ControllerFactory = (context) => {
@@ -353,7 +356,7 @@ test('a volume for a claim that the cache does not know yet is kept, although on
     rig.server.seed(persistentVolumeClaims, claim('c', '9Gi'));
     const claimRef = { namespace: 'ns', name: 'c', uid: 'uid-new' };
     rig.server.seed(persistentVolumes, volume('v', '1Gi', { claimRef }, 'Pending'));
-    // Another one shows that the binder has looked at the first.
+    // A second volume shows that the binder has processed the first.
     rig.server.seed(persistentVolumes, volume('w', '1Gi', {}, 'Pending'));
     await rig.until('looked', () => rig.server.get(persistentVolumes, 'w')?.status.phase === 'Available');
     expect(rig.server.get(persistentVolumes, 'v')?.status.phase).toBe('Pending');

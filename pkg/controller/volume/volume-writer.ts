@@ -5,7 +5,7 @@ import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeStatus } 
 import type { ControllerContext } from '../contracts.ts';
 import { equalStatus } from '../equal-status.ts';
 
-/** On a volume, by the external-resizer. */
+/** An annotation that the external-resizer sets on a volume. */
 const sizeBeforeExpansion = 'volume.alpha.kubernetes.io/pre-resize-capacity';
 
 /** Makes the binder's writes. Each is sent only if it changes something, with the resourceVersion that was read. */
@@ -78,7 +78,7 @@ export class VolumeWriter {
     const written = equalStatus(bound, claim) ? claim : await client.update(persistentVolumeClaims, bound, { signal });
     // After binding, these fields belong to the component that modifies the volume.
     const { volumeAttributesClassName, capacity } = volume.spec;
-    // The file system on it has not grown with the volume yet: the kubelet sees by the claim that it has to.
+    // The file system has not been expanded yet. The claim's smaller capacity tells the kubelet to expand it.
     const storage = volume.metadata.annotations?.[sizeBeforeExpansion];
     const first = {
       capacity: storage === undefined ? capacity : { ...capacity, storage },

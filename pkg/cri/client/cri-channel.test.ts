@@ -17,7 +17,7 @@ const socket = path.join(dir, 'runtime.sock');
 const channels: CriChannel[] = [];
 let stop: () => Promise<void> = () => Promise.resolve();
 
-/** A runtime on the socket, in place of the one before. */
+/** Starts a runtime on the socket, replacing the previous one. */
 async function runtime(handlers: Readonly<Record<string, CallHandler>>): Promise<void> {
   await stop();
   const grpc = new GrpcServer({ clock, messageBytesMax: 2 ** 20, streamsMax: 100 });
@@ -61,7 +61,7 @@ test('calls fail immediately while the runtime is down, and succeed when it is b
   await runtime({ Version: answering('first') });
   expect(await version(channel)).toMatchObject({ runtime_name: 'first' });
   await runtime({ Version: answering('second') });
-  // The end of the old connection may be read a moment later.
+  // The client may notice the closed connection a moment later.
   while (
     await version(channel).then(
       (response: { readonly runtime_name?: string }) => response.runtime_name !== 'second',
@@ -70,7 +70,7 @@ test('calls fail immediately while the runtime is down, and succeed when it is b
   );
 });
 
-test('an error of the runtime has its code and text, and a late or cancelled call ends at both sides', async () => {
+test('runtime errors keep their code and message, and timeouts and cancellation reach both sides', async () => {
   let ended = 0;
   await runtime({
     Version: () => ({ message: () => undefined, closed: () => void ended++ }),
@@ -94,7 +94,7 @@ test('an error of the runtime has its code and text, and a late or cancelled cal
   await expect(waiting).rejects.toMatchObject({ code: 'cancelled' });
 });
 
-test('a stream gives each message when it comes, until it ends or breaks', async () => {
+test('a stream delivers each message on arrival until it closes or fails', async () => {
   const event = (containerId: string): Buffer => encoded('ContainerEventResponse', { container_id: containerId });
   let say: (id: string) => void = () => undefined;
   let end: () => void = () => undefined;

@@ -6,20 +6,20 @@ import type { CallOutcome, ClientCallListener } from '../../transport/grpc/clien
 import { GrpcConnection } from '../../transport/grpc/grpc-connection.ts';
 import { CriError, criError } from './cri-error.ts';
 
-/** The maximum length of a path in the kernel's sockaddr_un, without the closing zero. */
+/** The maximum path length in the kernel's sockaddr_un, excluding the terminating NUL. */
 const socketPathBytesMax = 107;
-/** gRPC's numbers for what happens to a call here. */
+/** gRPC status codes for client-side failures. */
 const cancelled = 1;
 const deadlineExceeded = 4;
 const unavailable = 14;
 
-/** The services that a channel calls, if not CRI's. */
+/** Describes the services of a channel that does not use CRI. */
 export interface ServiceDescription {
   readonly descriptor: object;
   readonly package: string;
   /** Sent with every call. */
   readonly metadata?: Readonly<Record<string, string>>;
-  /** How messages of the runtime are converted, where `readAs` below does not fit. */
+  /** Overrides the default `readAs` conversion options. */
   readonly readAs?: protobuf.IConversionOptions;
 }
 
@@ -67,8 +67,8 @@ export function socketPath(endpoint: string): string {
 }
 
 /**
- * Calls to one runtime. The connection is opened by a call that finds none. Calls made while the runtime is down fail
- * immediately with `unavailable`.
+ * A gRPC channel to one runtime. It connects on demand. While the runtime is down, calls fail immediately with
+ * `unavailable`.
  */
 export class CriChannel {
   /**
@@ -135,7 +135,7 @@ export class CriChannel {
     };
   }
 
-  /** Resolves to the only response; with `message`, to nothing when the stream has ended. */
+  /** Resolves with the unary response or, if `message` is given, with nothing when the stream closes. */
   #start(
     service: string,
     method: string,

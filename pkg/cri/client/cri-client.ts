@@ -112,7 +112,10 @@ export class CriClient {
     this.#channel.close();
   }
 
-  /** Calls `onEvent` whenever a container changes. Ends when the runtime ends it; rejects with `unimplemented` without one. */
+  /**
+   * Calls `onEvent` whenever a container changes. Resolves when the runtime closes the stream. Rejects with
+   * `unimplemented` if the runtime does not support events.
+   */
   async followContainers(onEvent: () => void, options?: CallOptions): Promise<void> {
     await this.#channel.receive('RuntimeService', 'GetContainerEvents', onEvent, options);
   }
@@ -179,7 +182,7 @@ export class CriClient {
     };
   }
 
-  /** Returns whether containers get the CDI devices that they are created with. */
+  /** Reports whether the runtime injects CDI devices into containers. */
   async looksUpCdi(options?: CallOptions): Promise<boolean> {
     const [version, { info }] = await Promise.all([
       this.version(options),
@@ -196,8 +199,8 @@ export class CriClient {
   }
 
   /**
-   * Returns whether systemd makes the cgroups of containers; undefined if the runtime does not report it. Containerd
-   * before 2 has it only in its own configuration.
+   * Reports whether the runtime uses the systemd cgroup driver, or undefined if unknown. containerd before 2.0 exposes
+   * this only in its own configuration.
    */
   async usesSystemdCgroups(options?: CallOptions): Promise<boolean | undefined> {
     try {

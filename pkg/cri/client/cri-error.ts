@@ -5,9 +5,9 @@
  * - cancelled: the caller cancelled the call
  * - unimplemented: this runtime does not support the call
  * - badAddress: the endpoint is not a valid unix socket
- * - invalidArgument, outOfRange, failedPrecondition: the call cannot succeed as it is, or not now
- * - busy: an earlier call for the same object, or too many calls, have to end first
- * - failed: the runtime reported another error; the message is its own
+ * - invalidArgument, outOfRange, failedPrecondition: the request is invalid, or invalid in the current state
+ * - busy: another call for the same object is in progress, or there are too many calls
+ * - failed: any other error, with the runtime's message
  */
 export type CriErrorCode =
   | 'notFound'
@@ -35,7 +35,7 @@ export class CriError extends Error {
   }
 }
 
-/** gRPC's statuses by number, from 1 on. */
+/** gRPC status codes, starting at 1. */
 const statuses: readonly { readonly name: string; readonly code?: CriErrorCode }[] = [
   { name: 'Canceled', code: 'cancelled' },
   { name: 'Unknown' },
@@ -55,7 +55,7 @@ const statuses: readonly { readonly name: string; readonly code?: CriErrorCode }
   { name: 'Unauthenticated' },
 ];
 
-/** The error for a status of gRPC. */
+/** Converts a gRPC status to an error. */
 export function criError(status: number, details: string): CriError {
   const { name, code = 'failed' } = statuses[status - 1] ?? { name: 'Unknown' };
   return new CriError(code, `rpc error: code = ${name} desc = ${details}`, details);

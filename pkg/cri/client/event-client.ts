@@ -15,8 +15,8 @@ const descriptor = {
   nested: { containerd: { nested: { services: { nested: { events: { nested: { v1: { nested: events } } } } } } } },
 };
 /**
- * Containerd's CRI plugin deletes the task of a container that has ended, and then reports its exit. Commands that are
- * executed in a container have no such event.
+ * containerd's CRI plugin deletes the task of an exited container and then reports the exit. Exec processes cause no
+ * such event.
  */
 const filters = ['/tasks/delete', '/containers/delete'].map((topic) => `namespace==k8s.io,topic=="${topic}"`);
 
@@ -32,7 +32,7 @@ export class EventClient {
     this.#containerd = new CriChannel(endpoint, clock, { descriptor, package: 'containerd.services.events.v1' });
   }
 
-  /** Resolves or rejects when the events end; rejects with `unimplemented` if the runtime has none. */
+  /** Settles when the event stream closes. Rejects with `unimplemented` if the runtime does not support events. */
   async follow(onEvent: () => void, { signal }: CallOptions = {}): Promise<void> {
     const options = signal === undefined ? {} : { signal };
     try {

@@ -27,7 +27,7 @@ export function normalizeImage(image: string): string | undefined {
   return `${domain}/${full}${version}`;
 }
 
-/** Returns the name as it is written, without tag and digest. */
+/** Returns the name without its tag and digest, and without normalizing it. */
 export function withoutTag(image: string): string {
   return image.replace(/@.*$/, '').replace(/:[^/:]*$/, '');
 }

@@ -13,7 +13,7 @@ const firstField = (1 << 3) | 2;
 export class ListCache<Answer> {
   readonly #stateTag: number;
   #known: { readonly states: string; readonly answer: Answer } | undefined;
-  /** `stateField` is the number of the field `state` in an item. All else in an item never changes. */
+  /** `stateField` is the field number of `state` in an item. All other fields are immutable. */
   constructor(stateField: number) {
     this.#stateTag = stateField << 3;
   }

@@ -4,7 +4,7 @@
  * JavaScript numbers: times in nanoseconds are rounded to 256 ns.
  */
 export type NamespaceMode = 'POD' | 'CONTAINER' | 'NODE' | 'TARGET';
-/** SANDBOX_NOTREADY: it was stopped, or has lost its network or its first process. */
+/** SANDBOX_NOTREADY: the sandbox was stopped, or has lost its network or its pause process. */
 export type SandboxState = 'SANDBOX_READY' | 'SANDBOX_NOTREADY';
 /**
  * CONTAINER_CREATED: not started yet. CONTAINER_UNKNOWN: the runtime has lost it; the kubelet treats it as running
@@ -14,7 +14,7 @@ export type ContainerState = 'CONTAINER_CREATED' | 'CONTAINER_RUNNING' | 'CONTAI
 export type MountPropagation = 'PROPAGATION_PRIVATE' | 'PROPAGATION_HOST_TO_CONTAINER' | 'PROPAGATION_BIDIRECTIONAL';
 type StringMap = Readonly<Record<string, string>>;
 
-/** Ids in a container, from `container_id` on, and the ids of the node that they are. */
+/** Maps a range of container IDs, starting at `container_id`, to host IDs. */
 export interface IdMapping {
   readonly host_id: number;
   readonly container_id: number;
@@ -50,7 +50,7 @@ export interface SandboxSecurityContext {
   readonly run_as_group?: IdValue;
   readonly readonly_rootfs?: boolean;
   readonly supplemental_groups?: readonly number[];
-  /** Whether the groups that the image gives to the user count, too. Only for runtimes that report the feature. */
+  /** Whether to merge the groups that the image defines for the user. Only for runtimes that report the feature. */
   readonly supplemental_groups_policy?: 'Merge' | 'Strict';
   readonly privileged?: boolean;
   readonly seccomp?: SecurityProfile;
@@ -84,7 +84,7 @@ export interface LinuxResources {
   readonly cpuset_cpus?: string;
   /** The NUMA nodes to take memory from, such as `0,1`. */
   readonly cpuset_mems?: string;
-  /** By the size of a page, such as `2MB`. */
+  /** Limits by page size, such as `2MB`. */
   readonly hugepage_limits?: readonly { readonly page_size: string; readonly limit: number }[];
   readonly unified?: StringMap;
 }
@@ -247,7 +247,7 @@ export interface RuntimeCondition {
 }
 
 export interface RuntimeHandler {
-  /** '' is the default handler, which has a second row with its name. */
+  /** '' is the default handler, which is also listed under its name. */
   readonly name: string;
   readonly userNamespaces: boolean;
 }

@@ -38,7 +38,7 @@ interface Part {
 export class PullClient {
   readonly #endpoint: string;
   readonly #clock: Clock;
-  /** Opened for the first pull that takes long: their message types cost memory. */
+  /** Opened on the first slow pull, because its message types use memory. */
   #content: CriChannel | undefined;
   #cri: CriChannel | undefined;
   /** Layers seen so far: containerd stops listing those that are complete. */

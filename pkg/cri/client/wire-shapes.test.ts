@@ -12,7 +12,7 @@ test('a stop signal is used only if the runtime reports one', () => {
   expect(readContainerStatus({ stop_signal: 'SIGUSR1' }).stopSignal).toBe('SIGUSR1');
 });
 
-test('containerd 1 looks up CDI devices only where its settings say so', () => {
+test('containerd 1 supports CDI devices only if its configuration enables them', () => {
   const on = (runtimeVersion: string, config?: object): boolean =>
     looksUpCdi({ runtimeName: 'containerd', runtimeVersion }, JSON.stringify(config));
   expect([on('1.6.20~ds1', {}), on('1.7.24', { enableCDI: false }), on('1.7.24', { enableCDI: true })]).toEqual([

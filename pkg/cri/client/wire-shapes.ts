@@ -165,8 +165,8 @@ export function readInfo(info: string | undefined, ...path: readonly string[]): 
 }
 
 /**
- * Whether a runtime looks up CDI devices. Containerd does since 1.7, which has it off by default, and since 2.0 unless
- * configured not to; otherwise it starts containers without them, and without an error.
+ * Reports whether a runtime injects CDI devices. containerd supports them since 1.7 and enables them by default since
+ * 2.0. When they are disabled, it silently starts containers without them.
  */
 export function looksUpCdi({ runtimeName, runtimeVersion }: RuntimeVersion, config: string | undefined): boolean {
   if (runtimeName !== 'containerd') return true;

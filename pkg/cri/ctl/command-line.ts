@@ -13,7 +13,7 @@ export interface VerbFlags {
   readonly takesCommand?: true;
 }
 
-/** Whether the word is a flag whose value is the next word. */
+/** Reports whether the argument is a flag that takes the next argument as its value. */
 function takesNext(word: string, rows: readonly OptionRow[]): boolean {
   if (word.includes('=')) return false;
   const row = rows.find(({ name, short }) => word === `--${name}` || word === `-${short}`);

@@ -31,7 +31,7 @@ test('arguments after the container are its command, even if they look like flag
   ]);
 });
 
-test('containers are chosen by name, namespace, state and label, the newest first', () => {
+test('filters containers by name, namespace, state and label, newest first', () => {
   const row = (id: string, name: string, created: number, state = 'SANDBOX_READY' as const) => ({
     id,
     metadata: { name, namespace: 'kube-system' },
@@ -95,7 +95,7 @@ test('an image has a row for each name', () => {
   expect(imageNames({ repo_digests: ['b@sha256:1'] })).toEqual([['b', '<none>']]);
 });
 
-test('half a second of work in a second is 50 percent', () => {
+test('half a CPU second per second is 50 percent', () => {
   const at = (timestamp: number, used: number) => ({ cpu: { timestamp, usage_core_nano_seconds: { value: used } } });
   expect(cpuPercent(at(0, 0), at(1e9, 5e8))).toBe(50);
   expect(cpuPercent(undefined, at(1e9, 5e8))).toBe(0);

@@ -33,7 +33,7 @@ function pattern(options: Options, name: string): RegExp {
   }
 }
 
-/** --id, --label, --name, --namespace, --state, --latest and --last. */
+/** Applies the --id, --label, --name, --namespace, --state, --latest and --last filters. */
 export function choose<T extends Row>(items: readonly T[], options: Options, facts: (item: T) => Facts): readonly T[] {
   const [name, namespace] = [pattern(options, 'name'), pattern(options, 'namespace')];
   const wanted = options.string('state').toLowerCase();
@@ -134,7 +134,7 @@ export async function listPods(options: Options, runtime: RuntimeConnection): Pr
   });
 }
 
-/** A row for each name of an image: [repository, tag]. An image that has lost its names has one row, too. */
+/** Returns a [repository, tag] row for each name of an image. An untagged image has one row. */
 export function imageNames({ repo_tags = [], repo_digests = [] }: Image): readonly (readonly [string, string])[] {
   if (repo_tags.length === 0) return [[repo_digests[0]?.split('@')[0] ?? '<none>', '<none>']];
   return repo_tags.map((name) => {

@@ -7,7 +7,7 @@ export function shortId(id: string): string {
   return id.replace(/^sha256:/, '').slice(0, idCharacters);
 }
 
-/** Columns three blanks apart and at least ten wide, as upstream's. */
+/** Formats columns with three spaces of padding and a minimum width of ten, as upstream does. */
 export function formatTable(titles: readonly string[], rows: readonly (readonly string[])[]): string {
   const all = [titles, ...rows];
   const widths = titles.map((_, column) => Math.max(10, ...all.map((row) => (row[column] ?? '').length + 3)));
@@ -37,20 +37,20 @@ export function ago(createdNs: number, nowMs: number): string {
   return `${Math.floor(seconds / size)} ${name} ago`;
 }
 
-/** Three digits and a unit of 1000: 53.8MB. */
+/** Formats a size with three significant digits and a decimal unit, such as 53.8MB. */
 export function size(bytes: number): string {
   const names = ['B', 'kB', 'MB', 'GB', 'TB', 'PB'];
   const power = bytes < 1000 ? 0 : Math.min(names.length - 1, Math.floor(Math.log10(bytes) / 3));
   return `${Number((bytes / 1000 ** power).toPrecision(3))}${names[power]}`;
 }
 
-/** Maps whose keys are the user's own; they are not names of fields. */
+/** Maps with user-defined keys, which must not be converted like field names. */
 const maps = new Set(['labels', 'annotations', 'sysctls', 'unified', 'info']);
 const times = new Set(['created_at', 'started_at', 'finished_at']);
 
 /**
- * A message of the runtime in protobuf's JSON form, which scripts read with jq: podSandboxId, createdAt. With `readable`
- * the times are dates, as in `crictl inspect`; in lists they are nanoseconds.
+ * Converts a runtime message to protobuf JSON, with names such as podSandboxId. With `readable`, timestamps are dates,
+ * as in `crictl inspect`. Otherwise they are nanoseconds.
  */
 export function protoJson(value: unknown, readable = false): unknown {
   if (Array.isArray(value)) return value.map((item) => protoJson(item, readable));

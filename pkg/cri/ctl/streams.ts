@@ -32,7 +32,7 @@ export async function attach(options: Options, runtime: RuntimeConnection): Prom
   process.exitCode = await connect(url, streams);
 }
 
-/** The exit code in a Status, which the runtime sends when the command has ended. Throws when there is none. */
+/** Returns the exit code from the Status that the runtime sends when the command exits. Throws if there is none. */
 export function exitCode(text: string): number {
   if (text === '') throw new Error('the runtime ended the stream');
   const response = JSON.parse(text) as {
@@ -119,7 +119,7 @@ function join(
   process.stdin.on('end', () => stdin.end());
 }
 
-/** A time, or how long ago: 10m. */
+/** Parses a timestamp or a relative duration such as 10m. */
 function sinceMs(text: string, nowMs: number): number | undefined {
   if (text === '') return undefined;
   const time = /^\d{4}-/.test(text) ? Date.parse(text) : nowMs - parseDurationMs(text);

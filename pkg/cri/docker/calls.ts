@@ -54,7 +54,7 @@ import { runtimeError } from './runtime-error.ts';
 const criVersion = '0.1.0';
 const nothing = {};
 
-/** RuntimeService's unary calls, each under its own name. */
+/** Returns the unary RuntimeService handlers, by method name. */
 export function runtimeCalls(runtime: Runtime) {
   const { docker, sandboxes, containers, logs, commands, stats, streaming, network } = runtime;
   return {
@@ -179,7 +179,7 @@ export function runtimeCalls(runtime: Runtime) {
   };
 }
 
-/** ImageService's unary calls. */
+/** Returns the unary ImageService handlers. */
 export function imageCalls({ images, imageMounts }: Runtime) {
   return {
     ListImages: async ({ filter }: ListImagesRequest): Promise<ListImagesResponse> => ({
@@ -202,7 +202,7 @@ export function imageCalls({ images, imageMounts }: Runtime) {
   };
 }
 
-/** A terminal has one output: its stderr is part of its stdout. */
+/** With a TTY, stderr is merged into stdout. */
 function streamsOf(request: ExecRequest | AttachRequest): Streams {
   const { stdin = false, stdout = false, stderr = false, tty = false } = request;
   return { stdin, stdout, stderr: stderr && !tty, tty };

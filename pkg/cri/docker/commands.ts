@@ -6,12 +6,12 @@ import type { Streams } from '../../transport/spdy/remote-streams.ts';
 import { OutputReader, type OutputFrame } from './frames.ts';
 import { RuntimeError, runtimeError } from './runtime-error.ts';
 
-/** A process in a container, or its first one, with which this runtime is connected. */
+/** A connection to an exec process or to a container's main process. */
 export interface Session {
-  /** Ending it ends the process's input. Reading gives frames, or plain bytes from a terminal. */
+  /** Closing the write side closes the process's stdin. Reads return frames, or raw bytes with a TTY. */
   readonly socket: Duplex;
   readonly resize: (width: number, height: number) => Promise<void>;
-  /** Resolves with the exit code; undefined if the process goes on, as after an attach. */
+  /** Resolves with the exit code, or undefined if the process keeps running, as after an attach. */
   readonly exitCode: () => Promise<number | undefined>;
 }
 
@@ -21,7 +21,7 @@ const exitPollMsMax = 2_000;
 /** Docker detaches on ctrl-p ctrl-q and holds back every ctrl-p until then. This sequence is unlikely to be typed. */
 const detachKeys = 'ctrl-_,ctrl-^,ctrl-_,ctrl-^,ctrl-_,ctrl-^';
 
-/** Calls in containers: exec and attach. */
+/** Implements exec and attach. */
 export class Commands {
   readonly #docker: Docker;
   readonly #clock: Clock;
@@ -61,7 +61,7 @@ export class Commands {
     }
   }
 
-  /** The output can end a moment before the engine knows the exit code. */
+  /** The output can close just before the engine knows the exit code. */
   async #exitCode(exec: Docker.Exec): Promise<number> {
     const deadline = this.#clock.monotonicMs() + exitPollMsMax;
     for (;;) {
@@ -96,7 +96,7 @@ export class Commands {
     }
   }
 
-  /** Kills the command after its timeout; 0 stands for none. */
+  /** Kills the command after its timeout. 0 means no timeout. */
   async execSync(
     containerId: string,
     { cmd = [], timeout = 0 }: ExecSyncRequest,
@@ -142,7 +142,7 @@ export class Commands {
   }
 }
 
-/** The output of a session without a terminal. */
+/** Yields the output frames of a session without a TTY. */
 export async function* framesOf(socket: Duplex): AsyncGenerator<OutputFrame> {
   const reader = new OutputReader();
   for await (const chunk of socket) yield* reader.read(chunk as Buffer);

@@ -45,7 +45,7 @@ export class Containers {
     this.#deps = deps;
   }
 
-  /** Finds the failed starts of an earlier process. */
+  /** Finds containers that failed to start before this process was restarted. */
   async load(): Promise<void> {
     for (const { id, state } of await this.#deps.listing.containers()) {
       if (state !== 'created') continue;
@@ -242,7 +242,7 @@ export class Containers {
   async update({ container_id: id = '', linux }: UpdateContainerResourcesRequest): Promise<void> {
     const row = await this.get(id);
     const { OomScoreAdj: _fixed, ...config } = resourceConfig(linux, this.#deps.environment);
-    // Zero leaves a limit as it is.
+    // Zero leaves a limit unchanged.
     const changes = Object.fromEntries(Object.entries(config).filter(([, value]) => value !== 0 && value !== ''));
     try {
       await this.#deps.docker.getContainer(row.id).update(changes);

@@ -6,12 +6,12 @@ import { RuntimeError } from './runtime-error.ts';
 import type { HostEnvironment } from './host-environment.ts';
 
 /**
- * Docker keeps this much of the output, from which the log in CRI's format is written: what a container prints while
- * this runtime is down must fit.
+ * The size of Docker's own log, from which the CRI log is written. It must hold everything that a container prints
+ * while this runtime is down.
  */
 const engineLog = { Type: 'json-file', Config: { 'max-size': '10m', 'max-file': '2' } };
 
-/** Sandboxes without Docker's network: the pod's is made by CNI plugins in the sandbox's namespace. */
+/** Sandboxes do not use Docker networking. CNI plugins set up the pod network in the sandbox's namespace. */
 export function sandboxOptions(
   config: PodSandboxConfig,
   record: SandboxRecord,
@@ -100,7 +100,7 @@ export function containerOptions(
     StdinOnce: config.stdin_once === true,
     Tty: config.tty === true,
     ...stopSignal(config.stop_signal),
-    // Probes are the kubelet's.
+    // The kubelet runs probes itself.
     Healthcheck: { Test: ['NONE'] },
     HostConfig: host,
   };

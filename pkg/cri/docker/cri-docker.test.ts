@@ -69,7 +69,7 @@ describe('Docker create options', () => {
     expect(host.HostConfig).toMatchObject({ NetworkMode: 'host', PidMode: 'host', IpcMode: 'host' });
   });
 
-  test('a container joins the namespaces of its sandbox, and one for debugging the processes of its target', () => {
+  test("a container joins its sandbox's namespaces, and a debug container joins its target's PID namespace", () => {
     const plain = containerOptions({}, parts, environment);
     expect(plain.HostConfig).toMatchObject({ NetworkMode: 'container:abc', IpcMode: 'container:abc', PidMode: '' });
     const options = { network: 'POD', pid: 'TARGET', ipc: 'POD', target_id: 'def' } as const;
@@ -90,7 +90,7 @@ describe('Docker create options', () => {
     expect(missingCapabilities(0x1fffeffffffn, 40)).toEqual(['SYS_RESOURCE']);
   });
 
-  test('security profiles: absent is unconfined, a local one is sent with its content', () => {
+  test('an absent security profile means unconfined, and a localhost profile is sent inline', () => {
     const seccomp = (profile: object | undefined): unknown =>
       containerOptions(
         { linux: { security_context: profile === undefined ? {} : { seccomp: profile } } },
@@ -102,7 +102,7 @@ describe('Docker create options', () => {
     expect(seccomp({ profile_type: 'Localhost', localhost_ref: '/p.json' })).toEqual(['seccomp={"a":1}']);
   });
 
-  test('swap is limited as the kubelet says, also without a memory limit', () => {
+  test("applies the kubelet's swap limit, even without a memory limit", () => {
     const swap = (linux: object): unknown => {
       const { Memory, MemorySwap } =
         containerOptions({ linux: { resources: linux } }, parts, environment).HostConfig ?? {};
@@ -122,14 +122,14 @@ describe('Docker create options', () => {
     expect(() => containerOptions({ CDI_devices: [{ name: 'x' }] }, parts, environment)).toThrow('CDI devices');
   });
 
-  test('names keep to what Docker accepts', () => {
+  test('generates valid Docker names', () => {
     expect(dockerName({ name: 'a:b', namespace: 'n', uid: 'u' }, { name: 'c', attempt: 1 })).toBe('k8s_c_a-b_n_u_1');
     expect(normalizeImage('nginx')).toBe('docker.io/library/nginx:latest');
   });
 });
 
 describe('logs', () => {
-  test('lines and pieces of lines get their tags, across the borders of chunks', () => {
+  test('tags full and partial lines across chunk boundaries', () => {
     const stream = Buffer.concat([frame(1, `${at(1)} out\n`), frame(2, `${at(2)} err\n`), frame(1, `${at(3)} piece`)]);
     const reader = new PlainLogReader();
     const lines = [stream.subarray(0, 50), stream.subarray(50)].flatMap((chunk) => reader.read(chunk));
@@ -140,7 +140,7 @@ describe('logs', () => {
     ]);
   });
 
-  test('a terminal has no frames: long lines are cut where Docker cuts them', () => {
+  test('splits long TTY lines where Docker splits them', () => {
     const long = 'x'.repeat(16 * 1024);
     const lines = new TerminalLogReader().read(Buffer.from(`${at(1)} ${long}${at(1)} rest\r\n${at(2)} next\r\n`));
     expect(lines.map(({ text }) => text.toString())).toEqual([
@@ -150,7 +150,7 @@ describe('logs', () => {
     ]);
   });
 
-  test('after an interruption, lines of the same time are neither repeated nor lost', () => {
+  test('after an interruption, lines with the same timestamp are neither repeated nor lost', () => {
     const end = logEnd(`${at(1)} stdout F a\n${at(2)} stdout F b\n${at(2)} stdout F c\n${at(3)} stdo`);
     expect(end).toEqual({ last: at(2), written: 2 });
     const repeated = [1, 2, 2, 2, 3].map((second) => ({ time: at(second), text: Buffer.alloc(0) }));
@@ -168,7 +168,7 @@ describe('network', () => {
   const list =
     '{"name": "pods", "cniVersion": "1.0.0", "plugins": [{"type": "portmap", "capabilities": {"portMappings": true}}]}';
 
-  test('a plugin gets only the capabilities that it declares, and the result before it', () => {
+  test('a plugin gets only the capabilities that it declares, and the previous result', () => {
     const network = parseNetworkConfig(list, 'f');
     const capabilities = { portMappings: [1], bandwidth: {} };
     expect(pluginInput(network, network.plugins[0] ?? { type: '' }, capabilities, { ips: [] })).toEqual({
@@ -180,7 +180,7 @@ describe('network', () => {
     });
   });
 
-  test('malformed configurations are named with their file', () => {
+  test('errors for malformed configurations name the file', () => {
     for (const [text, why] of [
       ['{', 'CNI configuration f: '],
       ['[]', 'not a JSON object'],
@@ -191,7 +191,7 @@ describe('network', () => {
       expect(() => parseNetworkConfig(text, 'f')).toThrow(why);
   });
 
-  test('bandwidth: bits per second, and the messages of upstream', () => {
+  test("parses bandwidth as bits per second, with upstream's error messages", () => {
     const annotations = (ingress: string): Readonly<Record<string, string>> => ({
       'kubernetes.io/ingress-bandwidth': ingress,
     });
@@ -209,7 +209,7 @@ describe('network', () => {
       expect(() => podBandwidth(annotations(value))).toThrow(`reading pod bandwidth annotations: ${why}`);
   });
 
-  test('addresses of new and old results', () => {
+  test('reads addresses from current and legacy CNI results', () => {
     expect(addressesOf({ ips: [{ address: '10.0.0.2/24' }, { address: 'fd00::2/64' }] })).toEqual([
       '10.0.0.2',
       'fd00::2',

@@ -18,9 +18,9 @@ import { runtimeError, statusCodes } from './runtime-error.ts';
 
 const messageBytesMax = 16 * 1024 * 1024;
 const streamsMax = 1000;
-/** A reader of events that is further behind is disconnected: it lists everything when it comes back. */
+/** An event client that falls further behind is disconnected. It relists when it reconnects. */
 const eventsBehindMax = 1000;
-/** Lists and maps are always present, other absent fields never: as the generated types say. */
+/** Matches the generated types: lists and maps are always present, and other unset fields are absent. */
 const readAs: protobuf.IConversionOptions = {
   longs: String,
   enums: String,
@@ -31,7 +31,7 @@ const readAs: protobuf.IConversionOptions = {
 
 type UnaryCall = (request: never, signal: AbortSignal) => Promise<object>;
 
-/** CRI `runtime.v1` on a unix socket. */
+/** Serves CRI `runtime.v1` on a Unix socket. */
 export class CriServer implements Runnable {
   readonly name = 'CRI server';
   readonly #socket: string;
@@ -76,7 +76,7 @@ export class CriServer implements Runnable {
     call.fail(statusCodes[code], message);
   }
 
-  /** Events of one reader are sent in their order. */
+  /** Events are sent to each client in order. */
   #registerEvents(): void {
     const type = this.#root.lookupType('runtime.v1.ContainerEventResponse');
     this.#grpc.handle('/runtime.v1.RuntimeService/GetContainerEvents', (call) => {
@@ -89,7 +89,7 @@ export class CriServer implements Runnable {
       };
       const unsubscribe = this.#runtime.listing.subscribe((event) => {
         if (++behind > eventsBehindMax) {
-          call.fail(statusCodes.unavailable, 'the reader of events is too slow');
+          call.fail(statusCodes.unavailable, 'the event client is too slow');
           return;
         }
         work = work
@@ -105,7 +105,7 @@ export class CriServer implements Runnable {
 
   async run(signal: AbortSignal): Promise<void> {
     await mkdir(path.dirname(this.#socket), { recursive: true });
-    if (await responses(this.#socket)) throw new Error(`another process serves ${this.#socket}`);
+    if (await isListening(this.#socket)) throw new Error(`another process is already listening on ${this.#socket}`);
     await rm(this.#socket, { force: true });
     const server = createServer((socket) => this.#grpc.serve(socket));
     await new Promise<void>((resolve, reject) => {
@@ -122,7 +122,7 @@ export class CriServer implements Runnable {
   }
 }
 
-function responses(socket: string): Promise<boolean> {
+function isListening(socket: string): Promise<boolean> {
   return new Promise((resolve) => {
     const client = connect(socket, () => {
       client.destroy();

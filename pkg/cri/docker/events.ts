@@ -10,7 +10,7 @@ const types: Readonly<Record<string, ContainerEventType>> = {
   destroy: 'CONTAINER_DELETED_EVENT',
 };
 
-/** Returns the event with the state of its pod, or undefined for one that CRI does not know. */
+/** Returns the event with its pod's status, or undefined if CRI has no equivalent event. */
 export async function containerEvent(
   { listing, sandboxes, containers }: Runtime,
   event: EngineEvent,

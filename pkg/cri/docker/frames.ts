@@ -1,4 +1,4 @@
-/** One piece of output of a process without a terminal. */
+/** One chunk of output from a process without a TTY. */
 export interface OutputFrame {
   readonly source: 'stdout' | 'stderr';
   readonly payload: Buffer;

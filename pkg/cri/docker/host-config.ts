@@ -12,7 +12,7 @@ import { otherCapabilities, type HostEnvironment } from './host-environment.ts';
 
 const localhostPrefix = 'localhost/';
 
-/** Docker 20.10 ignores what is zero. */
+/** Docker 20.10 ignores zero values. */
 export function resourceConfig(
   resources: LinuxContainerResources | undefined,
   environment: HostEnvironment,
@@ -30,7 +30,7 @@ export function resourceConfig(
     CpusetCpus: resources.cpuset_cpus ?? '',
     CpusetMems: resources.cpuset_mems ?? '',
     Memory: memory,
-    // Without a value, Docker grants as much swap again.
+    // If unset, Docker allows as much swap as memory.
     MemorySwap:
       swap === undefined ? Number(resources.memory_swap_limit_in_bytes ?? 0) || memory : memory + Number(swap),
     OomScoreAdj: Math.max(Number(resources.oom_score_adj ?? 0), environment.oomScoreMin),
@@ -65,7 +65,7 @@ export function securityConfig(context: SecurityContext | undefined, environment
       ...selinuxOptions(context),
       ...(context?.no_new_privs === true ? ['no-new-privileges'] : []),
     ],
-    // An empty list means that nothing is masked; only an absent one stands for Docker's own.
+    // An empty list masks nothing. Only an absent list selects Docker's defaults.
     ...(context?.masked_paths === undefined ? {} : { MaskedPaths: [...context.masked_paths] }),
     ...(context?.readonly_paths === undefined ? {} : { ReadonlyPaths: [...context.readonly_paths] }),
   };
@@ -140,7 +140,7 @@ function selinuxOptions(context: SecurityContext | undefined): readonly string[]
     .map(([name, value]) => `label=${name}:${String(value)}`);
 }
 
-/** Docker's form of a user: "uid", "uid:gid" or a name of the image. */
+/** Returns the user in Docker's format: "uid", "uid:gid" or a user name from the image. */
 export function userOf(
   uid: Int64Value | undefined,
   gid: Int64Value | undefined,
@@ -170,7 +170,7 @@ export function bindMount(mount: Mount): DockerMount {
     ReadOnly: mount.readonly === true,
     BindOptions: {
       Propagation: propagations[mount.propagation ?? ''] ?? 'rprivate',
-      // Since version 1.44 of its API, Docker protects what is mounted below, too, unless it is told not to.
+      // Since API version 1.44, Docker makes read-only mounts recursive by default.
       ...(mount.readonly === true ? { ReadOnlyNonRecursive: true } : {}),
     },
   };

@@ -29,12 +29,12 @@ export function missingCapabilities(bounding: bigint, last: number): readonly st
   return names.filter((_name, bit) => bit <= last && (bounding & (1n << BigInt(bit))) === 0n);
 }
 
-/** Those that root has where it lacks the given ones. */
+/** Returns all capabilities except the given ones. */
 export function otherCapabilities(missing: readonly string[]): readonly string[] {
   return names.filter((name) => !missing.includes(name));
 }
 
-/** Every container has these of its own. */
+/** Each container has its own instances of these. */
 const ownDevices = new Set(['pts', 'shm', 'fd', 'mqueue', 'console', 'ptmx']);
 
 function listDevices(directory: string): readonly string[] {

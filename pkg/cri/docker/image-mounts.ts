@@ -10,8 +10,8 @@ import { RuntimeError } from './runtime-error.ts';
 const run = promisify(execFile);
 
 /**
- * Read-only mounts of images, for volumes of the kind `image`. Docker before 28 cannot mount one: where its storage driver
- * is overlay2, the image's layers are mounted here. Newer engines keep images in containerd, and mount them themselves.
+ * Mounts images read-only for `image` volumes. Docker before 28 cannot mount images, so with the overlay2 storage
+ * driver their layers are mounted here. Newer engines store images in containerd and mount them natively.
  */
 export class ImageMounts {
   readonly #directory: string;

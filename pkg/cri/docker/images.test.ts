@@ -6,7 +6,7 @@ import { ImageMounts } from './image-mounts.ts';
 import { Images } from './images.ts';
 import { recordLabel } from './record.ts';
 
-/** An engine with one image and these containers of it. */
+/** A fake engine with one image and these containers that use it. */
 function engine(...labels: readonly Readonly<Record<string, string>>[]): [Docker, string[]] {
   const removed: string[] = [];
   const docker = {
@@ -67,7 +67,7 @@ test('the sandbox image is reported as pinned', async () => {
   expect(images.map(({ pinned }) => pinned)).toEqual([true, undefined]);
 });
 
-test('a read-only mount leaves alone what is mounted below it', () => {
+test('a read-only mount is not recursive', () => {
   const mount = { host_path: '/var/lib/kubelet', container_path: '/kubelet' };
   expect(bindMount({ ...mount, readonly: true }).BindOptions).toEqual({
     Propagation: 'rprivate',

@@ -15,17 +15,17 @@ import { PullProgress, type LayerLine } from './pull-progress.ts';
 import { recordLabel } from './record.ts';
 import { ifFound, isRuntimeError, RuntimeError, runtimeError } from './runtime-error.ts';
 
-/** Measuring walks through all layers. */
+/** Measuring is slow, because it walks all layers. */
 const usageAgeMsMax = 60_000;
 const noTag = '<none>';
 
 interface PullLine extends LayerLine {
-  /** Engines stop to send the older field `error`. */
+  /** Newer engines omit the deprecated `error` field. */
   readonly errorDetail?: { readonly message?: string };
   readonly error?: string;
 }
 
-/** Since version 1.53 of its API, the engine does without the second field. */
+/** Since API version 1.53, the engine omits the second field. */
 interface DiskUsage {
   readonly ImageUsage?: { readonly TotalSize?: number };
   readonly LayersSize?: number;
@@ -39,9 +39,9 @@ export class Images {
   #usage: { readonly atMs: number; readonly usage: FilesystemUsage } | undefined;
   /** Used for every image. The image's registry becomes the first path component there, with __ for a colon. */
   readonly #mirror: string | undefined;
-  /** Images that the mirror does not have come from their own registries. */
+  /** Images that are missing from the mirror are pulled from their own registries. */
   readonly #isMirrorOptional: boolean;
-  /** The kubelet does not know that sandboxes need it, and must not remove it. */
+  /** The sandbox image, which the kubelet must not garbage-collect. */
   readonly #pinned: string | undefined;
   constructor(docker: Docker, clock: Clock, mirror: string | undefined, pauseImage = '', isMirrorOptional = false) {
     this.#isMirrorOptional = isMirrorOptional;
@@ -66,7 +66,7 @@ export class Images {
   #inspect(reference: string): Promise<ImageInspectInfo | undefined> {
     if (reference === '') return Promise.resolve(undefined);
     return ifFound(this.#docker.getImage(reference).inspect()).catch((err: unknown) => {
-      // Docker calls a reference invalid that it cannot parse: no image has it.
+      // No image can have a reference that Docker cannot parse.
       if (isRuntimeError(err, 'invalid')) return undefined;
       throw err;
     });
@@ -216,7 +216,7 @@ export class Images {
   }
 }
 
-/** Docker shortens names of its own registry. */
+/** Docker abbreviates Docker Hub image names. */
 function fullNames(names: readonly string[] | null | undefined): readonly string[] {
   return (names ?? [])
     .filter((name) => !name.includes(noTag))

@@ -4,7 +4,7 @@ export interface LayerLine {
   readonly progressDetail?: { readonly current?: number; readonly total?: number };
 }
 
-/** How much of an image has been downloaded, from the lines that Docker writes during a pull. */
+/** Tracks download progress from Docker's pull output. */
 export class PullProgress {
   readonly #layers = new Map<string, { current: number; total: number }>();
 

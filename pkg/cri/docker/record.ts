@@ -7,7 +7,7 @@ import type { ContainerMetadata, ImageSpec, NamespaceOption, PodSandboxMetadata 
 interface CommonRecord {
   /** Nanoseconds since 1970, as decimal text. Docker's own lists have seconds only. */
   readonly createdNs: string;
-  /** As given. Docker's own list of labels also has those of the image. */
+  /** The caller's labels. Docker's label list also includes those of the image. */
   readonly labels: Readonly<Record<string, string>>;
   readonly annotations: Readonly<Record<string, string>>;
 }
@@ -32,7 +32,9 @@ export type RuntimeRecord = SandboxRecord | ContainerRecord;
 
 export const recordLabel = 'io.coxswain.cri';
 
-/** The labels of the Docker container: the caller's too, so that `docker ps --filter` finds a pod's containers. */
+/**
+ * Returns the Docker labels. They include the caller's labels, so that `docker ps --filter` finds a pod's containers.
+ */
 export function dockerLabels(record: RuntimeRecord): Record<string, string> {
   return { ...record.labels, [recordLabel]: JSON.stringify(record) };
 }

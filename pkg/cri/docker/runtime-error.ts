@@ -38,7 +38,7 @@ const byHttpStatus: Readonly<Record<number, RuntimeErrorCode>> = {
 };
 const connectionCodes = new Set(['ECONNREFUSED', 'ENOENT', 'ECONNRESET', 'EPIPE', 'EAGAIN']);
 
-/** Converts whatever the engine's client threw. */
+/** Converts an error from the Docker client. */
 export function runtimeError(thrown: unknown): RuntimeError {
   if (thrown instanceof RuntimeError) return thrown;
   const failure = thrown as EngineFailure;

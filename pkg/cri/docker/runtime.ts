@@ -18,19 +18,19 @@ export interface RuntimeOptions {
   readonly environment: HostEnvironment;
   readonly network: PodNetworkOptions;
   readonly imageMirror: string | undefined;
-  /** Images that the mirror does not have come from their own registries. */
+  /** Images that are missing from the mirror are pulled from their own registries. */
   readonly isMirrorOptional?: boolean;
-  /** For views of images. */
+  /** The directory for image mounts. */
   readonly stateDir: string;
   readonly streamingAddress: string;
   readonly streamingPort: number;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Ends the writing of logs. */
+  /** Stops log writing. */
   readonly signal: AbortSignal;
 }
 
-/** All parts of the runtime, connected. */
+/** Wires up the runtime's components. */
 export class Runtime {
   readonly docker: Docker;
   readonly listing: Listing;
@@ -67,10 +67,10 @@ export class Runtime {
     });
   }
 
-  /** Continues what an earlier process, or an engine that has ended, left unfinished. */
+  /** Resumes work that was interrupted by a restart of this process or the engine. */
   async #resume(): Promise<void> {
     await this.containers.load();
-    // Those that have exited may have written more than their logs hold.
+    // Exited containers may have output that is not in their logs yet.
     for (const row of await this.listing.containers()) if (row.state !== 'created') this.logs.follow(row);
   }
 }

@@ -28,7 +28,7 @@ export interface SandboxDeps {
   readonly nowNs: () => string;
 }
 
-/** A pod's sandbox: a container that only waits and holds the namespaces that the pod's containers join. */
+/** Manages pod sandboxes: pause containers that hold the namespaces that a pod's containers join. */
 export class Sandboxes {
   readonly #deps: SandboxDeps;
   constructor(deps: SandboxDeps) {
@@ -70,7 +70,7 @@ export class Sandboxes {
     }
   }
 
-  /** An attempt that ended between its creation and its network still holds its name. */
+  /** An attempt that was interrupted before network setup still holds its name. */
   async #create(makeOptions: () => Docker.ContainerCreateOptions): Promise<Docker.Container> {
     const { docker, network, environment } = this.#deps;
     try {
@@ -131,7 +131,7 @@ export class Sandboxes {
     return state?.Running === true ? `/proc/${state.Pid}/ns/net` : '';
   }
 
-  /** Ends all containers, the network and the sandbox. Succeeds for one that is gone or already stopped. */
+  /** Stops all containers, tears down the network and stops the sandbox. Succeeds if it is gone or already stopped. */
   async stop(id: string): Promise<void> {
     const { docker, listing, network } = this.#deps;
     const full = (await this.#find(id))?.id;
@@ -201,7 +201,7 @@ export class Sandboxes {
     };
   }
 
-  /** A running sandbox whose network was never finished, or is already removed, is not ready. */
+  /** A running sandbox is not ready if its network is incomplete or has been removed. */
   #state({ id, state, record }: Listed<SandboxRecord>): 'SANDBOX_READY' | 'SANDBOX_NOTREADY' {
     const connected = record.namespaces.network === 'NODE' || this.#deps.network.addresses(id) !== undefined;
     return state === 'running' && connected ? 'SANDBOX_READY' : 'SANDBOX_NOTREADY';

@@ -16,7 +16,7 @@ import { ifFound } from './runtime-error.ts';
 import type { Sandboxes } from './sandboxes.ts';
 import { nanoseconds } from './timestamps.ts';
 
-/** Docker finds the size of a writable layer by walking through it. */
+/** Docker measures a writable layer by walking it, which is slow. */
 const sizesAgeMsMax = 60_000;
 
 interface EngineStats {
@@ -90,7 +90,7 @@ export class Stats {
     return stats.filter((row) => row !== undefined);
   }
 
-  /** One reading; without `one-shot`, Docker waits a second for a second one. */
+  /** Takes one sample. Without `one-shot`, Docker waits a second to take another. */
   async #read(id: string): Promise<EngineStats | undefined> {
     const stats = await ifFound(this.#docker.getContainer(id).stats({ stream: false, 'one-shot': true }));
     return stats as EngineStats | undefined;
@@ -175,11 +175,11 @@ function memoryUsage({ usage = 0, limit = 0, stats = {} }: EngineStats['memory_s
   readonly page_faults: UInt64Value;
   readonly major_page_faults: UInt64Value;
 } {
-  // cgroup v1 has totals of the whole tree beside the group's own; in v2 all are totals.
+  // cgroup v1 reports hierarchical totals separately. In v2, all values are hierarchical.
   const pick = (...names: readonly string[]): number =>
     names.map((name) => stats[name]).find((number) => number !== undefined) ?? 0;
   const workingSet = usage - pick('total_inactive_file', 'inactive_file');
-  // Without a limit, the kernel reports a number beyond all memory.
+  // Without a limit, the kernel reports a very large number.
   const limited = limit > 0 && limit < 2 ** 50;
   return {
     working_set_bytes: value(workingSet),

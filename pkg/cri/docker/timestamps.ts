@@ -1,4 +1,4 @@
-/** Converts Docker's RFC 3339 times to nanoseconds since 1970, as decimal text; "never" (year 1) and undefined to 0. */
+/** Converts Docker's RFC 3339 timestamps to Unix nanoseconds as decimal text. The zero time and undefined become 0. */
 export function nanoseconds(time: string | undefined): string {
   const [, seconds = '', fraction = ''] = /^(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?Z$/.exec(time ?? '') ?? [];
   const ms = Date.parse(`${seconds}Z`);

@@ -409,7 +409,7 @@ async function inheritCpuset(root: string, name: string): Promise<void> {
   }
 }
 
-/** Synchronous, like all reading here: no disk is involved. */
+/** Synchronous, like all cgroup reads, since no disk is involved. */
 function directoriesOf(directory: string): readonly string[] {
   try {
     return readdirSync(directory, { withFileTypes: true })

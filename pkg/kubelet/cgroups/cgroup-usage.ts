@@ -46,7 +46,7 @@ function readCpu({ version, cpu }: UsagePaths): number {
   return figure(readFileSync(path.join(cpu, 'cpu.stat'), 'utf8'), 'usage_usec') * 1000;
 }
 
-/** The names in memory.stat. With v1, those without `total_` leave out the cgroups below. */
+/** The field names in memory.stat. With v1, names without `total_` exclude descendant cgroups. */
 const memoryNames = {
   1: {
     inactive: 'total_inactive_file',

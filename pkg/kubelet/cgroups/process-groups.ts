@@ -36,7 +36,7 @@ function processIds(proc: string): readonly number[] {
     .map(Number);
 }
 
-/** Finds each running container's processes by its mount namespace, which no two containers share. */
+/** Finds each running container's processes by its unique mount namespace. */
 export function containerProcesses({ proc, tasks }: ProcessPaths = systemPaths): readonly ContainerProcesses[] {
   const namespaceOf = (pid: number): string | undefined => unlessGone(() => readlinkSync(`${proc}/${pid}/ns/mnt`));
   const members = new Map<string | undefined, number[]>();
@@ -79,7 +79,7 @@ export class ProcessGroups implements ManagedCgroups {
   readonly #paths: ProcessPaths;
   /** Kept so that a resize finds the limits that it set. */
   readonly #limits = new Map<string, ReadableLimits>();
-  /** The CPU time of a group never falls, although that of a process disappears with it. */
+  /** A group's CPU time must not decrease when one of its processes exits. */
   readonly #cpuNs = new Map<string, { readonly last: number; readonly total: number }>();
   #listing: { readonly atMs: number; readonly containers: readonly ContainerProcesses[] } | undefined;
   constructor(clock: Pick<Clock, 'monotonicMs'>, paths = systemPaths) {

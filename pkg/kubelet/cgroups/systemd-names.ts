@@ -1,8 +1,8 @@
 const suffix = '.slice';
 
 /**
- * Returns the slice of systemd for a cgroup, as upstream's kubelet names it. A hyphen separates a slice from its parent,
- * so those in a name become underscores.
+ * Returns the systemd slice name for a cgroup, as upstream's kubelet does. Hyphens separate a slice from its parent, so
+ * hyphens in a name become underscores.
  *
  *   /kubepods/burstable/pod1234-ab  ->  kubepods-burstable-pod1234_ab.slice
  */
@@ -11,7 +11,7 @@ export function sliceName(cgroup: string): string {
 }
 
 /**
- * Returns where the cgroup of the slice is.
+ * Returns the cgroup path of the slice.
  *
  *   /kubepods/burstable  ->  /kubepods.slice/kubepods-burstable.slice
  */

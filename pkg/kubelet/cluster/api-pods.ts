@@ -33,7 +33,7 @@ export class ApiPods {
     return this.#isStandalone || this.#informer?.synced === true;
   }
 
-  /** Returns the API's object for this pod; for a static pod its mirror pod, which belongs to one manifest only. */
+  /** Returns the pod's API object. For a static pod, this is the mirror pod of its current manifest. */
   copyOf(pod: Pod): Pod | undefined {
     const found = this.#informer?.get(podKey(pod));
     if (found === undefined) return undefined;

@@ -120,7 +120,7 @@ describe('pod status', () => {
     ).toBeUndefined();
   });
 
-  test('a pod can be deleted if its last status is always rejected, but not while the API is unreachable', async () => {
+  test('a pod can be deleted if its final status keeps being rejected, but not while the API server is unreachable', async () => {
     const statuses = writer(() => pod);
     const uid = pod.metadata.uid ?? '';
     statuses.set(pod, statusWith('172.16.0.2'));

@@ -18,7 +18,7 @@ import { countEnded, podStart } from '../contracts/instruments.ts';
 /** The number of statuses written in parallel. */
 const writersMax = 10;
 /**
- * How often a rejected last status is retried: an authorizer or webhook that is just starting may reject it at first.
+ * How often a rejected final status is retried. An authorizer or webhook that is starting up may reject it at first.
  */
 const refusalsMax = 5;
 

@@ -17,7 +17,7 @@ afterEach(() => objects.close());
 test('while the API server is down, only the first read of an object blocks', async () => {
   server.seed(configMaps, { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace: 'a', name: 'web' } });
   transport.isAway = true;
-  /** How many seconds pass until the object is read. */
+  /** Returns how many seconds it takes to read the object. */
   const read = async (): Promise<readonly [seconds: number, found: unknown]> => {
     const startMs = deps.clock.nowMs();
     let response: unknown = 'waiting';

@@ -27,7 +27,7 @@ const eventually = (what: string, condition: () => boolean): Promise<void> =>
 
 async function driver(version?: 'v1' | 'v1beta1'): Promise<FixtureDraDriver> {
   const directory = path.join(rig.directory, 'plugins_registry');
-  await eventually('the folder of plugins', () => existsSync(directory));
+  await eventually('the plugin directory', () => existsSync(directory));
   const made = new FixtureDraDriver(directory, driverName, version);
   drivers.push(made);
   made.devices = ({ name }) => [
@@ -39,7 +39,7 @@ async function driver(version?: 'v1' | 'v1beta1'): Promise<FixtureDraDriver> {
   return made;
 }
 
-/** Runs pods that share one allocated claim, as the scheduler leaves them. */
+/** Runs pods that share one claim, allocated and reserved as the scheduler would. */
 function run(...names: readonly string[]): void {
   for (const name of names)
     rig.run(name, {

@@ -45,7 +45,7 @@ export function containerDevices(responses: readonly ContainerAllocateResponse[]
   };
 }
 
-/** Adds the devices to a container's configuration; its environment has their variables already. */
+/** Adds the devices to a container's configuration. Their environment variables are already set. */
 export function withDevices(config: ContainerConfig, added: ContainerDevices): ContainerConfig {
   const own: ContainerConfig = {
     ...config,

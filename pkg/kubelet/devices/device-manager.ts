@@ -32,7 +32,7 @@ export interface DeviceManagerDeps {
   readonly onChange: () => void;
   /** Called when a pod's devices appear, disappear or change health. */
   readonly onPodChange: (uid: string) => void;
-  /** Whether a container of this pod and name runs now. */
+  /** Reports whether this container is running. */
   readonly runs: (uid: string, container: string) => boolean;
   /** Called when a pod cannot start again because its devices are gone. */
   readonly onLost: (uid: string, cause: Error) => void;
@@ -71,7 +71,7 @@ export class DeviceManager {
     }
   }
 
-  /** Resolves when everything known so far is stored. */
+  /** Resolves when all pending checkpoint writes have finished. */
   async settled(): Promise<void> {
     await this.#turns.take('checkpoint', async () => Promise.resolve());
   }

@@ -97,7 +97,7 @@ export class DeviceOffers {
     return [...this.#offers.keys()].filter((resource) => this.get(resource) !== undefined);
   }
 
-  /** All devices count as capacity, healthy ones as allocatable. A forgotten resource has none. */
+  /** Capacity counts all devices, and allocatable counts healthy ones. A forgotten resource has none. */
   amounts(): { readonly capacity: Record<string, string>; readonly allocatable: Record<string, string> } {
     const names = [...this.#offers.keys()].sort();
     return {

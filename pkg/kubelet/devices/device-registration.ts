@@ -32,7 +32,7 @@ export class DeviceRegistration implements Runnable, PluginHandler {
   readonly #offers: DeviceOffers;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** By resource: plugins found by their socket. */
+  /** Plugins that were discovered by their socket, by resource. */
   readonly #found = new Map<string, DevicePlugin>();
   constructor(directory: string, offers: DeviceOffers, deps: { readonly clock: Clock; readonly logger: Logger }) {
     this.#directory = directory;

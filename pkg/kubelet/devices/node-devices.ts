@@ -43,7 +43,7 @@ export interface NodeDevicesDeps {
 export class NodeDevices {
   /** The devices allocated to this node's pods. */
   readonly ofPods: PodDevices;
-  /** For the plugins that are found by their sockets, by type. */
+  /** Handlers for discovered plugins, by plugin type. */
   readonly handlers: Readonly<Record<'DevicePlugin' | 'DRAPlugin', PluginHandler>>;
   readonly services: readonly Runnable[];
   readonly #deps: NodeDevicesDeps;

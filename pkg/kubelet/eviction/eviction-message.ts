@@ -14,7 +14,7 @@ export interface EvictionCause {
 
 export interface EvictionText {
   readonly message: string;
-  /** For the event. */
+  /** Annotations for the eviction event. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 

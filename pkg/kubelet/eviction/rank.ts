@@ -6,7 +6,7 @@ import type { StarvedResource } from '../node/thresholds.ts';
 /** One pod's usage of the starved resource. */
 export interface Candidate {
   readonly pod: Pod;
-  /** Undefined if it could not be measured: such a pod comes first, like upstream's. */
+  /** Undefined if it could not be measured. Such pods are evicted first, as upstream does. */
   readonly used: number | undefined;
 }
 

@@ -15,7 +15,7 @@ export interface HostInfo {
   readonly cpuMilli: number;
   readonly memoryBytes: number;
   readonly diskBytes: number;
-  /** The memory in huge pages, by the size of a page. */
+  /** Huge page memory, by page size. */
   readonly hugePages?: ReadonlyMap<number, number>;
   readonly info: Omit<NodeSystemInfo, 'containerRuntimeVersion'>;
 }

@@ -1,6 +1,6 @@
 import { parseNetDev } from './network-counters.ts';
 
-test('the interfaces of a pod, without its loopback', () => {
+test("lists a pod's interfaces without loopback", () => {
   const text = `Inter-|   Receive                                                |  Transmit
  face |bytes    packets errs drop fifo frame compressed multicast|bytes    packets errs drop fifo colls carrier compressed
     lo:     100       1    0    0    0     0          0         0      100       1    0    0    0     0       0          0

@@ -16,7 +16,7 @@ export interface NetworkCounters {
 /** Skips the loopback and the host side of veth pairs, whose traffic is counted in the pod. */
 const uncounted = /^(lo$|veth|docker|nerdctl)/;
 
-/** Parses /proc/PID/net/dev: eight columns of what was received, then eight of what was sent. */
+/** Parses /proc/PID/net/dev, which has eight receive columns followed by eight transmit columns. */
 export function parseNetDev(text: string): readonly NetworkCounters[] {
   return text
     .split('\n')

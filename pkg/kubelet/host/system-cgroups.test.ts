@@ -15,7 +15,7 @@ function runs(pid: string, comm: string, cgroup: string): void {
   writeFileSync(path.join(directory, pid, 'cgroup'), cgroup);
 }
 
-test('the cgroups of the kubelet and of the runtime, with v1 and v2, also after the runtime was restarted', () => {
+test('finds the kubelet and runtime cgroups with v1 and v2, even after a runtime restart', () => {
   const cgroups = new SystemCgroups('unix:///run/containerd/containerd.sock', directory);
   runs('self', 'kubelet', '9:cpu:/a\n4:memory:/system.slice/kubelet.service\n0::/b\n');
   runs('70', 'containerd-shim', '0::/system.slice/containerd.service\n');

@@ -40,8 +40,8 @@ export function keyringEntries(auths: JsonValue | undefined): readonly KeyringEn
 }
 
 /**
- * Returns the entries of a Docker configuration, or undefined if it is not JSON. `hasAuths`: they are in `auths`, as in
- * config.json. Otherwise the text is that table itself, as in the older .dockercfg.
+ * Returns the entries of a Docker configuration, or undefined if it is not JSON. With `hasAuths`, they are read from
+ * `auths`, as in config.json. Otherwise they are at the top level, as in the legacy .dockercfg.
  */
 export function dockerConfigEntries(text: string, hasAuths: boolean): readonly KeyringEntry[] | undefined {
   try {

@@ -60,7 +60,7 @@ test('an image that cannot be removed frees no space and does not block the othe
   expect(all).toEqual(['old', 'recent']);
 });
 
-test('no image exceeds the maximum age before the kubelet does', async () => {
+test('the maximum image age applies only once the kubelet has run for that long', async () => {
   const { collector, removed, clock } = await rig(2000, { availableBytes: 9e9, capacityBytes: 10e9 });
   await collector.collect();
   expect(removed).toEqual([]);

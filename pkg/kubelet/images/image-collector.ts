@@ -85,8 +85,8 @@ export class ImageCollector {
   }
 
   /**
-   * Removes all images that no container uses, except young ones: their pod may be about to start. Rejects at the end if
-   * some could not be removed.
+   * Removes all unused images except recent ones, whose pods may be about to start. Rejects at the end if any removal
+   * failed.
    */
   async removeUnused(): Promise<void> {
     const nowMs = this.#deps.clock.nowMs();

@@ -170,7 +170,7 @@ describe('a private image', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'image-puller-'));
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  /** `pull` stands for the registry, and calls `store` to put the image on the node. */
+  /** `pull` simulates the registry, and calls `store` to put the image on the node. */
   function nodeWith(
     pull: (auth: AuthConfig | undefined, store: () => string) => string,
   ): (uid: string, ...auths: readonly AuthConfig[]) => Promise<string> {

@@ -68,7 +68,7 @@ interface Pulled {
   readonly tookMs: number;
 }
 
-/** A pull that pods wait for. It is cancelled when the last of them leaves. */
+/** A pull that pods are waiting for. It is cancelled when none is left. */
 interface Pulling {
   readonly result: Promise<Pulled>;
   readonly cancel: AbortController;
@@ -104,7 +104,7 @@ export class ImagePuller {
       readonly clock: Clock;
       readonly events: PodEvents;
       readonly onPulled?: () => void;
-      /** Without them, every pod may use an image that is on the node. */
+      /** Without records, every pod may use any image on the node. */
       readonly records?: PullRecords;
       /** Credentials of the node, which all of its pods may use. */
       readonly nodeCredentials?: ((image: string) => Promise<readonly AuthConfig[]>) | undefined;

@@ -36,7 +36,7 @@ test('a private image is available to pods with the same Secret or the same cred
   expect(await later.mayUse(image, 'id', [from('b', 'guessed')])).toBe(false);
   expect(await later.mayUse(image, 'id', [from('b', 'right')])).toBe(true);
   expect(await later.mayUse(image, 'id', [from('a', 'renewed')])).toBe(true);
-  // Both are known from now on.
+  // Both are now recorded.
   expect(await later.mayUse(image, 'id', [from('b', 'rotated')])).toBe(true);
   expect(await later.mayUse(image, 'id', [from('c', 'renewed')])).toBe(true);
   expect(await later.mayUse('other.example/copy:1', 'id', [from('a', 'right')])).toBe(false);

@@ -14,7 +14,7 @@ import type { PullCredential } from './pull-secrets.ts';
 
 export interface VerificationRules {
   readonly policy: string;
-  /** For the policy NeverVerifyAllowlistedImages: names without tags; one that ends in /* covers what is below. */
+  /** For NeverVerifyAllowlistedImages: image names without tags. A trailing /* matches any path below it. */
   readonly allowed: readonly string[];
 }
 
@@ -212,7 +212,10 @@ export class PullRecords {
 
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex');
 
-/** Upstream's hash of a user name and a password. A token must count too, or all tokens would be the same credential. */
+/**
+ * Returns upstream's hash of the user name and password. The identity token is included, or all tokens would hash the
+ * same.
+ */
 function hashOf({ username, password, identity_token: identitytoken }: AuthConfig): string {
   const fields = Object.entries({ username, password, identitytoken }).filter(([, value]) => (value ?? '') !== '');
   return sha256(JSON.stringify(Object.fromEntries(fields)));

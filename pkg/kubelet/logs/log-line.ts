@@ -25,7 +25,7 @@ function fullTime(text: string): string | undefined {
 
 const isStream = (name: unknown): name is LogLine['stream'] => name === 'stdout' || name === 'stderr';
 
-/** `2026-11-20T14:00:00.000000000Z stdout F text`, as runtimes write it. */
+/** Parses the CRI log format: `2026-11-20T14:00:00.000000000Z stdout F text`. */
 const parseCriLine: LogFormat = (line) => {
   const first = line.indexOf(space);
   const second = line.indexOf(space, first + 1);
@@ -39,7 +39,7 @@ const parseCriLine: LogFormat = (line) => {
   return { time, stream, content: line.subarray(third + 1, end) };
 };
 
-/** `{"log":"text\n","stream":"stdout","time":"2026-11-20T14:00:00Z"}`, as a Docker Engine writes it. */
+/** Parses Docker's JSON log format: `{"log":"text\n","stream":"stdout","time":"2026-11-20T14:00:00Z"}`. */
 const parseDockerLine: LogFormat = (line) => {
   let record: { readonly log?: unknown; readonly stream?: unknown; readonly time?: unknown };
   try {
@@ -52,7 +52,7 @@ const parseDockerLine: LogFormat = (line) => {
   return { time, stream: record.stream, content: Buffer.from(String(record.log ?? '')) };
 };
 
-/** Returns the format of a file by its first record. Throws if there is none. */
+/** Detects a file's format from its first record. Throws if it is unsupported. */
 export function logFormatOf(line: Buffer): LogFormat {
   const format = [parseCriLine, parseDockerLine].find((parse) => parse(line) !== undefined);
   if (format === undefined)

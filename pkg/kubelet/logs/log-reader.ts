@@ -32,7 +32,7 @@ export async function tailOffset(handle: FileHandle, count: number): Promise<num
     const { bytesRead } = await handle.read(buffer, 0, end - begin, begin);
     const last = buffer.subarray(0, bytesRead).lastIndexOf(newline);
     for (let at = last; at >= 0; at--) {
-      // Before the first of the lines stands the newline of another one.
+      // Count one extra newline, which ends the line before the first wanted one.
       if (buffer[at] === newline && left-- === 0) return begin + at + 1;
     }
     end = begin;
@@ -51,8 +51,8 @@ export async function* readLog(
   signal: AbortSignal,
 ): AsyncGenerator<LogPart> {
   let handle = await open(file, 'r');
-  // The new file after a rotation. It is read after the renamed file is read to its end, since lines may have been
-  // written to that one until the rotation.
+  // The new file after a rotation. The renamed file is drained first, because lines may have been written to it until
+  // the rotation.
   let following: FileHandle | undefined;
   const format = new Formatter(options);
   try {

@@ -86,7 +86,7 @@ test('replaces an expired certificate using a new bootstrap kubeconfig', async (
   });
   const stop = new AbortController();
   const rotating = { rotates: true };
-  // Without one, there is nothing else to try.
+  // Without a bootstrap kubeconfig, the expired certificate is kept.
   expect(endOf(await certifiedClientConfig(paths, rotating, deps, stop.signal))).toBeLessThan(nowMs);
 
   writeKubeconfig(paths.bootstrapKubeconfig, { token: 'abcdef.0123456789abcdef' });

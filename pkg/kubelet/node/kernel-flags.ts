@@ -11,8 +11,8 @@ const expected: Readonly<Record<string, number>> = {
 };
 
 /**
- * For `protectKernelDefaults`: throws KubeletError `badConfig` that names every flag below /proc/sys with another value.
- * Without that setting, this kubelet leaves the flags as they are.
+ * Implements `protectKernelDefaults`: throws KubeletError `badConfig` that lists every sysctl with an unexpected value.
+ * Without that setting, this kubelet neither checks nor changes them.
  */
 export function assertKernelFlags(read: (flag: string) => string): void {
   const wrong = Object.entries(expected).flatMap(([flag, value]) => {

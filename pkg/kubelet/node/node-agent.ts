@@ -53,7 +53,7 @@ export class NodeAgent implements Runnable {
   #runtime: RuntimeVersion | undefined;
   #runtimeStatus: RuntimeStatus = unknownStatus;
   #images: readonly Image[] = [];
-  /** Undefined until the volumes are known: the Node keeps the list of an earlier kubelet until then. */
+  /** Undefined until the volumes are known. Until then, the Node keeps the previous kubelet's list. */
   #volumesInUse: readonly string[] | undefined;
   /** The list in the last status that was compared or sent. */
   #sentInUse: readonly string[] | undefined;
@@ -143,7 +143,7 @@ export class NodeAgent implements Runnable {
       await this.#checkRuntime();
       if (this.#client !== undefined && this.#node !== undefined && this.#isReportDue())
         await this.#report(this.#client, this.#node, signal);
-      // A change during the report had no sleep to interrupt.
+      // A change that arrived during the report could not interrupt the sleep.
       const isBehind = this.#changed && this.#client !== undefined;
       await this.#pause(this.#ready && !isBehind ? this.#deps.settings.nodeStatusUpdateMs : unreadyCheckMs, signal);
     }

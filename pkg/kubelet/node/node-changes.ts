@@ -1,6 +1,6 @@
 import type { NodeStatus } from '../../generated/types/core-v1.ts';
 
-/** Reasons of events for a condition that is True, and for one that is not. */
+/** The event reasons for when each condition is True, and for when it is not. */
 const pressures: Readonly<Record<string, readonly [under: string, free: string]>> = {
   MemoryPressure: ['NodeHasInsufficientMemory', 'NodeHasSufficientMemory'],
   DiskPressure: ['NodeHasDiskPressure', 'NodeHasNoDiskPressure'],

@@ -25,7 +25,7 @@ export class NodeLease implements Runnable {
   readonly #clock: Clock;
   readonly #logger: Logger;
   readonly #backoff: Backoff;
-  /** The Lease as it was written last; undefined: read it before the next renewal. */
+  /** The last written Lease. If undefined, it is read before the next renewal. */
   #last: Lease | undefined;
   constructor(
     client: ApiClient,
@@ -53,7 +53,7 @@ export class NodeLease implements Runnable {
         this.#last = await this.#renew(signal);
         this.#backoff.reset();
       } catch (err) {
-        // After a failed request the known version may still be the latest one; after a conflict it is not.
+        // The cached Lease may still be current after a network error, but not after a conflict.
         if (!hasCode(err, 'unavailable')) this.#last = undefined;
         delayMs = this.#backoff.nextMs();
         if (!signal.aborted) this.#logger.debug({ cause: errorMessage(err) }, 'failed to renew node lease');

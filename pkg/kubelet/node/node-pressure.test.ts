@@ -51,7 +51,7 @@ test('the grace period resets when the resource recovers', () => {
   expect(starved(999)).toBe(1);
 });
 
-test('pods are evicted until as much as evictionMinimumReclaim is available beyond the threshold', () => {
+test('pods are evicted until evictionMinimumReclaim is available above the threshold', () => {
   const { hard } = parseThresholds({
     evictionHard: { 'nodefs.available': '10%' },
     evictionMinimumReclaim: { 'nodefs.available': '5%' },

@@ -103,9 +103,9 @@ async function reconcileLabels(client: ApiClient, identity: NodeIdentity, node: 
 }
 
 /**
- * Returns the strategic merge patch for the node's status, or undefined if only heartbeats differ and none is due. A
- * field that is undefined in `to` is removed; one that `to` does not name belongs to others.
- * Conditions and extended resources set by others are kept; extended resources count as allocatable.
+ * Returns the strategic merge patch for the node's status, or undefined if only heartbeats differ and none is due.
+ * Fields that are undefined in `to` are removed, and fields that it omits are left alone. Conditions and extended
+ * resources set by other components are kept, and extended resources count as allocatable.
  */
 export function nodeStatusPatch(
   from: NodeStatus | undefined,

@@ -17,7 +17,7 @@ export interface NodeStatusInputs {
   readonly runtimeStatus: RuntimeStatus;
   readonly pleg: string | undefined;
   readonly images: readonly Image[];
-  /** Undefined until they are known: what an earlier kubelet reported is kept. */
+  /** Undefined until the volumes are known. Until then, the previous kubelet's list is kept. */
   readonly volumesInUse: readonly string[] | undefined;
   readonly previous: NodeStatus | undefined;
   readonly pressure: Pressure;
@@ -60,7 +60,7 @@ export function nodeResources(
   };
 }
 
-/** Returns the memory that all pods together can use at most, the eviction threshold included. */
+/** Returns the memory limit for all pods together, including the eviction threshold. */
 export function podsMemoryBytes({ systemReserved, kubeReserved }: NodeSettings, { memoryBytes }: HostInfo): number {
   return Math.max(0, memoryBytes - reserved('memory', systemReserved, kubeReserved));
 }
@@ -144,7 +144,7 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
 
 const limitsCondition = 'LimitsNotEnforced';
 
-/** Only a node that lacks cgroups, or once did, has this condition. */
+/** This condition exists only on nodes that run, or once ran, without cgroups. */
 function limitsRow({ settings, previous }: NodeStatusInputs): readonly (readonly [string, boolean, string, string])[] {
   if (settings.cgroupsPerQos === false)
     return [[limitsCondition, true, 'KubeletHasNoCgroups', 'kubelet does not enforce CPU and memory limits']];

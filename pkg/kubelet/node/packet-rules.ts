@@ -28,7 +28,7 @@ export class PacketRules implements Runnable {
   readonly #iptables: Pick<Iptables, 'hasRule' | 'hasChain' | 'restore'>;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** The hint, and the chains with a jump. */
+  /** Checks the hint chain and the built-in chains that have a jump. */
   readonly #rounds = new Rounds([hint, 'INPUT', 'OUTPUT']);
   constructor(
     iptables: Pick<Iptables, 'hasRule' | 'hasChain' | 'restore'>,

@@ -3,7 +3,7 @@ import { silentLogger } from '../../base/log.ts';
 import { podUidLabel } from '../contracts/labels.ts';
 import { RuntimeCache } from './runtime-cache.ts';
 
-/** No earlier kubelet has stopped anything. */
+/** No container was marked as replaced by a previous kubelet. */
 const replaced = { add: async () => Promise.resolve(), has: async () => Promise.resolve(false) };
 
 test.each([

@@ -61,7 +61,7 @@ export class RuntimeCache implements Runnable {
   /** List results for pods that have not been inspected since. */
   readonly #unread = new Map<string, Listing>();
   readonly #reading = new Map<string, Promise<void>>();
-  /** The pods that could not be inspected at the last try. */
+  /** The pods whose last inspection failed. */
   readonly #unreadable = new Set<string>();
   /** The last lists that were compared with the states, unless a state was fetched since. */
   #compared: Listing | undefined;
@@ -114,7 +114,7 @@ export class RuntimeCache implements Runnable {
       ? undefined
       : `pleg was last seen active ${Math.round(ageMs / 1000)}s ago; threshold is ${staleMs / 60_000}m0s`;
   }
-  /** Whether the runtime had nothing of this pod when it was last listed. */
+  /** Reports whether the last relist found no sandbox or container of this pod. */
   lacks(uid: string): boolean {
     return this.#everListed && !this.#states.has(uid) && !this.#unread.has(uid);
   }
@@ -122,7 +122,7 @@ export class RuntimeCache implements Runnable {
   hasSandbox(uid: string): boolean {
     return [this.#states.get(uid), this.#unread.get(uid)].some((each) => (each?.sandboxes.length ?? 0) > 0);
   }
-  /** Returns the images of all containers, as their pods and the runtime name them. */
+  /** Returns the images of all containers, under both their spec and runtime names. */
   images(): readonly string[] {
     return [...this.#states.values(), ...this.#unread.values()].flatMap(({ containers }) =>
       containers.flatMap(({ image, imageRef }) => [image, imageRef]),
@@ -273,7 +273,7 @@ export class RuntimeCache implements Runnable {
       const state = await this.#inspect(uid, listing);
       this.#unreadable.delete(uid);
       const latest = this.#unread.get(uid);
-      // Otherwise it was refreshed meanwhile.
+      // If it is undefined, a concurrent refresh has already updated the pod.
       if (latest !== undefined) {
         if (latest === listing) this.#unread.delete(uid);
         this.#keep(uid, listing, state);
@@ -322,7 +322,7 @@ export class RuntimeCache implements Runnable {
         try {
           return await this.#container(container, isReplaced || old?.isReplaced === true);
         } catch (err) {
-          // For the next try.
+          // Keep the mark for the next attempt.
           if (isOutdated) this.#changed.add(container.id);
           if (isReplaced) this.#replaced.add(container.id);
           throw err;

@@ -4,7 +4,7 @@ import { CriError } from '../../cri/client/cri-error.ts';
 import { RuntimeCache } from './runtime-cache.ts';
 import { RuntimeEvents } from './runtime-events.ts';
 
-/** No earlier kubelet has stopped anything. */
+/** No container was marked as replaced by a previous kubelet. */
 const replaced = { add: async () => Promise.resolve(), has: async () => Promise.resolve(false) };
 
 /** A fake runtime without containers. It counts list calls and keeps the last event stream. */

@@ -9,8 +9,8 @@ const fallbackBytesMax = 2048;
 const fallbackLines = 80;
 
 /**
- * Returns the termination message of an exited container: its message file, or the end of its log if the policy says so
- * and it failed without a message.
+ * Returns the termination message of an exited container. With FallbackToLogsOnError, a failed container without a
+ * message gets the end of its log.
  */
 export async function terminationMessage(status: ContainerStatus): Promise<string> {
   const wanted = status.annotations[messagePathAnnotation];

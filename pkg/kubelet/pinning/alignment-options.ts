@@ -2,7 +2,7 @@ import { optionFlag } from './cpu-options.ts';
 
 /** `topologyManagerPolicyOptions`. */
 export interface AlignmentOptions {
-  /** Of several sets of NUMA nodes, those with the shortest distances are preferred. */
+  /** Prefers the set of NUMA nodes with the shortest distances. */
   readonly preferClosest: boolean;
   /** The kubelet does not start on hosts with more NUMA nodes, because comparing all subsets would take too long. */
   readonly nodesMax: number;

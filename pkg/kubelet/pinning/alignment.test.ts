@@ -37,7 +37,7 @@ test.each<[string, readonly Hints[], unknown, unknown, unknown]>([
   expect(response('none', lists)).toBe('any');
 });
 
-test('of two pairs of nodes, the closer one is preferred if the options say so', () => {
+test('prefer-closest-numa-nodes chooses the closer pair of nodes', () => {
   const numaNodes = [
     [10, 30, 20],
     [30, 10, 12],

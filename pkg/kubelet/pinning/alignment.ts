@@ -9,7 +9,7 @@ export interface AlignmentRules {
   readonly policy: AlignmentPolicy;
   /** The IDs of the host's NUMA nodes. */
   readonly topology: readonly number[];
-  /** The distance between each two nodes, if near ones are to be preferred. */
+  /** The distance between each pair of nodes. Set only if closer nodes are preferred. */
   readonly distances?: readonly (readonly number[])[] | undefined;
 }
 
@@ -90,7 +90,7 @@ export function alignedNodes(hints: readonly Hints[], rules: AlignmentRules): re
   const all = 2 ** topology.length - 1;
   const rank = ({ nodes = all, preferred }: Hint): readonly number[] => {
     const size = countNodes(nodes);
-    // If they cannot be aligned: as many nodes as needed, then fewer, then more.
+    // If they cannot be aligned, prefer exactly the needed number of nodes, then fewer, then more.
     const misfit = size <= least ? least - size : topology.length + size;
     return [
       preferred ? 0 : 1,

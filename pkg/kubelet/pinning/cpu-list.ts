@@ -13,7 +13,7 @@ export function commonCpus(left: CpuList, right: CpuList): CpuList {
   return left.filter((id) => other.has(id));
 }
 
-/** Parses the kernel's format: `0-3,8`. Throws if the text has another one. */
+/** Parses the kernel's CPU list format, such as `0-3,8`. Throws if it is invalid. */
 export function parseCpuList(text: string): CpuList {
   if (text.trim() === '') return [];
   return cpuList(

@@ -9,7 +9,7 @@ export type CpuPolicy = 'none' | 'static';
 
 type Texts = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The file as upstream's kubelet writes it. */
+/** Upstream's checkpoint format. */
 interface StoredCpus {
   readonly policyName: string;
   readonly defaultCpuSet: string;

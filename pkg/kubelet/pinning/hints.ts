@@ -11,7 +11,7 @@ export interface Hint {
   readonly preferred: boolean;
 }
 
-/** The hints for one resource. Empty: no nodes have enough. Undefined: the resource does not care about nodes. */
+/** The hints for one resource. Empty means that no set of nodes has enough. Undefined means no NUMA preference. */
 export type Hints = readonly Hint[] | undefined;
 
 export function countNodes(mask: NodeMask): number {

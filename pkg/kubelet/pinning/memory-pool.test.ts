@@ -37,7 +37,7 @@ test('nodes that form a group stay grouped for all their containers', () => {
   expect(give(pool, 'a', 150)).toEqual([0, 1]);
   expect(give(pool, 'b', 40)).toEqual([2]);
   expect(give(pool, 'c', 40)).toEqual([2]);
-  // Node 2 is in use alone, and has too little left; the pair has 50.
+  // Node 2 is used on its own and has too little left. The pair has 50 bytes free.
   expect(give(pool, 'd', 40)).toEqual([0, 1]);
   expect(() => give(pool, 'e', 40)).toThrow('[memorymanager] failed to get the default NUMA affinity');
   expect(() => give(pool, 'e', 40, [2])).toThrow('failed to find NUMA nodes to extend the current topology hint');
@@ -135,7 +135,7 @@ test('the next kubelet restores node groups, whichever assignment was released',
   give(pool, 'b', 300);
   pool.release((uid) => uid === 'a');
   const now = machineState(nodes, pool.nodes());
-  // Upstream's kubelet leaves b on node 1, where it began.
+  // Upstream's kubelet keeps b on node 1, where it started.
   const swapped = Object.fromEntries(
     ([0, 1] as const).map((id) => {
       const [own, other] = [now[id], now[1 - id]];

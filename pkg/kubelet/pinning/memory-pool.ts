@@ -158,7 +158,7 @@ function initBefore({ spec }: Pod, container: Container | undefined): readonly s
   return (at < 0 ? init : init.slice(0, at)).filter((each) => !isSidecar(each)).map(({ name }) => name);
 }
 
-/** Whether a container can have memory of all these nodes: they are unused, or a group already. */
+/** Reports whether a container can use memory from all these nodes, which must be unused or already form a group. */
 function fitsGroups(nodes: readonly NodeMemory[]): boolean {
   const ids = nodes.map(({ id }) => id);
   return nodes.length === 1

@@ -28,7 +28,7 @@ export type MachineState = Readonly<
   >
 >;
 
-/** The file as upstream's kubelet writes it. */
+/** Upstream's checkpoint format. */
 interface StoredMemory {
   readonly policyName: string;
   readonly machineState: MachineState;

@@ -7,7 +7,7 @@ import { readSystemFile } from './system-files.ts';
 export interface NumaNode {
   readonly id: number;
   readonly memoryBytes: number;
-  /** The bytes in huge pages, by the size of a page. */
+  /** Huge page memory in bytes, by page size. */
   readonly hugePages: ReadonlyMap<number, number>;
   /** The distance to each node, including itself, in node order. */
   readonly distances: readonly number[];

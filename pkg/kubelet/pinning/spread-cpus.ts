@@ -2,7 +2,7 @@ import { commonCpus, type CpuList, cpuList } from './cpu-list.ts';
 import type { LogicalCpu } from './cpu.ts';
 import { takeCpus } from './take-cpus.ts';
 
-/** All choices of `size` elements, in their order. */
+/** Yields all combinations of `size` items, in order. */
 function* combinations<T>(items: readonly T[], size: number): Generator<readonly T[]> {
   if (size === 0) yield [];
   for (const [index, item] of size === 0 ? [] : items.entries())
@@ -34,7 +34,7 @@ export function spreadCpus(
   return takeCpus(topology, available, count);
 }
 
-/** The sum of what is left is always the same, so the lowest sum of squares is the most even distribution. */
+/** The total is constant, so the lowest sum of squares is the most even distribution. */
 const squares = (left: readonly number[]): number => left.reduce((sum, each) => sum + each * each, 0);
 
 function evenShares(

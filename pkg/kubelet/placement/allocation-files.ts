@@ -4,7 +4,7 @@ import type { PodAllocations } from './pod-allocations.ts';
 import type { PodAmounts } from '../pod/allocated-resources.ts';
 import { writeStateFile } from '../contracts/state-file.ts';
 
-/** Amounts by the uid of their pod. */
+/** Resource amounts by pod UID. */
 export type AmountsOfPods = ReadonlyMap<string, PodAmounts>;
 
 /**
@@ -47,7 +47,7 @@ export class AllocationFiles {
   }
 
   async #writeOne(name: string, pods: AmountsOfPods): Promise<void> {
-    // The checksum costs more than the text.
+    // Compare the text first, because the checksum is more expensive.
     const text = podsText(pods);
     if (this.#written.get(name) === text) return;
     await writeStateFile(path.join(this.#rootDir, name), podsCheckpoint(pods));

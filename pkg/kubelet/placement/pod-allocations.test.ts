@@ -142,7 +142,7 @@ test('resizes are ordered: decreases first, then by priority, then by waiting ti
   expect(granted('100m', 4)).toEqual(['second', 'first', 'urgent']);
 });
 
-test('an error is in the condition, with the generation being applied, until the resize is done', async () => {
+test('the condition reports an error and the generation being applied until the resize completes', async () => {
   const { allocations, events } = node();
   allocations.grant(pod('a', '300m'), running('a'));
   expect(allocations.held('a').containers['c']).toEqual({ requests: { cpu: '300m' }, limits: { cpu: '300m' } });

@@ -128,7 +128,7 @@ export class PodAllocations {
     };
   }
 
-  /** Whether a resize of the pod is pending: its spec differs from the allocation, or did until just now. */
+  /** Reports whether the pod has a pending resize, or one that has just been reverted. */
   isWaiting(pod: Pod): boolean {
     const entry = this.#entries.get(podUid(pod));
     return (
@@ -137,7 +137,7 @@ export class PodAllocations {
     );
   }
 
-  /** Whether a resize of the pod waits until others have released resources. */
+  /** Reports whether the pod's resize is deferred until other pods release resources. */
   isDeferred(pod: Pod): boolean {
     return this.#entries.get(podUid(pod))?.conditions.pending?.reason === 'Deferred';
   }

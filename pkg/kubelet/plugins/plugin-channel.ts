@@ -3,7 +3,7 @@ import { linkSignal } from '../../base/signals.ts';
 import { type CallOptions, CriChannel } from '../../cri/client/cri-channel.ts';
 import { kubeletDescriptor } from '../../generated/grpc/kubelet.ts';
 
-/** Calls to one service of a plugin, such as `v1beta1` `DevicePlugin`. Rejects with CriError. */
+/** A client for one gRPC service of a plugin, such as `v1beta1` `DevicePlugin`. Rejects with CriError. */
 export class PluginChannel {
   readonly #channel: CriChannel;
   readonly #service: string;

@@ -124,7 +124,7 @@ test('a rolled-back plugin update leaves the old plugin in use', async () => {
   });
 });
 
-test('a plugin that is removed before it is back from a restart is unregistered', async () => {
+test('a plugin that is removed during its restart is unregistered', async () => {
   await plugin('driver', 'CSIPlugin');
   await withRegistry(async () => {
     await until(clock, 'it is registered', () => reported.length === 1);

@@ -50,7 +50,7 @@ export class PluginRegistry implements Runnable {
   readonly #queue: WorkQueue;
   constructor(
     directory: string,
-    /** By the type that plugins give: CSIPlugin, DevicePlugin, DRAPlugin. */
+    /** Keyed by plugin type: CSIPlugin, DevicePlugin or DRAPlugin. */
     handlers: Readonly<Record<string, PluginHandler>>,
     deps: { readonly clock: Clock; readonly logger: Logger },
   ) {

@@ -10,7 +10,7 @@ import { isRunning, latestContainer, type PodRuntimeState, type RuntimeContainer
 export interface ProbeVerdicts {
   /** Whether it failed its liveness probe and must be killed. */
   livenessFailed(containerId: string): boolean;
-  /** Whether it finally failed its startup probe. */
+  /** Whether its startup probe has reached the failure threshold. */
   startupFailed(containerId: string): boolean;
   /** Whether it passed its startup probe or has none. */
   started(containerId: string): boolean;

@@ -15,8 +15,8 @@ const unknownEnd: ContainerStateTerminated = {
 };
 
 /**
- * Remembers which containers of a pod have run. A container can disappear from the runtime (`crictl rm`, a lost data
- * directory), and one that must not run twice would then look as if it had never started.
+ * Remembers which containers of a pod have run. A container can disappear from the runtime, for example through `crictl
+ * rm`. One that must not run twice would then appear never to have started.
  */
 export class ContainerHistory {
   /** By container name: the last status in which it was running or terminated. */

@@ -25,10 +25,7 @@ export function changedAmounts({
   return (Object.keys(namesOf) as (keyof ContainerAmounts)[]).filter((key) => from[key] !== to[key]);
 }
 
-/**
- * Returns undefined if the container has its allocated resources as far as known, or does not run and will get them
- * when it starts.
- */
+/** Returns undefined if the container is not running or is not known to differ from its allocation. */
 export function containerResize(
   pod: Pod,
   container: Container,

@@ -1,7 +1,7 @@
 /** The first and the maximum delay after a crash. */
 export const crashBackoffFirstMs = 10_000;
 export const crashBackoffMaxMs = 300_000;
-/** A container that ran for so long counts as healthy, whatever the maximum delay is. */
+/** A container that ran this long counts as healthy, regardless of the maximum delay. */
 const usualHealthyMs = 600_000;
 
 interface Entry {
@@ -28,7 +28,7 @@ export class CrashBackoff {
     this.#healthyMs = healthyMs;
   }
 
-  /** Returns the remaining delay after an exit at `endedMs`; 0: start now. */
+  /** Returns the remaining delay after an exit at `endedMs`, or 0 to start now. */
   remainingMs(key: string, endedMs: number, nowMs: number): number {
     const entry = this.#entries.get(key);
     if (entry === undefined || this.#expired(entry, endedMs)) return 0;

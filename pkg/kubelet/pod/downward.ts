@@ -10,7 +10,7 @@ export interface NodeFacts {
   readonly nodeName: string;
   readonly hostIps: readonly string[];
   readonly podIps: readonly string[];
-  /** The limits of containers without their own, in whole numbers. */
+  /** Node allocatable in whole numbers, used for containers without limits. */
   readonly allocatable: Readonly<Record<string, string>>;
 }
 

@@ -1,8 +1,8 @@
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 /**
- * One line or, with a value of several lines, one entry: blank, a comment, or NAME='value', which may be followed by a
- * comment. As in a shell, a name followed by `= ` has an empty value.
+ * Matches one entry, which can span lines: a blank line, a comment, or NAME='value' with an optional comment. As in a
+ * shell, a name followed by `= ` has an empty value.
  */
 const entry =
   /[ \t\r]*(?:#[^\n]*|(?<name>[^\s=#][^\s=]*)=(?:'(?<value>[^']*)'[ \t\r]*(?:#[^\n]*)?|[ \t][^\n]*))?(?:\n|$)/y;

@@ -16,9 +16,7 @@ export interface ResizeRequest {
   readonly waitingSince: string | undefined;
 }
 
-/**
- * Why Guaranteed pods cannot resize a resource: their containers hold exclusive assignments that are made only once.
- */
+/** The reasons why Guaranteed pods cannot resize a resource: exclusive assignments cannot be changed. */
 export type FixedResources = Readonly<Partial<Record<'cpu' | 'memory', string>>>;
 
 /** The resize restrictions of this node. */

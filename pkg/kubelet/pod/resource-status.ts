@@ -92,7 +92,10 @@ export function containerResourceStatus(
   };
 }
 
-/** The same for the whole pod, including overhead. Limits are included only if the pod's cgroup has them. */
+/**
+ * Returns the allocated and actual resources of the pod, including overhead. Limits are included only if the pod's
+ * cgroup has them.
+ */
 export function podResourceStatus(pod: Pod, held: PodAmounts): Pick<PodStatus, 'allocatedResources' | 'resources'> {
   const allocatedResources = podRequests(pod);
   const present = withAmounts(pod, {

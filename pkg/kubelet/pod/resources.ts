@@ -17,7 +17,7 @@ export const cpuPeriodUs = 100_000;
 export const cpuSharesMin = 2;
 const cpuSharesMax = 262_144;
 const cpuQuotaMinUs = 1000;
-/** The smallest quota as an amount: lower limits have no additional effect. */
+/** The CPU limit that corresponds to the minimum CFS quota. Lower limits have no further effect. */
 export const cpuLimitMinMilli = 10;
 
 export function milliCpu(list: ResourceList): number {
@@ -150,13 +150,13 @@ export interface ResourceRules {
   /** The huge page sizes of the host. */
   readonly hugePageSizes?: readonly number[];
   /**
-   * Returns how much swap the container may use; undefined if the kernel cannot limit it, or has cgroup v1: with that,
-   * runtimes limit memory and swap together to the memory limit.
+   * Returns the container's swap limit, or undefined if the kernel cannot limit swap or uses cgroup v1. With v1,
+   * runtimes apply the memory limit to memory and swap combined.
    */
   readonly swapBytes?: (pod: Pod, container: Container) => number | undefined;
 }
 
-/** Returns the resource of huge pages: hugepages-2Mi. */
+/** Returns the resource name for a huge page size, such as hugepages-2Mi. */
 export function hugePagesName(pageBytes: number): string {
   return `hugepages-${quantityOfInteger(pageBytes, 'BinarySI')}`;
 }

@@ -46,7 +46,7 @@ export function readySandbox(state: PodRuntimeState): SandboxStatus | undefined 
   return state.sandboxes.find((sandbox) => sandbox.state === 'SANDBOX_READY');
 }
 
-/** Whether nothing was created, removed or changed its state in between. */
+/** Reports whether no sandbox or container was created, removed or changed state. */
 export function sameStates(before: PodRuntimeState, after: PodRuntimeState): boolean {
   const print = (state: PodRuntimeState): string =>
     [...state.sandboxes, ...state.containers].map((part) => `${part.id}${part.state}`).join();

@@ -93,7 +93,7 @@ describe('podStatus', () => {
       lastState: { terminated: { exitCode: 143 } },
     });
   });
-  test('a pod keeps running if a rule restarts its container, else it ends', () => {
+  test('a pod keeps running only if a rule restarts its container', () => {
     const rules = [{ action: 'Restart', exitCodes: { operator: 'In', values: [42] } }];
     const ruled: Pod = {
       ...pod,

@@ -19,7 +19,7 @@ const use = (volumes: Record<string, number>, containers: Record<string, number>
   containers: new Map(Object.entries(containers)),
 });
 
-test('the size limit is checked for volumes on disk; the kernel enforces it in memory', () => {
+test('sizeLimit is checked for disk volumes; the kernel enforces it for memory volumes', () => {
   const sized = pod({
     volumes: [
       { name: 'e', emptyDir: { sizeLimit: '5Mi' } },

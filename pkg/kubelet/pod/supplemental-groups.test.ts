@@ -18,7 +18,7 @@ describe('supplementalGroupsPolicy: Strict', () => {
   } as const;
 
   test('is passed to a runtime that supports it, and the status reports the groups', async () => {
-    // An earlier kubelet found an older runtime.
+    // The previous kubelet ran with an older runtime.
     rig.startKubelet();
     await rig.until('the node is known', () => rig.server.get(nodes, 'w1') !== undefined);
     await rig.stopKubelet();

@@ -26,20 +26,20 @@ test("a Burstable container's share of swap is proportional to its memory reques
   expect(share(container('100Mi', '200Mi'), { resources: { limits: { memory: '1Gi' } } })).toBe(34_952_533);
 });
 
-test('all others have none', () => {
+test('all other containers get no swap', () => {
   const burstable = container('100Mi', '200Mi', { name: 'other' });
   expect(share(container())).toBe(0);
   expect(share(container(), {}, [burstable])).toBe(0);
   expect(share(container('100Mi', '100Mi'), {}, [burstable])).toBe(0);
   expect(share(container('4Gi'))).toBe(0);
   expect(share(container('100Mi', '200Mi'), { priority: 2_000_000_000 })).toBe(0);
-  // Pod-level requests beyond those of the containers count for no container.
+  // Pod-level requests in excess of container requests are not attributed to any container.
   expect(share(container(), { resources: { requests: { memory: '1Gi' } } })).toBe(0);
   const guaranteed = { resources: { requests: { cpu: '1', memory: '1Gi' }, limits: { cpu: '1', memory: '1Gi' } } };
   expect(share(container('100Mi', '200Mi'), guaranteed)).toBe(0);
 });
 
-test('a sidecar has its share, too', () => {
+test('sidecars also get a share', () => {
   const sidecar = container('100Mi', '200Mi', { name: 's', restartPolicy: 'Always' });
   expect(swapShareBytes(podOf([container()], { initContainers: [sidecar] }), sidecar, hostInfo)).toBe(34_952_533);
 });

@@ -12,7 +12,7 @@ export interface PodWarning {
   readonly message: string;
 }
 
-/** Returns how many consecutive IDs from 0 on a /proc/PID/uid_map has. */
+/** Returns the number of consecutive IDs, starting at 0, in a /proc/PID/uid_map. */
 export function countMappedIds(uidMap: string): number {
   const ranges = [...uidMap.matchAll(/^\s*(\d+)\s+\d+\s+(\d+)/gm)].map(([, first, count]) => ({
     first: Number(first),

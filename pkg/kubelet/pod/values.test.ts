@@ -50,7 +50,7 @@ test.each([
   expect(expand(text, new Map([['A', '1']]))).toBe(expected);
 });
 
-// Rows as in upstream's tests.
+// The cases match upstream's tests.
 test.each([
   ['foo', 'foo'],
   ['foo/$(POD_NAME)', 'foo/bar'],
@@ -74,7 +74,7 @@ test.each([
   expect(() => expandSubPath(text, values)).toThrow(new Error(`missing value for ${missing}`));
 });
 
-test('the crash back-off is forgotten after ten minutes, however short its delays are', () => {
+test('the crash back-off resets after ten minutes, regardless of its maximum delay', () => {
   const backoff = new CrashBackoff(10_000, 10_000);
   backoff.next('k', 0, 0);
   expect(backoff.remainingMs('k', 21_000, 21_000)).toBe(10_000);
@@ -210,7 +210,7 @@ test('pod-level resources: cgroup, containers and OOM scores', () => {
     memoryLimitBytes: 2 ** 31,
   });
   const rules = { memoryCapacityBytes: 4 * 2 ** 30, cpuQuota: true, oomGroup: true };
-  // 768 MiB of the pod's request belong to no container: each gets half.
+  // 768 MiB of the pod's request exceed the container requests, so each container gets half.
   expect(containerResources(whole, bare, rules)).toEqual({
     cpu_period: 100_000,
     cpu_quota: 100_000,
@@ -304,7 +304,7 @@ test('runAsNonRoot rejects containers that would run as root', () => {
   });
 });
 
-test('seccompDefault is for containers without a profile', () => {
+test('seccompDefault applies to containers without a profile', () => {
   const of = (securityContext: NonNullable<Container['securityContext']>): unknown =>
     containerSecurity(pod(), { name: 'c', securityContext }, root, { ...rules, seccompDefault: true }).seccomp;
   expect(of({})).toEqual({ profile_type: 'RuntimeDefault' });
@@ -313,7 +313,7 @@ test('seccompDefault is for containers without a profile', () => {
   expect(containerSecurity(pod(), { name: 'c' }, root, rules).seccomp).toEqual({ profile_type: 'Unconfined' });
 });
 
-test("AppArmor profiles and SELinux options reach the runtime, the container's own first", () => {
+test('AppArmor profiles and SELinux options reach the runtime, and container settings take precedence', () => {
   const seLinuxOptions = { level: 's0:c1,c2' };
   const whole = pod({ securityContext: { appArmorProfile: { type: 'RuntimeDefault' }, seLinuxOptions } });
   expect(containerSecurity(whole, { name: 'c' }, root, rules)).toMatchObject({
@@ -327,7 +327,7 @@ test("AppArmor profiles and SELinux options reach the runtime, the container's o
   });
 });
 
-test('a container of a root image that sets only a group names its user, too', () => {
+test("a container that sets only a group also gets the image's root user", () => {
   const securityContext = { runAsGroup: 5 };
   expect(containerSecurity(pod(), { name: 'c', securityContext }, root, rules)).toMatchObject({
     run_as_user: { value: 0 },

@@ -40,7 +40,7 @@ test('healthy, unhealthy, and no health service', async () => {
     outcome: 'failure',
     output: 'service unhealthy (responded with "NOT_SERVING")',
   });
-  // Its length takes two bytes.
+  // This name needs a two-byte length prefix.
   known.add('s'.repeat(200));
   expect(await probe('s'.repeat(200))).toMatchObject({ outcome: 'success' });
   expect(await probe('none')).toMatchObject({

@@ -12,7 +12,7 @@ export interface HttpGet {
   readonly url: string;
   readonly headers: readonly HTTPHeader[];
   readonly userAgent: string;
-  /** For all redirects together. */
+  /** The timeout for the request, including redirects. */
   readonly timeoutMs: number;
 }
 
@@ -42,7 +42,7 @@ const redirects = new Set([301, 302, 303, 307, 308]);
 const requestsMax = 10;
 
 /**
- * Sends the GET request of a probe or a lifecycle hook as upstream's client does. Follows redirects on the same host,
+ * Sends the GET request of a probe or lifecycle hook, as upstream's client does. Follows redirects on the same host,
  * and does not verify certificates. `body` is an Error if it could not be read. Rejects with HttpGetError.
  */
 export async function httpGet(
@@ -110,7 +110,8 @@ async function send(request: Request, own: Own): Promise<ProbeResponse> {
   const { protocol } = request.url;
   if (protocol === 'http:') return sendHttp1(await dial(request.url, own), request);
   if (protocol !== 'https:') throw new Error(`unsupported protocol scheme "${protocol.slice(0, -1)}"`);
-  // Go offers both protocols at once. An HTTP/2 session costs much more here, so only servers that need one get one.
+  // Go offers HTTP/1 and HTTP/2 together. HTTP/2 sessions are expensive here, so they are used only if the server
+  // requires them.
   let socket: TLSSocket | undefined;
   try {
     socket = await dialTls(request, 'http/1.1', own);

@@ -119,7 +119,7 @@ async function readHeaders(nextLine: () => Promise<string | undefined>): Promise
   }
 }
 
-/** Infinity: the body ends with the connection. */
+/** Returns Infinity if the body ends when the connection closes. */
 function bodyLength(status: number, version: string, headers: Headers): number | 'chunked' {
   const valuesOf = (name: string): readonly string[] => (headers.get(name) ?? []).map((value) => value.trim());
   const encodings = version >= '1.1' ? valuesOf('transfer-encoding') : [];

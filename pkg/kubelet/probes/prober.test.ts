@@ -104,7 +104,7 @@ test('ten minutes of three probes: each runs once in its period, and a change is
   expect([rig.prober.ready('c1'), rig.prober.livenessFailed('c1'), rig.changes]).toEqual([false, true, 5]);
   rig.takeCalls();
   await rig.advanceSeconds(20);
-  // While it stops, only its readiness matters.
+  // Only the readiness probe runs while the container stops.
   expect(rig.takeCalls()).toEqual({ 'c1 readiness': 4 });
   rig.failing.clear();
   rig.start('c2');
@@ -127,7 +127,7 @@ test('a started container stays started across a kubelet restart, even if it is 
 });
 
 test.each([
-  // Begins at 0, 10 and 20.
+  // Probes start at 0, 10 and 20 s.
   [10, 30],
   [3, 23],
   // Each probe starts when the previous one ends: 0, 15, 30.

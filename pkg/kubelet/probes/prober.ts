@@ -21,7 +21,7 @@ const kindNames: Readonly<Record<ProbeKind, string>> = {
 /** Attempts for a probe with an unknown result, which may be caused by the prober itself. */
 const attemptsMax = 3;
 
-/** How often a probe of a running container had one result. */
+/** The number of times that a running container's probe had a given result. */
 export interface ProbeCount {
   readonly pod: Pod;
   readonly container: string;
@@ -62,11 +62,11 @@ interface Watched {
 }
 
 /**
- * Runs the probes of all running containers, each independently:
+ * Runs the probes of all running containers independently:
  *
- *   liveness   undefined -> success; `failureThreshold` failures in a row -> failure: the container is killed
- *   startup    the same, and until it succeeds the other two wait
- *   readiness  starts as failure; thresholds both ways; never kills
+ *   liveness   `failureThreshold` consecutive failures kill the container
+ *   startup    like liveness, and blocks the other two until it succeeds
+ *   readiness  starts as failed, uses both thresholds, and never kills the container
  */
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;

@@ -134,12 +134,12 @@ test('all preStop hooks run at once, then sidecars stop one after another', asyn
   ]);
 });
 
-test('when the grace period is over, all containers have two more seconds, together', async () => {
+test('after the grace period, all containers share two more seconds', async () => {
   const stops = ['main', 'first', 'second'].map((name) => `30 stop ${name} within 2`);
   expect((await endPod({ hook: 33, exit: 5 })).toSorted()).toEqual([...hooks, ...stops].toSorted());
 });
 
-test('a shorter grace period also applies to hooks that run, and to sidecars that wait', async () => {
+test('a shorter grace period also applies to running hooks and waiting sidecars', async () => {
   const stops = ['main', 'first', 'second'].map((name) => `5 stop ${name} within 2`);
   expect((await endPod({ hook: 20, exit: 5 }, { shortenAt: 4 })).toSorted()).toEqual([...hooks, ...stops].toSorted());
 });

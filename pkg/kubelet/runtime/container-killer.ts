@@ -18,7 +18,7 @@ const graceSecondsDefault = 30;
 const stopSecondsMin = 2;
 /** The minimum grace period, also for force-deleted pods. */
 const forcedSecondsMin = 1;
-/** 68 years. The API accepts any 64-bit number, the runtime's timeouts do not. */
+/** 68 years. The API accepts any 64-bit number, but the runtime's timeouts do not. */
 const graceSecondsMax = 2 ** 31 - 1;
 
 function boundedGrace(seconds: number): number {
@@ -166,7 +166,7 @@ export class ContainerKiller {
     await this.#inTime(running, ending);
   }
 
-  /** Waits for work that never rejects, but not longer than the grace period, which may be shortened meanwhile. */
+  /** Waits for `work`, which must not reject, until the grace period expires. The period may be shortened meanwhile. */
   async #inTime(work: Promise<unknown>, ending: Ending): Promise<void> {
     let timer: Timer | undefined;
     await new Promise<void>((resolve) => {

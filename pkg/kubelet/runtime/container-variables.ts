@@ -41,7 +41,7 @@ export async function containerVariables(
   return all;
 }
 
-/** `binaryData` is for volumes only: it can hold NUL bytes, with which no process starts. */
+/** Ignore `binaryData`, because it can contain NUL bytes, which would prevent the process from starting. */
 const textValues = (map: ConfigMap): ReadonlyMap<string, Buffer> => configMapContents({ ...map, binaryData: {} });
 
 async function fromSource(

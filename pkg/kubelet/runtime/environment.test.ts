@@ -15,7 +15,7 @@ writeFileSync(path.join(directory, 'node.env'), "PORT='22'\n");
 symlinkSync('app.env', path.join(volume, 'link'));
 symlinkSync('../node.env', path.join(volume, 'out'));
 
-/** Returns the variables of a container with one whose value is in a file. */
+/** Returns the environment of a container with one variable that is read from a file. */
 async function variables(file: string, key: string, optional = false, volumeName = 'config'): Promise<object> {
   const env: EnvVar[] = [{ name: 'A', valueFrom: { fileKeyRef: { volumeName, path: file, key, optional } } }];
   const container = { name: 'c', env };
@@ -31,7 +31,7 @@ test('a value comes from a file that an earlier container wrote', async () => {
   expect(await variables('link', 'PORT')).toEqual({ A: '80' });
 });
 
-test('a file or a key that is missing stops the container, unless it is optional', async () => {
+test('a missing file or key blocks the container, unless it is optional', async () => {
   await expect(variables('app.env', 'HOST')).rejects.toThrow('couldn\'t find key HOST in file "app.env"');
   await expect(variables('none', 'PORT')).rejects.toThrow('file "none" not found in volume "config"');
   await expect(variables('app.env', 'PORT', true, 'other')).rejects.toThrow('no container mounts the volume "other"');
@@ -39,7 +39,7 @@ test('a file or a key that is missing stops the container, unless it is optional
   expect(await variables('none', 'PORT', true)).toEqual({});
 });
 
-test('files of the node are not read', async () => {
+test('does not read host files', async () => {
   for (const file of ['out', '../node.env', '.']) await expect(variables(file, 'PORT')).rejects.toThrow('not found');
 });
 

@@ -44,7 +44,7 @@ test('an httpGet hook calls the named port within the remaining grace period, ev
   await expect(runHook(deps, { httpGet: { port: 'admin' } }, target)).rejects.toThrow("couldn't find port: admin");
 });
 
-test('an httpGet hook may take longer than 24 days, as the grace period', async () => {
+test('an httpGet hook supports a grace period of more than 24 days', async () => {
   const slow = createServer((_, response) => void setImmediate(() => response.end('ok')));
   await new Promise<void>((resolve) => slow.listen(0, '127.0.0.1', resolve));
   const { port } = slow.address() as AddressInfo;

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
-/** User ids of the node, and group ids with the same numbers. */
+/** A range of host user IDs and the matching group IDs. */
 export interface IdRange {
   readonly first: number;
   readonly count: number;

@@ -7,7 +7,7 @@ import { KubeletRig } from '../testing/kubelet-rig.ts';
 import { type IdRange, parseSubordinateIds, subordinateIds } from './id-ranges.ts';
 import { UserNamespaces } from './user-namespaces.ts';
 
-// The tests use real files, which take real time.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 const unit = 65_536;

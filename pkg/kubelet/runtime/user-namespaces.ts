@@ -50,7 +50,7 @@ export class UserNamespaces {
     this.#ids = { first: deps.idsPerPod, count: deps.idsPerPod * deps.podsMax };
   }
 
-  /** Reads which ids are taken. Rejects with KubeletError if the node's ids do not suffice for its pods. */
+  /** Loads the allocated IDs. Rejects with KubeletError if the node has too few IDs for its pods. */
   async load(): Promise<void> {
     const { podsDir, idsPerPod, podsMax, ids } = this.#deps;
     this.#ids = (await ids()) ?? this.#ids;
@@ -114,7 +114,7 @@ export class UserNamespaces {
     return first;
   }
 
-  /** Returns undefined for mappings that this kubelet, as it is configured, would not have written. */
+  /** Returns undefined if the mappings do not match this kubelet's configuration. */
   #firstIdOf({ uidMappings, gidMappings }: Mappings): number | undefined {
     const { idsPerPod } = this.#deps;
     const [mapping] = uidMappings;

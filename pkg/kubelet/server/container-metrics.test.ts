@@ -93,7 +93,7 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     fs_writes_bytes_total: ',device="/dev/vda"} 512',
     pressure_io_waiting_seconds_total: '} 2.5',
     pressure_io_stalled_seconds_total: '} 0',
-    // This kernel does not measure it.
+    // This kernel does not report it.
     pressure_cpu_waiting_seconds_total: undefined,
     processes: '} 3',
     file_descriptors: '} 30',

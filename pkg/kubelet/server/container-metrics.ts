@@ -18,13 +18,13 @@ export interface ContainerHoldings extends OpenFiles {
 export interface ContainerFigures {
   readonly containers: readonly RuntimeContainer[];
   readonly hostInfo: { readonly cpuMilli: number; readonly memoryBytes: number };
-  /** By the uid of the pod or the container's id. */
+  /** Keyed by pod UID or container ID. */
   readonly details: ReadonlyMap<string, CgroupDetails>;
-  /** By the container's id. */
+  /** Keyed by container ID. */
   readonly holdings: ReadonlyMap<string, ContainerHoldings>;
 }
 
-/** A cgroup with the labels that dashboards select by; those of a pod or of the node have no container. */
+/** A cgroup and its metric labels. Pod and node cgroups have no container label. */
 interface Row {
   readonly labels: string;
   readonly atMs: number;
@@ -145,9 +145,9 @@ const holdingMetrics: readonly (readonly [string, (holdings: ContainerHoldings) 
   ['container_file_descriptors', ({ descriptors }) => descriptors],
   ['container_sockets', ({ sockets }) => sockets],
   ['container_spec_cpu_shares', ({ limits }) => limits.cpuShares],
-  // No limit, no quota, as upstream does.
+  // As upstream does, omit the quota if there is no CPU limit.
   ['container_spec_cpu_quota', ({ limits }) => (limits.cpuQuotaUs === 0 ? undefined : limits.cpuQuotaUs)],
-  // The same for every container: the kubelet accepts no other one.
+  // The kubelet accepts only this period.
   ['container_spec_cpu_period', () => cpuPeriodUs],
   ['container_spec_memory_limit_bytes', ({ limits }) => limits.memoryBytes],
 ];

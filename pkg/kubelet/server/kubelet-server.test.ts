@@ -131,7 +131,7 @@ test("/logs serves the node's logs and no other files", async () => {
   });
 });
 
-test('/logs?query=SERVICE shows the log of a service, where that is allowed', async () => {
+test("/logs?query=SERVICE shows a service's log if log queries are enabled", async () => {
   writeFileSync(path.join(logs, 'agent-of-this-test.log'), 'line\n');
   const page = '/logs/?query=agent-of-this-test';
   await serving({ enableSystemLogQuery: true }, async (port) => {

@@ -47,7 +47,7 @@ export interface ServerView extends StatusView {
 export interface KubeletServerOptions {
   readonly address: string;
   readonly port: number;
-  /** Read again every 10 s, since others may replace the files. */
+  /** Reloaded every 10 s, because the files may be replaced. */
   readonly pair: () => ServingPair;
   readonly clientCa: () => string | undefined;
   readonly tlsLimits: TlsLimits;
@@ -248,7 +248,7 @@ export class KubeletServer implements Runnable {
     return pod;
   }
 
-  /** Returns the id of the container that runs, for a path of namespace, name, optional uid and container. */
+  /** Returns the ID of the running container for a path of namespace, name, optional UID and container. */
   #containerId(parts: readonly string[]): string {
     const pod = this.#pod(parts[0], parts[1]);
     const name = parts[parts.length - 1] ?? '';

@@ -25,7 +25,7 @@ async function reply(query: string): Promise<string | false> {
   return (await serveLogQuery(new URLSearchParams(query), directory, response, journalctl)) ? body : false;
 }
 
-test('services that log to the journal are read there, all others from their files', async () => {
+test('reads services from the journal if they log there, and otherwise from their files', async () => {
   expect(await reply('query=kubelet')).toBe('--utc --no-pager --output=short-precise --unit=kubelet\ntrouble\n');
   const chosen = 'boot=0&tailLines=3&pattern=a b&sinceTime=2026-01-31T12:00:00Z&untilTime=2026-01-31T13:00:00Z';
   expect(await reply(`query=kubelet&${chosen}`)).toContain(
@@ -35,7 +35,7 @@ test('services that log to the journal are read there, all others from their fil
   expect(await reply('query=proxy&boot=0')).toContain('query resolved to log files for [proxy]');
 });
 
-test('a path is that of a file', async () => {
+test('treats a path as a log file', async () => {
   expect(await reply('query=/boot.log')).toBe('started\n');
   await expect(reply('query=/none.log')).rejects.toThrow('"/none.log" not found');
   await expect(reply('query=../../etc/passwd')).rejects.toThrow('not found');

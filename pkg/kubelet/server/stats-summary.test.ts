@@ -21,7 +21,7 @@ const pressure = { some: waited, full: waited };
 
 const space = { capacityBytes: 100, availableBytes: 60, inodes: 10, inodesFree: 7 };
 
-/** The pod has used more than its running container: it was restarted, and the sandbox counts. */
+/** The pod's usage exceeds its running container's, because it includes the sandbox and an earlier instance. */
 const inputs = (cpuNs: number, atMs = nowMs): SummaryInputs => ({
   stats: [row],
   pods: [
@@ -119,7 +119,7 @@ test('/metrics/resource has the node, its containers and its pods', () => {
   ]);
 });
 
-test('/stats/summary has the swap of the node, its pods and its containers, also where there is none', () => {
+test('/stats/summary has node, pod and container swap, even if it is zero', () => {
   const time = '2026-11-20T14:00:00Z';
   const of = (given: SummaryInputs): unknown => {
     const { node, pods } = statsSummary(given, new CpuRates(), new Map());
@@ -193,7 +193,7 @@ test('/stats/summary has pod usage rates and PVC usage', () => {
         txErrors: 2,
         interfaces: [{ name: 'eth0', rxBytes: 500, rxErrors: 1, txBytes: 600, txErrors: 2 }],
       },
-      // The node's file system. Only the pod's volumes that are on it count.
+      // Counts only the pod's volumes that are on the node's file system.
       'ephemeral-storage': {
         time,
         capacityBytes: 10,

@@ -42,7 +42,7 @@ export interface PodUsage extends CgroupUsage {
   readonly startTime: string | undefined;
   /** The path of its cgroup. */
   readonly cgroup: string;
-  /** Its interfaces; none with the host's network. */
+  /** The pod's interfaces. Empty with hostNetwork. */
   readonly networks: readonly NetworkCounters[];
 }
 
@@ -90,7 +90,7 @@ export interface UsageInputs {
 
 /** File system usage of containers. */
 export interface StorageUsage {
-  /** The size of the logs, by the container's id. */
+  /** Log sizes by container ID. */
   readonly logs: ReadonlyMap<string, DiskAmount>;
   readonly logDisk: DiskSpace;
   /** The disk of images and writable layers. */
@@ -111,11 +111,11 @@ export interface SummaryInputs extends UsageInputs {
   readonly ownVolumes: readonly OwnVolumeUsage[];
   readonly storage: StorageUsage;
   readonly system: readonly SystemUsage[];
-  /** By the uid of the pod or the container's id. */
+  /** Keyed by pod UID or container ID. */
   readonly pressures: ReadonlyMap<string, Pressures>;
-  /** 0 for no limit, by the uid of the pod or the container's id. */
+  /** Keyed by pod UID or container ID. 0 means no limit. */
   readonly memoryLimits: ReadonlyMap<string, number>;
-  /** How many processes run, by the uid of the pod. */
+  /** Process counts by pod UID. */
   readonly processes: ReadonlyMap<string, number>;
 }
 

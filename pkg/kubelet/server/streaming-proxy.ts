@@ -35,7 +35,7 @@ export async function passThrough(request: IncomingMessage, client: Duplex, head
   upstream.on('close', () => client.end());
 }
 
-/** Some clients announce a chunked body for a request without one: its end precedes the first byte of the stream. */
+/** Some clients declare a chunked body for a request without one. Its terminator precedes the stream's first byte. */
 async function afterEmptyBody(client: Duplex, head: Buffer): Promise<Buffer> {
   let bytes = head;
   while (bytes.length < emptyChunkedBody.length) {

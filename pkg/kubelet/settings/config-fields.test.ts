@@ -8,7 +8,7 @@ test('the table covers every field', () => {
   expect(Object.keys(fieldRules).sort()).toEqual(Object.keys(configFieldTypes).sort());
 });
 
-/** A value of the field's type that is no default of any field. */
+/** A value of the field's type that is not the default of any field. */
 const unusual = { string: 'unusual', number: 987_654, boolean: true, list: ['unusual'], object: { unusual: 'x' } };
 
 const names = (choose: 'only' | 'unneeded'): readonly string[] =>

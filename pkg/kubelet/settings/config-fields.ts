@@ -177,7 +177,7 @@ function isSame(value: JsonValue | undefined, other: JsonValue | undefined): boo
   return meaningOf(value) === meaningOf(other);
 }
 
-/** The nanoseconds of a duration; any other value as it is. */
+/** Converts a duration to nanoseconds, and returns other values unchanged. */
 function meaningOf(value: JsonValue | undefined): unknown {
   const read = typeof value === 'string' ? readDuration(value) : value;
   return typeof read === 'bigint' ? read : value;

@@ -70,7 +70,7 @@ describe('KubeletConfiguration', () => {
     [{ fileCheckFrequency: '5 minutes' }, 'fileCheckFrequency'],
     [{ authorization: { mode: 'Maybe' } }, 'neither AlwaysAllow nor Webhook'],
   ])('rejects %j', (source, text) => expect(() => settingsFrom(source as never)).toThrow(text));
-  test('pulls are parallel without a limit once they are not serial', () => {
+  test('parallel pulls are unlimited when serializeImagePulls is false', () => {
     expect(settingsFrom({}).parallelImagePulls).toBe(1);
     expect(settingsFrom({ serializeImagePulls: false }).parallelImagePulls).toBe(Infinity);
     expect(settingsFrom({ serializeImagePulls: false, maxParallelImagePulls: 3 }).parallelImagePulls).toBe(3);
@@ -165,7 +165,7 @@ test('paths and the subresources that authorize them', () => {
 
 describe('static pods', () => {
   const text = 'apiVersion: v1\nkind: Pod\nmetadata: {name: etcd}\nspec: {containers: [{name: c, image: i}]}\n';
-  test('the same manifest always gives the same pod; another node or text gives another one', () => {
+  test('a manifest always yields the same pod; a different node or content yields a different one', () => {
     const [pod] = parseManifest(text);
     const complete = (node: string, seen: string): string | undefined =>
       completeStaticPod(pod as never, { nodeName: node, file: '/m/etcd.yaml', seen }).metadata.uid;

@@ -79,7 +79,7 @@ export interface KubeletSettings {
   readonly podsPerCore: number;
   readonly hardThresholds: readonly Threshold[];
   readonly softThresholds: readonly Threshold[];
-  /** The longest grace period of pods that are evicted for a soft threshold. Infinity: each pod has its own. */
+  /** The maximum grace period for soft evictions. Infinity means that each pod uses its own. */
   readonly evictionGraceSecondsMax: number;
   readonly pressureTransitionMs: number;
   /** The stages of graceful node shutdown. Empty if it is disabled. */
@@ -91,7 +91,7 @@ export interface KubeletSettings {
   readonly seccompDefault: boolean;
   readonly restartDelayMsMax: number;
   readonly localStorageLimits: boolean;
-  /** Whether the kernel's flags must have the expected values already. */
+  /** Whether sysctls must already have the expected values. */
   readonly protectKernelDefaults: boolean;
   readonly makeIptablesChains: boolean;
   readonly failCgroupV1: boolean;
@@ -103,9 +103,9 @@ export interface KubeletSettings {
   readonly failSwapOn: boolean;
   /** Whether containers can use swap. */
   readonly limitedSwap: boolean;
-  /** How many user ids a pod with a user namespace has. */
+  /** The number of user IDs in each pod's user namespace. */
   readonly idsPerPod: number;
-  /** Which images on the node need the pod's credentials. */
+  /** Which cached images require verification of the pod's credentials. */
   readonly imageVerification: VerificationRules;
   /** Names, or prefixes that end in *. */
   readonly allowedUnsafeSysctls: readonly string[];
@@ -168,7 +168,7 @@ function checkType(name: string, value: JsonValue | undefined, shape?: Shape): v
   }
 }
 
-/** Reads fields that have passed `checkType`; one that has no value and no default is '', 0, false or empty. */
+/** Reads fields that have passed `checkType`. A field without a value or default is '', 0, false or empty. */
 class Reader {
   readonly #fields: JsonObject;
   constructor(fields: JsonObject) {

@@ -6,7 +6,7 @@ function pod(priority: number): Pod {
 }
 const none = { shutdownGracePeriodMs: 0, shutdownGracePeriodCriticalPodsMs: 0, shutdownGracePeriodByPodPriority: [] };
 
-test('critical pods have the last part of the whole grace period', () => {
+test('critical pods get the final part of the total grace period', () => {
   const fields = { ...none, shutdownGracePeriodMs: 30_000, shutdownGracePeriodCriticalPodsMs: 10_000 };
   expect(shutdownSteps(fields)).toEqual([
     { priority: 0, graceSeconds: 20 },

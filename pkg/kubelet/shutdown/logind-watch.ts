@@ -120,7 +120,8 @@ function prepares(line: string): boolean | undefined {
 }
 
 /**
- * Resolves when the lock is held: until the process is killed or this one ends, which closes the pipe that `cat` reads.
+ * Resolves when the inhibitor lock is held. It is released when the child is killed, or when this process exits and
+ * closes the pipe that `cat` reads.
  */
 async function holdShutdown(): Promise<ChildProcess> {
   const why = 'Kubelet needs time to handle node shutdown';

@@ -15,7 +15,7 @@ export class ManifestPods {
     return this.#areKnown;
   }
 
-  /** `isComplete`: each file was read, now or before. */
+  /** `isComplete` means that every file has been read at least once. */
   set(found: readonly Pod[], isComplete: boolean): void {
     this.#areKnown ||= isComplete;
     this.#byUid = new Map(found.map((pod) => [podUid(pod), pod]));

@@ -64,7 +64,7 @@ export class MirrorPods implements Runnable {
     });
   }
 
-  /** Call when a static pod or mirror with this key was added, changed or removed. */
+  /** Call this when a static pod or mirror pod with this key is added, changed or removed. */
   check(key: string): void {
     this.#queue.add(key);
   }

@@ -54,7 +54,7 @@ test('pods are kept while the directory is unreadable, and removed when it is de
   const found = await reports(
     () => {
       renameSync(directory, path.join(root, 'aside'));
-      writeFileSync(directory, 'not a folder');
+      writeFileSync(directory, 'not a directory');
     },
     () => {
       unlinkSync(directory);
@@ -65,7 +65,7 @@ test('pods are kept while the directory is unreadable, and removed when it is de
   expect(found).toEqual(['etcd-w1', 'nothing', 'etcd-w1', '']);
 });
 
-test('the pod of a file that cannot be read stays; at the start, others count as unknown', async () => {
+test('keeps the pod of an unreadable file, and reports the list as incomplete at startup', async () => {
   write('etcd');
   const loop = (): void => {
     rmSync(file('etcd.yaml'));

@@ -45,7 +45,7 @@ export class StaticPods implements Runnable {
     deps: {
       readonly clock: Clock;
       readonly logger: Logger;
-      /** `isComplete`: each file was read, now or before. Otherwise there may be more pods than these. */
+      /** `isComplete` means that every file has been read at least once. Otherwise some pods may be missing. */
       readonly onPods: (pods: readonly Pod[], isComplete: boolean) => void;
     },
   ) {
@@ -125,7 +125,7 @@ export class StaticPods implements Runnable {
     const known = this.#files.get(name);
     let content: Buffer;
     try {
-      // Reading a pipe would not end.
+      // Stat first, because reading a pipe would block forever.
       const found = await stat(file);
       if (!found.isFile()) return true;
       if (found.size > manifestBytesMax) {

@@ -1,8 +1,8 @@
 import type { LogicalCpu } from '../pinning/cpu.ts';
 
 /**
- * A uniform CPU topology with one socket per `nodesPerSocket` NUMA nodes and one cache per node. Second threads are
- * numbered after all first threads, as on most hosts.
+ * A uniform CPU topology with one socket per `nodesPerSocket` NUMA nodes and one cache per node. As on most hosts,
+ * sibling threads are numbered after the first threads of all cores.
  */
 export function cpus({
   nodes = 1,

@@ -54,7 +54,7 @@ export class KubeletRig {
   readonly server = new FakeApiServer({ clock: this.clock, random: new SeededRandom(5) });
   readonly runtime = new MemoryRuntime(this.clock);
   readonly cgroups = new MemoryCgroups();
-  /** The slices of systemd, if it manages the node. */
+  /** The systemd slices, if systemd manages the node. */
   slices: SliceUnits | undefined;
   /** Additional kubelet configuration; read when a kubelet starts. */
   settings: JsonObject = {};
@@ -65,7 +65,6 @@ export class KubeletRig {
   cpus: readonly LogicalCpu[] = [0, 1].map((id) => ({ id, core: id, socket: 0, numaNode: 0, cache: 0 }));
   /** The subordinate IDs for pods. */
   subordinateIds: IdRange | undefined;
-  /** The host's available resources. */
   /** Network counters by PID. */
   readonly networks = new Map<number | 'self', readonly NetworkCounters[]>();
   systemCgroups: SystemCgroupNames = {};
@@ -221,7 +220,7 @@ export class KubeletRig {
     await advanceSeconds(this.clock, seconds);
   }
 
-  /** Containers mount all volumes, unless the spec says how. */
+  /** Containers mount all volumes unless the spec has its own mounts. */
   run(name: string, spec: Partial<Pod['spec']> = {}): void {
     const volumeMounts = spec.volumes?.map((volume) => ({ name: volume.name, mountPath: `/${volume.name}` }));
     const containers = (spec.containers ?? [{ name, image: 'busybox:1' }]).map((container) =>
@@ -241,7 +240,7 @@ export class KubeletRig {
       status: { phase: 'Pending' },
     });
   }
-  /** Deletes a pod like a user: the kubelet completes the deletion. */
+  /** Deletes a pod gracefully, leaving the kubelet to complete the deletion. */
   async delete(name: string): Promise<void> {
     const deps = { clock: this.clock, random: new SeededRandom(8), logger: silentLogger };
     const user = new MemoryTransport(this.server).client(deps);

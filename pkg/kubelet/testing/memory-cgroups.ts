@@ -58,29 +58,29 @@ export class MemoryCgroups implements Cgroups {
   limitsSwap(): boolean {
     return true;
   }
-  /** By the name of the cgroup, or the container's id. */
+  /** Keyed by cgroup name or container ID. */
   readonly swaps = new Map<string, SwapUsage>();
   async swap(name: string, containerId?: string): Promise<SwapUsage> {
     const found = this.swaps.get(containerId ?? name);
     return found === undefined ? Promise.reject(new Error(`there is no cgroup ${name}`)) : Promise.resolve(found);
   }
-  /** By the name of the cgroup, or the container's id. */
+  /** Keyed by cgroup name or container ID. */
   readonly detailed = new Map<string, CgroupDetails>();
   async details(name: string, containerId?: string): Promise<CgroupDetails> {
     const found = this.detailed.get(containerId ?? name);
     return found === undefined ? Promise.reject(new Error(`there is no cgroup ${name}`)) : Promise.resolve(found);
   }
-  /** By the name of the cgroup, or the container's id. */
+  /** Keyed by cgroup name or container ID. */
   readonly waited = new Map<string, Pressures>();
   async pressures(name: string, containerId?: string): Promise<Pressures> {
     return Promise.resolve(this.waited.get(containerId ?? name) ?? {});
   }
-  /** By the container's id. */
+  /** Keyed by container ID. */
   readonly containers = new Map<string, ContainerCgroup>();
   async container(_name: string, id: string): Promise<ContainerCgroup | undefined> {
     return Promise.resolve(this.containers.get(id));
   }
-  /** How many processes there are, by name of the cgroup. */
+  /** Process counts by cgroup name. */
   readonly running = new Map<string, number>();
   async processes(name: string): Promise<readonly number[]> {
     return Promise.resolve(Array.from({ length: this.running.get(name) ?? 1 }, (_, index) => index + 2));

@@ -56,10 +56,10 @@ export class MemoryRuntime implements ContainerRuntime {
   readonly #stopping = new Map<string, () => void>();
   /** The grace periods of stop calls, in call order. */
   readonly graceSeconds: number[] = [];
-  /** Images whose pulls do not end until they are cancelled. */
+  /** Images whose pulls hang until they are cancelled. */
   readonly endless = new Set<string>();
   #closing = new AbortController();
-  /** Whether the runtime reports that systemd makes its cgroups. */
+  /** Whether the runtime reports the systemd cgroup driver. */
   systemdCgroups: boolean | undefined;
   /** The handlers that the runtime reports. */
   handlers: readonly RuntimeHandler[] = [];
@@ -97,7 +97,7 @@ export class MemoryRuntime implements ContainerRuntime {
     if (newest?.state !== 'CONTAINER_RUNNING') throw new Error(`no container ${name} runs`);
     this.#end(newest, exitCode);
   }
-  /** Simulates a reboot, or killed pause processes: sandboxes are not ready, and mostly no process runs. */
+  /** Simulates a reboot or killed pause processes. Sandboxes become not ready, and by default all processes exit. */
   loseSandboxes({ areProcessesLeft = false } = {}): void {
     for (const sandbox of this.#sandboxes.values()) sandbox.state = 'SANDBOX_NOTREADY';
     if (areProcessesLeft) return;

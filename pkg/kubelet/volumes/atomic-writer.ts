@@ -40,11 +40,11 @@ const dataLink = '..data';
  * Replaces all files of a volume atomically, so that a container sees either the old files or the new ones:
  *
  *   volume/..2026_11_20_14_00_00.123/a/key     the files
- *   volume/..data -> ..2026_11_20_14_00_00.123 renamed over the old link: the one moment of change
- *   volume/a -> ..data/a                       what the container opens
+ *   volume/..data -> ..2026_11_20_14_00_00.123 renamed over the old link, which is the atomic step
+ *   volume/a -> ..data/a                       the path that the container opens
  *
- * Returns false without changing anything if the volume already has these files. What a kubelet that was killed between
- * two of these steps has left is completed or removed. Paths must be relative and inside the volume.
+ * Returns false without changing anything if the volume already has these files. An update that was interrupted by a
+ * killed kubelet is completed or cleaned up. Paths must be relative and inside the volume.
  */
 export async function writeAtomically(
   directory: string,

@@ -73,7 +73,7 @@ test('rejects a name that escapes the claims directory', async () => {
   expect(existsSync(path.join(root, 'kept'))).toBe(true);
 });
 
-test('a snapshot is a copy with modes and links, which later changes of the claim do not reach', async () => {
+test('a snapshot preserves modes and links, and is unaffected by later changes to the claim', async () => {
   const file = (directory: string): string => path.join(root, directory, 'deep/file');
   await mkdir(path.join(root, 'pvc-1/deep'), { recursive: true });
   await writeFile(file('pvc-1'), 'first');

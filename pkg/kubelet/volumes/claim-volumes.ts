@@ -41,13 +41,13 @@ export interface ClaimUse {
   readonly name: string;
   readonly claimName: string;
   readonly readOnly: boolean;
-  /** The claim exists for this pod only, and belongs to it. */
+  /** Whether this is an ephemeral PVC that the pod owns. */
   readonly isEphemeral: boolean;
-  /** It was set up completely for the same pod before. */
+  /** Whether the volume was already fully set up for this pod. */
   readonly isSetUp: boolean;
 }
 
-/** The volume cannot be used on this node. The message is that of the event. */
+/** The volume cannot be used on this node. The message is used for the event. */
 export class NodeAffinityError extends Error {}
 
 const localPlugin = 'kubernetes.io/local-volume';
@@ -71,7 +71,7 @@ export class ClaimVolumes {
     const { hostPath, local, nfs, mountOptions = [], volumeMode = 'Filesystem' } = volume.spec;
     assertMode(pod, use.name, volumeMode);
     const required = volume.spec.nodeAffinity?.required;
-    // The scheduler never sees a pod with nodeName. A pod that has the volume keeps it when labels change.
+    // Pods with nodeName bypass the scheduler. A pod that already has the volume keeps it when labels change.
     if (required !== undefined && !use.isSetUp && !matchesNodeSelector(required, this.#deps.node()))
       throw new NodeAffinityError(
         `MountVolume.NodeAffinity check failed for volume "${name}" : no matching NodeSelectorTerms`,
@@ -177,7 +177,7 @@ export class ClaimVolumes {
   }
 }
 
-/** Returns the file system of a local device. Clients written in Go send an empty one for none. */
+/** Returns the file system type of a local device. Go clients send an empty string if it is unset. */
 export function localFileSystem({ fsType = '' }: LocalVolumeSource): string {
   return fsType === '' ? 'ext4' : fsType;
 }

@@ -61,7 +61,7 @@ async function copyInto(part: string, source: string, signal: AbortSignal): Prom
   } catch (err) {
     if (!errorMessage(err).includes('File name too long')) throw err;
   }
-  // cp builds whole paths, which end at PATH_MAX.
+  // cp builds full paths, which are limited to PATH_MAX.
   await removeTree(part);
   await mkdir(part);
   const name = path.basename(source);

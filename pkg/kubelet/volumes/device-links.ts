@@ -46,7 +46,7 @@ export async function linkDevice(volume: PodDevice, device: string): Promise<voi
     try {
       await rm(link, { recursive: true, force: true });
     } catch (err) {
-      // Upstream's kubelet mounts the device there, which serves as well.
+      // Upstream's kubelet bind-mounts the device there, which works too.
       if (errorCode(err) === 'EBUSY') continue;
       throw err;
     }

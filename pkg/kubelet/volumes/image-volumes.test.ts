@@ -114,7 +114,7 @@ test('a failed pull keeps its own reason', async () => {
   expect(node.mounted.size).toBe(0);
 });
 
-test('containerd mounts images and parts of them since 2.2, other runtimes always', () => {
+test('containerd supports image mounts with subpaths since 2.2, and other runtimes always do', () => {
   expect(
     ['1.7.9', '2.0.4', '2.1.9', '2.2.0-rc.1', 'v2.2.1', '3.0.0'].map((version) => mountsImages('containerd', version)),
   ).toEqual([false, false, false, true, true, true]);

@@ -15,8 +15,8 @@ import type { Mounter } from './mounts.ts';
 const pluginDirectory = 'kubernetes.io~image';
 const snapshotterDefault = 'overlayfs';
 /**
- * The first containerd version that follows both fields of CRI mounts. 2.1 ignores `image_sub_path` and mounts the whole
- * image; older ones ignore `image`, too.
+ * The first containerd version that supports both CRI mount fields. 2.1 ignores `image_sub_path` and mounts the whole
+ * image. Older versions also ignore `image`.
  */
 const ownMountsSince: readonly [major: number, minor: number] = [2, 2];
 

@@ -18,7 +18,7 @@ export interface LocalSizesDeps {
 /** A local volume as used by one pod. */
 export interface LocalVolume {
   readonly claim: PersistentVolumeClaim;
-  /** Where the pod's containers find it on the node. */
+  /** The volume's path on the node. */
   readonly path: string;
   /** The device whose file system is mounted there. Directories and raw devices need no resizing. */
   readonly device?: string;

@@ -34,7 +34,7 @@ test.each([
   await mounter.tmpfs('/a', 4096);
   await mounter.tmpfs('/b', 4096);
   const volume = `mount -t tmpfs -o ${options} tmpfs`;
-  // The first call tries it.
+  // The first call probes for noswap support.
   expect(mounted.filter((line) => !/^umount| noswap tmpfs/.test(line))).toEqual([volume, volume]);
   expect(mounted.filter((line) => line.includes('-o noswap'))).toHaveLength(1);
 });

@@ -126,7 +126,7 @@ export class SystemMounter implements Mounter {
     this.#keepsMemory ??= this.#tryNoswap().catch(() => false);
     return this.#keepsMemory;
   }
-  /** Linux has the option since 6.4, some distributions have it in older ones, and a user namespace may not use it. */
+  /** Linux supports noswap since 6.4, some distributions backport it, and it is not allowed in a user namespace. */
   async #tryNoswap(): Promise<boolean> {
     const directory = await mkdtemp(path.join(tmpdir(), 'tmpfs-noswap-'));
     try {
@@ -142,7 +142,7 @@ export class SystemMounter implements Mounter {
   }
   async bind(source: string, target: string, options: readonly string[] = []): Promise<void> {
     await this.#shell.run('mount', ['--no-canonicalize', '--bind', source, target]);
-    // The kernel ignores options of the first call.
+    // The kernel ignores options on the initial bind mount, so remount.
     if (options.length > 0) await this.#shell.run('mount', ['-o', ['remount', 'bind', ...options].join(','), target]);
   }
   async bindReadOnly(source: string, target: string): Promise<void> {

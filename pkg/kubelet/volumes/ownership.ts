@@ -19,7 +19,7 @@ export async function giveToGroup(volume: string, group: number, onlyOnMismatch:
   const directory = await realpath(volume);
   const root = await lstat(directory);
   if (onlyOnMismatch && root.gid === group && (root.mode & 0o2070) === 0o2070) return;
-  // The root comes last: OnRootMismatch takes it as the sign that the rest is done.
+  // Change the root last, because OnRootMismatch treats it as proof that the rest is done.
   await walkTree(directory, {
     enter: async (entry) => (entry.stats.isDirectory() ? undefined : giveOne(entry, group)),
     leave: async (entry) => giveOne(entry, group),
@@ -27,8 +27,8 @@ export async function giveToGroup(volume: string, group: number, onlyOnMismatch:
 }
 
 /**
- * Errors that no retry fixes: an immutable file, a read-only snapshot directory, an export with root_squash, a file that
- * another pod has removed. As upstream, the pod starts anyway.
+ * Permanent errors: an immutable file, a read-only snapshot directory, an export with root_squash, or a file that
+ * another pod has removed. The pod starts anyway, as it does upstream.
  */
 const tolerated = new Set(['ENOENT', 'EPERM', 'EACCES', 'EROFS', 'ENOTSUP', 'EINVAL', 'ESTALE', 'EDQUOT']);
 
@@ -47,7 +47,7 @@ async function giveOne({ stats, address }: TreeEntry, group: number): Promise<vo
 /** O_PATH: opens any file without reading it or blocking. */
 const pathOnly = 0o10000000;
 
-/** A running pod that shares the volume can replace the file by a link to a file of the node. */
+/** A running pod that shares the volume could replace the file with a symlink to a host file. */
 async function chmodUnlessLink(address: Buffer, mode: number): Promise<void> {
   if (process.platform !== 'linux') return chmod(address, mode);
   const handle = await open(address, constants.O_NOFOLLOW | pathOnly);

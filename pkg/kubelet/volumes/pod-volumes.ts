@@ -46,7 +46,7 @@ export function isLive(volume: Volume): boolean {
   );
 }
 
-/** Returns the volumes that containers use. Upstream sets up no others: what they refer to may be absent. */
+/** Returns the volumes that containers use. Like upstream, skips the others, whose sources may not exist. */
 function usedVolumes({ spec }: Pod): readonly Volume[] {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const names = new Set(
@@ -57,7 +57,7 @@ function usedVolumes({ spec }: Pod): readonly Volume[] {
   return (spec.volumes ?? []).filter(({ name }) => names.has(name));
 }
 
-/** Whether containers can change the volume's owners and modes, which a later kubelet must leave as they are. */
+/** Whether containers can change the volume's ownership and modes, which a restarted kubelet must preserve. */
 function isTheirs({ emptyDir, persistentVolumeClaim, ephemeral, csi }: Volume): boolean {
   return [emptyDir, persistentVolumeClaim, ephemeral, csi].some((source) => source !== undefined);
 }
@@ -359,7 +359,7 @@ export class PodVolumes {
     await csi.tearDown(uid);
     for (const point of await mounter.below(directory)) await mounter.unmount(point);
     if ((await mounter.below(directory)).length > 0)
-      throw new KubeletError('volume', `something is still mounted below ${directory}`);
+      throw new KubeletError('volume', `found remaining mounts under ${directory}`);
     await this.#deps.images.release(uid, directory);
     await unlinkLocalDevices(this.#deps.rootDir, uid);
     await removeTree(directory);

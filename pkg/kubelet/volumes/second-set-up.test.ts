@@ -161,20 +161,20 @@ function picture({ directory, mounts }: World): unknown {
   };
 }
 
-/** Kinds that containers write to, with the volume's mode for them. */
+/** Volume types that containers write to. */
 const writable: readonly (readonly [string, Partial<Volume>])[] = [
   ['emptyDir', { emptyDir: {} }],
   ['emptyDir in memory', { emptyDir: { medium: 'Memory' } }],
   ['emptyDir in huge pages', { emptyDir: { medium: 'HugePages' } }],
-  ['claim on a local folder', { persistentVolumeClaim: { claimName: 'folder' } }],
-  ['claim on a mounted local folder', { persistentVolumeClaim: { claimName: 'bound' } }],
+  ['claim on a local directory', { persistentVolumeClaim: { claimName: 'folder' } }],
+  ['claim on a mounted local directory', { persistentVolumeClaim: { claimName: 'bound' } }],
   ['claim of a driver', { persistentVolumeClaim: { claimName: 'driver' } }],
   ['ephemeral claim', { ephemeral: {} }],
   ['volume of a driver', { csi: { driver: 'd', fsType: 'ext4' } }],
   ['NFS export', { nfs: { server: 's', path: '/' } }],
   ['hostPath', { hostPath: { path: '', type: 'DirectoryOrCreate' } }],
 ];
-/** Kinds that the kubelet writes. */
+/** Volume types that the kubelet writes. */
 const written: readonly (readonly [string, Partial<Volume>])[] = [
   ['configMap', { configMap: { name: 'c', items: [] } }],
   ['secret', { secret: { secretName: 's', items: [] } }],
@@ -186,7 +186,7 @@ const written: readonly (readonly [string, Partial<Volume>])[] = [
 const placed = ({ rootDir }: World, volume: Partial<Volume>): Partial<Volume> =>
   volume.hostPath === undefined ? volume : { hostPath: { ...volume.hostPath, path: path.join(rootDir, 'on-host') } };
 
-/** Sets modes as a database or an SSH client would. They do not work with other modes. */
+/** Sets strict modes, as a database or SSH client requires. */
 function useAsContainer({ directory }: World): void {
   writeFileSync(path.join(directory, 'id_ed25519'), 'secret', { mode: 0o600 });
   mkdirSync(path.join(directory, 'pgdata'), { mode: 0o700 });
@@ -240,7 +240,7 @@ test('a pod from a kubelet version without markers keeps its volumes too', async
   end(node);
 });
 
-testIdempotence<World>('the folder of a claim of the default class', {
+testIdempotence<World>('the directory of a claim of the default class', {
   world,
   directory: ({ rootDir }) => rootDir,
   run: async (node) => {

@@ -17,7 +17,7 @@ const pod = (uid: string, state: object = {}): Pod =>
   ({ metadata: { uid }, status: { containerStatuses: [{ state }] } }) as unknown as Pod;
 const rejection = 'volume uses the ReadWriteOncePod access mode and is already in use by another pod';
 
-test('a second pod gets a ReadWriteOncePod volume when the first is gone, also after a restart of the kubelet', async () => {
+test('a second pod gets a ReadWriteOncePod volume once the first is gone, even after a kubelet restart', async () => {
   await new SinglePodVolumes(rootDir).take(pod('a'), volume('ReadWriteOncePod'));
   const later = new SinglePodVolumes(rootDir);
   await expect(later.take(pod('b'), volume('ReadWriteOncePod'))).rejects.toThrow(rejection);
@@ -40,7 +40,10 @@ test('a running pod from a kubelet version without records keeps its volume', as
   await expect(volumes.take(pod('b', { running: {} }), volume('ReadWriteOncePod'))).resolves.toBeUndefined();
 });
 
-test.each([[['ReadWriteOnce']], [['ReadWriteOnce', 'ReadWriteOncePod']]])('%j is for several pods', async (modes) => {
-  const volumes = new SinglePodVolumes(rootDir);
-  for (const uid of ['a', 'b']) await expect(volumes.take(pod(uid), volume(...modes))).resolves.toBeUndefined();
-});
+test.each([[['ReadWriteOnce']], [['ReadWriteOnce', 'ReadWriteOncePod']]])(
+  '%j can be shared by several pods',
+  async (modes) => {
+    const volumes = new SinglePodVolumes(rootDir);
+    for (const uid of ['a', 'b']) await expect(volumes.take(pod(uid), volume(...modes))).resolves.toBeUndefined();
+  },
+);

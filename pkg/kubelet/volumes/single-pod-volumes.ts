@@ -25,7 +25,7 @@ export class SinglePodVolumes {
     await this.#turns.take(name, async () => {
       const own = this.#mark(podUid(pod), name);
       if (await exists(own)) return;
-      // Another kubelet may have started the pod, which keeps what it has.
+      // A pod that a previous kubelet started keeps its volume.
       if (!isRunning(pod) && (await this.#isTaken(name)))
         throw new KubeletError(
           'volume',

@@ -55,7 +55,7 @@ test('a dangling link is rejected with the name of the subPath', async () => {
   expect(problem).toMatch(/^failed to prepare subPath "link": .*ENOENT/);
 });
 
-test('a volume that is the root directory has subPaths', async () => {
+test('subPaths work when the volume is the root directory', async () => {
   await bindSubPath('/', path.relative('/', path.join(volume, 'new')), path.join(root, 'target'), mounter);
   expect(calls).toEqual(['bind']);
 });

@@ -53,7 +53,7 @@ async function bindInside(volume: string, subPath: string, target: string, mount
   try {
     const wanted = await handle.stat();
     if ((await mounter.below(target)).includes(target)) {
-      // The mount of an earlier container: the path may have been replaced in the volume since.
+      // An earlier container mounted this, and the path may have been replaced in the volume since.
       const mounted = await stat(target);
       if (mounted.dev === wanted.dev && mounted.ino === wanted.ino) return;
       await mounter.unmount(target);
@@ -104,8 +104,8 @@ async function makeMissing(base: string, wanted: string, mode: number): Promise<
 }
 
 /**
- * Reads a file of a volume whose containers may replace it meanwhile: links that lead out of the volume are not followed.
- * Returns undefined if there is no such file.
+ * Reads a file from a volume that containers may modify concurrently. Links that leave the volume are not followed.
+ * Returns undefined if the file does not exist.
  */
 export async function readVolumeFile(volume: string, name: string, bytesMax: number): Promise<string | undefined> {
   const base = await realpath(volume);

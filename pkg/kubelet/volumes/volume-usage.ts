@@ -16,7 +16,7 @@ export interface MountedClaim extends MountedVolume {
   readonly claim: string;
 }
 
-/** A volume that the kubelet has filled, or that starts empty. */
+/** A volume that the kubelet populates, or an emptyDir. */
 export interface OwnVolume extends MountedVolume {
   /** Whether it counts as local ephemeral storage of the pod. */
   readonly isOnDisk: boolean;

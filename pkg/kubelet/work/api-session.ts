@@ -28,9 +28,9 @@ export interface ApiSessionDeps {
   readonly nodeName: string;
   readonly hostname: string;
   readonly leaseSeconds: number;
-  /** Connected here. */
+  /** The session connects it to the API server. */
   readonly api: ApiPods;
-  /** Until all were read, no mirror pod is considered orphaned. */
+  /** No mirror pod is considered orphaned until all manifests have been read. */
   readonly manifests: ManifestPods;
   readonly agent: NodeAgent;
   readonly workers: PodWorkers;
@@ -58,7 +58,7 @@ export class ApiSession implements Runnable {
     this.#deps = deps;
   }
 
-  /** Call when manifests changed, with the static pods before. Does nothing until the node is connected. */
+  /** Call this with the previous static pods when manifests change. Does nothing until the node is connected. */
   checkMirrors(before: readonly Pod[]): void {
     const mirrors = (this.#pods?.list() ?? []).filter(isMirrorPod);
     for (const key of new Set([...before, ...this.#deps.manifests.all(), ...mirrors].map(podKey)))

@@ -50,7 +50,7 @@ export class Housekeeping implements Runnable {
   readonly #deps: HousekeepingDeps;
   #imagesAtMs: number;
   #logsAtMs: number;
-  /** -Infinity: not removed yet by this kubelet. */
+  /** -Infinity until this kubelet has removed leftovers for the first time. */
   #leftoversAtMs = -Infinity;
   #isBusy = true;
   /** Pods that are being stopped, each within its own grace period. */
@@ -113,7 +113,7 @@ export class Housekeeping implements Runnable {
     return this.#deps.complete() && this.#deps.cache.reachable;
   }
 
-  /** Others do not wait for a pod that takes long to stop. */
+  /** Runs concurrently, so that a pod that stops slowly does not block the others. */
   #removeOrphans(): void {
     const { cache, known, logger } = this.#deps;
     const orphans = cache.all().filter(({ uid }) => !known(uid));

@@ -42,7 +42,7 @@ export interface KubeletDeps {
   readonly sendSignal: (pid: number, signal: number) => void;
   /** The subordinate IDs for pods with user namespaces, if the administrator has configured them. */
   readonly subordinateIds: () => Promise<IdRange | undefined>;
-  /** In a user namespace: how many user IDs, from 0 on, exist there. */
+  /** The number of user IDs, starting at 0, that exist in the kubelet's user namespace. */
   readonly mappedIds?: number | undefined;
   readonly cri: ContainerRuntime;
   readonly snapshots: Pick<SnapshotClient, 'view' | 'remove' | 'close'>;

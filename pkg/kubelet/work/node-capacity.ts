@@ -11,7 +11,7 @@ import { isEnding, type PodRecords, type WorkRecord } from './pod-records.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 
-/** Which pods fit on the node. */
+/** Decides which pods fit on the node. */
 export interface PodFit {
   /** Returns why the pod must not run on this node as far as it is known, or undefined. */
   readonly admit: (pod: Pod, others: readonly Pod[]) => PodRejection | undefined;

@@ -143,7 +143,7 @@ test('evicts a pod when all pods exceed allocatable memory, although the host ha
   expect(rig.pod('web')?.status?.message).toContain('Threshold quantity: 100Mi, available: 50Mi. ');
 });
 
-test('a pod whose volume exceeds its size limit is evicted; that is no disruption', async () => {
+test('a pod whose volume exceeds its size limit is evicted without a DisruptionTarget condition', async () => {
   await rig.start();
   await run('web', undefined, { volumes: [{ name: 'e', emptyDir: { sizeLimit: '1Mi' } }] });
   const directory = path.join(rig.directory, 'pods', uid('web'), 'volumes/kubernetes.io~empty-dir/e/deep');

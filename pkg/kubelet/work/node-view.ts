@@ -21,7 +21,7 @@ export interface NodeViewDeps {
   readonly shutdownState: Readonly<ShutdownState>;
 }
 
-/** Returns the node as pod workers need it: its addresses and problems, and which pods fit on it. */
+/** Returns the node state that pod workers need: addresses, problems and admission checks. */
 export function nodeView(deps: NodeViewDeps): NodeView {
   const { settings, identity, addresses, appArmor, allocatable, agent, isPluginResource } = deps;
   const foreignResources = (list: Readonly<Record<string, string>> | undefined): Readonly<Record<string, string>> =>

@@ -65,7 +65,7 @@ export class PodRecords {
       reported: false,
       verdict: undefined,
       status: undefined,
-      // The status of a static pod's mirror can be that of a predecessor.
+      // A mirror pod's status may belong to an earlier static pod.
       history: new ContainerHistory(isStaticPod(pod) ? undefined : pod.status),
       ending: new AbortController(),
       volumesDueMs,

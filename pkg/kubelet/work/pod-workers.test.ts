@@ -7,7 +7,7 @@ import { containerHashAnnotation } from '../contracts/labels.ts';
 import { chooseLog } from '../server/log-request.ts';
 import { KubeletRig } from '../testing/kubelet-rig.ts';
 
-// The tests use real files, which take real time.
+// Time is virtual, but file I/O is real and slow on a busy host.
 jest.setTimeout(240_000);
 
 let rig: KubeletRig;
@@ -186,7 +186,7 @@ describe('a crashed container is restarted', () => {
   });
 });
 
-test('a container that fails its liveness probe again and again is restarted, though it exits with 0', async () => {
+test('a container that keeps failing its liveness probe is restarted, even if it exits with 0', async () => {
   const livenessProbe = { exec: { command: ['check'] }, periodSeconds: 1, failureThreshold: 1 };
   rig.run('web', { restartPolicy: 'OnFailure', containers: [{ name: 'web', image: 'busybox:1', livenessProbe }] });
   await rig.until('it is ready', () => rig.isReady('web'));

@@ -57,7 +57,7 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly removeContainer: (id: string) => Promise<void>;
   readonly removeSandbox: (id: string) => Promise<void>;
   readonly node: NodeView;
-  /** Absent: the node applies every setting of a pod. */
+  /** If absent, the node can apply every pod setting. */
   readonly abilities?: NodeAbilities;
   /** The pods of the current manifests. A manifest may return before its old containers are gone. */
   readonly manifests: Pick<ManifestPods, 'withUid'>;
@@ -141,7 +141,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
       if (seconds !== Infinity) record.verdict = { ...record.verdict, graceSecondsMax: seconds };
       return false;
     }
-    // A Job that is done stays so while its sidecars stop.
+    // A succeeded pod stays succeeded while its sidecars stop.
     if (record.status?.phase === 'Succeeded') return false;
     record.verdict = ending;
     record.ending.abort(endingError);

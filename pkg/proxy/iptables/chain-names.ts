@@ -19,9 +19,9 @@ function hash(text: string): string {
 
 /** The names of the chains that one Service port may have. */
 export interface ServiceChains {
-  /** Leads to all backends. */
+  /** Balances over all backends. */
   readonly all: string;
-  /** Leads to those on this node. */
+  /** Balances over the backends on this node. */
   readonly local: string;
   /** For traffic from outside the cluster. */
   readonly external: string;

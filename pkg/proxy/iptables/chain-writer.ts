@@ -7,7 +7,7 @@ import { nothingApplied, ruleDelta, type Extras } from './delta.ts';
 const canaryChain = 'KUBE-PROXY-CANARY';
 const canaryTables = ['mangle', 'nat', 'filter'] as const;
 
-/** A rule of a built-in chain that leads to one of ours. */
+/** A rule in a built-in chain that jumps to one of ours. */
 export interface ChainJump {
   readonly table: IptablesTable;
   readonly from: string;
@@ -30,7 +30,7 @@ export interface ChainLayout {
   readonly jumps: readonly ChainJump[];
   /** Upstream's additional jumps to these chains. They must be removed before the chains. */
   readonly upstreamJumps: readonly ChainJump[];
-  /** A chain of the filter table that only this mode has, here and upstream. */
+  /** A filter table chain that exists only in this mode, both here and upstream. */
   readonly marker: string;
   /** Chains that are only reached from other chains, excluding per-Service chains. */
   readonly inner: readonly string[];

@@ -22,7 +22,7 @@ export interface ChainPart {
 export class RuleLists {
   readonly #tables = { nat: new Map<string, string[]>(), filter: new Map<string, string[]>() };
 
-  /** Makes the chain if it is new. */
+  /** Creates the chain if it does not exist. */
   chain(table: RuleTable, name: string): string[] {
     const chains = this.#tables[table];
     let rules = chains.get(name);

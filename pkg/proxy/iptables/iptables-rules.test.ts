@@ -63,7 +63,7 @@ function reachable(rules: RuleSet, chain: string, match: (rule: string) => boole
 const toCluster = (rule: string): boolean => rule.includes('-d 10.96.0.7');
 
 describe('selection of backends', () => {
-  test('ready ones; serving and terminating ones only when none is ready', () => {
+  test('uses ready backends, and falls back to serving, terminating ones', () => {
     const terminating = endpoint('172.16.1.9', 'w1', { ready: false, serving: true, terminating: true });
     expect(ports({}, [endpoint('172.16.1.2', 'w1'), terminating])[0]?.cluster.map((row) => row.ip)).toEqual([
       '172.16.1.2',

@@ -33,7 +33,7 @@ const layout: ChainLayout = {
   inner: ['KUBE-NODEPORTS', 'KUBE-MARK-MASQ'],
 };
 
-/** Has chains for every Service and every backend. */
+/** Writes a chain for every Service and every backend. */
 export class IptablesWriter implements RuleWriter {
   /** One hour, since a transaction with all rules can take the kernel seconds. */
   readonly rewritePeriodMs = 3_600_000;

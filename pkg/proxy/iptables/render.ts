@@ -26,7 +26,7 @@ export const comment = (text: string): string => `-m comment --comment "${text}"
  *   KUBE-SERVICES -d clusterIP:port -> KUBE-SVC-x (all backends) or KUBE-SVL-x (internalTrafficPolicy Local)
  *   KUBE-NODEPORTS / external IPs   -> KUBE-EXT-x -> masquerade, then KUBE-SVC-x; externalTrafficPolicy Local:
  *   KUBE-SVL-x, but KUBE-SVC-x for pods and this node
- *   KUBE-SVC-x -> KUBE-SEP-y by chance -> DNAT
+ *   KUBE-SVC-x -> a random KUBE-SEP-y -> DNAT
  */
 export function renderRules(
   ports: readonly ServicePortModel[],
@@ -53,7 +53,7 @@ function nodePortMatches({ nodePortIps }: RenderOptions): readonly string[] {
   return [`-m addrtype --dst-type LOCAL${nodePortIps.allBut === undefined ? '' : ` ! -d ${nodePortIps.allBut}`}`];
 }
 
-/** The chains that mark traffic for masquerading and masquerade what is marked. */
+/** Returns the chains that mark traffic for masquerading and masquerade marked traffic. */
 export function masqueradeChains({ masqueradeBit }: RenderOptions): Readonly<Record<string, readonly string[]>> {
   const bit = packetMark(masqueradeBit);
   return {
@@ -75,7 +75,7 @@ export function forwardRules({ masqueradeBit }: RenderOptions): readonly string[
   ];
 }
 
-/** Those that exist without a Service. */
+/** Returns the chains that exist even without Services. */
 function sharedChains(options: RenderOptions): readonly ChainPart[] {
   const out = new RuleLists();
   for (const chain of ['KUBE-SERVICES', 'KUBE-NODEPORTS']) out.chain('nat', chain);

@@ -2,7 +2,7 @@ import { formatNetwork, parseCidr, type IpFamily } from '../../api/addresses.ts'
 import type { ServiceAddress } from './service-addresses.ts';
 
 const types = {
-  /** Addresses that belong to Services alone. */
+  /** Addresses that are used only by Services. */
   'IPVS-IPS': 'hash:ip',
   'CLUSTER-IP': 'hash:ip,port',
   /** Node ports, external IPs and load balancers. The second set is for Services with externalTrafficPolicy Local. */

@@ -22,7 +22,7 @@ export const layout: ChainLayout = {
   marker: 'KUBE-IPVS-FILTER',
   inner: [
     'KUBE-MARK-MASQ',
-    // Upstream's in this mode.
+    // The chains that upstream creates in this mode.
     'KUBE-LOAD-BALANCER',
     'KUBE-NODE-PORT',
     'KUBE-PROXY-FIREWALL',

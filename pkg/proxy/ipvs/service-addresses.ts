@@ -5,7 +5,7 @@ import type { Protocol, ServiceBackend, ServicePortModel } from '../service-mode
 /** An address and port at which this node serves a Service. */
 export interface ServiceAddress {
   readonly ip: string;
-  /** Whether this is one of the host's own addresses, on which local processes can listen too. */
+  /** Whether this is a host address, on which local processes can also listen. */
   readonly isOwn: boolean;
   readonly port: number;
   readonly protocol: Protocol;

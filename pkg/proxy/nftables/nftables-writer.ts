@@ -27,10 +27,10 @@ export class NftablesWriter implements RuleWriter {
   readonly #run: CommandRunner;
   readonly #family: IpFamily;
   readonly #kind: 'ip' | 'ip6';
-  /** Family and name, as commands want them. */
+  /** The table's family and name, in nft syntax. */
   readonly #table: string;
   readonly #parts = new RuleCache<PortPart>();
-  /** The table, and how the parts of its ports are rendered; undefined before the first write. */
+  /** The applied table and the renderer for its ports. Undefined before the first write. */
   #applied:
     | { readonly table: ServiceTable; readonly render: (ports: readonly ServicePortModel[]) => ServiceTable }
     | undefined;

@@ -17,7 +17,7 @@ const before = { nat: -100, filter: -110, filterAfterNat: -90 } as const;
 const newOnes = 'ct state new';
 const toPort = 'meta l4proto . th dport';
 
-/** The context that all Service ports share. */
+/** Adds the sets and maps that all Service ports share. */
 function addCollections(out: ServiceTable): void {
   const port = 'inet_proto . inet_service';
   out.collection('set', clusterIpSet, `type ${out.addressType} ;`);

@@ -6,7 +6,7 @@ export interface PortPart {
   readonly chains: ReadonlyMap<string, NftChain>;
   /** The session affinity sets, which the kernel fills from packets. */
   readonly collections: ReadonlyMap<string, NftCollection>;
-  /** For the maps and sets of all ports. */
+  /** Elements of the maps and sets that all ports share. */
   readonly elements: readonly (readonly [collection: string, key: string, verdict: string])[];
 }
 

@@ -92,7 +92,7 @@ export class MemoryKernel {
     else this.addresses?.delete(address.replace(/\/.*/, ''));
     return '';
   }
-  /** All that is in the kernel. */
+  /** A snapshot of the kernel's state. */
   get picture(): unknown {
     const { servers, marked, addresses, tables, sets, nft } = this;
     return {

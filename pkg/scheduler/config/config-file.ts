@@ -7,7 +7,7 @@ import type { BuildOptions } from '../scheduler-parts.ts';
 import { configError, percentage, unsupported } from './config-error.ts';
 import { readProfiles } from './profile-config.ts';
 
-/** The settings of a KubeSchedulerConfiguration. All others are flags. */
+/** The settings from a KubeSchedulerConfiguration. All other settings are flags. */
 export interface SchedulerConfig extends Pick<BuildOptions, 'backoffMs' | 'profiles'> {
   readonly kubeconfig?: string;
   readonly leaderElection?: LeaderElectionConfig;

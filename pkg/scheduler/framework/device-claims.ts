@@ -4,7 +4,7 @@ import type { ResourceClaim } from '../../generated/types/resource-v1.ts';
 import type { ClusterEvent, Plugin } from './framework.ts';
 import type { NodeState } from './node-state.ts';
 
-/** The claim that a pod needs on one node for its extended resources. */
+/** The claim that a pod needs for its extended resources on a given node. */
 export interface OwnClaim {
   readonly claim: ResourceClaim;
   readonly mappings: ExtendedRequests['mappings'];
@@ -12,7 +12,7 @@ export interface OwnClaim {
 
 /** The claim updates to make for one pod before it is bound. */
 export interface ClaimPlan {
-  /** The claims as they are to be written. */
+  /** The desired state of the claims. */
   readonly writes: readonly ResourceClaim[];
   /** The keys of the claims with devices that their drivers must prepare. */
   readonly awaited: readonly string[];
@@ -34,7 +34,9 @@ export interface DeviceClaims {
   bind(pod: Pod, nodeName: string, plan: ClaimPlan, signal: AbortSignal): Promise<void>;
   /** Call when the pod could not be bound. Drops the assumed allocations that were not written. */
   forget(plan: ClaimPlan): void;
-  /** Returns what to do for a pod that fits nowhere. `message` is part of the FailedScheduling message. */
+  /**
+   * Runs when the pod fits on no node, and may deallocate a claim. `message` is added to the FailedScheduling message.
+   */
   release(
     pod: Pod,
     rejections: ReadonlyMap<unknown, { readonly reasons: readonly string[] }>,

@@ -52,13 +52,10 @@ export interface VolumeView {
  * cycle, which is synchronous.
  */
 export interface Snapshot {
-  /**
-   * Ordered alternating between zones, so that every section of the list covers all of them. The place of a node is its
-   * index here.
-   */
+  /** Interleaved by zone, so that every section of the list covers all zones. A node's `place` is its index here. */
   readonly nodes: readonly NodeState[];
   readonly get: (name: string) => NodeState | undefined;
-  /** Pods without a node for which preemption made room on one. */
+  /** Unscheduled pods that preemption has nominated to a node. */
   readonly nominations: {
     readonly on: (nodeName: string) => readonly Pod[];
     readonly nodeOf: (pod: Pod) => string | undefined;

@@ -17,7 +17,7 @@ export function countsIfRequested(resource: string): boolean {
 /** The assumed requests of a container without requests, for scoring only (not for filtering). */
 const assumedRequests = { cpu: '100m', memory: '200Mi' };
 
-/** Most pods ask for one of a few amounts. */
+/** Cached, because most pods request one of a few amounts. */
 const parsed = new BoundedCache<string, number>(1000);
 
 function amountOf(name: string, value: string): number {
@@ -30,7 +30,7 @@ function amountOf(name: string, value: string): number {
 }
 
 export function amountsOf(list: Readonly<Record<string, string>> | undefined): Amounts {
-  // Always first, so that V8 reads them by their position.
+  // These keys always come first, so that V8 can use one object shape.
   const amounts: Record<string, number> = { cpu: 0, memory: 0 };
   for (const [name, value] of Object.entries(list ?? {})) amounts[name] = amountOf(name, value);
   return amounts;
@@ -38,7 +38,7 @@ export function amountsOf(list: Readonly<Record<string, string>> | undefined): A
 
 const allocatableCache = new WeakMap<Node, Amounts>();
 
-/** Cached by object: a node changes every few minutes, its pods all the time. */
+/** Cached by Node object, which changes far less often than its pods. */
 function allocatableOf(node: Node): Amounts {
   const known = allocatableCache.get(node) ?? amountsOf(node.status.allocatable);
   allocatableCache.set(node, known);

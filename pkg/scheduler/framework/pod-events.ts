@@ -120,6 +120,6 @@ export class PodEvents {
 
 function shortened(note: string): string {
   const bytes = Buffer.from(note);
-  // Remove the remains of a character that was cut in half.
+  // Drop a partial character left by truncation.
   return bytes.length <= noteMax ? note : `${bytes.toString('utf8', 0, noteMax - 4).replace(/\uFFFD$/, '')} ...`;
 }

@@ -1,7 +1,7 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { affinityTerms, type Term } from './affinity-terms.ts';
 
-/** How many pods there are on a node, by the node's place in the snapshot. Nodes without such pods are absent. */
+/** Pod counts by node index. Nodes without matching pods are absent. */
 export type PodsByPlace = ReadonlyMap<number, number>;
 
 /** Selects pods by properties that are immutable while they are on a node, or whose changes the cache reports. */
@@ -11,7 +11,7 @@ export interface PodSelection {
   readonly matches: (pod: Pod) => boolean;
 }
 
-/** Placed pods that have the same term in their own affinity. */
+/** Scheduled pods that have the same affinity term. */
 export interface TermOwners {
   readonly term: Term;
   /** The weight of a preferred term in a score. The profile sets the weight of required terms. */
@@ -79,12 +79,12 @@ export class PodIndex {
     return counted;
   }
 
-  /** Required anti-affinity of placed pods. */
+  /** Returns the required anti-affinity terms of scheduled pods. */
   repelling(): Iterable<TermOwners> {
     return this.#repelling.values();
   }
 
-  /** Terms of placed pods that score the nodes of pods that match them. */
+  /** Returns the terms of scheduled pods that affect the scores of matching pods. */
   scoring(): Iterable<TermOwners> {
     return this.#scoring.values();
   }

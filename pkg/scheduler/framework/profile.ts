@@ -12,7 +12,7 @@ export interface Profile {
   readonly preemptionCandidates?: PreemptionCandidates;
   /** The timeout for binding a pod's volumes, after which the pod is rescheduled. */
   readonly volumesMaxMs?: number;
-  /** The same for devices that their drivers must prepare. */
+  /** The timeout for drivers to prepare a pod's devices. */
   readonly devicesMaxMs?: number;
 }
 

@@ -3,7 +3,7 @@ import type { PodsByPlace } from './pod-index.ts';
 
 /** The topology domains of one label. Nodes with the same value form one domain. */
 export interface Domains {
-  /** The number of the domain of each node, by the node's place in the snapshot; -1 for a node without the label. */
+  /** The domain of each node, by node index, or -1 if the node lacks the label. */
   readonly ofPlace: Int32Array;
   readonly count: number;
   /** Whether every node has the label. */
@@ -35,7 +35,7 @@ export class DomainCounts {
   /** -1 for a domain that does not count. */
   readonly #counts: Int32Array;
   #size: number;
-  /** Undefined: to be computed again. */
+  /** Undefined if it must be recomputed. */
   #least: number | undefined;
   constructor(domains: Domains, counts = new Int32Array(domains.count).fill(-1), size = 0) {
     this.domains = domains;
@@ -53,7 +53,7 @@ export class DomainCounts {
     this.#size = this.domains.count;
   }
 
-  /** Adding 0 registers the domain of the node at this place, which must have the label. */
+  /** Adding 0 registers the domain of the node at this index, which must have the label. */
   add(place: number, amount: number): void {
     const domain = this.domains.ofPlace[place] as number;
     const before = this.#counts[domain] as number;
@@ -62,7 +62,7 @@ export class DomainCounts {
     this.#least = undefined;
   }
 
-  /** Undefined if the node at this place does not have the label. */
+  /** Returns undefined if the node at this index lacks the label. */
   at(place: number): number | undefined {
     const domain = this.domains.ofPlace[place] as number;
     return domain < 0 ? undefined : Math.max(0, this.#counts[domain] as number);
@@ -117,7 +117,7 @@ export class TopologyCounts {
     for (const [place, count] of pods) this.add(place, topologyKey, count * weight);
   }
 
-  /** Undefined if the node at this place does not have the label. */
+  /** Returns undefined if the node at this index lacks the label. */
   at(place: number, topologyKey: string): number | undefined {
     const { domains, sums } = this.#sumsOf(topologyKey);
     const domain = domains.ofPlace[place] as number;

@@ -8,7 +8,7 @@ type Choice = Point | 'postFilter';
 
 export interface PluginSet {
   readonly enabled: readonly { readonly name: string; readonly weight?: number }[];
-  /** `*` stands for all that are not enabled in the same set. */
+  /** `*` disables all plugins that this set does not enable. */
   readonly disabled: readonly { readonly name: string }[];
 }
 
@@ -39,7 +39,7 @@ export function choosePlugins(all: readonly WeightedPlugin[], changes: PluginCha
   });
 }
 
-/** Zero, given by name, stands for one. */
+/** An explicitly enabled plugin with weight 0 gets weight 1. */
 function weightOf(chosen: { readonly weight?: number } | undefined, usual: number): number {
   if (chosen === undefined || usual === 0) return usual;
   return chosen.weight === undefined || chosen.weight === 0 ? 1 : chosen.weight;

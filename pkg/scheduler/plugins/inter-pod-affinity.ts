@@ -33,7 +33,7 @@ const unwelcome = rejectNode('unschedulable', name, "node(s) didn't satisfy exis
 
 /** Arguments of the plugin. */
 export interface AffinityScoring {
-  /** What required affinity of an existing pod adds to the score of its domain, for pods that match it. */
+  /** The score that an existing pod's required affinity adds to its domain, for matching pods. */
   readonly hardPodAffinityWeight: number;
   /** Pods without preferred terms of their own are not scored. */
   readonly ignorePreferredTermsOfExistingPods: boolean;

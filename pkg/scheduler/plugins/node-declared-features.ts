@@ -4,7 +4,7 @@ import { fits, type Plugin, rejectNode } from '../framework/framework.ts';
 
 const name = 'NodeDeclaredFeatures';
 
-/** Returns the features that the kubelet needs for the pod and that an older one does not have. */
+/** Returns the features that the pod requires and older kubelets lack. */
 function featuresFor(pod: Pod): readonly string[] {
   return mayRestartAll(pod) ? ['RestartAllContainersOnContainerExits'] : [];
 }

@@ -4,7 +4,7 @@ import { addedAmounts, podAmounts, type Amounts, type NodeState } from '../frame
 interface Wanted {
   /** The resources that the pod requests, each with upstream's reason for a node that has too little. */
   readonly rows: readonly Row[];
-  /** The last verdict: most nodes of a full cluster get the same one. */
+  /** The last verdict, reused because most nodes of a full cluster get the same one. */
   last: Refused | undefined;
 }
 
@@ -12,7 +12,7 @@ interface Row {
   readonly name: string;
   readonly amount: number;
   readonly reason: string;
-  /** Nodes without this resource may get it by a ResourceClaim: the plugin for those decides. */
+  /** Whether a ResourceClaim can provide this resource on nodes that lack it. DynamicResources then decides. */
   readonly isClaimable: boolean;
 }
 
@@ -76,8 +76,8 @@ function freeShare(used: number, allocatable: number): number {
 }
 
 /**
- * Returns the part of the plugin that reads the pod, without the resources that are to be ignored. Those that are
- * claimable count only on nodes that have them.
+ * Returns the plugin's preFilter, skipping ignored resources. Claimable resources are checked only on nodes that have
+ * them.
  */
 export function fitWithout(
   isIgnored: (resource: string) => boolean,

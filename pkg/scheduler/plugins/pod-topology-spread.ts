@@ -29,7 +29,7 @@ interface Counted {
 type State = readonly Counted[];
 
 interface Weighted extends Counted {
-  /** Keys with more domains weigh more in the score, so that hosts count even if there are many. */
+  /** Keys with more domains get a higher weight, so that hostname spreading still matters with many hosts. */
   readonly weight: number;
 }
 
@@ -59,17 +59,17 @@ function constraintsOf(pod: Pod, hard: boolean): readonly Constraint[] {
     .map((row) => constraintOf(pod, row));
 }
 
-/** Labels in which the pods of one StatefulSet differ. */
+/** Labels that differ between the pods of one StatefulSet. */
 const ownLabels = new Set([
   'statefulset.kubernetes.io/pod-name',
   'apps.kubernetes.io/pod-index',
   'controller-revision-hash',
 ]);
 
-/** Controllers whose pods are all alike. */
+/** Controllers whose pods are interchangeable. */
 const alike = new Set(['ReplicaSet', 'ReplicationController', 'StatefulSet']);
 
-/** Returns the constraints of a pod that has none of its own: hard or soft ones. */
+/** Returns the hard or soft default constraints for a pod without its own. */
 type Defaults = (pod: Pod, hard: boolean, snapshot: Snapshot) => readonly Constraint[];
 
 /** Returns the labels that the pods of the same workload have in common. */
@@ -147,8 +147,8 @@ function includes(pod: Pod, { honorAffinity, honorTaints }: Constraint, node: No
 }
 
 /**
- * Counts the pods of each domain. `together`: a node without one of the labels counts for none of the constraints,
- * because it cannot get such a pod.
+ * Counts the pods in each domain. With `together`, a node that lacks any of the labels is ignored for all constraints,
+ * because the pod cannot be scheduled there.
  */
 function countAll(pod: Pod, constraints: readonly Constraint[], snapshot: Snapshot, together: boolean): State {
   const { nodes, topology } = snapshot;
@@ -174,7 +174,7 @@ function countAll(pod: Pod, constraints: readonly Constraint[], snapshot: Snapsh
   });
 }
 
-/** Returns how many domains of a label the nodes are in. Those without the label are in one of their own. */
+/** Returns the number of domains that the nodes span for a label. Nodes without the label form one more domain. */
 function domainsOf(topologyKey: string, nodes: readonly NodeState[], snapshot: Snapshot): number {
   if (topologyKey === 'kubernetes.io/hostname') return nodes.length;
   const { ofPlace } = snapshot.topology(topologyKey);
@@ -196,7 +196,7 @@ export const podTopologySpreadWith = (listed?: readonly DefaultConstraint[]): Pl
   const defaults = listed === undefined ? systemDefaults : listedDefaults(listed);
   const wanted: Defaults = (pod, hard, snapshot) =>
     hasConstraints(pod) ? constraintsOf(pod, hard) : defaults(pod, hard, snapshot);
-  // The system's defaults are for all nodes, whatever their labels.
+  // The system defaults apply to all nodes, regardless of their labels.
   const needsLabels = (pod: Pod): boolean => listed !== undefined || hasConstraints(pod);
   return {
     name,

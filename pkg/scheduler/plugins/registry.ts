@@ -49,19 +49,19 @@ export function withDevicePlugin(plugins: readonly WeightedPlugin[], devices: Pl
 /** How a profile differs from the default profile. */
 export interface PluginSettings {
   readonly plugins?: PluginChanges;
-  /** Of NodeResourcesFit. */
+  /** The scoring strategy of NodeResourcesFit. */
   readonly scoringStrategy?: ScoringStrategy;
   /** Resources that NodeResourcesFit does not check. */
   readonly isIgnored?: (resource: string) => boolean;
-  /** Resources that stand for a class of devices: a pod can get them by a ResourceClaim. */
+  /** Extended resources that are backed by a DeviceClass, so that a ResourceClaim can provide them. */
   readonly isClaimable?: (resource: string) => boolean;
-  /** Of NodeResourcesBalancedAllocation. */
+  /** The resources of NodeResourcesBalancedAllocation. */
   readonly balancedResources?: readonly string[];
   /** The default constraints of PodTopologySpread, which replace the system defaults. */
   readonly defaultConstraints?: readonly DefaultConstraint[];
-  /** Of InterPodAffinity. */
+  /** The arguments of InterPodAffinity. */
   readonly affinityScoring?: AffinityScoring;
-  /** Of NodeAffinity. */
+  /** The addedAffinity of NodeAffinity. */
   readonly addedAffinity?: NodeAffinity;
 }
 

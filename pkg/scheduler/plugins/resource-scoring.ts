@@ -1,11 +1,11 @@
 import type { Plugin } from '../framework/framework.ts';
 import { addedAmounts, type Amounts, countsIfRequested, type NodeState } from '../framework/node-state.ts';
 
-/** How NodeResourcesFit compares nodes: scoringStrategy of its arguments. */
+/** The scoringStrategy argument of NodeResourcesFit. */
 export interface ScoringStrategy {
   readonly type: 'LeastAllocated' | 'MostAllocated' | 'RequestedToCapacityRatio';
   readonly resources: readonly { readonly name: string; readonly weight: number }[];
-  /** Of RequestedToCapacityRatio: points from 0 to 10 for a use from 0 to 100 %, with straight lines between them. */
+  /** The RequestedToCapacityRatio shape: scores from 0 to 10 for utilization from 0 to 100%, linearly interpolated. */
   readonly shape: readonly { readonly utilization: number; readonly score: number }[];
 }
 

@@ -79,7 +79,7 @@ const bound = { metadata: { annotations: { 'pv.kubernetes.io/bind-completed': 'y
 const boundTo = (name: string, volumeName: string, spec: object = {}): PersistentVolumeClaim =>
   claim(name, { volumeName, ...spec }, bound.metadata, bound.status);
 
-/** Returns the chosen node and the objects to write, or the message why there is none. */
+/** Returns the chosen node and the objects to write, or the message if no node fits. */
 function place(pod: Pod, there: Parameters<typeof volumesOf>[0], others: readonly Pod[] = []): string {
   const volumes = volumesOf({ classes, ...there });
   const cache = new ClusterCache({ namespaceLabels: () => ({}), serviceSelectors: () => [], volumes });

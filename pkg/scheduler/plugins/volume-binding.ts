@@ -103,7 +103,7 @@ function rejection(claim: PersistentVolumeClaim, node: NodeState, view: VolumeVi
   return hasSpace(claim, storageClass, node, view) ? undefined : noSpace;
 }
 
-/** Only drivers whose CSIDriver has `storageCapacity` are judged by their free space. */
+/** Capacity is checked only for drivers whose CSIDriver sets `storageCapacity`. */
 function hasSpace(
   claim: PersistentVolumeClaim,
   { metadata, provisioner }: StorageClass,
@@ -162,7 +162,7 @@ export function planVolumes(pod: Pod, nodeName: string, { get, volumes }: Snapsh
   };
 }
 
-/** Places pods where their volumes are or can be provisioned. */
+/** Schedules pods onto nodes where their volumes are accessible or can be provisioned. */
 export const volumeBinding: Plugin = {
   name: 'VolumeBinding',
   retryOn: ['node-added', 'node-updated', 'volume-changed'],

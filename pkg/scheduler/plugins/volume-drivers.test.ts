@@ -41,7 +41,7 @@ function user(name: string, ...claims: readonly string[]): Pod {
   } as unknown as Pod;
 }
 
-/** Places a pod on w1 in zone a or w2 in zone b, of which the first runs other pods; returns the node or the reason. */
+/** Schedules a pod onto w1 in zone a, which runs the other pods, or w2 in zone b. Returns the node or the reason. */
 function place(pod: Pod, there: Parameters<typeof volumesOf>[0], others: readonly Pod[] = []): string {
   const cache = new ClusterCache({
     namespaceLabels: () => ({}),

@@ -31,7 +31,7 @@ function attachedVolumes(nodeName: string, view: VolumeView): ReadonlyMap<string
   );
 }
 
-/** A storage driver reports how many volumes it can attach to a node. */
+/** Enforces the attach limit that each CSI driver reports for a node. */
 export const nodeVolumeLimits: Plugin = {
   name: 'NodeVolumeLimits',
   retryOn: ['node-added', 'pod-deleted', 'volume-changed'],

@@ -1,17 +1,17 @@
 import { claimNames } from '../../api/volumes.ts';
 import { fits, type Plugin } from '../framework/framework.ts';
 
-/** With the older name of each label. */
+/** Each label with its deprecated name. */
 const labels = [
   ['topology.kubernetes.io/zone', 'failure-domain.beta.kubernetes.io/zone'],
   ['topology.kubernetes.io/region', 'failure-domain.beta.kubernetes.io/region'],
 ] as const;
-/** Separates the zones of a volume that is in several. */
+/** Separates the zones of a multi-zone volume. */
 const separator = '__';
 
 type Places = readonly (readonly [names: readonly string[], values: readonly string[]])[];
 
-/** Volumes with labels of a zone or a region can be used only there. */
+/** Restricts pods to the zone and region in their volumes' labels. */
 export const volumeZone: Plugin = {
   name: 'VolumeZone',
   retryOn: ['node-added', 'node-updated', 'volume-changed'],
@@ -27,7 +27,7 @@ export const volumeZone: Plugin = {
     return paths.length === 0 ? { skip: true } : { state: paths };
   },
   filter: (_, node, state) => {
-    // A node without such labels is in a cluster that has no zones.
+    // A node without these labels is assumed to be in a single-zone cluster.
     if (!labels.flat().some((name) => node.labels[name] !== undefined)) return fits;
     const isInside = (state as Places).every(([names, values]) =>
       names.some((name) => values.includes(node.labels[name] ?? '')),

@@ -47,7 +47,7 @@ export interface DeviceSteps {
   /** Offers devices of a node in a pool with the node's name. */
   readonly slice: (node: string, devices: readonly Device[], pool?: Partial<ResourceSlice['spec']['pool']>) => void;
   readonly claim: (name: string, devices: DeviceClaim) => void;
-  /** Makes a pod with these claims. */
+  /** Creates a pod with these claims. */
   readonly user: (name: string, claims: readonly string[]) => void;
   readonly results: (claim: string) => readonly DeviceRequestAllocationResult[];
   /** The devices of a claim as `request=pool/device`. */

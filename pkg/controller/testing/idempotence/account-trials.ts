@@ -78,7 +78,7 @@ export const accountTrials: Readonly<Record<string, ControllerTrial>> = {
       create(secrets, 'old', oldToken({})),
       create(secrets, 'marked', oldToken({ [invalidSinceLabel]: dateOf(startMs - 40 * dayMs) })),
     ),
-    // A pass each day.
+    // The cleaner runs once a day.
     seconds: 90_000,
     keeps: { marks: mark(secrets, serviceAccounts) },
   },

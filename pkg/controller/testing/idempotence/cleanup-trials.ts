@@ -44,7 +44,7 @@ const finished = (lastTransitionTime: string): object => ({
   status: { conditions: [{ type: 'Complete', status: 'True', lastTransitionTime }] },
 });
 
-/** Uses as much as it should. */
+/** A pod whose usage matches the target. */
 const busyPod = {
   metadata: { labels: { app: 'web' } },
   spec: { nodeName: 'node-1', containers: [{ name: 'web', resources: { requests: { cpu: '100m' } } }] },

@@ -69,7 +69,7 @@ export const nodeTrials: Readonly<Record<string, ControllerTrial>> = {
       'a node is cordoned': change(nodes, 'node-1', { spec: { unschedulable: true } }),
     },
     others: sendHeartbeats,
-    // Until a silent node counts as dead, and a little more.
+    // Slightly longer than the node monitor grace period.
     seconds: 100,
     keeps: { marks: mark(nodes, pods), taint: change(nodes, 'node-1', { spec: { taints: [noExecute] } }) },
   },

@@ -6,7 +6,7 @@ import type { ControllerOptions } from '../../registry.ts';
 
 const hourMs = 3_600_000;
 
-/** Every controller has what it needs to start. */
+/** Returns options under which every controller starts. */
 export async function usualOptions(): Promise<ControllerOptions> {
   const ca = await createCa('kubernetes', Date.UTC(2020, 0), Date.UTC(2120, 0));
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });

@@ -5,7 +5,7 @@ import type { PodStatus } from '../../../generated/types/core-v1.ts';
 import { nodeOfDaemonPod } from '../../daemonset/daemon-pods.ts';
 import type { MemoryCluster } from '../../../client/testing/idempotence/memory-cluster.ts';
 
-/** Binds pods, runs them and ends those that are deleted, as a scheduler and kubelets do. */
+/** Simulates the scheduler and kubelets: binds pods, runs them, and terminates deleted ones. */
 export function runPods(cluster: MemoryCluster): void {
   const { server } = cluster;
   for (const pod of server.all(pods)) {
@@ -23,7 +23,7 @@ export function runPods(cluster: MemoryCluster): void {
 const collectedAtMs = new WeakMap<MemoryCluster, number>();
 const collectionPeriodMs = 1000;
 
-/** Deletes what has lost its last owner, a little later. */
+/** Deletes objects without a remaining owner, after a short delay. */
 export function collectGarbage(cluster: MemoryCluster): void {
   const { clock, server } = cluster;
   const lastMs = collectedAtMs.get(cluster) ?? 0;
@@ -43,7 +43,7 @@ export function collectGarbage(cluster: MemoryCluster): void {
 function running({ clock, server }: MemoryCluster): PodStatus {
   const now = formatTime(clock.nowMs());
   const taken = new Set(server.all(pods).map(({ status }) => status.podIP));
-  // Three digits: no address is a part of another one.
+  // Use three digits, so that no address is a prefix of another.
   let last = 101;
   while (taken.has(`10.244.0.${String(last)}`)) last++;
   const podIP = `10.244.0.${String(last)}`;

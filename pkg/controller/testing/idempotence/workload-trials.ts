@@ -161,7 +161,7 @@ export const workloadTrials: Readonly<Record<string, ControllerTrial>> = {
         status: { conditions: [{ type: 'Complete', status: 'True' }], completionTime: '2030-01-09T12:30:00Z' },
       }),
     },
-    // Until the first job, and a little more.
+    // Slightly past the first scheduled job.
     seconds: 3700,
     keeps: { marks: mark(cronJobs, jobs) },
   },

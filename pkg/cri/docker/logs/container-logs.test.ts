@@ -14,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 
 test('logs a full disk once, and retries every ten seconds', async () => {
   const logPath = path.join(directory, '0.log');
-  // The kernel's own full disk.
+  // Writes to /dev/full fail like those to a full disk.
   symlinkSync('/dev/full', logPath);
   let requested = 0;
   const line = Buffer.from('2026-01-01T00:00:00.000000000Z hello\n');

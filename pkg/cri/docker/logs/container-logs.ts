@@ -8,10 +8,10 @@ import { isRuntimeError, RuntimeError } from '../runtime-error.ts';
 import { findLogEnd, LogFile } from './log-file.ts';
 import { afterLast, PlainLogReader, TerminalLogReader } from './log-lines.ts';
 
-/** How long a container that has exited may wait for the end of its log. */
+/** How long to wait for the log of an exited container to be complete. */
 const completeMsMax = 2_000;
 const retryMs = 250;
-/** After the file could not be written: its disk is full, or broken. */
+/** The retry delay after a failed write, for example on a full disk. */
 const fileRetryMs = 10_000;
 
 /** Writing the log file failed, as opposed to reading from the engine. */
@@ -76,7 +76,7 @@ export class ContainerLogs {
     });
   }
 
-  /** Call after the log file was renamed: what follows goes into a new one. */
+  /** Call this after the log file was renamed. Further output goes to a new file. */
   async reopen(id: string): Promise<void> {
     const followed = this.#followed.get(id);
     if (followed === undefined) throw new RuntimeError('precondition', `container "${id}" is not running`);
@@ -144,7 +144,7 @@ export class ContainerLogs {
   }
 }
 
-/** Docker takes seconds since 1970 with nine digits behind the point. */
+/** Docker expects Unix seconds with nine decimal places. */
 function sinceOf(time: string): string {
   const [seconds = '', fraction = '0Z'] = time.split('.');
   return `${Date.parse(`${seconds}Z`) / 1000}.${fraction.replace('Z', '')}`;

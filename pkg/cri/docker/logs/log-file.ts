@@ -1,7 +1,7 @@
 import { mkdir, open, readdir, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
 
-/** The end of a log: its last time, and how many lines have that time. */
+/** The last timestamp of a log, and the number of lines with that timestamp. */
 export interface LogEnd {
   readonly last: string | undefined;
   readonly written: number;
@@ -32,7 +32,7 @@ async function readEnd(file: string): Promise<LogEnd> {
   }
 }
 
-/** Finds where a log ended, also if it has been rotated since: the kubelet renames a full one to NAME.TIME. */
+/** Finds the end of a log, even if the kubelet has since rotated it to NAME.TIME. */
 export async function findLogEnd(file: string): Promise<LogEnd> {
   const end = await readEnd(file);
   if (end.last !== undefined) return end;
@@ -44,7 +44,7 @@ export async function findLogEnd(file: string): Promise<LogEnd> {
   return previous === undefined ? end : readEnd(path.join(path.dirname(file), previous));
 }
 
-/** One container's log. Writes are done in their order; after `reopen`, in a new file. */
+/** One container's log file. Writes are ordered, and go to a new file after `reopen`. */
 export class LogFile {
   readonly #path: string;
   #handle: FileHandle | undefined;

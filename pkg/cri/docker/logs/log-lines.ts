@@ -1,12 +1,12 @@
 import { OutputReader } from '../frames.ts';
 
-/** Docker writes times with all nine digits, so that they compare as text. */
+/** Docker's timestamps always have nine decimal places, so they can be compared as strings. */
 const stampLength = '2006-01-02T15:04:05.000000000Z'.length;
 /** Docker splits longer lines of output. */
 const pieceBytesMax = 16 * 1024;
 const newline = 0x0a;
 
-/** A line, or a piece of a long one, as it stands in a log in CRI's format. */
+/** A full or partial line in the CRI log format. */
 export interface LogLine {
   readonly time: string;
   readonly text: Buffer;
@@ -33,7 +33,7 @@ export class PlainLogReader implements LogLineReader {
   }
 }
 
-/** The output of a terminal has no frames: a message ends with its line, or is as long as a piece can be. */
+/** TTY output has no frames. A message ends at a newline or at the maximum chunk size. */
 export class TerminalLogReader implements LogLineReader {
   #rest: Buffer = Buffer.alloc(0);
   read(chunk: Buffer): readonly LogLine[] {
@@ -51,8 +51,8 @@ export class TerminalLogReader implements LogLineReader {
 }
 
 /**
- * Drops what was written before an interruption. Docker repeats everything since the last time, and several lines can
- * have the same one.
+ * Skips lines that were written before an interruption. Docker repeats all lines from the last timestamp on, and
+ * several lines can share a timestamp.
  */
 export function afterLast(last: string | undefined, written: number): (line: LogLine) => boolean {
   let repeated = 0;

@@ -2,7 +2,7 @@ import { quantityToInteger } from '../../../api/quantity.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import { NetworkError } from './network-config.ts';
 
-/** CNI's capability `bandwidth`: bits per second, and bits. */
+/** The CNI `bandwidth` capability. Rates are in bits per second, and bursts in bits. */
 export interface Bandwidth {
   readonly ingressRate?: number;
   readonly ingressBurst?: number;
@@ -12,7 +12,7 @@ export interface Bandwidth {
 
 const bitsMin = 1_000n;
 const bitsMax = 1_000_000_000_000_000n;
-/** No limit of the burst, like other runtimes: the pod network sets one that fits the rate. */
+/** The burst is unlimited, as in other runtimes. The network plugin picks one that fits the rate. */
 const burstBits = 2 ** 32 - 1;
 
 function rateOf(text: string): number {

@@ -10,12 +10,12 @@ export interface PluginConfig extends Json {
   readonly capabilities?: Readonly<Record<string, boolean>>;
 }
 
-/** A list of CNI plugins that are called one after the other. */
+/** A chain of CNI plugins. */
 export interface NetworkConfig {
   readonly name: string;
   readonly cniVersion: string;
   readonly plugins: readonly PluginConfig[];
-  /** The file's text, which is kept beside the result: removing the network needs the configuration that made it. */
+  /** The file's contents, which are cached with the result, because DEL needs the configuration that ADD used. */
   readonly text: string;
 }
 

@@ -46,7 +46,7 @@ test('a cache that cannot be read does not count as empty', async () => {
   await expect(network(path.join(directory, 'loop')).load()).rejects.toThrow('ELOOP');
 });
 
-test('a network whose result cannot be read is removed later, and not forgotten', async () => {
+test('a network whose cached result is unreadable is not forgotten, and is removed later', async () => {
   const file = path.join(directory, 'pods-c-eth0');
   symlinkSync('pods-c-eth0', file);
   const pods = network(directory);
@@ -59,7 +59,7 @@ test('a network whose result cannot be read is removed later, and not forgotten'
   expect(existsSync(file)).toBe(false);
 });
 
-test('a network whose result cannot be kept is removed at once', async () => {
+test('a network whose result cannot be cached is removed immediately', async () => {
   writeFileSync(calls, '');
   const config = { cniVersion: '1.0.0', name: 'pods', plugins: [{ type: 'fixture' }] };
   writeFileSync(path.join(directory, '10-pods.conflist'), JSON.stringify(config));

@@ -8,11 +8,11 @@ import { pluginInput, runPlugin, type Attachment, type NetworkResult, type Verb 
 export interface PodNetworkOptions {
   readonly configDirectory: string;
   readonly pluginDirectories: readonly string[];
-  /** Where results are kept between ADD and DEL. The default of CNI's own library: runtimes can replace one another. */
+  /** Where results are cached between ADD and DEL. This is libcni's default, so that runtimes are interchangeable. */
   readonly cacheDirectory: string;
 }
 
-/** A file of the cache, in the form of CNI's library. */
+/** A cache file in libcni's format. */
 interface Cached {
   readonly kind: 'cniCacheV1';
   readonly containerId: string;
@@ -35,7 +35,7 @@ async function ifThere<T>(reading: Promise<T>): Promise<T | undefined> {
   });
 }
 
-/** Returns a result's addresses without their prefix lengths, the first one first. */
+/** Returns a result's addresses in order, without prefix lengths. */
 export function addressesOf(result: NetworkResult): readonly string[] {
   const rows = Array.isArray(result['ips']) ? (result['ips'] as readonly unknown[]) : [];
   // Versions before 0.3.0 have one address of each family.
@@ -46,8 +46,8 @@ export function addressesOf(result: NetworkResult): readonly string[] {
 }
 
 /**
- * The pods' networks, made by CNI plugins. A sandbox has a network exactly as long as its result is in the cache on disk,
- * which survives this process.
+ * Manages pod networks through CNI plugins. A sandbox has a network as long as its result is in the on-disk cache,
+ * which survives restarts.
  */
 export class PodNetwork {
   readonly #options: PodNetworkOptions;
@@ -56,7 +56,10 @@ export class PodNetwork {
     this.#options = options;
   }
 
-  /** Reads the addresses of all sandboxes from the cache. Rejects if it cannot: pods without a network are replaced. */
+  /**
+   * Loads the addresses of all sandboxes from the cache. Rejects on failure, because pods that appear to have no
+   * network would be replaced.
+   */
   async load(): Promise<void> {
     for (const name of await this.#names()) {
       const cached = await this.#read(path.join(this.#options.cacheDirectory, name));
@@ -69,7 +72,7 @@ export class PodNetwork {
     return this.#addresses.get(sandboxId);
   }
 
-  /** Returns why no pod can get a network, or undefined. */
+  /** Returns why the pod network is not ready, or undefined if it is. */
   async problem(): Promise<string | undefined> {
     try {
       await loadNetworkConfig(this.#options.configDirectory);
@@ -79,7 +82,7 @@ export class PodNetwork {
     }
   }
 
-  /** Calls all plugins in their order. If one fails, or the result cannot be kept, what they made is removed. */
+  /** Calls all plugins in order. Rolls back if one fails or the result cannot be cached. */
   async add(attachment: Omit<Attachment, 'interfaceName'>): Promise<readonly string[]> {
     const network = await loadNetworkConfig(this.#options.configDirectory);
     const whole = { ...attachment, interfaceName };
@@ -134,7 +137,7 @@ export class PodNetwork {
     return name === undefined ? undefined : path.join(this.#options.cacheDirectory, name);
   }
 
-  /** Returns undefined for what is not a result. */
+  /** Returns undefined if the file is not a valid cached result. */
   async #read(file: string): Promise<Cached | undefined> {
     const text = await ifThere(readFile(file, 'utf8'));
     try {

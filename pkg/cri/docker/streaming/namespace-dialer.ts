@@ -61,7 +61,7 @@ export class NamespaceDialer {
       this.#waiting.set(id, { resolve, reject });
       if (!this.#child.connected) {
         this.#waiting.delete(id);
-        reject(new RuntimeError('failed', 'the pod has ended'));
+        reject(new RuntimeError('failed', 'the pod has terminated'));
         return;
       }
       this.#child.send({ id, port });

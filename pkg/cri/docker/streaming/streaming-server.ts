@@ -30,7 +30,7 @@ export type Ticket =
 
 const ticketMs = 60_000;
 const ticketsMax = 1000;
-/** Versions 1 to 3 lack exit codes or sizes; every client since 2016 offers version 4. */
+/** Versions 1 to 3 lack exit codes or terminal resizing. Every client since 2016 offers version 4. */
 const spdyCommandProtocol = 'v4.channel.k8s.io';
 
 /** Serves exec, attach and port-forward connections. The kubelet proxies its client's request to a single-use URL. */

@@ -3,11 +3,11 @@ import { Duplex } from 'node:stream';
 import { acceptWebSocket } from '../../../base/web-socket.ts';
 import type { RemoteStreams, Streams } from '../../../transport/spdy/remote-streams.ts';
 
-/** Version 5 adds the message that ends a stream. */
+/** Version 5 adds a message that closes a stream. */
 export const webSocketProtocols: readonly string[] = ['v5.channel.k8s.io', 'v4.channel.k8s.io'];
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;
 
-/** A command over one WebSocket: the first byte of every message is its stream's number. */
+/** Serves a command over one WebSocket. The first byte of every message is its stream number. */
 export async function acceptWebSocketCommand(
   request: IncomingMessage,
   socket: Duplex,

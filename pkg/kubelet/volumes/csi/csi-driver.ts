@@ -11,7 +11,7 @@ import {
   type NodeStageVolumeRequest,
 } from '../../../generated/grpc/csi.ts';
 
-/** Mounting can include the check of a file system. */
+/** Mounting can include a file system check. */
 const callMs = 120_000;
 
 /** The node service of one storage driver. Rejects with CriError, whose message has gRPC's code. */

@@ -15,7 +15,7 @@ import { KubeletError } from '../../contracts/kubelet-error.ts';
 import { podName, podNamespace, podUid } from '../../contracts/labels.ts';
 import { sha256Hex } from './hash.ts';
 
-/** One volume of a driver as one pod uses it, from a PersistentVolume or from the pod itself. */
+/** A pod's use of a CSI volume, either from a PersistentVolume or inline. */
 export interface CsiSource {
   /** The volume's directory name: the PersistentVolume name, or the pod's volume name for an inline volume. */
   readonly name: string;
@@ -106,7 +106,7 @@ const exactAccessModes: Readonly<Record<string, AccessMode>> = {
   ReadWriteOncePod: 'SINGLE_NODE_SINGLE_WRITER',
 };
 
-/** A volume with several access modes is used in the first one. */
+/** Uses the first access mode if the volume has several. */
 export function volumeCapability(
   source: CsiSource,
   capabilities: ReadonlySet<Capability>,

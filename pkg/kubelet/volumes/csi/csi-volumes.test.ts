@@ -157,7 +157,7 @@ beforeEach(async () => {
 });
 afterEach(async () => rm(rootDir, { recursive: true, force: true }));
 
-test('a volume is staged until the last pod on the node is gone, also by a later kubelet', async () => {
+test('a volume stays staged until the last pod on the node is gone, even across a kubelet restart', async () => {
   const first = volumes();
   const target = await first.setUp(pod('a'), source());
   await first.setUp(pod('b'), source());
@@ -235,7 +235,7 @@ test('expands a grown volume and updates its PVC', async () => {
   ]);
 });
 
-test('a volume that another node has expanded grows here, too', async () => {
+test('a volume that was expanded on another node is also expanded here', async () => {
   const all = volumes();
   await all.setUp(pod('a'), source());
   await all.setUp(pod('b'), source());
@@ -330,7 +330,7 @@ test('a starting pod uses the current CSIDriver', async () => {
   expect(names).toEqual(['a', undefined]);
 });
 
-test('a pod fails if the node cannot have its volume, provided that the limit is kept up to date', async () => {
+test("a pod fails if the node's volume limit is exceeded, provided that the limit is refreshed", async () => {
   attachError = { message: 'attachment limit exceeded', errorCode: 8 };
   known = {};
   await expect(volumes().setUp(pod('a'), source())).rejects.toThrow('attachment limit exceeded');
@@ -357,7 +357,7 @@ test('a pod waits for a volume that is being detached, until it is attached agai
   await failed;
 });
 
-test('a volume with several access modes is used in the first one', async () => {
+test('a volume with several access modes uses the first one', async () => {
   await volumes().setUp(pod('a'), source({ accessModes: ['ReadWriteOnce', 'ReadOnlyMany'] }));
   expect(published[0]?.volume_capability?.access_mode).toEqual({ mode: 'SINGLE_NODE_WRITER' });
 });
@@ -396,7 +396,7 @@ test('a volume is not unstaged while its users cannot be determined', async () =
   for (const uid of ['a', 'b']) await all.setUp(pod(uid), source());
   const records = path.join(rootDir, 'pods/b/volumes/kubernetes.io~csi');
   await rename(records, path.join(rootDir, 'aside'));
-  await writeFile(records, 'not a folder');
+  await writeFile(records, 'not a directory');
   await expect(all.tearDown('a')).rejects.toThrow('ENOTDIR');
   await expect(volumes().start()).rejects.toThrow('ENOTDIR');
   expect(calls).not.toContain('unstage');

@@ -97,8 +97,8 @@ export class CsiVolumes {
   }
 
   /**
-   * Returns the path of the mounted volume, or of the device for a block volume. `isSetUp`: it was set up completely for the
-   * same pod before; what is still mounted keeps its owners.
+   * Returns the path of the mounted volume, or of the device for a block volume. `isSetUp` means that it was already
+   * fully set up for this pod, so ownership is not applied again while it is still mounted.
    */
   async setUp(pod: Pod, source: CsiSource, isSetUp = false): Promise<string> {
     const { drivers, objects, mounter, rootDir } = this.#deps;
@@ -178,7 +178,7 @@ export class CsiVolumes {
     if (this.#used.delete(uid)) this.#deps.onChange(this.inUse());
   }
 
-  /** The pod's record goes last: as long as a step can still fail, the next call must find the volume. */
+  /** Removes the pod's record last, so that a retry after a failure still finds the volume. */
   async #release(found: FoundVolume): Promise<void> {
     const { drivers, mounter } = this.#deps;
     const { target, directory } = found;
@@ -270,9 +270,7 @@ export class CsiVolumes {
     return `csi-${sha256Hex(`${handle}${driver}${this.#deps.nodeName}`)}`;
   }
 
-  /**
-   * Returns what the driver's controller returned when it attached the volume; nothing for drivers that do not attach.
-   */
+  /** Waits for the attachment and returns its publish context, which is empty for drivers that do not attach. */
   async #untilAttached(
     pod: Pod,
     source: CsiSource,

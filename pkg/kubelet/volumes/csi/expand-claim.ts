@@ -15,10 +15,10 @@ export interface Expansion {
 }
 
 /**
- * Expands the file system of a volume that is larger than its PVC's status shows, then updates the status. If several
- * nodes use the volume, the others find the status up to date and the volume larger than the size that they know.
- * Driver errors are written to the status. If the size is infeasible, nothing is retried until the resize controller
- * has rolled the claim back to a smaller size.
+ * Expands the file system of a volume that is larger than its PVC's status shows, then updates the status. Other nodes
+ * that use the volume detect the expansion by comparing it with the size that they last saw. Driver errors are written
+ * to the status. If the size is infeasible, nothing is retried until the resize controller has rolled the claim back to
+ * a smaller size.
  */
 export async function expandClaim(
   objects: ClusterObjects,

@@ -42,7 +42,7 @@ export async function podUids(rootDir: string): Promise<readonly string[]> {
   return entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
 }
 
-/** Rejects if a record cannot be read: the volume would count as unused. */
+/** Rejects if a record cannot be read, because the volume would otherwise count as unused. */
 export async function readVolumes(rootDir: string, uid: string): Promise<readonly FoundVolume[]> {
   const found: FoundVolume[] = [];
   for (const kind of ['volumes', 'volumeDevices']) {
@@ -80,7 +80,7 @@ function parseRecord(text: string): VolumeRecord | undefined {
 
 async function readIfThere(file: string): Promise<string | undefined> {
   return readFile(file, 'utf8').catch((err: unknown) => {
-    // ENOTDIR: what should be a directory is a link to a device.
+    // ENOTDIR means that the path is a link to a device.
     if (isNotFound(err) || errorCode(err) === 'ENOTDIR') return undefined;
     throw err;
   });

@@ -20,7 +20,7 @@ const deviceClass = (name: string): DeviceClass =>
     spec: { config: [{ opaque: { driver, parameters: { of: name } } }] },
   }) as unknown as DeviceClass;
 
-/** Slices of one pool for each list of devices; a device can be given by its name alone. */
+/** Returns one slice of a pool for each device list. A device can be given as just a name. */
 const pool = (name: string, ...lists: readonly (readonly (string | Device)[])[]): readonly ResourceSlice[] =>
   lists.map(
     (devices, index) =>
@@ -46,13 +46,13 @@ const claimOf = (...requests: readonly object[]): ResourceClaim => {
   } as unknown as ResourceClaim;
 };
 
-/** A claim that has these devices already. */
+/** A claim that is already allocated these devices. */
 const holder = (...results: readonly object[]): ResourceClaim =>
   ({
     status: { allocation: { devices: { results: results.map((each) => ({ driver, ...each })) } } },
   }) as unknown as ResourceClaim;
 
-/** Returns what each request gets, such as `r0=p/a`, or nothing. */
+/** Returns the allocation of each request, such as `r0=p/a`, or nothing. */
 function given(slices: readonly ResourceSlice[], claim: ResourceClaim, others: readonly ResourceClaim[] = []): string {
   const alternatives = alternativesOf(claim, deviceClass);
   if (alternatives instanceof Unschedulable) return alternatives.reason;

@@ -19,7 +19,7 @@ const stepsMax = 100_000;
 /** The API's limit of devices in one claim. */
 const resultsMax = 32;
 
-/** A device that a request could get, and what it would take of the device's capacities. */
+/** A candidate device for a request, and the capacity that the request would consume. */
 interface Option {
   readonly candidate: CandidateDevice;
   readonly amounts: Capacities;
@@ -33,13 +33,13 @@ const isShared = ({ device }: CandidateDevice): boolean => device.allowMultipleA
 
 export type Allocations =
   | { readonly kind: 'found'; readonly byClaim: ReadonlyMap<ResourceClaim, AllocationResult> }
-  /** `isForAll`: the claim itself is at fault, so it fails on every node. */
+  /** `isForAll` means that the claim itself is invalid, so it fails on every node. */
   | { readonly kind: 'none'; readonly reason: string; readonly isForAll?: true };
 
 /**
- * Finds devices of one node for all requests of several claims: for each request the first alternative with which all
- * others can still be fulfilled. The same input always gives the same result, but for the ids of shares, which
- * `shareId` makes. Throws CelError if a selector fails.
+ * Allocates devices on one node for all requests of several claims. Each request gets its first alternative that leaves
+ * the others satisfiable. The result is deterministic except for share IDs, which come from `shareId`. Throws CelError
+ * if a selector fails.
  */
 export function allocateDevices(
   claims: readonly ResourceClaim[],
@@ -79,7 +79,7 @@ class Search {
   }
 
   run(): readonly Pick[] | undefined {
-    // Otherwise all choices for the other requests would be tried in vain.
+    // Fail early, instead of trying every choice for the other requests.
     if (this.#requests.some((alternatives) => !alternatives.some((alternative) => this.#hasEnough(alternative))))
       return undefined;
     return this.#request(0) ? this.#picks : undefined;
@@ -147,7 +147,7 @@ class Search {
     if (alternative.isAdmin) return !isChosen(ofClaim);
     if (this.#usage.whole.has(candidate.id) || isChosen(this.#picks.filter((pick) => !pick.alternative.isAdmin)))
       return false;
-    // Its driver may have offered it for sharing before.
+    // The driver may previously have offered this device as shared.
     if (!isShared(candidate) && this.#usage.shares.has(candidate.id)) return false;
     return (
       this.#hasCapacity(alternative, option) &&
@@ -165,7 +165,7 @@ class Search {
     ]);
   }
 
-  /** Returns the names of the pool's devices that are in use, or would be by what was chosen so far. */
+  /** Returns the names of the pool's devices that are in use or already chosen. */
   #inPoolOf({ driver, pool }: CandidateDevice): ReadonlySet<string> {
     const names = new Set<string>();
     const prefix = deviceId({ driver, pool, device: '' });
@@ -194,7 +194,7 @@ class Search {
   }
 }
 
-/** Whether a list of requests includes this one; a request's name stands for all its alternatives. */
+/** Reports whether a list of requests includes this one. A request's name covers all its alternatives. */
 function covers(requests: readonly string[] | undefined, name: string): boolean {
   if (requests === undefined || requests.length === 0) return true;
   return requests.includes(name) || requests.includes(name.split('/')[0] ?? '');
@@ -253,7 +253,7 @@ function deviceOf({ alternative, candidate, amounts }: Pick, shareId: () => stri
   };
 }
 
-/** Returns the node selector for using all devices together, or undefined if every node can. */
+/** Returns the node selector that satisfies all devices, or undefined if they are available on every node. */
 function selectorOf(paths: readonly CandidateDevice['place'][]): NodeSelector | undefined {
   const name = paths.find((place) => typeof place === 'string');
   if (name !== undefined)

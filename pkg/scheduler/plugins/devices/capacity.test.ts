@@ -25,7 +25,7 @@ test.each([
   expect(taken(value, policy, request)).toBe(expected);
 });
 
-test('a device without the requested capacity gives nothing', () => {
+test('a device without the requested capacity does not match', () => {
   expect(consumption({ memory: { value: '1Gi' } }, { cores: '1' })).toBeUndefined();
   expect(consumption(undefined, { cores: '1' })).toBeUndefined();
   expect(consumption(undefined, undefined)?.size).toBe(0);

@@ -5,8 +5,8 @@ import type { CapacityRequestPolicy, Device, DeviceCapacity } from '../../../gen
 export type Capacities = ReadonlyMap<string, Quantity>;
 
 /**
- * Returns what a request takes of each capacity of a device, or undefined if the device does not give that much, not in
- * such amounts, or does not have one of the capacities. The policy of a shared device rounds up:
+ * Returns how much of each capacity a request consumes, or undefined if the device lacks a capacity or cannot provide
+ * the amount. The request policy of a shared device rounds up:
  *
  *   memory: 40Gi, no policy                                          not requested: 40Gi   3Gi: 3Gi
  *   memory: 40Gi, default 1Gi, range from 1Gi to 8Gi in steps of 2Gi not requested: 1Gi    2Gi: 3Gi    9Gi: none
@@ -63,7 +63,7 @@ export function hasRoom({ capacity = {} }: Device, amounts: Capacities, taken: I
   });
 }
 
-/** Writes amounts as the API has them. */
+/** Formats amounts as API quantities. */
 export function capacityQuantities(amounts: Capacities): Readonly<Record<string, string>> {
   return Object.fromEntries([...amounts].map(([name, amount]) => [name, formatQuantity(amount)]));
 }

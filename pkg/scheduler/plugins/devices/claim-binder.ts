@@ -49,7 +49,7 @@ export function claimInformers(client: ApiClient, deps: ClientDependencies, with
 }
 
 const lookMs = 100;
-/** The API server's limit for a name without its random part. */
+/** The API server's maximum length for a generateName prefix. */
 const baseNameMax = 58;
 const devicesMaxMs = 600_000;
 
@@ -70,8 +70,8 @@ export interface ClaimBinderDependencies extends ClientDependencies {
 const versionOf = ({ metadata }: ResourceClaim): bigint => BigInt(metadata.resourceVersion ?? 0);
 
 /**
- * Allocates devices to the claims of a pod, reserves them for it and has them prepared, before the pod is bound. Decisions
- * count immediately, so that the next pod does not get the same devices.
+ * Allocates, reserves and waits for the devices of a pod's claims before the pod is bound. Allocations are assumed
+ * immediately, so that the next pod does not get the same devices.
  */
 export class ClaimBinder implements DeviceClaims, DeviceView {
   readonly plugin: Plugin = dynamicResources(this);
@@ -79,7 +79,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   readonly #deps: ClaimBinderDependencies;
   readonly #writer: ClaimWriter;
   readonly #assumed = new Map<string, Assumed>();
-  /** Like the two below, undefined after a change, to be computed when next needed. */
+  /** This and the next two fields are reset on a change and recomputed on demand. */
   #pools: Pools | undefined;
   #usage: TakenDevices | undefined;
   #classes: ReadonlyMap<string, DeviceClass> | undefined;
@@ -113,7 +113,7 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   readonly preparation: DeviceView['preparation'] = (claim, pod) =>
     preparationOf(claim, this.#deps.clock.nowMs(), this.#deps.devicesMaxMs?.(pod) ?? devicesMaxMs);
 
-  /** Returns new claims that the informer does not have yet. Those that it should have seen by now were deleted. */
+  /** Returns new claims that are not in the informer yet. Claims that it should have seen by now have been deleted. */
   #unseen(): readonly ResourceClaim[] {
     const { resourceClaims } = this.#informers;
     const seenUntil = BigInt(resourceClaims.resourceVersion || 0);
@@ -183,8 +183,8 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   }
 
   /**
-   * Writes the plan and waits until the drivers have prepared the devices. Rejects if that fails; the claims are then no
-   * longer reserved for the pod, but keep their devices until the pod is found to need others.
+   * Writes the plan and waits until the drivers have prepared the devices. On failure it rejects and unreserves the
+   * claims, which stay allocated until the pod needs other devices.
    */
   async bind(pod: Pod, nodeName: string, plan: ClaimPlan, signal: AbortSignal): Promise<void> {
     try {
@@ -255,8 +255,8 @@ export class ClaimBinder implements DeviceClaims, DeviceView {
   }
 
   /**
-   * Returns what to do for a pod that fits nowhere: a claim that only this pod has gives up its devices, if they keep the
-   * pod from other nodes or could not be prepared. `message` is part of the FailedScheduling message.
+   * Runs when the pod fits on no node. Deallocates a claim that only this pod uses, if its devices exclude other nodes
+   * or could not be prepared. `message` is added to the FailedScheduling message.
    */
   release(
     pod: Pod,

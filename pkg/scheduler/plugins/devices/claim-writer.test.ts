@@ -9,7 +9,7 @@ import type { ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import { ClaimWriter } from './claim-writer.ts';
 
 const pod = { metadata: { name: 'p', namespace: 'x', uid: 'p' }, spec: {} } as unknown as Pod;
-/** A claim that has this device. `allocationTimestamp` is there once that is written. */
+/** A claim that is allocated this device. `allocationTimestamp` is set once the allocation is written. */
 const holding = (device?: string, allocationTimestamp?: string): ResourceClaim =>
   ({
     metadata: { name: 'c', namespace: 'x', uid: 'c', finalizers: ['resource.kubernetes.io/delete-protection'] },

@@ -40,7 +40,7 @@ export class ClaimWriter {
     await this.#client.patch(pods, { namespace, name }, { type: 'merge', body, subresource: 'status' }, { signal });
   }
 
-  /** Deletes a claim with its devices. */
+  /** Deletes a claim and frees its devices. */
   async remove({ metadata: { namespace, name = '' } }: ResourceClaim): Promise<void> {
     const found = await readOrUndefined(this.#client.get(resourceClaims, { namespace, name }));
     if (found === undefined) return;
@@ -92,7 +92,7 @@ export class ClaimWriter {
     return this.#client.update(resourceClaims, { ...protectedClaim, status }, { signal, subresource: 'status' });
   }
 
-  /** Ends the reservation for a pod that could not be bound. Other pods keep theirs. */
+  /** Removes the reservation of a pod that could not be bound. Other pods keep theirs. */
   async unreserve(pod: Pod, claim: ResourceClaim, signal: AbortSignal): Promise<ResourceClaim> {
     const body = {
       metadata: { uid: claim.metadata.uid },

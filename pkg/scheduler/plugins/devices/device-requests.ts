@@ -12,16 +12,16 @@ import type { Taint, Toleration } from '../../../generated/types/core-v1.ts';
 import type { CandidateDevice } from './pools.ts';
 import { Unschedulable } from '../../framework/framework.ts';
 
-/** One way to fulfil a request: the request itself, or one of its alternatives. */
+/** One way to satisfy a request: the request itself, or one of its alternatives. */
 export interface Alternative {
   readonly claim: ResourceClaim;
   /** `request`, or `request/alternative`. */
   readonly name: string;
   readonly details: ExactDeviceRequest | DeviceSubRequest;
   readonly deviceClass: DeviceClass;
-  /** Undefined: all devices that match. */
+  /** Undefined means all matching devices. */
   readonly count: number | undefined;
-  /** Such a request also gets devices that others use, and does not keep others from using them. */
+  /** An admin access request also gets devices that are in use, and does not reserve them. */
   readonly isAdmin: boolean;
 }
 

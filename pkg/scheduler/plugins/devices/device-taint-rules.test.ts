@@ -9,7 +9,7 @@ afterAll(async () => rig.end());
 
 const { slice, claim, user, allocated, isPlaced, rejected } = deviceSteps(() => rig);
 
-test('a device with the taint of a rule goes only to claims that tolerate it', async () => {
+test('a device tainted by a rule is allocated only to claims that tolerate it', async () => {
   slice('n1', [gpu('a', 'x')]);
   rig.server.seed(deviceTaintRules, {
     apiVersion: 'resource.k8s.io/v1beta2',

@@ -126,7 +126,7 @@ test('chooses the first available alternative, and all devices in allocationMode
   expect(allocated('c')).toEqual(['r/rest=n1/a', 'r/rest=n1/b']);
 });
 
-test('constraints hold over several requests', async () => {
+test('constraints apply across requests', async () => {
   slice('n1', [gpu('a', 'x'), gpu('b', 'y'), gpu('c', 'y')]);
   claim('c', {
     requests: ['r', 's'].map((name) => ({ name, exactly: { deviceClassName: 'gpu' } })),
@@ -217,7 +217,7 @@ test('allocates partitions of a device while their shared counters suffice', asy
   await rig.until('both halves are given', () => isPlaced('t'));
 });
 
-test('a selector that fails for a device of one node keeps the pod from the others, too', async () => {
+test("a selector that fails on one node's device makes the pod unschedulable on all nodes", async () => {
   slice('n1', [gpu('a', 'small')]);
   slice('n2', [{ name: 'b' }]);
   await rig.pass(1);
@@ -253,7 +253,7 @@ test('a pod waits for the claim of its template', async () => {
   await rig.until('it is placed', () => isPlaced('p'));
 });
 
-test('a claim gives up its devices when its only pod cannot use their node', async () => {
+test("a claim is deallocated when its only pod cannot use the devices' node", async () => {
   slice('n1', [gpu('a', 'x')]);
   slice('n2', [gpu('b', 'x')]);
   claim('c', one());

@@ -21,13 +21,13 @@ const claimOfBefore = 'cannot schedule extended resource claim';
 export interface DeviceView {
   readonly claim: (namespace: string, name: string) => ResourceClaim | undefined;
   readonly deviceClass: (name: string) => DeviceClass | undefined;
-  /** Returns the class that an extended resource stands for. */
+  /** Returns the DeviceClass that backs an extended resource. */
   readonly classOf: (resource: string) => DeviceClass | undefined;
-  /** Returns the claim that an earlier attempt to schedule the pod has left. */
+  /** Returns the claim left over from an earlier scheduling attempt. */
   readonly leftClaim: (pod: Pod) => ResourceClaim | undefined;
   readonly pools: () => Pools;
   readonly usage: () => TakenDevices;
-  /** Makes the id of a share of a device. */
+  /** Generates a device share ID. */
   readonly shareId: () => string;
   /** Whether the driver has prepared the devices of an allocated claim for binding. */
   readonly preparation: (claim: ResourceClaim, pod: Pod) => Preparation;
@@ -43,7 +43,7 @@ interface PodClaims {
   readonly classNames: ReadonlyMap<string, string>;
 }
 
-/** Returns the extended resources of a pod that stand for a class, with the class's name. */
+/** Returns the pod's extended resources that are backed by a DeviceClass, with the class names. */
 export function claimableResources(pod: Pod, { classOf }: Pick<DeviceView, 'classOf'>): ReadonlyMap<string, string> {
   const { requested } = podAmounts(pod);
   const names = new Map<string, string>();
@@ -141,7 +141,7 @@ export function usesDevices(pod: Pod, view: Pick<DeviceView, 'classOf'>): boolea
   return (pod.spec.resourceClaims ?? []).length > 0 || claimableResources(pod, view).size > 0;
 }
 
-/** Places pods where the devices of their ResourceClaims are. */
+/** Schedules pods onto nodes that have the devices for their ResourceClaims. */
 export function dynamicResources(view: DeviceView): Plugin {
   const reject = (reason: string): NodeRejection => ({ kind: 'unresolvable', plugin: pluginName, reasons: [reason] });
   return {

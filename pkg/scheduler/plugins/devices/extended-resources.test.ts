@@ -67,7 +67,7 @@ test('a claim whose pod could not be bound is deleted', async () => {
   expect(claims()).toHaveLength(1);
 });
 
-test('a claim that an earlier scheduler left does not keep the device', async () => {
+test('a claim left by an earlier scheduler does not hold the device', async () => {
   map();
   user('p');
   await rejected('p', 'cannot allocate all claims');

@@ -13,7 +13,7 @@ export interface CandidateDevice {
   readonly device: Device;
   /** `driver/pool/device`. */
   readonly id: string;
-  /** Where it can be used: the name of its only node, a selector, or undefined for all nodes. */
+  /** Where the device is available: a node name, a selector, or undefined for all nodes. */
   readonly place: string | NodeSelector | undefined;
   /** The counters that it shares with other devices of its pool. */
   readonly counters: SharedCounters;
@@ -21,14 +21,14 @@ export interface CandidateDevice {
 
 interface Pool {
   readonly key: string;
-  /** Its place among all pools. */
+  /** Its position among all pools. */
   order: number;
   readonly slices: readonly ResourceSlice[];
   counters?: SharedCounters;
 }
 
 export interface Pools {
-  /** Pools with devices of only one node, by its name. */
+  /** Node-local pools, by node name. */
   readonly local: ReadonlyMap<string, readonly Pool[]>;
   readonly common: readonly Pool[];
 }
@@ -41,7 +41,7 @@ export interface NodeDevices {
 
 const nameOf = ({ metadata }: ResourceSlice): string => metadata.name ?? '';
 
-/** Groups the slices of all nodes. Drivers can order them by their names. */
+/** Groups the slices of all nodes into pools. Slices are sorted by name, so that drivers control their order. */
 export function poolsOf(slices: readonly ResourceSlice[]): Pools {
   const pools = [...currentSlices(slices)].map(([key, own]): Pool => {
     return { key, order: 0, slices: own.toSorted((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1)) };
@@ -65,7 +65,7 @@ export function poolsOf(slices: readonly ResourceSlice[]): Pools {
 function inOrder(pools: readonly Pool[]): readonly Pool[] {
   const isSlow = ({ slices }: Pool): boolean =>
     slices.some(({ spec }) => (spec.devices ?? []).some(({ bindingConditions = [] }) => bindingConditions.length > 0));
-  // By the driver first: its name ends at the first slash.
+  // Sort by driver first. Its name ends at the first slash.
   const rank = new Map(pools.map((pool) => [pool, `${isSlow(pool) ? 1 : 0}${pool.key.replace('/', '\0')}`]));
   return pools.toSorted((a, b) => ((rank.get(a) ?? '') < (rank.get(b) ?? '') ? -1 : 1));
 }

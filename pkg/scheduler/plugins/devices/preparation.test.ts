@@ -19,7 +19,7 @@ const attached = (name: string): Device =>
     bindingFailureConditions: ['broken'],
   });
 
-/** Reports about the claim's device as its driver does. */
+/** Reports the status of the claim's device, as its driver would. */
 function report(name: string, type: string): void {
   rig.server.change(resourceClaims, `x/${name}`, (held) => ({
     ...held,
@@ -43,7 +43,7 @@ function report(name: string, type: string): void {
   }));
 }
 
-/** Takes the device of one node back, and offers one of the other node. */
+/** Withdraws one node's device, and offers one on the other node. */
 function replace(): void {
   slice('n1', [], { generation: 2 });
   slice('n2', [gpu('b', 'x')]);

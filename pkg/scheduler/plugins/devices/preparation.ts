@@ -17,8 +17,8 @@ export function devicesToPrepare({ status }: ResourceClaim): readonly DeviceRequ
 }
 
 /**
- * Reads what drivers report about the devices in the claim's status: a device is prepared when all its binding conditions
- * are true. One binding failure condition that is true is enough for the claim to fail, and so is the time limit.
+ * Evaluates the device conditions in the claim's status. A device is prepared when all its binding conditions are true.
+ * The claim fails if any binding failure condition is true, or on timeout.
  */
 export function preparationOf(claim: ResourceClaim, nowMs: number, maxMs: number): Preparation {
   const devices = devicesToPrepare(claim);

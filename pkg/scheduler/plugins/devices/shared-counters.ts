@@ -5,8 +5,8 @@ import type { Counter, Device, ResourceSlice } from '../../../generated/types/re
 type Amounts = ReadonlyMap<string, bigint>;
 
 /**
- * The counters that devices of one pool share. A driver offers one piece of hardware as several devices, whole and in parts of
- * different sizes, and each of them uses up a part of the same counters:
+ * The counters that the devices of a pool share. A driver can offer one piece of hardware as several devices of
+ * different sizes, each of which consumes part of the same counters:
  *
  *   gpu-0: memory 40Gi        offered as   whole  uses gpu-0 memory 40Gi
  *                                          half-1 uses gpu-0 memory 20Gi
@@ -16,7 +16,7 @@ export class SharedCounters {
   readonly #total: Amounts;
   /** Counter consumption by device name. */
   readonly #uses = new Map<string, Amounts>();
-  /** Whether each set is there once, and has all counters that devices use. */
+  /** Whether every counter set is defined once and has all counters that devices consume. */
   readonly isValid: boolean;
   constructor(slices: readonly ResourceSlice[]) {
     const sets = slices.flatMap(({ spec }) => spec.sharedCounters ?? []);
@@ -29,8 +29,8 @@ export class SharedCounters {
   }
 
   /**
-   * Whether the counters suffice for the device beside those that are in use, which are given by name. A device that
-   * several claims share uses them only once.
+   * Reports whether the counters suffice for this device in addition to the named devices in use. A shared device
+   * consumes them only once.
    */
   suffice(device: string, others: () => ReadonlySet<string>): boolean {
     const wanted = this.#uses.get(device);

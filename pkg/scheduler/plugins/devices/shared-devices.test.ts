@@ -38,7 +38,7 @@ test('claims share a device until its capacity is used up', async () => {
   await rig.until('the large one gets what is free again', () => isPlaced('q'));
 });
 
-test('requests of one claim can share a device, unless a constraint wants different ones', async () => {
+test('requests of one claim can share a device, unless a constraint requires distinct devices', async () => {
   slice('n1', [
     shared('a', '10Gi', { attributes: { id: { string: 'a' } } }),
     shared('b', '10Gi', { attributes: { id: { string: 'b' } } }),

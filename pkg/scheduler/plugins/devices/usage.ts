@@ -11,7 +11,7 @@ export interface TakenDevices {
   readonly shares: ReadonlyMap<string, Capacities>;
 }
 
-/** Admin access uses nothing up. */
+/** Admin access consumes no capacity. */
 export function deviceUsageOf(claims: readonly ResourceClaim[]): TakenDevices {
   const whole = new Set<string>();
   const shares = new Map<string, Map<string, Quantity>>();
