@@ -471,7 +471,7 @@ describe('the plugin list', () => {
     expect(names).not.toContain('AlwaysPullImages');
     expect(() =>
       buildAdmission({ ...config, enable: ['ImagePolicyWebhook'] }, { authorizer: allow }, testDeps()),
-    ).toThrow('admission plugin ImagePolicyWebhook is not built');
+    ).toThrow('admission plugin ImagePolicyWebhook is not supported');
     expect(() => buildAdmission({ ...config, enable: ['EventRateLimit'] }, { authorizer: allow }, testDeps())).toThrow(
       'admission plugin EventRateLimit needs its limits',
     );

@@ -330,7 +330,7 @@ describe('kms v2', () => {
     );
     await codec.readyToWrite?.(secrets);
     expect(encryption.healthChecks[0]?.check()).toMatch(/UNAVAILABLE/);
-    expect(() => codec.encode(secrets, place, object)).toThrow(/unable to transform key .* does not respond/);
+    expect(() => codec.encode(secrets, place, object)).toThrow(/unable to transform key .* is not responding/);
     const foreign = Buffer.concat([
       Buffer.from('k8s:enc:kms:v2:gone:'),
       encodeKms('EncryptedObject', {
