@@ -192,7 +192,7 @@ test('workers join while the control plane starts, and are cancelled if it fails
   );
   await expect(startOn(options, all)).rejects.toMatchObject({ message: expect.stringContaining('no room') as string });
   for (const worker of nodes.slice(0, 2))
-    expect(worker.commands).toEqual([expect.stringMatching(/^kubeadm join/), 'pkill --full kubeadm join ']);
+    expect(worker.commands).toEqual([expect.stringMatching(/^kubeadm join/), 'pkill -f kubeadm join ']);
 });
 
 test('nodes that do not become Ready within two minutes are named', async () => {

@@ -28,7 +28,7 @@ export class WorkerJoiner {
   async cancel(): Promise<void> {
     if (this.#joining === undefined) return;
     // Aborting the exec would end only the client on the host, such as docker exec or ssh.
-    await Promise.all(this.#workers.map((worker) => worker.exec(['pkill', '--full', 'kubeadm join '])));
+    await Promise.all(this.#workers.map((worker) => worker.exec(['pkill', '-f', 'kubeadm join '])));
     await this.#joining;
   }
 }

@@ -24,7 +24,7 @@ describe('certificate renewal', () => {
 
   test('finds a damaged certificate on a node that cannot list files itself', async () => {
     const fake = new FakeNode('m-k8s', (command) =>
-      command.startsWith('find') ? { stdout: '\netcd/peer.crt\n' } : undefined,
+      command.startsWith('find') ? { stdout: '/etc/kubernetes/pki\n/etc/kubernetes/pki/etcd/peer.crt\n' } : undefined,
     );
     fake.files.set(`${pki}/etcd/peer.crt`, 'damaged');
     const node: ClusterNode = Object.assign(fake, { listFiles: undefined });

@@ -14,7 +14,10 @@ const controlPlaneContainers = '^(etcd.*|kube-apiserver|kube-controller-manager|
 async function hasExpiringCertificate(control: ClusterNode, fix: string): Promise<boolean> {
   const names =
     (await control.listFiles?.(pkiDirectory)) ??
-    (await mustExec(control, ['find', pkiDirectory, '-printf', '%P\\n'], { fix })).split('\n');
+    // Docker nodes have BusyBox, whose find has no -printf.
+    (await mustExec(control, ['find', pkiDirectory], { fix }))
+      .split('\n')
+      .map((file) => file.slice(pkiDirectory.length + 1));
   const leaves = names.filter((name) => name.endsWith('.crt') && !name.endsWith('ca.crt'));
   const pems = await Promise.all(leaves.map((name) => readFileIfExists(control, `${pkiDirectory}/${name}`)));
   return pems.some((pem) => expiryMs(pem ?? '') < Date.now() + renewBeforeDays * dayMs);

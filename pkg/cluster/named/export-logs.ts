@@ -7,8 +7,10 @@ import type { CommandResult, ClusterNode } from '../node.ts';
 /** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
 
+/** Uses only options that the BusyBox of Docker nodes has too. */
+const listLogs = ['find', '-L', '/var/log', '-maxdepth', '4', '-type', 'f'];
 /** The logs of the node's services, and those of its containers. */
-const listLogs = ['find', '/var/log', '-xtype', 'f', '-regex', '/var/log/\\([^/]*\\.log\\|pods/[^/]*/[^/]*/[^/]*\\)'];
+const logFile = /^\/var\/log\/([^/]*\.log|pods\/[^/]*\/[^/]*\/[^/]*)$/;
 
 const reports: Readonly<Record<string, readonly string[]>> = {
   'nodes.txt': ['describe', 'nodes'],
@@ -41,7 +43,7 @@ export async function exportLogs(
     const listed = await node.exec(listLogs);
     if (listed.code !== 0) problems.push(`${node.name}: cannot list all logs: ${listed.stderr.trim()}`);
     const files = listed.stdout.split('\n');
-    for (const file of files.filter((name) => name.startsWith('/var/log/') && path.posix.normalize(name) === name))
+    for (const file of files.filter((name) => logFile.test(name) && path.posix.normalize(name) === name))
       await save(
         path.join(node.name, file.slice('/var/log/'.length)),
         await node.exec(['tail', '-c', String(logBytesMax), file]),
