@@ -52,6 +52,15 @@ test('the command unpacks itself and runs', () => {
   expect(run(inProject('node_modules/.bin/coxswain'), 'kubectl', '--help')).toContain('apply');
 });
 
+test('coxswain diagnose and the diagnosis functions of each library are included', () => {
+  expect(run(inProject('node_modules/.bin/coxswain'), 'diagnose', '--help')).toContain('--all-namespaces');
+  const script = `for (const name of ['coxswain', 'coxswain/testing', 'coxswain/testcontainers']) {
+      const library = await import(name);
+      console.log(typeof library.diagnose, typeof library.diagnoseOnFailure, typeof library.formatDiagnosis);
+    }`;
+  expect(node('--input-type=module', '-e', script)).toBe('function function function\n'.repeat(3));
+});
+
 test('with --enable-source-maps, stack traces of the library name source files', () => {
   const script = `const { VirtualClock } = require('coxswain/testing');
     const clock = new VirtualClock();
