@@ -20,7 +20,7 @@ export const preparedProblems: readonly PreparedProblem[] = [
     withoutContainers: true,
   },
   {
-    file: 'no-room.yaml',
+    file: 'insufficient-cpu.yaml',
     sentence: { en: 'Unschedulable: insufficient cpu', ko: 'Unschedulable: cpu 리소스가 부족합니다' },
     withoutContainers: true,
   },
@@ -41,7 +41,7 @@ export const preparedProblems: readonly PreparedProblem[] = [
     withoutContainers: false,
   },
   {
-    file: 'lying-probe.yaml',
+    file: 'probe-port.yaml',
     sentence: {
       en: 'Readiness probe failed: container nginx is running but not ready',
       ko: 'Readiness probe failed: 컨테이너 nginx 상태가 실행 중이지만 준비되지 않았습니다',
