@@ -25,6 +25,9 @@ const commands = [
   `apply -f ${path.join(__dirname, 'problems/no-room.yaml')}`,
 ];
 
+const toggleTimeline = (page: Page): Promise<void> =>
+  page.getByRole('button', { name: 'Show changes by author' }).click();
+
 const screenshots: Readonly<Record<string, (page: Page) => Promise<void>>> = {
   workloads: async (page) => {
     await viewButtons(page).first().click();
@@ -38,10 +41,12 @@ const screenshots: Readonly<Record<string, (page: Page) => Promise<void>>> = {
   },
   problems: async (page) => {
     await page.keyboard.press('Escape');
+    await toggleTimeline(page);
     await viewButtons(page).nth(2).click();
     await page.locator('.problems nav button', { hasText: 'report' }).click();
   },
   past: async (page) => {
+    await toggleTimeline(page);
     await viewButtons(page).first().click();
     // Step back into the rollout, until pods of both revisions are ready.
     const revisions = page.locator('.overview .row').nth(1).locator('.pod.ready');
@@ -59,11 +64,11 @@ async function main(): Promise<void> {
     await pause(3000);
   }
   const served = await serveDashboard(new KubeconfigBackend(cluster.kubeconfig, undefined, new SystemClock()));
-  const page = await browser.newPage({ viewport: { width: 1360, height: 720 }, locale: 'en' });
+  const page = await browser.newPage({ viewport: { width: 1360, height: 760 }, locale: 'en' });
   await page.goto(served.address);
   await page.locator('.problem-link').first().waitFor();
   await page.getByText('Loading history').waitFor({ state: 'detached' });
-  await page.getByRole('button', { name: 'Show changes by author' }).click();
+  await toggleTimeline(page);
   await page.locator('.ribbon button').first().waitFor();
   mkdirSync(directory, { recursive: true });
   for (const [name, show] of Object.entries(screenshots)) {

@@ -5,8 +5,8 @@ import type { Store } from '../store.ts';
 import { podStatus } from './pod-status.ts';
 
 /** Completed pods are not ready, so a ready count would make a finished Job look broken. */
-const readyText = ({ pods, ready, wanted }: Workload): string =>
-  pods.length > 0 && pods.every(({ state }) => state === 'done') ? '–' : `${ready}/${wanted}`;
+const readyText = ({ kind, pods, ready, wanted }: Workload): string =>
+  (pods.length > 0 || kind === 'CronJob') && pods.every(({ state }) => state === 'done') ? '–' : `${ready}/${wanted}`;
 
 /** The workload's problem, or the status of a pod that is not ready, or else its images. */
 function Status({ store, row: { workload, problem } }: { readonly store: Store; readonly row: Row }) {

@@ -9,7 +9,7 @@ function SuggestedCommand({ store, command }: { readonly store: Store; readonly 
   const run = (): void => store.update({ terminal: true, typed: command });
   return (
     <div class="fix">
-      <code>{command}</code>
+      <code>{command.split(' ').flatMap((word, index) => [index > 0 && ' ', <i>{word}</i>])}</code>
       <span>
         <CopyButton store={store} text={command} />
         {isNow && store.source.transport !== undefined && (
