@@ -91,7 +91,7 @@ test.each([
   ['--feature-gates=Typo=true', 'unrecognized feature gate: Typo'],
   ['--arg=coredns:--v', 'the component: must be one of'],
   ['--arg=kubelet:--max-pod=5', 'kubelet: unknown flag --max-pod'],
-  ['--arg=apiserver:--event-ttl=soon', 'is not a duration'],
+  ['--arg=apiserver:--event-ttl=soon', 'is not a valid duration'],
   ['--arg=apiserver:--enable-admission-plugins=Typo', 'plugin "Typo" is unknown'],
   ['--arg=apiserver:--runtime-config=api/none=true', 'unknown key'],
 ])('"create %s" is rejected', (text, message) => {

@@ -109,12 +109,13 @@ export class ClientListeners {
   /** Posts JSON to a path of the gateway. */
   http(path: string, body: Buffer, { token }: CallerHeaders, signal?: AbortSignal): Promise<HttpAnswer> {
     return new Promise((resolve, reject) => {
+      let encoding: BufferEncoding | undefined;
       const request = {
         method: 'POST',
         headers: token === undefined ? {} : { authorization: token },
-        setEncoding: () => undefined,
+        setEncoding: (chosen: BufferEncoding) => (encoding = chosen),
         async *[Symbol.asyncIterator]() {
-          yield await Promise.resolve(body);
+          yield await Promise.resolve(encoding === undefined ? body : body.toString(encoding));
         },
       };
       const response = {
