@@ -115,7 +115,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         accessLog: options.bool('access-log'),
         healthPort: options.int('proxy-healthz-port'),
       },
-      { ...deps, ask: callRuntimeApi },
+      { ...deps, runtimeApi: callRuntimeApi },
     );
     const controller = new IngressController(
       {

@@ -1,9 +1,9 @@
 import { connect, type NetConnectOpts } from 'node:net';
 
 /** Reports whether the address accepts connections. If `timeout` is set and expires, returns false. */
-export function canConnect(place: NetConnectOpts): Promise<boolean> {
+export function canConnect(address: NetConnectOpts): Promise<boolean> {
   return new Promise((resolve) => {
-    const socket = connect(place);
+    const socket = connect(address);
     const notify = (response: boolean): void => {
       socket.destroy();
       resolve(response);

@@ -84,14 +84,14 @@ export class VirtualClock implements Clock {
   }
   after(delayMs: number, callback: () => void): Timer {
     const entry = { atMs: this.#nowMs + Math.max(0, delayMs), order: this.#order++, callback };
-    this.#pending.splice(this.#placeOf(entry), 0, entry);
+    this.#pending.splice(this.#indexOf(entry), 0, entry);
     return { cancel: () => void this.#take(entry) };
   }
   /**
    * Finds the position of an entry by binary search, because each request sets and cancels timers among hundreds of
    * pending ones.
    */
-  #placeOf({ atMs, order }: Pending): number {
+  #indexOf({ atMs, order }: Pending): number {
     let [low, high] = [0, this.#pending.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
@@ -103,7 +103,7 @@ export class VirtualClock implements Clock {
   }
   /** Returns false if the timer has already fired or was cancelled. */
   #take(entry: Pending): boolean {
-    const place = this.#placeOf(entry);
+    const place = this.#indexOf(entry);
     if (this.#pending[place] !== entry) return false;
     this.#pending.splice(place, 1);
     return true;

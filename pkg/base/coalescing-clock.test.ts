@@ -3,19 +3,19 @@ import { CoalescingClock } from './coalescing-clock.ts';
 
 test('timers due in the same five seconds fire together, and periodic timers keep their period', () => {
   const clock = new VirtualClock(1300);
-  const beats = new CoalescingClock(clock);
+  const ticks = new CoalescingClock(clock);
   const ran: string[] = [];
   const note = (name: string) => (): void => void ran.push(`${name} ${clock.nowMs()}`);
   const repeat = (): void => {
     note('a')();
     clock.advance(40);
-    beats.after(10_000, repeat);
+    ticks.after(10_000, repeat);
   };
-  beats.after(10_000, repeat);
+  ticks.after(10_000, repeat);
   clock.advance(2700);
-  beats.after(10_000, note('b'));
-  const cancelled = beats.after(10_000, note('c'));
-  beats.after(300, note('short'));
+  ticks.after(10_000, note('b'));
+  const cancelled = ticks.after(10_000, note('c'));
+  ticks.after(300, note('short'));
   expect(clock.pendingTimers).toBe(2);
   cancelled.cancel();
   clock.advance(32_000);
@@ -24,13 +24,13 @@ test('timers due in the same five seconds fire together, and periodic timers kee
 
 test('a cancelled timer leaves nothing pending', () => {
   const clock = new VirtualClock();
-  const beats = new CoalescingClock(clock);
-  const timer = beats.after(20_000, () => undefined);
+  const ticks = new CoalescingClock(clock);
+  const timer = ticks.after(20_000, () => undefined);
   timer.cancel();
   timer.cancel();
   expect(clock.pendingTimers).toBe(0);
   let count = 0;
-  beats.after(20_000, () => count++);
+  ticks.after(20_000, () => count++);
   clock.advance(20_000);
   expect(count).toBe(1);
 });

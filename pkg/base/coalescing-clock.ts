@@ -1,10 +1,10 @@
 import { SystemClock, type Clock, type Timer } from './clock.ts';
 
-const beatMs = 5_000;
+const tickMs = 5_000;
 /** A timer may fire up to this much early, so that a slow callback does not skip a whole tick. */
 const earlyMaxMs = 1_000;
 
-interface Beat {
+interface Tick {
   readonly timer: Timer;
   readonly callbacks: Set<() => void>;
 }
@@ -19,7 +19,7 @@ interface Beat {
  */
 export class CoalescingClock implements Clock {
   readonly #clock: Clock;
-  readonly #beats = new Map<number, Beat>();
+  readonly #ticks = new Map<number, Tick>();
   constructor(clock: Clock) {
     this.#clock = clock;
   }
@@ -30,9 +30,9 @@ export class CoalescingClock implements Clock {
     return this.#clock.monotonicMs();
   }
   after(delayMs: number, callback: () => void): Timer {
-    if (delayMs < beatMs || delayMs === Infinity) return this.#clock.after(delayMs, callback);
-    const number = Math.ceil((this.monotonicMs() + delayMs - earlyMaxMs) / beatMs);
-    const { callbacks, timer } = this.#beats.get(number) ?? this.#add(number);
+    if (delayMs < tickMs || delayMs === Infinity) return this.#clock.after(delayMs, callback);
+    const number = Math.ceil((this.monotonicMs() + delayMs - earlyMaxMs) / tickMs);
+    const { callbacks, timer } = this.#ticks.get(number) ?? this.#add(number);
     // Wrap the callback, because the same function may be scheduled twice.
     const run = (): void => callback();
     callbacks.add(run);
@@ -40,26 +40,26 @@ export class CoalescingClock implements Clock {
       cancel: () => {
         if (!callbacks.delete(run) || callbacks.size > 0) return;
         timer.cancel();
-        this.#beats.delete(number);
+        this.#ticks.delete(number);
       },
     };
   }
-  #add(number: number): Beat {
+  #add(number: number): Tick {
     const callbacks = new Set<() => void>();
-    const timer = this.#clock.after(number * beatMs - this.monotonicMs(), () => {
-      this.#beats.delete(number);
+    const timer = this.#clock.after(number * tickMs - this.monotonicMs(), () => {
+      this.#ticks.delete(number);
       for (const callback of callbacks) {
         callbacks.delete(callback);
         callback();
       }
     });
-    const beat = { timer, callbacks };
-    this.#beats.set(number, beat);
-    return beat;
+    const tick = { timer, callbacks };
+    this.#ticks.set(number, tick);
+    return tick;
   }
 }
 
-let beats: CoalescingClock | undefined;
+let ticks: CoalescingClock | undefined;
 
 /**
  * Returns a coalescing clock for periodic work that need not be punctual. Waking an idle process for a separate timer
@@ -67,5 +67,5 @@ let beats: CoalescingClock | undefined;
  */
 export function relaxed(clock: Clock): Clock {
   if (clock.relaxed !== undefined) return clock.relaxed;
-  return clock instanceof SystemClock ? (beats ??= new CoalescingClock(clock)) : clock;
+  return clock instanceof SystemClock ? (ticks ??= new CoalescingClock(clock)) : clock;
 }

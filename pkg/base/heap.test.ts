@@ -2,15 +2,15 @@ import { VirtualClock } from './clock.ts';
 import { collectAfterStart, collectWhenIdle } from './heap.ts';
 
 test('the garbage of start-up is collected once the process is idle', async () => {
-  const looks = [false, false, true];
-  const looksLeft = await new Promise<number>((resolve) => {
+  const idleResults = [false, false, true];
+  const checksLeft = await new Promise<number>((resolve) => {
     collectAfterStart(
       1,
-      () => resolve(looks.length),
-      () => looks.shift() === true,
+      () => resolve(idleResults.length),
+      () => idleResults.shift() === true,
     );
   });
-  expect(looksLeft).toBe(0);
+  expect(checksLeft).toBe(0);
 });
 
 test('garbage is collected after a burst, and once more when caches have released their entries', async () => {

@@ -21,7 +21,7 @@ interface Pending {
 interface Shell {
   readonly stdin: Writable;
   /** The shell's result pipe. It keeps this process alive while a command is pending. */
-  readonly answers: Pick<Socket, 'ref' | 'unref'>;
+  readonly resultPipe: Pick<Socket, 'ref' | 'unref'>;
   readonly pending: Map<number, Pending>;
 }
 
@@ -58,16 +58,16 @@ export class PersistentShell {
     return new Promise((resolve, reject) => {
       this.#shell ??= this.#start(directory);
       this.#shell.pending.set(slot, { input, resolve, reject });
-      this.#shell.answers.ref();
+      this.#shell.resultPipe.ref();
       // "jobs" reaps the processes that have exited.
       this.#shell.stdin.write(
-        `jobs > /dev/null; (${[this.#placeOf(command), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
+        `jobs > /dev/null; (${[this.#resolveCommand(command), ...args].map(shellQuote).join(' ')} ${files}; printf '%d %d\\0' ${slot} $?) &\n`,
       );
     });
   }
 
   /** Resolves the command to a path to bypass shell builtins. Debian's BusyBox shell has its own `ip`, for example. */
-  #placeOf(command: string): string {
+  #resolveCommand(command: string): string {
     const known = this.#paths.get(command);
     if (known !== undefined || command.includes('/')) return known ?? command;
     const files = (process.env['PATH'] ?? '').split(':').map((directory) => path.join(directory, command));
@@ -78,15 +78,15 @@ export class PersistentShell {
 
   #start(directory: string): Shell {
     const child = spawn('/bin/sh', [], { stdio: ['pipe', 'pipe', 'ignore'], env: { ...process.env, LC_ALL: 'C' } });
-    const shell: Shell = { stdin: child.stdin, answers: child.stdout as Socket, pending: new Map() };
+    const shell: Shell = { stdin: child.stdin, resultPipe: child.stdout as Socket, pending: new Map() };
     const leave = (): void => {
       if (this.#shell === shell) this.#shell = undefined;
     };
     let rest = '';
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      const answers = (rest + text).split('\0');
-      rest = answers.pop() ?? '';
-      for (const response of answers) this.#settle(shell, response);
+      const resultPipe = (rest + text).split('\0');
+      rest = resultPipe.pop() ?? '';
+      for (const response of resultPipe) this.#settle(shell, response);
     });
     child.once('error', leave).once('exit', leave);
     child.stdin.on('error', leave);
@@ -101,12 +101,12 @@ export class PersistentShell {
     return shell;
   }
 
-  #settle({ pending, answers }: Shell, response: string): void {
+  #settle({ pending, resultPipe }: Shell, response: string): void {
     const [slot = -1, code = 127] = response.split(' ').map(Number);
     const found = pending.get(slot);
     if (found === undefined) return;
     pending.delete(slot);
-    if (pending.size === 0) answers.unref();
+    if (pending.size === 0) resultPipe.unref();
     const file = path.join(this.#directory ?? '', String(slot));
     const [stdout, stderr] = [readFileSync(`${file}.out`, 'utf8'), readFileSync(`${file}.err`, 'utf8')];
     for (const [kind, text] of Object.entries({ in: found.input, out: stdout, err: stderr }))

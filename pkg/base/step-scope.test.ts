@@ -28,7 +28,7 @@ test('concurrent operations are traced with their own writes and calls', async (
       clock,
       async () => {
         await Promise.resolve();
-        workListener.answered?.('POST', { metadata: { resourceVersion: String(revision) } });
+        workListener.onResponse?.('POST', { metadata: { resourceVersion: String(revision) } });
         await Promise.resolve();
         workListener.called?.(name, 2);
       },
@@ -51,14 +51,14 @@ test('without a subscriber, no step is described and the listeners are removed',
     () => undefined,
   );
   expect(notes.steps).toEqual([]);
-  expect(workListener.answered).toBeDefined();
+  expect(workListener.onResponse).toBeDefined();
   notes.wanted = false;
   const describe = (): never => {
     throw new Error('nobody looks');
   };
   expect(await traceWork(notes, clock, async () => 5, describe)).toBe(5);
   stopTracing();
-  expect(workListener).toMatchObject({ answered: undefined, called: undefined });
+  expect(workListener).toMatchObject({ onResponse: undefined, called: undefined });
 });
 
 test('high-resolution time uses monotonic fractions and follows wall clock jumps', () => {

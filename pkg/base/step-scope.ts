@@ -19,7 +19,7 @@ function revisionOf(response: unknown): number {
 }
 
 function listen(): void {
-  workListener.answered = (method, response) => {
+  workListener.onResponse = (method, response) => {
     const revision = method === 'GET' ? 0 : revisionOf(response);
     if (revision > 0) workListener.follower?.current()?.wrote.push(revision);
   };
@@ -28,7 +28,7 @@ function listen(): void {
 
 /** Call this when the last dashboard disconnects. Async context tracking slows down every promise in the process. */
 export function stopTracing(): void {
-  workListener.answered = undefined;
+  workListener.onResponse = undefined;
   workListener.called = undefined;
   workListener.follower?.rest();
 }

@@ -35,8 +35,8 @@ export async function acceptWebSocket(
   delete request.headers['sec-websocket-protocol'];
   if (protocol !== '') server.on('headers', (headers) => headers.push(`Sec-WebSocket-Protocol: ${protocol}`));
   return new Promise((resolve, reject) => {
-    server.once('wsClientError', (err, answered) => {
-      answered.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');
+    server.once('wsClientError', (err, clientSocket) => {
+      clientSocket.end('HTTP/1.1 400 Bad Request\r\nconnection: close\r\n\r\n');
       reject(err);
     });
     server.handleUpgrade(request, socket, head, (client) => {

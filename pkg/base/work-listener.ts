@@ -20,8 +20,8 @@ export interface WorkTracker {
  * connects.
  */
 export const workListener: {
-  answered: ((method: string, response: unknown) => void) | undefined;
+  onResponse: ((method: string, response: unknown) => void) | undefined;
   called: ((method: string, tookMs: number) => void) | undefined;
   /** Set at startup by `async-work-tracker.ts`. It is absent in a browser, where steps do not record their writes. */
   follower: WorkTracker | undefined;
-} = { answered: undefined, called: undefined, follower: undefined };
+} = { onResponse: undefined, called: undefined, follower: undefined };

@@ -392,7 +392,7 @@ export class ApiClient {
       if (response.status < 200 || response.status > 299)
         throw errorFromResponse(response.status, text, response.header('retry-after'));
       const reply = response.header('content-type')?.includes('json') === true ? (readJson(text) as unknown) : text;
-      workListener.answered?.(call.method, reply);
+      workListener.onResponse?.(call.method, reply);
       return reply;
     } finally {
       timer.cancel();

@@ -37,13 +37,13 @@ export class Http2Session {
     this.#listen();
   }
 
-  get hasRoom(): boolean {
-    return this.#usable && this.#connection.hasRoom;
+  get hasCapacity(): boolean {
+    return this.#usable && this.#connection.hasCapacity;
   }
 
   /** The connection is usable, but has reached its limit of concurrent streams. */
   get isFull(): boolean {
-    return this.#usable && !this.#connection.hasRoom;
+    return this.#usable && !this.#connection.hasCapacity;
   }
 
   send(request: TransportRequest): Promise<TransportResponse> {

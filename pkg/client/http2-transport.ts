@@ -15,7 +15,7 @@ const connectTimeoutMs = 10_000;
 /** Generous, because abandoning a handshake only doubles the work for an overloaded server. */
 const handshakeTimeoutMs = 60_000;
 /** How often a refused stream is retried. */
-const refusalsMax = 3;
+const refusedRetriesMax = 3;
 
 /**
  * TLS to one server: HTTP/2 with all requests and watches on one connection (a second one when it is full), HTTP/1.1 if
@@ -50,7 +50,7 @@ export class TlsTransport implements Transport {
         return await carrier.send(request);
       } catch (err) {
         if (!(err instanceof StreamRefused)) throw err;
-        if (rejections >= refusalsMax) throw connectionError(`${request.method}: ${err.message}`, err);
+        if (rejections >= refusedRetriesMax) throw connectionError(`${request.method}: ${err.message}`, err);
       }
     }
   }
@@ -67,7 +67,7 @@ export class TlsTransport implements Transport {
     if (this.#stamp !== undefined && this.#stamp !== stamp) this.#dropConnections();
     this.#stamp = stamp;
     if (this.#fallback !== undefined) return this.#fallback;
-    const free = this.#sessions.find((session) => session.hasRoom);
+    const free = this.#sessions.find((session) => session.hasCapacity);
     if (free !== undefined) return free;
     this.#opening ??= this.#open().finally(() => {
       this.#opening = undefined;

@@ -16,7 +16,7 @@ const minute = 60;
 class Rig {
   readonly clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
   readonly errors: string[] = [];
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   readonly stop = new AbortController();
   readonly server: FakeApiServer;
   readonly transport: MemoryTransport;
@@ -33,7 +33,7 @@ class Rig {
     this.informer.onChange(() => {
       throw new TypeError('a bug in the first listener');
     });
-    this.informer.onChange(({ kind, object }) => this.heard.push(`${kind} ${object.metadata.name ?? ''}`));
+    this.informer.onChange(({ kind, object }) => this.events.push(`${kind} ${object.metadata.name ?? ''}`));
     this.running = this.informer.run(this.stop.signal);
   }
   seed(name: string): void {
@@ -67,7 +67,7 @@ test('an hour: one list, few watches, every change reported once, even after a t
   // Each watch is requested for 20 to 40 minutes.
   expect(watches).toBeGreaterThanOrEqual(2);
   expect(watches).toBeLessThanOrEqual(3);
-  expect(rig.heard).toEqual(names.map((name) => `added ${name}`));
+  expect(rig.events).toEqual(names.map((name) => `added ${name}`));
   expect(rig.errors).toEqual(names.map(() => 'informer event handler failed'));
 
   const late: string[] = [];
@@ -96,12 +96,12 @@ test('ten minutes without the server: retries every few seconds, then fetches on
   away = false;
   await advanceSeconds(rig.clock, 10);
   expect(rig.transport.takeCalls()).toEqual({ 'watch configmaps': 1 });
-  expect(rig.heard).toEqual(['added a', 'added b']);
+  expect(rig.events).toEqual(['added a', 'added b']);
 
   rig.server.expireHistory();
   rig.server.cutWatches();
   await advanceSeconds(rig.clock, 10);
   expect(rig.transport.takeCalls()).toEqual({ 'watch configmaps': 2, 'list configmaps': 1 });
-  expect(rig.heard.length).toBe(2);
+  expect(rig.events.length).toBe(2);
   await rig.end();
 });

@@ -12,7 +12,7 @@ const earlyMaxMs = 1;
  * Timers due this soon after a tick run in it. Otherwise work with a period of exactly one tick would miss every other
  * one.
  */
-const beatSlackMs = 10;
+const tickSlackMs = 10;
 
 /**
  * Monotonic time that stops while the process gets no CPU time, because it is stopped, starved or swapped out. Election
@@ -29,31 +29,31 @@ const beatSlackMs = 10;
  */
 export class RunningClock implements Clock {
   readonly #clock: Clock;
-  readonly #beatMs: number;
+  readonly #tickMs: number;
   #seenMs: number;
   #runningMs: number;
-  #beat: Timer | undefined;
-  #beatDueMs = 0;
+  #tick: Timer | undefined;
+  #tickDueMs = 0;
   /** The process has just resumed and has not polled its sockets yet. */
   #isBehind = false;
   /** Total time without CPU, for metrics. */
   lostMs = 0;
   /** For periodic work. Its timers fire on a tick, up to one tick late, so that they do not wake an idle process. */
-  readonly relaxed: BeatTimers;
+  readonly relaxed: TickTimers;
   /** `pauseMaxMs` is the maximum time that a pause counts for. It must be at least 200. */
   constructor(clock: Clock, pauseMaxMs = stepMinMs) {
     this.#clock = clock;
-    this.#beatMs = Math.max(stepMinMs, pauseMaxMs) - lateMaxMs;
+    this.#tickMs = Math.max(stepMinMs, pauseMaxMs) - lateMaxMs;
     this.#seenMs = clock.monotonicMs();
     this.#runningMs = this.#seenMs;
-    this.relaxed = new BeatTimers(this);
-    this.#beatLater();
+    this.relaxed = new TickTimers(this);
+    this.#scheduleTick();
   }
   nowMs(): number {
     return this.#clock.nowMs();
   }
   monotonicMs(): number {
-    return this.#read(this.#beatDueMs);
+    return this.#read(this.#tickDueMs);
   }
   after(delayMs: number, callback: () => void): Timer {
     const dueMs = this.monotonicMs() + delayMs;
@@ -64,11 +64,11 @@ export class RunningClock implements Clock {
       if (!cancelled) callback();
     };
     const fire = (): void => {
-      const leftMs = dueMs - this.#read(Math.min(timerDueMs, this.#beatDueMs));
+      const leftMs = dueMs - this.#read(Math.min(timerDueMs, this.#tickDueMs));
       if (leftMs >= earlyMaxMs) set(Math.ceil(leftMs));
       else if (this.#isBehind) setImmediate(run);
       else callback();
-      this.#beatEarly();
+      this.#tickEarly();
     };
     const set = (inMs: number): void => {
       timerDueMs = this.#seenMs + inMs;
@@ -84,8 +84,8 @@ export class RunningClock implements Clock {
   }
   /** Stops the tick. The clock must not be used afterwards. */
   stop(): void {
-    this.#beat?.cancel();
-    this.#beat = undefined;
+    this.#tick?.cancel();
+    this.#tick = undefined;
     this.relaxed.clear();
   }
   /** Reads the clock. `dueMs` is when the process would have read it had it not been paused. */
@@ -105,23 +105,23 @@ export class RunningClock implements Clock {
     }
     return this.#runningMs;
   }
-  #beatLater(): void {
-    this.#beatDueMs = this.#seenMs + this.#beatMs;
-    this.#beat = this.#clock.after(this.#beatMs, () => {
+  #scheduleTick(): void {
+    this.#tickDueMs = this.#seenMs + this.#tickMs;
+    this.#tick = this.#clock.after(this.#tickMs, () => {
       this.monotonicMs();
-      this.#beatNow();
+      this.#tickNow();
     });
   }
-  #beatNow(): void {
-    this.#beatLater();
+  #tickNow(): void {
+    this.#scheduleTick();
     if (this.#isBehind) setImmediate(() => this.relaxed.fire());
     else this.relaxed.fire();
   }
   /** Piggybacks the tick on another timer once half of the interval has passed, to save a wakeup. */
-  #beatEarly(): void {
-    if (this.#beat === undefined || this.#beatDueMs - this.#seenMs > this.#beatMs / 2) return;
-    this.#beat.cancel();
-    this.#beatNow();
+  #tickEarly(): void {
+    if (this.#tick === undefined || this.#tickDueMs - this.#seenMs > this.#tickMs / 2) return;
+    this.#tick.cancel();
+    this.#tickNow();
   }
 }
 
@@ -131,7 +131,7 @@ interface Waiting {
 }
 
 /** Timers that fire together, when `fire` is called. */
-class BeatTimers implements Clock {
+class TickTimers implements Clock {
   readonly #clock: Clock;
   readonly #waiting = new Set<Waiting>();
   constructor(clock: Clock) {
@@ -152,7 +152,7 @@ class BeatTimers implements Clock {
   fire(): void {
     const nowMs = this.monotonicMs();
     for (const waiting of [...this.#waiting])
-      if (waiting.dueMs < nowMs + beatSlackMs && this.#waiting.delete(waiting)) waiting.callback();
+      if (waiting.dueMs < nowMs + tickSlackMs && this.#waiting.delete(waiting)) waiting.callback();
   }
   clear(): void {
     this.#waiting.clear();

@@ -28,7 +28,7 @@ export interface CertificateDetails {
   readonly issuer: Buffer;
   readonly subject: Buffer;
   readonly signatureAlgorithm: string;
-  readonly isAuthority: boolean;
+  readonly isCa: boolean;
   /** True if the key usage is absent or includes certificate signing. */
   readonly signsCertificates: boolean;
   /** The maximum number of intermediate CAs below this one. Absent means unlimited. */
@@ -69,7 +69,7 @@ export function certificateDetails(certificate: X509Certificate): CertificateDet
     subject: name(4),
     signatureAlgorithm: oidOf(partsOf(algorithm)[0]),
     signsCertificates: signsCertificates(find(oids.keyUsage)),
-    isAuthority: basic.some((part) => part instanceof Asn1Boolean && part.getValue()),
+    isCa: basic.some((part) => part instanceof Asn1Boolean && part.getValue()),
     ...(pathLength instanceof Integer ? { pathLength: pathLength.valueBlock.valueDec } : {}),
     ...(usages === undefined ? {} : { usages: partsOf(usages).map(oidOf) }),
     ...(permitted === undefined ? {} : { permitted: readNameList(permitted) }),

@@ -78,7 +78,7 @@ function extend(chain: readonly Link[], search: Search): readonly (readonly Link
       .filter(({ facts }) => facts.subject.equals(last.facts.issuer));
   return [
     ...issuers(search.authorities).map((link) => [...chain, link]),
-    ...issuers(search.sent).flatMap((link) => (link.facts.isAuthority ? extend([...chain, link], search) : [])),
+    ...issuers(search.sent).flatMap((link) => (link.facts.isCa ? extend([...chain, link], search) : [])),
   ];
 }
 
@@ -92,7 +92,7 @@ function isSound(chain: readonly Link[], usage: string): boolean {
       (facts.usages?.some((own) => own === usage || own === anyUsage) ?? true) &&
       // The last certificate is a trust anchor, so its signature is irrelevant.
       (i === chain.length - 1 || !brokenSignatures.has(facts.signatureAlgorithm)) &&
-      (i === 0 || (facts.signsCertificates && (facts.isAuthority || facts.version < 3))) &&
+      (i === 0 || (facts.signsCertificates && (facts.isCa || facts.version < 3))) &&
       (facts.pathLength === undefined || i - 1 <= facts.pathLength) &&
       below.every((link) => nameConstraintViolation(facts, link.facts) === undefined)
     );

@@ -1,5 +1,5 @@
 import type { RpcMember } from '../../pkg/etcd/rpc/member.ts';
-import { answer, type UnaryRpc } from '../../pkg/etcd/rpc/unary.ts';
+import { runRpc, type UnaryRpc } from '../../pkg/etcd/rpc/unary.ts';
 import type { Answered, CallerHeaders, Way } from './client-listeners.ts';
 import type { Process } from './member.ts';
 import type { ClientEnvironment } from './environment.ts';
@@ -50,7 +50,7 @@ export class Caller {
   call<Q, T>(kind: string, rpc: UnaryRpc<Q, T>, request: Q, done: (answer: Answer<T>) => void): void {
     this.ask(
       kind,
-      (member) => answer(member, member.counters.count('unary', 'sim', kind), rpc, request, administrator, uncancelled),
+      (member) => runRpc(member, member.counters.count('unary', 'sim', kind), rpc, request, administrator, uncancelled),
       done,
     );
   }

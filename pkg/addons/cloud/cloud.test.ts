@@ -24,7 +24,7 @@ describe('the pool', () => {
   const claim = (fields: Partial<AddressClaim>): AddressClaim => ({
     families: ['IPv4'],
     current: [],
-    asked: undefined,
+    requestedAddress: undefined,
     ...fields,
   });
   test('prefers the requested address, then the current one, then the lowest free one of each family', () => {
@@ -32,15 +32,19 @@ describe('the pool', () => {
     expect(allocateAddresses(pool, claim({}), new Set(['192.168.1.200']))).toEqual(['192.168.1.201']);
     expect(allocateAddresses(pool, claim({ current: ['192.168.1.201'] }), new Set())).toEqual(['192.168.1.201']);
     expect(allocateAddresses(pool, claim({ current: ['10.0.0.1'] }), new Set())).toEqual(['192.168.1.200']);
-    expect(allocateAddresses(pool, claim({ asked: '192.168.1.201' }), new Set())).toEqual(['192.168.1.201']);
+    expect(allocateAddresses(pool, claim({ requestedAddress: '192.168.1.201' }), new Set())).toEqual(['192.168.1.201']);
     expect(allocateAddresses(pool, claim({ families: ['IPv6', 'IPv4'] }), new Set(['fd00::8']))).toEqual([
       'fd00::9',
       '192.168.1.200',
     ]);
   });
   test.each<[string, Partial<AddressClaim>, string]>([
-    ['is not in the pool', { asked: '10.0.0.1' }, 'the address 10.0.0.1 is not in the pool'],
-    ['belongs to another', { asked: '192.168.1.200' }, 'the address 192.168.1.200 belongs to another Service'],
+    ['is not in the pool', { requestedAddress: '10.0.0.1' }, 'the address 10.0.0.1 is not in the pool'],
+    [
+      'belongs to another',
+      { requestedAddress: '192.168.1.200' },
+      'the address 192.168.1.200 belongs to another Service',
+    ],
     ['are all taken', {}, 'all addresses of the pool are taken'],
   ])('explains why no address is available: %s', (_, fields, message) => {
     expect(() => allocateAddresses(pool, claim(fields), new Set(['192.168.1.200', '192.168.1.201']))).toThrow(message);

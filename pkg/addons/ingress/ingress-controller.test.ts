@@ -59,7 +59,7 @@ test('batches changes into one reload, writes the status once, and does nothing 
       client,
       state,
       others: [],
-      proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, ask: running.ask }),
+      proxy: new Proxy({ directory, ipv6: false, accessLog: false }, { ...deps, runtimeApi: running.runtimeApi }),
       events: new EventRecorder(client, { component: 'test' }, deps),
       makeCertificate: () => Promise.resolve({ pem: 'fallback', hosts: [] }),
     },

@@ -4,7 +4,7 @@ import { connect, type IncomingHttpHeaders } from 'node:http2';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { ingressClasses, ingresses, services } from '../../client/resources.ts';
 import { ingressControllerName } from './ingress/ingress-classes.ts';
-import { EdgeRig, type Answer, type Asked } from './testing/edge-rig.ts';
+import { EdgeRig, type EdgeResponse, type EdgeRequest } from './testing/edge-rig.ts';
 
 let rig: EdgeRig;
 
@@ -26,11 +26,11 @@ const to = (name: string, port: object = { number: 8080 }): object => ({ service
 const row = (path: string, service: string, pathType = 'Prefix'): object => ({ path, pathType, backend: to(service) });
 const rule = (host: string | undefined, ...paths: readonly object[]): object => ({ host, http: { paths } });
 
-const get = (path: string, host = 'shop.example.com', more: Partial<Asked> = {}): Promise<Answer> =>
-  rig.ask({ port: rig.http, path, host, ...more });
+const get = (path: string, host = 'shop.example.com', more: Partial<EdgeRequest> = {}): Promise<EdgeResponse> =>
+  rig.send({ port: rig.http, path, host, ...more });
 
 /** Returns "backend PATH", or the status of a response that did not come from a backend. */
-async function route(path: string, host?: string, more: Partial<Asked> = {}): Promise<string> {
+async function route(path: string, host?: string, more: Partial<EdgeRequest> = {}): Promise<string> {
   const { status, backend, seen } = await get(path, host, more);
   return backend === undefined ? String(status) : `${backend} ${seen?.path ?? ''}`;
 }
@@ -117,10 +117,10 @@ async function served(path: string, wanted: string, host?: string): Promise<void
     await served('/', 'api /', 'plain.example.com');
     const { status, headers } = await get('/a?b=c');
     expect([status, headers.location]).toEqual([308, 'https://shop.example.com/a?b=c']);
-    const secure = await rig.ask({ port: rig.https, tls: true, host: 'shop.example.com' });
+    const secure = await rig.send({ port: rig.https, tls: true, host: 'shop.example.com' });
     expect([secure.backend, secure.certificate]).toEqual(['web', 'shop-cert']);
     expect(secure.seen?.headers).toMatchObject({ 'x-forwarded-proto': 'https', 'x-forwarded-for': '127.0.0.1' });
-    const other = await rig.ask({ port: rig.https, tls: true, host: 'plain.example.com' });
+    const other = await rig.send({ port: rig.https, tls: true, host: 'plain.example.com' });
     expect([other.backend, other.certificate]).toEqual(['api', 'fallback']);
   });
 

@@ -132,7 +132,7 @@ const hello = (client: Client, text: string): Promise<string> =>
     await rig.until('both changes are in effect', async () => {
       const responses = [];
       for (const host of ['echo.example.com', 'more.example.com'])
-        responses.push((await rig.ask({ port: rig.http, host }).catch(() => undefined))?.backend);
+        responses.push((await rig.send({ port: rig.http, host }).catch(() => undefined))?.backend);
       return responses.join() === 'other,other';
     });
     expect(await printed('two')).toBe('/room?a=b two');

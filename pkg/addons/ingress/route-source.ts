@@ -8,7 +8,7 @@ import type { Frontend } from './model.ts';
 export interface Watch {
   readonly informer: AnyInformer;
   /** Whether an event can affect the plan. If unset, every event can. */
-  readonly isNews?: (event: InformerEvent<ApiObject>) => boolean;
+  readonly isRelevant?: (event: InformerEvent<ApiObject>) => boolean;
 }
 
 /** A source of routes other than Ingresses. */

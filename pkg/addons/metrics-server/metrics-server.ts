@@ -28,13 +28,13 @@ export class MetricsServer {
 
   #respondOrFail(url: URL, request: IncomingMessage): MetricsResponse {
     try {
-      return this.answer(url, request);
+      return this.handle(url, request);
     } catch (err) {
       return errorResponse(500, 'InternalError', errorMessage(err));
     }
   }
 
-  answer(url: URL, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): MetricsResponse {
+  handle(url: URL, { method, headers }: Pick<IncomingMessage, 'method' | 'headers'>): MetricsResponse {
     const page = discoveryDocument(url.pathname);
     if (page !== undefined) return { status: 200, body: page };
     const requested = parseMetricsPath(url.pathname);

@@ -123,8 +123,8 @@ class Rig {
   readonly api = new FakeApiServer(this.deps);
   readonly stop = new AbortController();
   readonly store = new UsageStore(30_000);
-  readonly asked: string[] = [];
-  readonly away = new Set<string>();
+  readonly scraped: string[] = [];
+  readonly unreachable = new Set<string>();
   readonly server: MetricsServer;
   readonly scraper: Scraper;
   readonly #running: Promise<void>[];
@@ -141,8 +141,8 @@ class Rig {
       logger: silentLogger,
       read: (node) => {
         const name = node.metadata.name ?? '';
-        this.asked.push(name);
-        if (this.away.has(name)) return Promise.reject(new Error('no route'));
+        this.scraped.push(name);
+        if (this.unreachable.has(name)) return Promise.reject(new Error('no route'));
         const now = clock.nowMs();
         const seconds = (now - startMs) / 1000;
         const of = '{container="web",namespace="shop",pod="web-1"}';
@@ -171,7 +171,7 @@ class Rig {
     this.#running = [nodeInformer, podInformer, this.scraper].map((part) => part.run(this.stop.signal));
   }
   get(path: string, headers: Readonly<Record<string, string>> = {}) {
-    return this.server.answer(new URL(path, 'https://metrics'), { method: 'GET', headers });
+    return this.server.handle(new URL(path, 'https://metrics'), { method: 'GET', headers });
   }
   async end(): Promise<void> {
     this.stop.abort(new Error('test over'));
@@ -223,13 +223,13 @@ describe('the metrics API', () => {
 
   it('scrapes each kubelet every 15 seconds, even if it is down', async () => {
     await advanceSeconds(clock, 3);
-    rig.away.add('w2');
-    rig.asked.length = 0;
+    rig.unreachable.add('w2');
+    rig.scraped.length = 0;
     await advanceSeconds(clock, 60);
-    expect(rig.asked.filter((name) => name === 'w1')).toHaveLength(4);
-    expect(rig.asked.filter((name) => name === 'w2')).toHaveLength(4);
+    expect(rig.scraped.filter((name) => name === 'w1')).toHaveLength(4);
+    expect(rig.scraped.filter((name) => name === 'w2')).toHaveLength(4);
     expect(rig.scraper.health()).toBeUndefined();
-    rig.away.add('w1');
+    rig.unreachable.add('w1');
     await advanceSeconds(clock, 60);
     expect(rig.scraper.health()).toBe('no kubelet has responded for three intervals');
   });
@@ -237,12 +237,12 @@ describe('the metrics API', () => {
   it('omits a node after two failed scrapes, until it responds again', async () => {
     const known = (): unknown => (rig.get('/apis/metrics.k8s.io/v1beta1/nodes').body['items'] as unknown[]).length;
     await advanceSeconds(clock, 3);
-    rig.away.add('w2');
+    rig.unreachable.add('w2');
     await advanceSeconds(clock, 16);
     expect(known()).toBe(2);
     await advanceSeconds(clock, 15);
     expect(known()).toBe(1);
-    rig.away.clear();
+    rig.unreachable.clear();
     await advanceSeconds(clock, 18);
     expect(known()).toBe(2);
   });

@@ -24,7 +24,7 @@ interface World {
   problem: string | undefined;
 }
 
-const machine = (index: number, annotations = {}): Node => ({
+const makeNode = (index: number, annotations = {}): Node => ({
   apiVersion: 'v1',
   kind: 'Node',
   metadata: { name: `w${index}`, annotations },
@@ -36,8 +36,8 @@ async function run(world: World, faultyRun: FaultyRun, hasPolicies: boolean): Pr
   const clock = new VirtualClock(Date.parse('2026-11-20T14:00:00Z'));
   const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
   const server = new FakeApiServer(deps);
-  server.seed(nodes, machine(1, { 'coxswain.io/load-balancer-addresses': '192.168.1.200' }));
-  for (const index of [2, 3]) server.seed(nodes, machine(index));
+  server.seed(nodes, makeNode(1, { 'coxswain.io/load-balancer-addresses': '192.168.1.200' }));
+  for (const index of [2, 3]) server.seed(nodes, makeNode(index));
   const client = new MemoryTransport(server).client(deps);
   const informer = new Informer(client, nodes, {}, deps);
   const command = faultyRunner(world.kernel.run, faultyRun);

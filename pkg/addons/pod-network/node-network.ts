@@ -72,7 +72,7 @@ export class NodeNetwork implements Runnable {
   /** Whether each node address is on a directly connected network. */
   readonly #isDirect = new Map<string, boolean>();
   #hasTunnel = false;
-  #hasLookedForSix = false;
+  #checkedIpv6Route = false;
   /** By pod range. */
   readonly #rules = new Map<string, Rounds<ClusterRule>>();
   /** The pod ranges for which the bridge was checked. */
@@ -145,7 +145,7 @@ export class NodeNetwork implements Runnable {
     const listings: string[] = [];
     for (const family of hasSix ? ['-4', '-6'] : ['-4'])
       listings.push((await run('ip', [family, 'route', 'show', 'proto', String(routeProtocol)], '')).stdout);
-    if (hasSix && !this.#hasLookedForSix) await this.#lookForSix();
+    if (hasSix && !this.#checkedIpv6Route) await this.#checkIpv6Route();
     await this.#findDirect(all);
     const desired = desiredRoutes(all, this.#options.nodeName, (address) => this.#isDirect.get(address) !== false);
     const changes = routeChanges(parseRoutes(listings.join('\n')), desired, routeProtocol);
@@ -158,8 +158,8 @@ export class NodeNetwork implements Runnable {
   }
 
   /** Pods always have an IPv6 default route. Host processes need one to reach a Service. */
-  async #lookForSix(): Promise<void> {
-    this.#hasLookedForSix = true;
+  async #checkIpv6Route(): Promise<void> {
+    this.#checkedIpv6Route = true;
     const { stdout } = await this.#deps.run('ip', ['-6', 'route', 'show', 'default'], '');
     if (stdout.trim() === '')
       this.#deps.logger.warn(

@@ -267,25 +267,25 @@ describe('admission', () => {
   test('rejects an invalid autoscaler with all its errors', async () => {
     await begin(mode('Off'));
     const resource = { group: 'autoscaling.k8s.io', version: 'v1', resource: 'verticalpodautoscalers' };
-    const judge = async (spec: object): Promise<readonly string[]> => {
+    const validate = async (spec: object): Promise<readonly string[]> => {
       const targetRef = { kind: 'Deployment', name: 'web' };
       const object = { metadata: { name: 'x' }, spec: { targetRef, ...spec } };
       const response = await review(object, { resource });
       return [String(response?.allowed), response?.status?.message ?? '', ...(response?.warnings ?? [])];
     };
-    expect(await judge(mode('Recreate'))).toEqual(['true', '']);
-    expect(await judge(mode('Auto'))).toEqual([
+    expect(await validate(mode('Recreate'))).toEqual(['true', '']);
+    expect(await validate(mode('Auto'))).toEqual([
       'true',
       '',
       'spec.updatePolicy.updateMode: "Auto" is deprecated and means "Recreate". Use one of: InPlaceOrRecreate, Initial, Off, Recreate',
     ]);
     const which = 'VerticalPodAutoscaler.autoscaling.k8s.io "x" is invalid: ';
-    expect(await judge(mode('InPlace', { minReplicas: 0 }))).toEqual([
+    expect(await validate(mode('InPlace', { minReplicas: 0 }))).toEqual([
       'false',
       `${which}[spec.updatePolicy.updateMode: Forbidden: InPlace is not supported; InPlaceOrRecreate is, spec.updatePolicy.minReplicas: Invalid value: 0: minReplicas has to be positive]`,
     ]);
     const policy = { containerName: 'a', minAllowed: { cpu: 2 }, maxAllowed: { cpu: '1' } };
-    expect(await judge({ resourcePolicy: { containerPolicies: [policy] } })).toEqual([
+    expect(await validate({ resourcePolicy: { containerPolicies: [policy] } })).toEqual([
       'false',
       `${which}spec.resourcePolicy.containerPolicies[0].maxAllowed[cpu]: Invalid value: "1": max resource for cpu is lower than min of "2"`,
     ]);

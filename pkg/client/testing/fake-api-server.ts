@@ -8,7 +8,7 @@ import type { Random } from '../../base/random.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import type { ApiObject, Resource } from '../resource.ts';
-import { FakeStore, Refusal, type FakeCollection, type StoredEvent, type StoredObject } from './fake-store.ts';
+import { FakeStore, FakeStatusError, type FakeCollection, type StoredEvent, type StoredObject } from './fake-store.ts';
 import {
   createObject,
   createSubresource,
@@ -175,14 +175,14 @@ export class FakeApiServer {
       const fault = this.#faults.find(({ left, matches }) => left > 0 && matches(request.method ?? '', url.pathname));
       if (fault !== undefined) {
         fault.left--;
-        throw new Refusal(fault.status, fault.reason, `${fault.reason} as asked`);
+        throw new FakeStatusError(fault.status, fault.reason, `${fault.reason} as asked`);
       }
       const body = await readBody(request.body);
       const discovery = this.documents.get(url.pathname) ?? this.#discovery(url.pathname);
       if (discovery !== undefined) writeJson(response, 200, discovery);
       else this.#serve(request, response, url, body);
     } catch (err) {
-      if (!(err instanceof Refusal)) throw err;
+      if (!(err instanceof FakeStatusError)) throw err;
       writeJson(response, err.status, {
         kind: 'Status',
         apiVersion: 'v1',
@@ -238,7 +238,11 @@ export class FakeApiServer {
         );
         break;
       default:
-        throw new Refusal(405, 'MethodNotAllowed', 'the server does not allow this method on the requested resource');
+        throw new FakeStatusError(
+          405,
+          'MethodNotAllowed',
+          'the server does not allow this method on the requested resource',
+        );
     }
   }
 

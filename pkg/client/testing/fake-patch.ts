@@ -2,7 +2,7 @@ import type { JsonValue } from '../../base/json.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { typeNames } from '../../generated/schema.ts';
-import { Refusal } from './fake-store.ts';
+import { FakeStatusError } from './fake-store.ts';
 
 /** RFC 6902: add, replace, remove, test. */
 export function jsonPatch(
@@ -25,7 +25,11 @@ export function jsonPatch(
       root,
     ) as Record<string, JsonValue> | JsonValue[] | undefined;
     if (parent === undefined)
-      throw new Refusal(422, 'Invalid', `the server rejected our request due to an error in our request: no ${path}`);
+      throw new FakeStatusError(
+        422,
+        'Invalid',
+        `the server rejected our request due to an error in our request: no ${path}`,
+      );
     applyOperation(parent, op, last, value, path);
   }
   return root;
@@ -42,7 +46,7 @@ function applyOperation(
   const present = list ? Number(last) < parent.length : Object.hasOwn(parent, last);
   if (op === 'test') {
     const actual = (parent as Record<string, JsonValue>)[last];
-    if (jsonText(actual) !== jsonText(value)) throw new Refusal(422, 'Invalid', `testing value ${path} failed`);
+    if (jsonText(actual) !== jsonText(value)) throw new FakeStatusError(422, 'Invalid', `testing value ${path} failed`);
   } else if (op === 'add' && list) {
     parent.splice(last === '-' ? parent.length : Number(last), 0, value as JsonValue);
   } else if (op === 'add' || (op === 'replace' && present)) {
@@ -51,7 +55,7 @@ function applyOperation(
     if (list) parent.splice(Number(last), 1);
     else delete parent[last];
   } else {
-    throw new Refusal(422, 'Invalid', `${op} ${path}: nothing there`);
+    throw new FakeStatusError(422, 'Invalid', `${op} ${path}: nothing there`);
   }
 }
 

@@ -21,8 +21,8 @@ export interface StoredEvent {
 }
 
 /** An error response with the server's message. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
+export class FakeStatusError extends Error {
+  override readonly name = 'FakeStatusError';
   readonly status: number;
   readonly reason: string;
   constructor(status: number, reason: string, message: string) {
@@ -78,7 +78,8 @@ export class FakeStore {
 
   collection(group: string, version: string, plural: string): Collection {
     const found = this.#collections.get(`${group}/${version}/${plural}`);
-    if (found === undefined) throw new Refusal(404, 'NotFound', 'the server could not find the requested resource');
+    if (found === undefined)
+      throw new FakeStatusError(404, 'NotFound', 'the server could not find the requested resource');
     return found;
   }
 
@@ -91,14 +92,15 @@ export class FakeStore {
 
   eventsAfter(collection: Collection, revision: number): readonly StoredEvent[] {
     if (revision < this.#forgottenUpTo)
-      throw new Refusal(410, 'Expired', `too old resource version: ${revision} (${this.#forgottenUpTo})`);
+      throw new FakeStatusError(410, 'Expired', `too old resource version: ${revision} (${this.#forgottenUpTo})`);
     return collection.events.filter((event) => event.revision > revision);
   }
 
   get(collection: Collection, key: string): StoredObject {
     const found = collection.objects.get(key);
     const name = key.slice(key.indexOf('/') + 1);
-    if (found === undefined) throw new Refusal(404, 'NotFound', `${qualified(collection.row)} "${name}" not found`);
+    if (found === undefined)
+      throw new FakeStatusError(404, 'NotFound', `${qualified(collection.row)} "${name}" not found`);
     return found;
   }
 
@@ -109,14 +111,14 @@ export class FakeStore {
       given.name ??
       (given.generateName === undefined ? undefined : `${given.generateName}${randomName(this.#random, 5)}`);
     if (name === undefined)
-      throw new Refusal(
+      throw new FakeStatusError(
         422,
         'Invalid',
         `${row.kind} "" is invalid: metadata.name: Required value: name or generateName is required`,
       );
     const key = namespace === '' ? name : `${namespace}/${name}`;
     if (collection.objects.has(key))
-      throw new Refusal(409, 'AlreadyExists', `${qualified(row)} "${name}" already exists`);
+      throw new FakeStatusError(409, 'AlreadyExists', `${qualified(row)} "${name}" already exists`);
     const metadata = {
       ...given,
       name,
@@ -178,13 +180,13 @@ export class FakeStore {
   ): StoredObject | undefined {
     const old = this.get(collection, key);
     if (options.uid !== undefined && options.uid !== old.metadata.uid)
-      throw new Refusal(
+      throw new FakeStatusError(
         409,
         'Conflict',
         `the UID in the precondition (${options.uid}) does not match the UID in record (${old.metadata.uid ?? ''})`,
       );
     if (options.resourceVersion !== undefined && options.resourceVersion !== old.metadata.resourceVersion)
-      throw new Refusal(409, 'Conflict', 'the ResourceVersion in the precondition does not match');
+      throw new FakeStatusError(409, 'Conflict', 'the ResourceVersion in the precondition does not match');
     const finalizers = [
       ...(old.metadata.finalizers ?? []),
       ...(options.addFinalizer === undefined || old.metadata.finalizers?.includes(options.addFinalizer)

@@ -5,7 +5,7 @@ import { matchesLabels } from '../../api/selectors/label-selector.ts';
 import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts';
 import type { DeleteOptions, LabelSelector } from '../../generated/types/meta-v1.ts';
 import { jsonPatch, mergePatch, typeOfKind } from './fake-patch.ts';
-import { qualified, Refusal, type FakeCollection, type FakeStore, type StoredObject } from './fake-store.ts';
+import { qualified, FakeStatusError, type FakeCollection, type FakeStore, type StoredObject } from './fake-store.ts';
 
 export interface Target {
   readonly collection: FakeCollection;
@@ -64,7 +64,7 @@ export function createObject(store: FakeStore, { collection, namespace }: Target
   if (namespace !== '' && kind !== 'Namespace') {
     const space = store.collection('', 'v1', 'namespaces').objects.get(namespace);
     if (space?.metadata.deletionTimestamp !== undefined)
-      throw new Refusal(
+      throw new FakeStatusError(
         403,
         'Forbidden',
         `unable to create new content in namespace ${namespace} because it is being terminated`,
@@ -90,7 +90,7 @@ export function putObject(store: FakeStore, target: Target, body: StoredObject):
   const old = store.get(collection, key);
   const version = body.metadata.resourceVersion;
   if (version !== undefined && version !== old.metadata.resourceVersion) {
-    throw new Refusal(
+    throw new FakeStatusError(
       409,
       'Conflict',
       `Operation cannot be fulfilled on ${qualified(collection.row)} "${target.name}": the object has been modified; please apply your changes to the latest version and try again`,
@@ -142,7 +142,7 @@ function selectParts(
     return { ...old, spec: { ...(old['spec'] as JsonObject), replicas } };
   }
   if (subresource === 'finalize' || subresource === 'resize') return { ...old, spec: next['spec'] };
-  throw new Refusal(404, 'NotFound', 'the server could not find the requested resource');
+  throw new FakeStatusError(404, 'NotFound', 'the server could not find the requested resource');
 }
 
 export function patchObject(store: FakeStore, target: Target, contentType: string, body: JsonValue): StoredObject {
@@ -158,16 +158,16 @@ export function patchObject(store: FakeStore, target: Target, contentType: strin
         ? strategicPatch(typeOfKind(group, version, kind), old, body)
         : undefined;
   if (next === undefined)
-    throw new Refusal(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
+    throw new FakeStatusError(415, 'UnsupportedMediaType', `the fake API server does not support ${contentType}`);
   const object = next as StoredObject;
   if (object.metadata.uid !== old.metadata.uid)
-    throw new Refusal(
+    throw new FakeStatusError(
       409,
       'Conflict',
       `Precondition failed: UID in precondition: ${object.metadata.uid ?? ''}, UID in object meta: ${old.metadata.uid ?? ''}`,
     );
   if (object.metadata.resourceVersion !== old.metadata.resourceVersion)
-    throw new Refusal(
+    throw new FakeStatusError(
       409,
       'Conflict',
       'the object has been modified; please apply your changes to the latest version and try again',
@@ -177,7 +177,7 @@ export function patchObject(store: FakeStore, target: Target, contentType: strin
 
 function strategicPatch(type: string | undefined, old: StoredObject, patch: JsonValue): JsonObject {
   if (type === undefined)
-    throw new Refusal(415, 'UnsupportedMediaType', 'custom objects have no strategic merge patch');
+    throw new FakeStatusError(415, 'UnsupportedMediaType', 'custom objects have no strategic merge patch');
   return applyStrategicMergePatch(old, patch, type);
 }
 
@@ -215,7 +215,7 @@ export function createSubresource(store: FakeStore, target: Target, body: JsonOb
     const node = (body['target'] as JsonObject)['name'] as string;
     const spec = old['spec'] as JsonObject;
     if ((spec['nodeName'] ?? '') !== '')
-      throw new Refusal(
+      throw new FakeStatusError(
         409,
         'Conflict',
         `pod ${target.name} is already assigned to node "${spec['nodeName'] as string}"`,
@@ -246,7 +246,7 @@ export function createSubresource(store: FakeStore, target: Target, body: JsonOb
       status: { token: `token-of-${namespace}-${target.name}`, expirationTimestamp: '2100-01-01T00:00:00Z' },
     };
   }
-  throw new Refusal(404, 'NotFound', 'the server could not find the requested resource');
+  throw new FakeStatusError(404, 'NotFound', 'the server could not find the requested resource');
 }
 
 export function keyOf({ namespace, name }: Target): string {

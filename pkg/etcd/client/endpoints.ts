@@ -94,7 +94,7 @@ export class Endpoints {
     if (state.failures === 3) this.#logger.warn(fields, 'etcd member keeps failing');
     else this.#logger.debug(fields, 'etcd member failed');
   }
-  answered(endpoint: Endpoint): void {
+  succeeded(endpoint: Endpoint): void {
     const state = endpoint as State;
     if (state.failures >= 3) this.#logger.info({ endpoint: state.url }, 'etcd member has recovered');
     state.failures = 0;

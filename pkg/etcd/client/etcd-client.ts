@@ -256,7 +256,7 @@ export class EtcdClient {
           ? Math.min(deadlineMs, this.#clock.monotonicMs() + readAttemptTimeoutMs)
           : deadlineMs;
         const reply = await this.#attempt(endpoint, called, request, untilMs, options.signal);
-        this.#endpoints.answered(endpoint);
+        this.#endpoints.succeeded(endpoint);
         this.#leader.remind();
         return reply;
       } catch (err) {

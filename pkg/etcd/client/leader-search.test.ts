@@ -8,13 +8,13 @@ import { method } from './wire.ts';
 const { responseSerialize } = method<StatusRequest, StatusResponse>('Maintenance', 'Status', { ids: true });
 
 /** Three members: the first is down, and the second follows the third. */
-function members(): { readonly endpoints: Endpoints; readonly asked: number[]; leader: string } {
-  const asked: number[] = [];
+function members(): { readonly endpoints: Endpoints; readonly queried: number[]; leader: string } {
+  const queried: number[] = [];
   const all = ['1', '2', '3'].map((id, index) => ({
     url: id,
     calls: {
       call: async () => {
-        asked.push(index);
+        queried.push(index);
         if (index === 0) return Promise.reject(new Error('away'));
         return Promise.resolve(responseSerialize({ header: { member_id: id }, leader: state.leader }));
       },
@@ -27,7 +27,7 @@ function members(): { readonly endpoints: Endpoints; readonly asked: number[]; l
       current = all.indexOf(endpoint);
     },
   };
-  const state = { endpoints: endpoints as unknown as Endpoints, asked, leader: '3' };
+  const state = { endpoints: endpoints as unknown as Endpoints, queried, leader: '3' };
   return state;
 }
 
@@ -35,20 +35,20 @@ test('finds the leader past unreachable members and followers, and checks again 
   const state = members();
   const clock = new VirtualClock();
   const search = new LeaderSearch(state.endpoints, clock);
-  await Promise.all([search.look(), search.look()]);
-  expect([state.endpoints.pick().url, state.asked]).toEqual(['3', [0, 1, 2]]);
+  await Promise.all([search.findLeader(), search.findLeader()]);
+  expect([state.endpoints.pick().url, state.queried]).toEqual(['3', [0, 1, 2]]);
   search.remind();
-  expect(state.asked).toHaveLength(3);
+  expect(state.queried).toHaveLength(3);
   state.leader = '2';
   clock.advance(60_000);
   search.remind();
-  await search.look();
-  expect([state.endpoints.pick().url, state.asked.slice(3)]).toEqual(['2', [2, 0, 1]]);
+  await search.findLeader();
+  expect([state.endpoints.pick().url, state.queried.slice(3)]).toEqual(['2', [2, 0, 1]]);
 });
 
 test('keeps the current member if there is no leader', async () => {
   const state = members();
   state.leader = '0';
-  await new LeaderSearch(state.endpoints, new VirtualClock()).look();
+  await new LeaderSearch(state.endpoints, new VirtualClock()).findLeader();
   expect(state.endpoints.pick().url).toBe('1');
 });

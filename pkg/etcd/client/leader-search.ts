@@ -15,7 +15,7 @@ export class LeaderSearch {
   readonly #clock: Clock;
   /** -Infinity forces a search at the next opportunity. */
   #dueMs = -Infinity;
-  #looking: Promise<void> | undefined;
+  #search: Promise<void> | undefined;
   constructor(endpoints: Endpoints, clock: Clock) {
     this.#endpoints = endpoints;
     this.#clock = clock;
@@ -23,15 +23,15 @@ export class LeaderSearch {
 
   /** Called after each call, so that an idle client needs no timer. Searches at most once a minute. */
   remind(): void {
-    if (this.#clock.monotonicMs() >= this.#dueMs) void this.look();
+    if (this.#clock.monotonicMs() >= this.#dueMs) void this.findLeader();
   }
 
   /** Resolves when the leader is preferred, or was not found. */
-  look(): Promise<void> {
+  findLeader(): Promise<void> {
     if (this.#endpoints.count === 1) return Promise.resolve();
     this.#dueMs = this.#clock.monotonicMs() + periodMs;
-    return (this.#looking ??= this.#check().finally(() => {
-      this.#looking = undefined;
+    return (this.#search ??= this.#check().finally(() => {
+      this.#search = undefined;
     }));
   }
 

@@ -45,7 +45,7 @@ export class MemberCalls {
   #opening: Promise<GrpcConnection> | undefined;
   /** The last failure to connect; -Infinity: none. */
   #failedAtMs = -Infinity;
-  #answeredAtMs = 0;
+  #respondedAtMs = 0;
   #closed = false;
   /** The connection that was last pinged. */
   #probed: GrpcConnection | undefined;
@@ -88,7 +88,7 @@ export class MemberCalls {
         timer.cancel();
         signal?.removeEventListener('abort', cancel);
         if (outcome.kind === 'message') {
-          this.#answeredAtMs = sentAtMs;
+          this.#respondedAtMs = sentAtMs;
           resolve(outcome.message);
         } else if (late) reject(new EtcdError('timeout', `no response within ${Math.round(timeoutMs)} ms`, true));
         else if (signal?.aborted === true)
@@ -98,7 +98,7 @@ export class MemberCalls {
       const timer = afterIoTimeout(this.#clock, timeoutMs, () => {
         late = true;
         cancel();
-        if (this.#answeredAtMs < sentAtMs) this.#probe(connection);
+        if (this.#respondedAtMs < sentAtMs) this.#probe(connection);
       });
       signal?.addEventListener('abort', cancel, { once: true });
     });
@@ -108,13 +108,13 @@ export class MemberCalls {
     // Calls time out together, and etcd closes connections that ping often.
     if (this.#probed === connection) return;
     this.#probed = connection;
-    let hasAnswered = false;
+    let hasResponded = false;
     connection.ping(() => {
-      hasAnswered = true;
+      hasResponded = true;
     });
     this.#probeTimer = afterIoTimeout(this.#clock, pingTimeoutMs, () => {
       this.#probed = undefined;
-      if (!hasAnswered) connection.destroy('the member does not respond');
+      if (!hasResponded) connection.destroy('the member does not respond');
     });
   }
 

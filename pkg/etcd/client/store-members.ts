@@ -9,7 +9,7 @@ import { method } from './wire.ts';
 /** The timeout for one member. A partitioned member never responds. */
 const responseTimeoutMs = 1000;
 /** Callers within this time share one result. */
-const sameAnswerMs = 200;
+const resultCacheMs = 200;
 
 export interface StoreMembersOptions {
   /** http:// or https:// addresses of members. At least one must respond for the others to be discovered. */
@@ -36,7 +36,7 @@ export class StoreMembers {
   /** By address. */
   readonly #calls = new Map<string, MemberCalls>();
   #known: readonly KnownMember[] = [];
-  #last: { readonly askedAtMs: number; readonly view: Promise<EtcdClusterStatus> } | undefined;
+  #last: { readonly requestedAtMs: number; readonly view: Promise<EtcdClusterStatus> } | undefined;
   constructor(options: StoreMembersOptions) {
     this.#options = options;
   }
@@ -44,8 +44,8 @@ export class StoreMembers {
   look(): Promise<EtcdClusterStatus> {
     const { clock } = this.#options;
     const nowMs = clock.monotonicMs();
-    if (this.#last === undefined || nowMs - this.#last.askedAtMs >= sameAnswerMs)
-      this.#last = { askedAtMs: nowMs, view: this.#check() };
+    if (this.#last === undefined || nowMs - this.#last.requestedAtMs >= resultCacheMs)
+      this.#last = { requestedAtMs: nowMs, view: this.#check() };
     return this.#last.view;
   }
 

@@ -108,14 +108,14 @@ export class WatchStream {
     const { signal } = this.#stop;
     const backoff = new Backoff({ baseMs: 20, factor: 2, maxMs: 1_000, jitter: 0 });
     while (!signal.aborted) {
-      await this.#leader.look();
+      await this.#leader.findLeader();
       const endpoint = this.#endpoints.pick();
       let cause: string;
       try {
         await this.#endpoints.ready(endpoint);
         cause = await this.#follow(endpoint, () => {
           backoff.reset();
-          this.#endpoints.answered(endpoint);
+          this.#endpoints.succeeded(endpoint);
         });
       } catch (err) {
         cause = errorMessage(err);
@@ -127,7 +127,7 @@ export class WatchStream {
   }
 
   /** Runs one stream and resolves with the reason why it ended. */
-  #follow(endpoint: Endpoint, onAnswer: () => void): Promise<string> {
+  #follow(endpoint: Endpoint, onResponse: () => void): Promise<string> {
     if (this.#stop.signal.aborted) return Promise.resolve('closed');
     const { path, requestSerialize, responseDeserialize } = watchMethod();
     const stream: Stream = endpoint.client.makeBidiStreamRequest(
@@ -149,7 +149,7 @@ export class WatchStream {
       stream.on('end', () => end('the member closed the watch stream'));
       stream.on('data', (response: WatchResponse) => {
         if (ended) return;
-        onAnswer();
+        onResponse();
         const broken = this.#accept(response);
         if (broken !== undefined) end(broken);
       });

@@ -18,7 +18,7 @@ async function selectedEndpoints({ flags, connections }: Invocation): Promise<re
 }
 
 /** Sends a request to each endpoint in turn. Prints the failures, and returns the responses of the others. */
-async function askEach<T>(
+async function callEachEndpoint<T>(
   invocation: Invocation,
   request: (client: Etcd3, endpoint: string) => Promise<T>,
   failure: (endpoint: string) => string,
@@ -85,7 +85,7 @@ async function health(invocation: Invocation): Promise<void> {
 }
 
 async function status(invocation: Invocation): Promise<number> {
-  const { responses, exitCode } = await askEach(
+  const { responses, exitCode } = await callEachEndpoint(
     invocation,
     (client) => client.maintenance.status(invocation.connections.deadline()),
     (endpoint) => `Failed to get the status of endpoint ${endpoint}`,
@@ -153,7 +153,7 @@ function callHashKv(client: Etcd3, revision: bigint, options: object): Promise<I
 
 async function hashKv(invocation: Invocation): Promise<number> {
   const { flags, connections, printer } = invocation;
-  const { responses, exitCode } = await askEach(
+  const { responses, exitCode } = await callEachEndpoint(
     invocation,
     (client) => callHashKv(client, flags.int('rev'), connections.deadline()),
     (endpoint) => `Failed to get the hash of endpoint ${endpoint}`,
@@ -183,7 +183,7 @@ async function hashKv(invocation: Invocation): Promise<number> {
 }
 
 async function defragment(invocation: Invocation): Promise<number> {
-  const { exitCode } = await askEach(
+  const { exitCode } = await callEachEndpoint(
     invocation,
     async (client, endpoint) => {
       await client.maintenance.defragment(invocation.connections.deadline());

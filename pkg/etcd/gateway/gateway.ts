@@ -11,7 +11,7 @@ import { snapshotResponses } from '../rpc/maintenance-snapshot.ts';
 import type { RpcMember } from '../rpc/member.ts';
 import type { RpcCount } from '../rpc/rpc-counters.ts';
 import type { UnaryMethods } from '../rpc/restricted.ts';
-import { answer, isLearner, type UnaryRpc } from '../rpc/unary.ts';
+import { runRpc, isLearner, type UnaryRpc } from '../rpc/unary.ts';
 import { decodeWatchResponse, EventEncoder } from '../rpc/watch-encoding.ts';
 import { WatchStream } from '../rpc/watch-stream.ts';
 import { EtcdError } from '../wire/errors.ts';
@@ -79,7 +79,7 @@ export class JsonGateway {
         types.request,
         parseGatewayJson(await readBody(request, member.server.options.limits.requestBytesMax * 2)),
       );
-      const result = await answer(member, this.#count('unary', service, method), rpc, body, credentials, {
+      const result = await runRpc(member, this.#count('unary', service, method), rpc, body, credentials, {
         signal,
         credentials,
       });

@@ -4,11 +4,11 @@ import { WatchHub, type WatchEvent, type WatchOptions, type WatchSink } from './
 class RecordingSink implements WatchSink {
   readonly seen: string[] = [];
   readonly revisions: number[] = [];
-  room = Infinity;
+  capacity = Infinity;
   compactedAt: number | undefined;
   deliver(revision: number, events: readonly WatchEvent[]): boolean {
-    if (this.room <= 0) return false;
-    this.room--;
+    if (this.capacity <= 0) return false;
+    this.capacity--;
     this.revisions.push(revision);
     for (const { version, previous } of events) {
       this.seen.push(
@@ -88,7 +88,7 @@ describe('WatchHub', () => {
     const { hub, put } = setUp();
     const slow = new RecordingSink();
     const fast = new RecordingSink();
-    slow.room = 1;
+    slow.capacity = 1;
     const watcher = hub.watch(options, slow);
     hub.watch(options, fast);
     for (let i = 0; i < 4; i++) put('a');
@@ -96,7 +96,7 @@ describe('WatchHub', () => {
     expect(fast.seen).toHaveLength(4);
     expect(hub.catchUp()).toBe(false);
     expect(slow.seen).toHaveLength(1);
-    slow.room = Infinity;
+    slow.capacity = Infinity;
     hub.resume(watcher);
     put('a');
     expect(slow.seen).toEqual(fast.seen);

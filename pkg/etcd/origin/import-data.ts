@@ -11,7 +11,7 @@ import type { FileSystem } from '../wal/file-system.ts';
 import type { WalIdentity } from '../wal/wal-replay.ts';
 import { formatIn, nameIn, readOwnData, readUpstreamData, walOf, type FoundData } from './existing-data.ts';
 import { finishInstallation, installMember, type DirectoryFileSystem } from './install.ts';
-import { placeOf, readSibling, type Sibling } from './sibling-directories.ts';
+import { siblingLayout, readSibling, type Sibling } from './sibling-directories.ts';
 
 /** Attempts to read a sibling's files, which it may be writing at the same time. */
 const readAttempts = 5;
@@ -26,7 +26,7 @@ export interface ImportOptions {
 }
 
 /** Runs `work` and converts any error to an OptionError that names --data-dir. */
-async function refusing<T>(dataDirectory: string, work: () => T | Promise<T>): Promise<T> {
+async function withDataDirError<T>(dataDirectory: string, work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (cause) {
@@ -47,18 +47,18 @@ export async function takeOverDirectory({ config, files, logger, pause }: Import
     throw new OptionError(
       `--wal-dir=${walDirectory}: upstream etcd data can be converted only if its log is in the data directory; restore the snapshot without --wal-dir`,
     );
-  const found = await refusing(dataDirectory, () => readUpstreamData(files, dataDirectory));
+  const found = await withDataDirError(dataDirectory, () => readUpstreamData(files, dataDirectory));
   const owner = nameIn(found);
   if (owner !== '' && owner !== name) {
     throw new OptionError(
       `--data-dir=${dataDirectory} was restored for a member named "${owner}", and this one is "${name}": restore it with --name=${name} and the --initial-cluster and --initial-advertise-peer-urls of this member` +
-        `${config.cluster.initialCluster.size > 1 ? `, or restore once into ${placeOf(dataDirectory, name)?.parent ?? 'the directory above'} for all members` : ''}`,
+        `${config.cluster.initialCluster.size > 1 ? `, or restore once into ${siblingLayout(dataDirectory, name)?.parent ?? 'the directory above'} for all members` : ''}`,
     );
   }
   const { identity, hardState, state, entries, isFresh } = found;
   const store = raisedStore(state.store, isFresh ? config.restoredBumpRevision : 0);
   const mark = isFresh ? restoredMark(state.mark.index, state.mark.conf) : state.mark;
-  const kept = await refusing(dataDirectory, () =>
+  const kept = await withDataDirError(dataDirectory, () =>
     installMember(
       files,
       dataDirectory,
@@ -97,7 +97,7 @@ export async function importFromSiblings(
   const { dataDirectory, walDirectory, name } = config;
   // A log without an identity is left over from an interrupted first start.
   if (formatIn(files, dataDirectory, walDirectory) === undefined) rejectUnknownFiles(files, dataDirectory);
-  const place = placeOf(dataDirectory, name);
+  const place = siblingLayout(dataDirectory, name);
   if (place === undefined) return false;
   const siblings: Sibling[] = [];
   for (const other of config.cluster.initialCluster.keys()) {
@@ -127,7 +127,7 @@ export async function importFromSiblings(
       throw new OptionError(
         `--wal-dir=${walDirectory}: ${place.parent} contains restored data, which requires the log to be in the data directory`,
       );
-    const found = await refusing(place.parent, () =>
+    const found = await withDataDirError(place.parent, () =>
       source === 'ours' ? readOwnData(files, place.parent) : readUpstreamData(files, place.parent),
     );
     if (found.isBehind)
@@ -159,7 +159,7 @@ export async function recordImport(
   { config: { dataDirectory, name, walDirectory }, files }: Pick<ImportOptions, 'config' | 'files'>,
   identity: WalIdentity,
 ): Promise<void> {
-  const place = placeOf(dataDirectory, name);
+  const place = siblingLayout(dataDirectory, name);
   if (place !== undefined && formatIn(files, place.parent) !== undefined)
     await writeBootstrapMarker(files, importMarkerFile(dataDirectory), { ...identity, walDirectory });
 }
@@ -217,7 +217,7 @@ async function readWithRetry(
       await sleep(clock, readRetryMs);
     }
   }
-  return refusing(dataDirectory, () => readSibling(files, name, dataDirectory));
+  return withDataDirError(dataDirectory, () => readSibling(files, name, dataDirectory));
 }
 
 async function seed(
@@ -228,7 +228,7 @@ async function seed(
   initialMembers: InitialMembers,
 ): Promise<void> {
   const { state, hardState } = restoredState(found.state, initialMembers, config.restoredBumpRevision);
-  await refusing(config.dataDirectory, () =>
+  await withDataDirError(config.dataDirectory, () =>
     installMember(
       files,
       config.dataDirectory,

@@ -27,7 +27,7 @@ export interface Sibling {
  * e2.etcd. Returns undefined if this member's directory is named differently, because its siblings may then be
  * unrelated.
  */
-export function placeOf(
+export function siblingLayout(
   dataDirectory: string,
   name: string,
 ): { readonly parent: string; readonly of: (other: string) => string } | undefined {

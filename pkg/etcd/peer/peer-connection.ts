@@ -26,7 +26,7 @@ export interface PeerConnectionOptions {
   /** The peer has accepted the connection. */
   readonly onWelcome: () => void;
   /** Called for every later reply of the peer. */
-  readonly onAnswer: () => void;
+  readonly onResponse: () => void;
   readonly onDrain: () => void;
   /** Called with the connection's socket, for traffic metrics. */
   readonly onSocket: (socket: Socket) => void;
@@ -101,7 +101,7 @@ export class PeerConnection {
     else if (reply.kind === 'welcome') {
       this.#timer.cancel();
       this.#options.onWelcome();
-    } else this.#options.onAnswer();
+    } else this.#options.onResponse();
   }
   #end(reason: ConnectionEnd, err: Error): void {
     if (this.#ended) return;

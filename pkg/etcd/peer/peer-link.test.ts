@@ -119,7 +119,7 @@ class Pair {
   reached = 0;
   /** The closed connections, in order. */
   readonly ended: number[] = [];
-  told = 0;
+  notifications = 0;
   pings = 0;
   gone = 0;
   #removed = false;
@@ -156,7 +156,7 @@ class Pair {
         this.gone++;
       },
       onRemoved: () => {
-        this.told++;
+        this.notifications++;
       },
       captureState: () => {
         throw new Error('no snapshot here');
@@ -280,7 +280,7 @@ describe('PeerLink', () => {
     await until('connected', () => pair.link.connected);
     pair.remove();
     pair.link.send([heartbeat]);
-    await until('we are told', () => pair.told > 0);
+    await until('we are told', () => pair.notifications > 0);
     expect(pair.received).toEqual([]);
   });
 });

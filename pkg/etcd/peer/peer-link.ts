@@ -79,7 +79,7 @@ export class PeerLink {
   #pingTimer: Timer | undefined;
   #sequence = 0;
   #pingedMs = 0;
-  #pingAnswered = false;
+  #pingAcknowledged = false;
   /** Nothing was sent since the last ping. */
   #isQuiet = true;
   #closed = false;
@@ -130,7 +130,7 @@ export class PeerLink {
         },
         onSocket: (socket) => traffic.follow(peerId, socket),
         onWelcome: () => this.#opened(connection, url),
-        onAnswer: () => this.#responded(connection),
+        onResponse: () => this.#responded(connection),
         onDrain: () => {
           if (connection === this.#connection) this.#drained(connection);
         },
@@ -178,7 +178,7 @@ export class PeerLink {
     this.#ping(this.#connection);
   }
   get #mayPing(): boolean {
-    return this.#pingAnswered && this.#options.clock.monotonicMs() - this.#pingedMs >= pingAlongMs;
+    return this.#pingAcknowledged && this.#options.clock.monotonicMs() - this.#pingedMs >= pingAlongMs;
   }
 
   close(): void {
@@ -202,15 +202,15 @@ export class PeerLink {
   }
   #responded(connection: PeerConnection): void {
     if (connection !== this.#connection) return;
-    if (!this.#pingAnswered)
+    if (!this.#pingAcknowledged)
       this.#counts.roundTrips.observe((this.#options.clock.monotonicMs() - this.#pingedMs) / 1000);
-    this.#pingAnswered = true;
+    this.#pingAcknowledged = true;
     this.#retryTimer?.cancel();
     this.#next?.close();
     this.#next = undefined;
   }
   #ping(connection: PeerConnection): void {
-    this.#pingAnswered = false;
+    this.#pingAcknowledged = false;
     this.#isQuiet = true;
     this.#pingedMs = this.#options.clock.monotonicMs();
     connection.write({ kind: 'ping', sequence: ++this.#sequence });
@@ -223,7 +223,7 @@ export class PeerLink {
   #checkPing(connection: PeerConnection): void {
     const { clock } = this.#options;
     const pingedAgoMs = clock.monotonicMs() - this.#pingedMs;
-    if (this.#pingAnswered) {
+    if (this.#pingAcknowledged) {
       if (this.#isQuiet && pingedAgoMs < quietPingMs) this.#checkLater(connection);
       else this.#ping(connection);
       return;

@@ -28,7 +28,7 @@ import { clientCertificateError, connectVerified, noResumption } from '../../pki
  */
 const renewalCheckMs = 5000;
 /** The limit on logged rejections. */
-const refusedMax = 64;
+const loggedRejectionsMax = 64;
 
 export interface PeerPortOptions {
   readonly url: URL;
@@ -126,7 +126,7 @@ export class PeerPort {
   }
   #reject(socket: Socket, reason: string): void {
     const once = `${socket.remoteAddress}/${reason}`;
-    if (!this.#rejected.has(once) && this.#rejected.size < refusedMax) {
+    if (!this.#rejected.has(once) && this.#rejected.size < loggedRejectionsMax) {
       this.#rejected.add(once);
       this.#options.logger.warn({ address: socket.remoteAddress, reason }, 'rejected peer connection');
     }

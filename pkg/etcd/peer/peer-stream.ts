@@ -18,7 +18,7 @@ export interface PeerStreamOptions {
 }
 
 /** The limit on logged rejections. A peer that retries is logged only once. */
-const refusedMax = 64;
+const loggedRejectionsMax = 64;
 
 /**
  * Receives Raft messages on connections of other members. A connection is accepted after a valid hello: from a member
@@ -71,16 +71,16 @@ export class PeerStreams {
       reply(socket, { kind: 'pong', sequence: frame.sequence });
       this.#options.onPing(peer.id);
     } else if (isRemoved(peer.id)) {
-      return this.#reject(socket, peer, peer.id, removedRefusal(peer.id));
+      return this.#reject(socket, peer, peer.id, removedRejection(peer.id));
     } else {
       for (const message of frame.messages) if (message.to === identity.memberId) receive(message);
     }
     return undefined;
   }
-  #reject(socket: Socket, peer: Sender, from: bigint, { reason, text }: Refusal): void {
+  #reject(socket: Socket, peer: Sender, from: bigint, { reason, text }: Rejection): void {
     peer.id = undefined;
     const once = `${from}/${reason}`;
-    if (!this.#rejected.has(once) && this.#rejected.size < refusedMax) {
+    if (!this.#rejected.has(once) && this.#rejected.size < loggedRejectionsMax) {
       this.#rejected.add(once);
       this.#options.logger.warn(
         { peer: from.toString(16), address: socket.remoteAddress, reason, message: text },
@@ -101,12 +101,12 @@ function reply(socket: Socket, content: PeerReply): void {
   if (socket.writable) socket.write(frameMessage(encodePeerReply(content)));
 }
 
-interface Refusal {
+interface Rejection {
   readonly reason: PeerRejection;
   readonly text: string;
 }
 
-function removedRefusal(peer: bigint): Refusal {
+function removedRejection(peer: bigint): Rejection {
   return { reason: 'removed', text: `member ${peer.toString(16)} has been removed from the cluster` };
 }
 
@@ -114,7 +114,7 @@ function majorOf(version: string): string {
   return version.split('.', 1)[0] ?? '';
 }
 
-function rejectHello(hello: PeerFrame & { readonly kind: 'hello' }, options: PeerStreamOptions): Refusal | undefined {
+function rejectHello(hello: PeerFrame & { readonly kind: 'hello' }, options: PeerStreamOptions): Rejection | undefined {
   const { clusterId, memberId, version } = options.identity;
   if (hello.clusterId !== clusterId)
     return {
@@ -131,5 +131,5 @@ function rejectHello(hello: PeerFrame & { readonly kind: 'hello' }, options: Pee
       reason: 'version',
       text: `incompatible protocol version: this member uses ${version}, the peer uses ${hello.version}`,
     };
-  return options.isRemoved(hello.from) ? removedRefusal(hello.from) : undefined;
+  return options.isRemoved(hello.from) ? removedRejection(hello.from) : undefined;
 }

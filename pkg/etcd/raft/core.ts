@@ -275,7 +275,7 @@ export class RaftCore {
    * Returns true when the uncommitted entries may grow by `bytes`. A single entry may exceed the limit, and an entry
    * without data is always accepted.
    */
-  hasRoomFor(bytes: number): boolean {
+  hasCapacityFor(bytes: number): boolean {
     return (
       bytes === 0 || this.uncommittedBytes === 0 || this.uncommittedBytes + bytes <= this.options.uncommittedBytesMax
     );

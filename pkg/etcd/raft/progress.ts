@@ -95,7 +95,7 @@ export class Progress {
    * Records that the member rejected an append after `rejected`; the logs may match at `hint`. Returns false for a
    * stale response.
    */
-  refused(rejected: number, hint: number): boolean {
+  handleRejection(rejected: number, hint: number): boolean {
     if (this.state === 'replicate') {
       if (rejected <= this.match) return false;
       this.next = this.match + 1;

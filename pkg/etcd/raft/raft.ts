@@ -188,14 +188,14 @@ export class Raft {
   }
 
   /** Returns the reason why `change` cannot be applied to the present configuration; undefined when it can. */
-  refusal(change: ConfChange | ConfChangeSet): ConfChangeRejection | undefined {
+  checkConfChange(change: ConfChange | ConfChangeSet): ConfChangeRejection | undefined {
     const after = this.#core.conf.changed(asSet(change));
     return typeof after === 'string' ? after : undefined;
   }
 
   /**
    * Call this when a committed confChange entry is applied, with the decoded data, or with `leaveJoint` for an entry
-   * without data. The application may reject an entry, for example because of `refusal`, by not calling this; every
+   * without data. The application may reject an entry, for example based on `checkConfChange`, by not calling this; every
    * member must decide alike. Returns the new configuration.
    */
   applyConfChange(change: ConfChange | ConfChangeSet): ConfState {

@@ -31,7 +31,7 @@ export function stepLeader(core: RaftCore, message: Message): void {
  * another configuration change is in progress, or the backlog is full.
  */
 export function propose(core: RaftCore, type: EntryType, data: Entry['data']): boolean {
-  if (core.retireAt > 0 || core.transferee !== noMember || !core.hasRoomFor(data.length)) return false;
+  if (core.retireAt > 0 || core.transferee !== noMember || !core.hasCapacityFor(data.length)) return false;
   if (type === 'confChange') {
     // One change at a time. An entry without data leaves a joint configuration, and is the only change allowed in one.
     if (core.pendingConfIndex > core.log.applied || core.conf.isJoint !== (data.length === 0)) return false;
@@ -50,20 +50,20 @@ function readIndex(core: RaftCore, message: Message): void {
 
 function startRead(core: RaftCore, message: Message): void {
   if (core.holdsLease || core.conf.hasQuorum((member) => member === core.id)) {
-    answerRead(core, message.from, message.context, core.log.committed);
+    respondToRead(core, message.from, message.context, core.log.committed);
     return;
   }
   if (core.reads.add(message.context, core.log.committed, message.from, core.id))
     core.broadcastHeartbeat(message.context);
 }
 
-function answerRead(core: RaftCore, requester: bigint, context: string, index: number): void {
+function respondToRead(core: RaftCore, requester: bigint, context: string, index: number): void {
   if (requester === noMember || requester === core.id) core.readStates.push({ context, index });
   else core.send({ type: 'readIndexResponse', to: requester, index, context });
 }
 
 function confirmReads(core: RaftCore, context: string): void {
-  for (const read of core.reads.take(context)) answerRead(core, read.requester, read.context, read.index);
+  for (const read of core.reads.take(context)) respondToRead(core, read.requester, read.context, read.index);
 }
 
 function heartbeatResponse(core: RaftCore, message: Message, progress: Progress): void {
@@ -83,7 +83,7 @@ function rejected(core: RaftCore, message: Message, progress: Progress): void {
   // The follower returns a term and an index at or below which its log may match. Skip all of our later terms at once.
   const hint =
     message.logTerm > 0 ? core.log.findConflict(message.rejectHint, message.logTerm).index : message.rejectHint;
-  if (!progress.refused(message.index, hint)) return;
+  if (!progress.handleRejection(message.index, hint)) return;
   if (progress.state === 'replicate') progress.becomeProbe();
   core.sendAppend(message.from, 'probe');
 }

@@ -7,11 +7,11 @@ import { noMember, type Message } from './types.ts';
 export function step(core: RaftCore, message: Message): void {
   if (message.term > core.term && !enterLaterTerm(core, message)) return;
   if (message.term !== 0 && message.term < core.term) {
-    answerEarlierTerm(core, message);
+    respondToEarlierTerm(core, message);
     return;
   }
   if (message.type === 'vote' || message.type === 'preVote') {
-    answerVote(core, message);
+    respondToVote(core, message);
     return;
   }
   switch (core.role) {
@@ -32,8 +32,8 @@ export function step(core: RaftCore, message: Message): void {
  * leader.
  */
 function enterLaterTerm(core: RaftCore, message: Message): boolean {
-  const asksForVote = message.type === 'vote' || message.type === 'preVote';
-  if (asksForVote && message.context !== transferContext) {
+  const isVoteRequest = message.type === 'vote' || message.type === 'preVote';
+  if (isVoteRequest && message.context !== transferContext) {
     if (core.inLease) return false;
   }
   // A pre-vote request or a granted pre-vote carries a term that no member has entered yet.
@@ -47,7 +47,7 @@ function enterLaterTerm(core: RaftCore, message: Message): boolean {
  * Responds to a leader or a candidate of an earlier term, which learns our term that way. Otherwise a member with a
  * later term could never rejoin, because it ignores the leader's messages.
  */
-function answerEarlierTerm(core: RaftCore, message: Message): void {
+function respondToEarlierTerm(core: RaftCore, message: Message): void {
   if (message.type === 'append' || message.type === 'heartbeat') {
     if (core.options.checkQuorum || core.options.preVote) core.send({ type: 'appendResponse', to: message.from });
   } else if (message.type === 'preVote') {
@@ -58,7 +58,7 @@ function answerEarlierTerm(core: RaftCore, message: Message): void {
   }
 }
 
-function answerVote(core: RaftCore, message: Message): void {
+function respondToVote(core: RaftCore, message: Message): void {
   const type = message.type === 'vote' ? 'voteResponse' : 'preVoteResponse';
   if (!core.canVoteFor(message) || !core.log.isUpToDate(message.index, message.logTerm)) {
     // The candidate may not know our commit index yet, see learnCommit.

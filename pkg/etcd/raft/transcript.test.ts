@@ -183,7 +183,7 @@ class Cluster {
     this.#report(`${id} applies ${describeEntry(entry)}`);
     if (entry.type === 'confChange') {
       const change = changeOf(entry.data.toString());
-      const rejection = member.raft.refusal(change);
+      const rejection = member.raft.checkConfChange(change);
       this.#report(
         `${id} ${rejection === undefined ? `now has ${describeConf(member.raft.applyConfChange(change))}` : `refuses the change: ${rejection}`}`,
       );

@@ -126,7 +126,7 @@ export class ClientPort {
   }
   #negotiated(socket: TLSSocket, tls: ClientTls): void {
     this.#track(socket);
-    const wrong = tls.refusal(socket);
+    const wrong = tls.rejectionReason(socket);
     if (wrong !== undefined) {
       this.#options.logger.warn({ address: socket.remoteAddress, reason: wrong }, 'rejected client connection');
       socket.destroy();

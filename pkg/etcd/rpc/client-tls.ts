@@ -38,7 +38,7 @@ export class ClientTls {
     return {
       ...context,
       requestCert: this.#files.clientCertAuth,
-      // `refusal` verifies clients against the CA file. Only OpenSSL checks revocation lists.
+      // `rejectionReason` verifies clients against the CA file. Only OpenSSL checks revocation lists.
       rejectUnauthorized: this.#files.clientCertAuth && (context.ca === undefined || context.crl !== undefined),
     };
   }
@@ -55,7 +55,7 @@ export class ClientTls {
     return context;
   }
   /** Returns the reason to reject a client; undefined when it is accepted. */
-  refusal(socket: TLSSocket): string | undefined {
+  rejectionReason(socket: TLSSocket): string | undefined {
     const fault =
       this.#files.clientCertAuth && this.#ca !== undefined ? clientCertificateError(socket, this.#ca) : undefined;
     if (fault !== undefined) return fault.message;

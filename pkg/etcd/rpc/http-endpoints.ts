@@ -50,10 +50,10 @@ async function reply(
   }
   const url = new URL(request.url ?? '/', 'http://localhost');
   if (options.gateway?.serve(url.pathname, request, response) === true) return;
-  await answerPage(options, checks, url, request, response);
+  await serveEndpoint(options, checks, url, request, response);
 }
 
-async function answerPage(
+async function serveEndpoint(
   { member, registry }: HttpEndpointOptions,
   checks: MemberHealthChecks,
   url: URL,

@@ -29,7 +29,7 @@ export class PendingCalls {
   async drain(clock: Clock, unsent: () => number): Promise<void> {
     await until(clock, drainMaxMs, () => this.independent.size === 0);
     for (const calls of [this.independent, this.waiting]) {
-      for (const refuse of calls.values()) refuse();
+      for (const rejectCall of calls.values()) rejectCall();
     }
     await sleep(clock, pollMs);
     await until(clock, flushMaxMs, () => unsent() === 0);

@@ -68,7 +68,7 @@ function commonNameOf(socket: Duplex & Partial<Pick<TLSSocket, 'getPeerCertifica
 }
 
 /** Runs an RPC with the steps that all have in common: authentication, the check for learners, and counting. */
-export async function answer<Request, Response>(
+export async function runRpc<Request, Response>(
   member: RpcMember,
   count: RpcCount,
   rpc: UnaryRpc<Request, Response>,
@@ -147,28 +147,28 @@ export function clientUnary(
     const credentials = (): CallerCredentials => credentialsOf(call);
     const context = new CallerContext(credentials);
     let requested = false;
-    const refuse = (cause: unknown): void => {
+    const rejectCall = (cause: unknown): void => {
       const { code = status.UNKNOWN, details = '' } = grpcError(cause);
       context.answered = true;
       call.fail(code, details);
     };
     const serve = (request: unknown): void => {
       if (requiresLeader(call) && member.server.node.raft.leader === noMember) {
-        refuse(new EtcdError('noLeader'));
+        rejectCall(new EtcdError('noLeader'));
         return;
       }
       member.counters.countClient('unary', call.header('client-api-version'));
       calls.set(context, () => {
-        if (calls.delete(context)) refuse(new EtcdError('stopped'));
+        if (calls.delete(context)) rejectCall(new EtcdError('stopped'));
       });
-      answer(member, count, rpc, request, credentials, context).then(
+      runRpc(member, count, rpc, request, credentials, context).then(
         (response) => {
           if (!calls.delete(context)) return;
           context.answered = true;
           call.finish(method.responseSerialize(response));
         },
         (cause: unknown) => {
-          if (calls.delete(context)) refuse(cause);
+          if (calls.delete(context)) rejectCall(cause);
         },
       );
     };

@@ -78,7 +78,7 @@ export class SharedResponse {
   readonly #header: Buffer;
   readonly #event: Buffer;
   /** The response with space for an ID, indexed by the length of its varint. */
-  readonly #withRoom: Buffer[] = [];
+  readonly #templates: Buffer[] = [];
   constructor(header: Buffer, event: Buffer) {
     this.#header = header;
     this.#event = event;
@@ -86,7 +86,7 @@ export class SharedResponse {
   /** Returns the response for one watcher. `id` is a non-negative integer. */
   to(id: number): WritableMessage {
     const idBytes = id === 0 ? 0 : varintBytes(id);
-    return new WatcherResponse((this.#withRoom[idBytes] ??= this.#reserveSpace(idBytes)), this.#header.length, id);
+    return new WatcherResponse((this.#templates[idBytes] ??= this.#reserveSpace(idBytes)), this.#header.length, id);
   }
   #reserveSpace(idBytes: number): Buffer {
     const id = idBytes === 0 ? Buffer.alloc(0) : Buffer.alloc(1 + idBytes, watchIdTag);
@@ -95,19 +95,19 @@ export class SharedResponse {
 }
 
 class WatcherResponse implements WritableMessage {
-  readonly #withRoom: Buffer;
+  readonly #templates: Buffer;
   readonly #idAt: number;
   readonly #id: number;
-  constructor(withRoom: Buffer, idAt: number, id: number) {
-    this.#withRoom = withRoom;
+  constructor(template: Buffer, idAt: number, id: number) {
+    this.#templates = template;
     this.#idAt = idAt;
     this.#id = id;
   }
   get length(): number {
-    return this.#withRoom.length;
+    return this.#templates.length;
   }
   copy(target: Buffer, at: number): number {
-    const bytes = this.#withRoom.copy(target, at);
+    const bytes = this.#templates.copy(target, at);
     if (this.#id !== 0) writeVarint(target, at + this.#idAt + 1, this.#id);
     return bytes;
   }

@@ -68,7 +68,7 @@ export class WatchStream {
   readonly #watchers = new Map<number, OwnWatcher>();
   readonly #timers: Timer[] = [];
   #nextId = 0;
-  #progressAsked = false;
+  #progressRequested = false;
   #closed = false;
   #waiting = 0;
   #waitingBytes = 0;
@@ -238,17 +238,17 @@ export class WatchStream {
     const { hub } = this.#member.server;
     for (const { watcher } of this.#watchers.values())
       if (watcher?.state === 'behind' && hub.resume(watcher)) this.#member.server.scheduleCatchUp();
-    if (this.#progressAsked) this.#sendProgress();
+    if (this.#progressRequested) this.#sendProgress();
   }
   /**
    * Sends a progress notification as soon as no watcher of the stream is behind. Without watchers none is sent, as in
    * upstream.
    */
   #sendProgress(): void {
-    this.#progressAsked = [...this.#watchers.values()].some(({ watcher }) => watcher?.state === 'behind');
-    if (this.#progressAsked)
+    this.#progressRequested = [...this.#watchers.values()].some(({ watcher }) => watcher?.state === 'behind');
+    if (this.#progressRequested)
       this.#member.server.options.clock.after(10, () => {
-        if (this.#progressAsked && !this.#closed) this.#sendProgress();
+        if (this.#progressRequested && !this.#closed) this.#sendProgress();
       });
     else if (this.#watchers.size > 0) this.#write({ watch_id: streamId });
   }

@@ -2,10 +2,10 @@ import { PeriodicPlan } from './auto-compaction.ts';
 
 const hour = 3_600_000;
 
-function run(retentionMs: number, looks: number): { readonly at: number; readonly revision: number }[] {
+function run(retentionMs: number, checks: number): { readonly at: number; readonly revision: number }[] {
   const plan = new PeriodicPlan(retentionMs, 0);
   const done: { at: number; revision: number }[] = [];
-  for (let check = 1; check <= looks; check++) {
+  for (let check = 1; check <= checks; check++) {
     const nowMs = check * plan.intervalMs;
     // One revision per minute.
     const due = plan.due(Math.floor(nowMs / 60_000), nowMs);

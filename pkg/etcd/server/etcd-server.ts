@@ -196,7 +196,7 @@ export class EtcdServer implements NodeListener {
     this.#reads = new LinearizableReads({
       clock,
       timeoutMs,
-      ask: (context) => this.node.readIndex(context) === 'accepted',
+      requestReadIndex: (context) => this.node.readIndex(context) === 'accepted',
       nextContext: () => ids.next().toString(36),
       appliedIndex: () => this.#appliedIndex,
     });
@@ -376,8 +376,8 @@ export class EtcdServer implements NodeListener {
     this.#reads.applied();
     this.scheduleCatchUp();
   }
-  answerRead(read: ReadState): void {
-    this.#reads.answered(read);
+  respondToRead(read: ReadState): void {
+    this.#reads.onReadState(read);
   }
   stateChanged(status: RaftStatus): void {
     const { clock, logger } = this.options;
@@ -391,7 +391,7 @@ export class EtcdServer implements NodeListener {
     }
     if (status.leader !== noMember) {
       this.#proposals.offerAgain();
-      this.#reads.askAgain();
+      this.#reads.retryRound();
     }
     for (const listener of this.#stateListeners) listener(status);
   }

@@ -36,7 +36,7 @@ export class LeaderLeases {
   /** Renews a lease. The response contains its ttl, or 0 when there is no such lease. Rejects with noLeader. */
   async keepAlive(request: LeaseKeepAliveRequest, local: boolean): Promise<LeaseKeepAliveResponse> {
     const here = (): Promise<LeaseKeepAliveResponse> => this.#renewHere(bigintOf(request.ID));
-    return local ? this.#asLeader(here) : this.#atLeader.run(here, (client) => this.#streamOf(client).ask(request));
+    return local ? this.#asLeader(here) : this.#atLeader.run(here, (client) => this.#streamOf(client).renew(request));
   }
 
   async timeToLive(request: LeaseTimeToLiveRequest, local: boolean): Promise<LeaseTimeToLiveResponse> {

@@ -15,14 +15,14 @@ interface Round {
   readonly waiters: readonly Waiter[];
   readonly startedMs: number;
   /** The last attempt was sent to a leader. */
-  asked: boolean;
+  sentToLeader: boolean;
 }
 
 export interface LinearizableReadOptions {
   readonly clock: Clock;
   readonly timeoutMs: number;
   /** Sends the request for a round; returns false without a leader. */
-  readonly ask: (context: string) => boolean;
+  readonly requestReadIndex: (context: string) => boolean;
   readonly nextContext: () => string;
   readonly appliedIndex: () => number;
 }
@@ -57,7 +57,7 @@ export class LinearizableReads {
     });
   }
 
-  answered(read: ReadState): void {
+  onReadState(read: ReadState): void {
     const round = this.#round;
     if (round === undefined || round.context !== read.context) return;
     this.#timer?.cancel();
@@ -77,7 +77,7 @@ export class LinearizableReads {
   }
 
   /** Retries the present round at once. Call it when there is a new leader. */
-  askAgain(): void {
+  retryRound(): void {
     if (this.#round !== undefined) this.#request(this.#round);
   }
 
@@ -112,7 +112,7 @@ export class LinearizableReads {
       context: this.#options.nextContext(),
       waiters: this.#waiting,
       startedMs: this.#options.clock.monotonicMs(),
-      asked: false,
+      sentToLeader: false,
     };
     this.#waiting = [];
     this.#round = round;
@@ -121,7 +121,7 @@ export class LinearizableReads {
   #request(round: Round): void {
     this.#timer?.cancel();
     this.#timer = this.#options.clock.after(retryMs, () => this.#unanswered(round));
-    round.asked = this.#options.ask(round.context);
+    round.sentToLeader = this.#options.requestReadIndex(round.context);
   }
   #unanswered(round: Round): void {
     if (this.#round !== round) return;
@@ -131,7 +131,7 @@ export class LinearizableReads {
     }
     this.#round = undefined;
     this.slow++;
-    if (!round.asked) this.failed++;
+    if (!round.sentToLeader) this.failed++;
     for (const waiter of round.waiters) waiter.reject(new EtcdError('timeout'));
     if (this.#waiting.length > 0) this.#begin();
   }

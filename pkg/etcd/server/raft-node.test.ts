@@ -70,7 +70,7 @@ describe('RaftNode', () => {
           clock.advance(1);
         },
         restore: () => undefined,
-        answerRead: () => undefined,
+        respondToRead: () => undefined,
         stateChanged: () => undefined,
       },
     });
@@ -106,7 +106,7 @@ describe('RaftNode', () => {
           clock.advance(1);
         },
         restore: ({ index }) => done.push(`restore ${index}`),
-        answerRead: () => undefined,
+        respondToRead: () => undefined,
         stateChanged: () => undefined,
       },
     });
@@ -148,7 +148,7 @@ describe('RaftNode', () => {
         listener: {
           apply: () => undefined,
           restore: () => undefined,
-          answerRead: () => undefined,
+          respondToRead: () => undefined,
           stateChanged: () => undefined,
         },
       });

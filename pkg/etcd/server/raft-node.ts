@@ -45,7 +45,7 @@ export interface NodeListener {
   apply(entry: Entry): void;
   /** Replaces the state by a snapshot whose file is on disk. */
   restore(mark: SnapshotMark): void;
-  answerRead(read: ReadState): void;
+  respondToRead(read: ReadState): void;
   /** Leader, role or term may have changed. */
   stateChanged(status: RaftStatus): void;
 }
@@ -169,7 +169,7 @@ export class RaftNode {
     this.#countIdleTicks();
     const result = work(this.#raft);
     // The heartbeats of an idle cluster cause no work.
-    if (this.#raft.hasReady() || this.#hasNews) this.#schedule();
+    if (this.#raft.hasReady() || this.#hasUpdates) this.#schedule();
     else this.#tickLater();
     return result;
   }
@@ -235,7 +235,7 @@ export class RaftNode {
       this.#announcementDue = false;
       this.#options.transport.send(ready.messages);
       if (ready.persist !== undefined) this.#persist(ready.persist);
-      for (const read of ready.readStates) this.#options.listener.answerRead(read);
+      for (const read of ready.readStates) this.#options.listener.respondToRead(read);
       for (const entry of ready.committed) this.#toApply.push(entry);
       if (!this.#applyUntil(sliceEndMs)) break;
       if (!mayPersist && ready.messages.length === 0 && ready.committed.length === 0 && ready.readStates.length === 0)
@@ -264,13 +264,13 @@ export class RaftNode {
     this.#toApply = at === this.#toApply.length ? [] : this.#toApply.slice(at);
     return this.#toApply.length === 0;
   }
-  get #hasNews(): boolean {
+  get #hasUpdates(): boolean {
     const { term, leader, role } = this.#raft;
     const before = this.#announced;
     return term !== before?.term || leader !== before.leader || role !== before.role;
   }
   #announce(): void {
-    if (!this.#hasNews) return;
+    if (!this.#hasUpdates) return;
     const status = this.#raft.status();
     this.#announced = status;
     this.#options.listener.stateChanged(status);

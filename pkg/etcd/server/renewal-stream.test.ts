@@ -16,7 +16,7 @@ function streamTo(call: Call, clock: VirtualClock): RenewalStream {
 it('matches responses to requests by order', async () => {
   const call = new Call();
   const stream = streamTo(call, new VirtualClock());
-  const requested = [stream.ask({ ID: '1' }), stream.ask({ ID: '2' })];
+  const requested = [stream.renew({ ID: '1' }), stream.renew({ ID: '2' })];
   call.emit('data', { ID: '1', TTL: '5' });
   call.emit('data', { ID: '2', TTL: '6' });
   expect(await Promise.all(requested)).toEqual([
@@ -30,7 +30,7 @@ it('drops a response that arrives after the timeout', async () => {
   const call = new Call();
   const clock = new VirtualClock();
   const stream = streamTo(call, clock);
-  const requested = stream.ask({ ID: '1' });
+  const requested = stream.renew({ ID: '1' });
   clock.advance(1000);
   await expect(requested).rejects.toThrow('no response within 1000 ms');
   expect(stream.isOpen).toBe(false);

@@ -36,7 +36,7 @@ export class RenewalStream {
       requestCodec.encode,
       responseCodec.decode,
     );
-    this.#call.on('data', (response: LeaseKeepAliveResponse) => this.#answered(response));
+    this.#call.on('data', (response: LeaseKeepAliveResponse) => this.#onResponse(response));
     this.#call.on('error', (cause: Error) => this.#end(cause));
     this.#call.on('end', () => this.#end(new Error('the leader closed the stream')));
   }
@@ -48,7 +48,7 @@ export class RenewalStream {
   /**
    * Sends a renewal. Rejects on timeout, or when the leader rejects this or an earlier renewal, which ends the stream.
    */
-  ask(request: LeaseKeepAliveRequest): Promise<LeaseKeepAliveResponse> {
+  renew(request: LeaseKeepAliveRequest): Promise<LeaseKeepAliveResponse> {
     if (!this.#open) return Promise.reject(new Error('the stream has ended'));
     if (this.#waiting.length >= waitingMax) return Promise.reject(new EtcdError('tooManyRequests'));
     return new Promise((resolve, reject) => {
@@ -61,7 +61,7 @@ export class RenewalStream {
     this.#end(new EtcdError('stopped'));
   }
 
-  #answered(response: LeaseKeepAliveResponse): void {
+  #onResponse(response: LeaseKeepAliveResponse): void {
     // Late responses may still arrive after the end; their callers have been rejected.
     if (!this.#open) return;
     must(this.#waiting.shift(), 'a response to a pending renewal').resolve(response);

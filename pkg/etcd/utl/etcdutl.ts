@@ -52,7 +52,7 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
     description: 'Not supported: there is nothing to defragment.',
     rows: [],
     run: () =>
-      refuse(
+      rejectCommand(
         "defrag: Coxswain data directories never need defragmentation, because snapshots are written whole and the log is purged; for an upstream data directory, use upstream's etcdutl",
       ),
   },
@@ -61,7 +61,7 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
     description: 'Not supported: there is only one storage version.',
     rows: [],
     run: () =>
-      refuse(
+      rejectCommand(
         'migrate: there is only one storage version; to move data to or from upstream etcd, use snapshot save and snapshot restore, which need no migration',
       ),
   },
@@ -69,11 +69,11 @@ const commands: Readonly<Record<string, UtilityCommand>> = {
     usage: '',
     description: 'Not supported: this command is for etcd v2.',
     rows: [],
-    run: () => refuse('backup: this command is for etcd v2, which is not supported; use etcdctl snapshot save'),
+    run: () => rejectCommand('backup: this command is for etcd v2, which is not supported; use etcdctl snapshot save'),
   },
 };
 
-function refuse(message: string): never {
+function rejectCommand(message: string): never {
   throw new CommandError(message);
 }
 

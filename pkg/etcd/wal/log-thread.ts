@@ -34,7 +34,7 @@ for (;;) {
 }
 `;
 
-interface Answer {
+interface WriteResult {
   readonly error: string;
   readonly code?: string;
 }
@@ -96,7 +96,7 @@ export class LogThread {
       workerData: { control: this.#control.buffer, stage },
       resourceLimits: { maxOldGenerationSizeMb: 16, maxYoungGenerationSizeMb: 4 },
     });
-    worker.on('message', (response: Answer | number) => this.#answered(response));
+    worker.on('message', (response: WriteResult | number) => this.#onResult(response));
     worker.on('error', (cause) => this.#fail(new Error("the log's thread failed", { cause })));
     worker.on('exit', () => this.#fail(new Error("the log's thread ended")));
     return worker;
@@ -120,7 +120,7 @@ export class LogThread {
     Atomics.store(this.#control, 0, state);
     Atomics.notify(this.#control, 0);
   }
-  #answered(response: Answer | number): void {
+  #onResult(response: WriteResult | number): void {
     const write = this.#writes[0];
     if (write === undefined) return;
     if (typeof response === 'number') write.tookMs += response;

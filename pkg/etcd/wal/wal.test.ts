@@ -392,12 +392,12 @@ describe('disk errors', () => {
     await (await written([[entry(1)]])).close();
     const spare = path.join(directory, 'spare.tmp');
     expect(readFileSync(spare)).toHaveLength(segmentBytes);
-    const refusing = withChanges({ prepare: () => Promise.reject(diskFull()) });
-    const first = await Wal.open({ directory, identity, files: refusing, segmentBytes });
+    const fullDisk = withChanges({ prepare: () => Promise.reject(diskFull()) });
+    const first = await Wal.open({ directory, identity, files: fullDisk, segmentBytes });
     expect(await first.wal.ensureSpare()).toBe(true);
     await first.wal.close();
     writeFileSync(spare, Buffer.alloc(100));
-    const second = await Wal.open({ directory, identity, files: refusing, segmentBytes });
+    const second = await Wal.open({ directory, identity, files: fullDisk, segmentBytes });
     expect(await second.wal.ensureSpare()).toBe(false);
     await second.wal.close();
   });

@@ -81,7 +81,7 @@ describe.each([...hotCodecs.keys()])('%s', (name) => {
   });
 
   test('decodes any bytes like the general codec', () => {
-    const judge = (read: (input: Buffer) => object, input: Buffer): unknown => {
+    const tryDecode = (read: (input: Buffer) => object, input: Buffer): unknown => {
       try {
         return read(input);
       } catch {
@@ -92,8 +92,8 @@ describe.each([...hotCodecs.keys()])('%s', (name) => {
       fc.property(message, fc.nat(), fc.nat(255), (value, at, byte) => {
         const damaged = plain.encode(value);
         if (damaged.length > 0) damaged[at % damaged.length] = byte;
-        const wanted = judge(plain.decode, damaged);
-        if (wanted !== 'refused') expect(judge(hot.decode, damaged)).toEqual(wanted);
+        const wanted = tryDecode(plain.decode, damaged);
+        if (wanted !== 'refused') expect(tryDecode(hot.decode, damaged)).toEqual(wanted);
       }),
       { numRuns: 500 },
     );

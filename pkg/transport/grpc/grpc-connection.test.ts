@@ -4,13 +4,13 @@ import type { CallOutcome } from './client-call.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 import { framed, TestServer } from './test-server.ts';
 
-type Answer = (stream: ServerHttp2Stream, body: Buffer) => void;
+type Responder = (stream: ServerHttp2Stream, body: Buffer) => void;
 
 /** Node's HTTP/2 server, as an independent implementation. */
 class NodeServer {
   readonly server: Http2Server;
   readonly sessions: ServerHttp2Session[] = [];
-  constructor(response: Answer, settings: { readonly maxConcurrentStreams?: number } = {}) {
+  constructor(response: Responder, settings: { readonly maxConcurrentStreams?: number } = {}) {
     this.server = createServer({ settings: { initialWindowSize: 20_000, ...settings } });
     this.server.on('session', (session) => this.sessions.push(session));
     this.server.on('stream', (stream) => {
@@ -39,7 +39,7 @@ function reply(stream: ServerHttp2Stream, body: Buffer, status: Readonly<Record<
   stream.on('wantTrailers', () => stream.sendTrailers(status));
   stream.end(body);
 }
-const echo: Answer = (stream, body) => reply(stream, body, { 'grpc-status': '0' });
+const echo: Responder = (stream, body) => reply(stream, body, { 'grpc-status': '0' });
 
 const ended: string[] = [];
 function dial(port: number): GrpcConnection {
@@ -55,7 +55,7 @@ function request(connection: GrpcConnection, message: string | Buffer, path = '/
   });
 }
 async function withServer(
-  response: Answer,
+  response: Responder,
   work: (connection: GrpcConnection, server: NodeServer) => Promise<void>,
   settings: { readonly maxConcurrentStreams?: number } = {},
 ): Promise<void> {
@@ -93,7 +93,7 @@ test('messages larger than the flow-control windows arrive intact in both direct
 test("calls beyond the server's concurrency limit are queued", async () => {
   let open = 0;
   let most = 0;
-  const slow: Answer = (stream, body) => {
+  const slow: Responder = (stream, body) => {
     most = Math.max(most, ++open);
     setImmediate(() => {
       open--;

@@ -28,8 +28,8 @@ export function frameMessages(messages: readonly WritableMessage[]): Buffer {
   return framed;
 }
 /** Returns the prefix of a message of `length` bytes, followed by `room` bytes for the caller to fill. */
-export function messageHeader(length: number, room = 0): Buffer {
-  const header = Buffer.allocUnsafe(messageHeaderBytes + room);
+export function messageHeader(length: number, extraBytes = 0): Buffer {
+  const header = Buffer.allocUnsafe(messageHeaderBytes + extraBytes);
   header[0] = 0;
   header.writeUInt32BE(length, 1);
   return header;

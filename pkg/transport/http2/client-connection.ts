@@ -69,7 +69,7 @@ export class ClientConnection {
   }
 
   /** Whether another stream can be opened immediately. The limit is 100 until the server sends its own. */
-  get hasRoom(): boolean {
+  get hasCapacity(): boolean {
     return this.#calls.size + this.#queue.length < (this.#streamsMax ?? streamsBeforeSettings);
   }
   /** Sends any request. Must not be called after `onEnd`. */
@@ -95,8 +95,8 @@ export class ClientConnection {
     this.#flushLater();
   }
   /** Sends a PING and calls the callback when it is acknowledged. */
-  ping(answered: () => void): void {
-    this.#pong = answered;
+  ping(onAck: () => void): void {
+    this.#pong = onAck;
     this.#writer.frame(frameTypes.ping, flags.none, 0, Buffer.alloc(8));
     this.#flushLater();
   }

@@ -38,12 +38,12 @@ async function serving(handler: Handler, work: (client: ClientHttp2Session) => P
   }
 }
 
-interface Answer {
+interface ReceivedResponse {
   readonly headers: Readonly<Record<string, unknown>>;
   readonly body: string;
   readonly code: number;
 }
-function answerOf(stream: ClientHttp2Stream): Promise<Answer> {
+function responseOf(stream: ClientHttp2Stream): Promise<ReceivedResponse> {
   return new Promise((resolve) => {
     let headers = {};
     let body = '';
@@ -77,7 +77,7 @@ test("requests and responses have the properties of Node's own", async () => {
       cookie: ['a=1', 'b=2'],
       'x-list': ['1', '2'],
     });
-    const { headers, body } = await answerOf(stream);
+    const { headers, body } = await responseOf(stream);
     expect(headers).toMatchObject({
       ':status': 201,
       warning: 'one, two',
@@ -108,7 +108,7 @@ test('header values preserve every allowed character', async () => {
   const values = characters.map((each) => `aeiou${each}aeiou-aeiou-aeiou-aeiou`);
   const handler: Handler = ({ headers }, response) => response.end(JSON.stringify(headers['x-values']));
   await serving(handler, async (client) => {
-    const { body } = await answerOf(client.request({ ':path': '/', 'x-values': values }));
+    const { body } = await responseOf(client.request({ ':path': '/', 'x-values': values }));
     expect(JSON.parse(body)).toBe(values.join(', '));
   });
 });
@@ -127,7 +127,7 @@ test('request and response bodies respect backpressure', async () => {
   };
   await serving(handler, async (client) => {
     const stream = client.request({ ':method': 'POST', ':path': '/' });
-    const reply = answerOf(stream);
+    const reply = responseOf(stream);
     stream.end(long);
     expect((await reply).body === long).toBe(true);
     expect(waits).toBeGreaterThan(0);
@@ -148,7 +148,7 @@ test('a body that is shorter than its Content-Length never emits end', async () 
     for (const length of ['4', '5']) {
       const stream = client.request({ ':method': 'POST', ':path': '/', 'content-length': length });
       stream.end('half');
-      await answerOf(stream);
+      await responseOf(stream);
     }
   });
   expect(seen).toEqual(['half', 'end', 'close', 'half', 'close']);
@@ -161,7 +161,7 @@ test('one large buffer can be sent on several streams of a connection', async ()
     if (responses.push(response) === 3) for (const each of responses) each.end(shared);
   };
   await serving(handler, async (client) => {
-    const replies = await Promise.all(['/1', '/2', '/3'].map((path) => answerOf(client.request({ ':path': path }))));
+    const replies = await Promise.all(['/1', '/2', '/3'].map((path) => responseOf(client.request({ ':path': path }))));
     expect(replies.map(({ body, code }) => [body.length, code])).toEqual(Array(3).fill([10_000, 0]));
   });
 });
@@ -179,8 +179,8 @@ test('a response without a body ends with its headers, and a truncated one is an
     }
   };
   await serving(handler, async (client) => {
-    expect(await answerOf(client.request({ ':path': '/none' }))).toMatchObject({ body: '', code: 0 });
-    expect(await answerOf(client.request({ ':path': '/cut' }))).toMatchObject({ body: 'half', code: 2 });
+    expect(await responseOf(client.request({ ':path': '/none' }))).toMatchObject({ body: '', code: 0 });
+    expect(await responseOf(client.request({ ':path': '/cut' }))).toMatchObject({ body: 'half', code: 2 });
     expect(closed).toEqual(['/none', '/cut']);
   });
 });

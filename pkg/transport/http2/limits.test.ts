@@ -55,7 +55,7 @@ class Rig {
     window.writeUInt32BE(streamWindow, 2);
     this.say((out) => out.frame(frameTypes.settings, flags.none, 0, window));
   }
-  ask(id: number): ServerStream {
+  openStream(id: number): ServerStream {
     const block = requestBlock('GET', '/', { scheme: 'https', authority: 'a' }, {});
     this.say((out) => out.headers(flags.endStream, id, block, 16_384));
     return this.streams.at(-1) as ServerStream;
@@ -82,7 +82,7 @@ describe('idle clients', () => {
   test('sends GOAWAY to a client without requests after 90 seconds, and disconnects it if it stays', async () => {
     const rig = new Rig();
     rig.greet();
-    rig.ask(1).end();
+    rig.openStream(1).end();
     await rig.wait(85);
     expect(rig.sent).not.toContain(frameTypes.goAway);
     await rig.wait(20);
@@ -94,7 +94,7 @@ describe('idle clients', () => {
   test('keeps a client with an idle watch', async () => {
     const rig = new Rig();
     rig.greet();
-    rig.ask(1).write(Buffer.from('event'));
+    rig.openStream(1).write(Buffer.from('event'));
     await rig.wait(24 * 3600);
     expect([rig.socket.destroyed, rig.cancelled, rig.clock.pendingTimers]).toEqual([false, [], 0]);
   });
@@ -102,7 +102,7 @@ describe('idle clients', () => {
   test('disconnects a client that stalls in a header block, even with an open watch', async () => {
     const rig = new Rig();
     rig.greet();
-    rig.ask(1).write(Buffer.from('event'));
+    rig.openStream(1).write(Buffer.from('event'));
     rig.say((out) => out.frame(frameTypes.headers, flags.none, 3, Buffer.from([0x82])));
     await rig.wait(60);
     expect(rig.socket.destroyed).toBe(true);
@@ -113,9 +113,9 @@ describe('unread responses', () => {
   test('drops an unread response after a minute, and keeps a watch on the same connection', async () => {
     const rig = new Rig();
     rig.greet(0);
-    const watch = rig.ask(1);
+    const watch = rig.openStream(1);
     rig.grant(1, 1000);
-    rig.ask(3).write(response);
+    rig.openStream(3).write(response);
     rig.streams[1]?.end();
     await rig.wait(55);
     expect(rig.cancelled).toEqual([]);
@@ -129,7 +129,7 @@ describe('unread responses', () => {
   test('keeps a response that is read slowly', async () => {
     const rig = new Rig();
     rig.greet(0);
-    const stream = rig.ask(1);
+    const stream = rig.openStream(1);
     stream.write(response);
     stream.end();
     for (let taken = 0; taken < response.length; taken += 1000) {
@@ -148,7 +148,7 @@ describe('unread responses', () => {
     await rig.wait(0);
     rig.reads = false;
     for (const id of [1, 3, 5]) {
-      const stream = rig.ask(id);
+      const stream = rig.openStream(id);
       stream.write(response);
       stream.end();
     }
@@ -179,7 +179,7 @@ describe('unread responses', () => {
     const [stalled, reading, late] = [new Rig({ untaken }), new Rig({ untaken }), new Rig({ untaken })];
     for (const rig of [reading, stalled, late]) {
       rig.greet(0);
-      const stream = rig.ask(1);
+      const stream = rig.openStream(1);
       stream.write(response);
       stream.end();
       await rig.wait(1);

@@ -104,7 +104,7 @@ export class ServerConnection implements StreamOwner, Holder {
   queuedBytes = 0;
   #countedBytes = 0;
   /** The bytes that the socket accepts now. */
-  socketRoom: number = socketBytesMax;
+  socketCapacity: number = socketBytesMax;
 
   constructor(socket: Duplex, options: Http2Options) {
     this.#socket = socket;
@@ -187,7 +187,7 @@ export class ServerConnection implements StreamOwner, Holder {
   writeHeaders(out: FrameWriter, flag: number, stream: number, block: Buffer): void {
     const first = this.#tableUpdateDue;
     this.#tableUpdateDue = false;
-    this.socketRoom -= block.length;
+    this.socketCapacity -= block.length;
     out.headers(flag, stream, first ? Buffer.concat([tableSizeZero, block]) : block, this.frameBytesMax);
   }
 
@@ -214,12 +214,12 @@ export class ServerConnection implements StreamOwner, Holder {
     this.#controls = [];
     this.#awake = new Set();
     const queuedBytes = this.queuedBytes;
-    this.socketRoom = Math.max(socketBytesMax, this.#socket.writableHighWaterMark) - this.#socket.writableLength;
+    this.socketCapacity = Math.max(socketBytesMax, this.#socket.writableHighWaterMark) - this.#socket.writableLength;
     for (const write of controls) write(writer);
     for (const stream of streams) {
-      if (this.socketRoom > 0) stream.pump(writer, sent);
+      if (this.socketCapacity > 0) stream.pump(writer, sent);
       // The rest follows when the socket has drained.
-      if (this.socketRoom <= 0) this.#awake.add(stream);
+      if (this.socketCapacity <= 0) this.#awake.add(stream);
     }
     this.#controlsUnsent += controls.length;
     this.#write(
@@ -389,7 +389,7 @@ export class ServerConnection implements StreamOwner, Holder {
       return;
     }
     const { streamsMax } = this.#options;
-    if (this.socketRoom <= 0 && this.#awake.size > this.#streams.size + controlRepliesMax)
+    if (this.socketCapacity <= 0 && this.#awake.size > this.#streams.size + controlRepliesMax)
       throw new Http2Error('enhanceYourCalm', 'too many unread responses');
     if (this.#leaving || this.#streams.size >= streamsMax || this.#cancelled.areTooMany) {
       stream.reset('refusedStream');

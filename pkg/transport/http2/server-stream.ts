@@ -24,7 +24,7 @@ export interface StreamOwner {
    * The bytes that the socket accepts now. The rest stays queued, and the stream stays scheduled, until the socket
    * drains.
    */
-  socketRoom: number;
+  socketCapacity: number;
   /** Writes a header block, preceded by a size update of the dynamic table when one is due. */
   writeHeaders(out: FrameWriter, flag: number, stream: number, block: Buffer): void;
   /** The stream has something to send; `pump` will be called soon. */
@@ -211,7 +211,7 @@ export class ServerStream {
   }
   /** Returns whether the stream has ended with the body. */
   #pumpBody(out: FrameWriter): boolean {
-    while (this.#owner.socketRoom > 0) {
+    while (this.#owner.socketCapacity > 0) {
       const bytes = Math.min(this.#bytes, this.#sendWindow, this.#owner.sendWindow, this.#owner.frameBytesMax);
       if (bytes <= 0) return false;
       const ends = this.#endsWith(bytes);
@@ -226,7 +226,7 @@ export class ServerStream {
     this.#granted -= bytes;
     this.#owner.sendWindow -= bytes;
     this.#owner.queuedBytes -= bytes;
-    this.#owner.socketRoom -= bytes;
+    this.#owner.socketCapacity -= bytes;
     let left = bytes;
     let whole = 0;
     for (const piece of this.#pieces) {

@@ -57,10 +57,10 @@ export class SpdyClient {
     let ended = false;
     return {
       write: (payload) => {
-        let room = true;
+        let writable = true;
         for (let i = 0; i < payload.length; i += maxDataBytes)
-          room = this.#socket.write(encodeData(id, payload.subarray(i, i + maxDataBytes), false));
-        return room;
+          writable = this.#socket.write(encodeData(id, payload.subarray(i, i + maxDataBytes), false));
+        return writable;
       },
       end: () => {
         if (!ended) this.#socket.write(encodeData(id, Buffer.alloc(0), true));

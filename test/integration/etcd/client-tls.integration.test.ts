@@ -13,7 +13,7 @@ const present = spawnSync('openssl', ['version']).status === 0;
 if (!present) process.stderr.write('openssl is not installed: the tests of TLS for clients are skipped\n');
 
 /** A CA with a revocation list. */
-class Authority {
+class TestCa {
   readonly directory = mkdtempSync(path.join(tmpdir(), 'etcd-tls-'));
   constructor() {
     writeFileSync(
@@ -98,7 +98,7 @@ type Call = (
 
 function callOnce<T>(
   server: TestServer,
-  ca: Authority,
+  ca: TestCa,
   certificate: string,
   service: string,
   method: string,
@@ -126,10 +126,10 @@ function callOnce<T>(
 const key = Buffer.from('k');
 
 (present ? describe : describe.skip)('TLS for clients', () => {
-  let ca: Authority;
+  let ca: TestCa;
   let server: TestServer;
   beforeAll(async () => {
-    ca = new Authority();
+    ca = new TestCa();
     ca.issue('server', 'server', 'IP:127.0.0.1');
     ca.issue('root', 'root', 'DNS:good.example');
     ca.issue('guest', 'guest', 'DNS:good.example');

@@ -14,13 +14,13 @@ import {
 import type { TestServer } from './test-servers.ts';
 
 type Request = Pick<PermissionStep, 'service' | 'method' | 'request'>;
-type Ask = (server: TestServer, request: Request, token: string) => Promise<string>;
+type SendRequest = (server: TestServer, request: Request, token: string) => Promise<string>;
 
 /** A request without a response counts as neither served nor rejected. */
 const timeoutMs = 5000;
 
 /** Resolves with the text of the first response or of the error. */
-export const byGrpc: Ask = async (server, { service, method, request }, token) => {
+export const byGrpc: SendRequest = async (server, { service, method, request }, token) => {
   const client = new Client(server.endpoint, credentials.createInsecure(), { 'grpc.use_local_subchannel_pool': 1 });
   const { path, requestSerialize, responseDeserialize, requestStream, responseStream } = must(
     serviceDefinition(service)[method],
@@ -55,7 +55,7 @@ export const byGrpc: Ask = async (server, { service, method, request }, token) =
   }
 };
 
-export const byHttp: Ask = async (server, { service, method, request }, token) => {
+export const byHttp: SendRequest = async (server, { service, method, request }, token) => {
   const route = must(
     [...gatewayRoutes].find(([, [itsService, itsMethod]]) => itsService === service && itsMethod === method),
     `a route to ${method}`,
@@ -117,7 +117,11 @@ async function addLeases(server: TestServer, token: string): Promise<void> {
 }
 
 /** Returns a line for each step, with the outcomes for all callers. */
-export async function outcomes(server: TestServer, query: Ask, steps: readonly PermissionStep[]): Promise<string[]> {
+export async function outcomes(
+  server: TestServer,
+  query: SendRequest,
+  steps: readonly PermissionStep[],
+): Promise<string[]> {
   await addUsers(server);
   const tokens: Record<PermissionCaller, string> = {
     nobody: '',

@@ -161,19 +161,19 @@ describeReal('restored on two machines of three', () => {
     'the third member is empty and gets the data from the others',
     async () => {
       const [e1, e2, e3] = cluster.members as [TestMember, TestMember, TestMember];
-      const machine = (member: TestMember): string => path.join(cluster.directory, `machine-of-${member.name}`);
+      const hostDirectory = (member: TestMember): string => path.join(cluster.directory, `machine-of-${member.name}`);
       for (const member of [e1, e2])
         run(
           tools34.etcdctl,
           'snapshot',
           'restore',
           snapshot,
-          `--data-dir=${path.join(machine(member), member.name)}`,
+          `--data-dir=${path.join(hostDirectory(member), member.name)}`,
           ...flagsOf(member),
         );
-      for (const member of [e1, e2]) start(machine(member), [member]);
+      for (const member of [e1, e2]) start(hostDirectory(member), [member]);
       await eventually(() => Promise.resolve(ctl([e1], 'put', 'k3', 'anew')), leaderTimeoutMs);
-      start(machine(e3), [e3]);
+      start(hostDirectory(e3), [e3]);
       expect((await heldByEach()).map(({ keys }) => keys)).toEqual(Array(3).fill('k1\none\nk2\ntwo\nk3\nanew\n'));
     },
     testMaxMs,

@@ -33,7 +33,7 @@ export class AddressAnnouncer implements Runnable {
   /** Failed probes in a row, by address and port. */
   readonly #failures = new Map<string, number>();
   /** The probes of this round. Services share nodes, and each node is probed once. */
-  #asked = new Map<string, Promise<boolean>>();
+  #probes = new Map<string, Promise<boolean>>();
   /** Whether a probe of this round has failed. */
   #hasFailed = false;
   constructor(context: CloudContext, probe: ProbeHealth) {
@@ -67,7 +67,7 @@ export class AddressAnnouncer implements Runnable {
   /** Returns whether there is any address to monitor. */
   async #assign(): Promise<boolean> {
     const { informers, logger } = this.#context;
-    this.#asked = new Map();
+    this.#probes = new Map();
     this.#hasFailed = false;
     const instances = informers.informer(nodes).list();
     const owners = new Map(instances.flatMap((node) => announced(node).map((address) => [address, node] as const)));
@@ -107,20 +107,20 @@ export class AddressAnnouncer implements Runnable {
   /** Returns only the current node while it is healthy, and otherwise all healthy nodes. */
   async #usable(instances: readonly Node[], owner: Node | undefined, port: number): Promise<readonly string[]> {
     const names = (list: readonly Node[]): readonly string[] => list.map(({ metadata }) => metadata.name ?? '');
-    if (owner !== undefined && isEligible(owner) && (await this.#answers(owner, port, failuresMax)))
+    if (owner !== undefined && isEligible(owner) && (await this.#isHealthy(owner, port, failuresMax)))
       return names([owner]);
     const others = instances.filter((node) => node !== owner && isEligible(node));
-    const responses = await Promise.all(others.map((node) => this.#answers(node, port, 1)));
+    const responses = await Promise.all(others.map((node) => this.#isHealthy(node, port, 1)));
     return names(others.filter((_, index) => responses[index]));
   }
 
   /** Whether the node responded, or has failed fewer than `failures` times in a row. */
-  async #answers(node: Node, port: number, failures: number): Promise<boolean> {
+  async #isHealthy(node: Node, port: number, failures: number): Promise<boolean> {
     const address = node.status.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     if (address === undefined) return false;
     const key = `${address} ${String(port)}`;
-    const response = this.#asked.get(key) ?? this.#request(key, address, port);
-    this.#asked.set(key, response);
+    const response = this.#probes.get(key) ?? this.#request(key, address, port);
+    this.#probes.set(key, response);
     return (await response) || (this.#failures.get(key) ?? 0) < failures;
   }
 

@@ -34,7 +34,7 @@ export interface AddressClaim {
   /** Its current addresses. */
   readonly current: readonly string[];
   /** `spec.loadBalancerIP` */
-  readonly asked: string | undefined;
+  readonly requestedAddress: string | undefined;
 }
 
 /**
@@ -46,9 +46,9 @@ export function allocateAddresses(
   claim: AddressClaim,
   taken: ReadonlySet<string>,
 ): readonly string[] {
-  const requested = claim.asked === undefined ? undefined : canonicalIp(claim.asked);
-  if (claim.asked !== undefined && (requested === undefined || !poolHas(pool, requested)))
-    throw new BalancerError(`the address ${claim.asked} is not in the pool`);
+  const requested = claim.requestedAddress === undefined ? undefined : canonicalIp(claim.requestedAddress);
+  if (claim.requestedAddress !== undefined && (requested === undefined || !poolHas(pool, requested)))
+    throw new BalancerError(`the address ${claim.requestedAddress} is not in the pool`);
   if (requested !== undefined && taken.has(requested))
     throw new BalancerError(`the address ${requested} belongs to another Service`);
   const found = claim.families.flatMap((family) => {

@@ -82,8 +82,8 @@ export class LocalProvider implements CloudProvider, Balancers {
       const current = this.#given.get(key) ?? balancerAddresses(service);
       const { loadBalancerIP } = service.spec;
       const families = (service.spec.ipFamilies ?? ['IPv4']).flatMap((family) => (family === '' ? [] : [family]));
-      const asked = loadBalancerIP === '' ? undefined : loadBalancerIP;
-      const addresses = allocateAddresses(this.#pool, { families, current, asked }, taken);
+      const requestedAddress = loadBalancerIP === '' ? undefined : loadBalancerIP;
+      const addresses = allocateAddresses(this.#pool, { families, current, requestedAddress }, taken);
       this.#given.set(key, addresses);
       return Promise.resolve({ ingress: addresses.map((ip) => ({ ip, ipMode: 'VIP' })) });
     } catch (err) {

@@ -63,10 +63,10 @@ export class ClusterState implements LifecycleService {
   }
 
   onChange(listener: () => void): void {
-    for (const { informer, isNews } of this.#all)
+    for (const { informer, isRelevant } of this.#all)
       informer.onChange((event) => {
         if (informer.resource.plural === endpointSlices.plural && !this.#used.has(serviceKey(event.object))) return;
-        if (isNews?.(event) === false) return;
+        if (isRelevant?.(event) === false) return;
         // Ignore status updates, which do not affect the desired state.
         if (event.kind === 'updated' && isOnlyStatus(event.previous, event.object)) return;
         listener();

@@ -21,7 +21,7 @@ export async function waitForClusterStartup(
   if (createdMs === undefined) return;
   // Allow for clock skew.
   const deadlineMs = clock.monotonicMs() + Math.min(startMs, createdMs + startMs - clock.nowMs());
-  const isAsked = async (): Promise<boolean> =>
+  const hasIngress = async (): Promise<boolean> =>
     (await client.list(ingresses, { limit: 1 }).catch(() => undefined))?.items.length === 1;
-  while (clock.monotonicMs() < deadlineMs && !(await isAsked())) await sleep(clock, checkIntervalMs, { signal });
+  while (clock.monotonicMs() < deadlineMs && !(await hasIngress())) await sleep(clock, checkIntervalMs, { signal });
 }

@@ -91,7 +91,7 @@ function listenersFor(
   { gateway, listeners }: CheckedGateway,
   { view }: AttachContext,
 ): Found {
-  const refuse = (reason: string, message: string): Found => ({
+  const reject = (reason: string, message: string): Found => ({
     accepted: { type: 'Accepted', status: false, reason, message },
     listeners: [],
   });
@@ -99,18 +99,18 @@ function listenersFor(
     ({ listener }) =>
       (sectionName === undefined || listener.name === sectionName) && (port === undefined || listener.port === port),
   );
-  if (named.length === 0) return refuse('NoMatchingParent', 'the Gateway has no such listener');
+  if (named.length === 0) return reject('NoMatchingParent', 'the Gateway has no such listener');
   const { namespace = '' } = object.metadata;
   const admitting = named.filter((row) => admits(row, gateway.metadata.namespace ?? '', { kind, namespace }, view));
   if (admitting.length === 0)
-    return refuse('NotAllowedByListeners', `no listener allows a ${kind} of namespace ${namespace}`);
+    return reject('NotAllowedByListeners', `no listener allows a ${kind} of namespace ${namespace}`);
   const matching = admitting
     .map((listener) => ({
       listener,
       hostnames: intersect(listener.listener.hostname ?? '', object.spec.hostnames ?? []),
     }))
     .filter(({ hostnames }) => hostnames.length > 0);
-  if (matching.length === 0) return refuse('NoMatchingListenerHostname', 'no listener matches any of the hostnames');
+  if (matching.length === 0) return reject('NoMatchingListenerHostname', 'no listener matches any of the hostnames');
   return { accepted: { type: 'Accepted', status: true, reason: 'Accepted' }, listeners: matching };
 }
 

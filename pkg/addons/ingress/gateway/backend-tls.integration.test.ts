@@ -90,10 +90,10 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
       policy(name, validation, { port: 'web' });
       await has(name, 'Accepted=True Accepted', 'ResolvedRefs=True ResolvedRefs');
     }
-    expect(await it.ask('same', '/valid')).toBe(serverName);
-    expect(await it.ask('same', '/san')).toBe(serverName);
-    expect(await it.ask('same', '/other-host')).toBe('503');
-    expect(await it.ask('same', '/other-authority')).toBe('503');
+    expect(await it.send('same', '/valid')).toBe(serverName);
+    expect(await it.send('same', '/san')).toBe(serverName);
+    expect(await it.send('same', '/other-host')).toBe('503');
+    expect(await it.send('same', '/other-authority')).toBe('503');
   });
 
   test('backendtlspolicy-invalid-ca-certificate-ref, -invalid-kind, and unsupported settings', async () => {
@@ -113,7 +113,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
       await serveTls(name);
       policy(name, validation);
       await has(name, ...conditions);
-      expect([name, await it.ask('same', `/${name}`)]).toEqual([name, '500']);
+      expect([name, await it.send('same', `/${name}`)]).toEqual([name, '500']);
     }
   });
 
@@ -127,7 +127,7 @@ const has = (name: string, ...wanted: readonly string[]): Promise<void> =>
     await has('all-ports-too', 'Accepted=False Conflicted');
     await has('one-port', 'Accepted=True Accepted');
     await has('strange-port', 'Accepted=False TargetNotFound');
-    expect(await it.ask('same', '/disputed')).toBe('localhost');
+    expect(await it.send('same', '/disputed')).toBe('localhost');
   });
 
   test('requests are not mirrored to a Service that requires TLS', async () => {

@@ -40,7 +40,7 @@ export function checkTlsPolicies(policies: readonly BackendTlsPolicy[], view: Ga
     const { findings, tls } = validationOf(policy, view);
     const taken = targets.find((target) => winners.has(keyOf(target)));
     const missing = targets.find((target) => portsOf(target, view).length === 0);
-    const refuse = (reason: string, message: string): readonly Finding[] => [
+    const reject = (reason: string, message: string): readonly Finding[] => [
       { type: 'Accepted', status: false, reason, message },
       ...findings.filter(({ type }) => type !== 'Accepted'),
     ];
@@ -49,9 +49,9 @@ export function checkTlsPolicies(policies: readonly BackendTlsPolicy[], view: Ga
       services: [...new Set(targets.map(({ namespace, name }) => `${namespace}/${name}`))],
       findings:
         taken !== undefined
-          ? refuse('Conflicted', `Service ${taken.name} has an older BackendTLSPolicy`)
+          ? reject('Conflicted', `Service ${taken.name} has an older BackendTLSPolicy`)
           : missing !== undefined
-            ? refuse('TargetNotFound', `Service ${missing.name} has no port ${missing.section}`.trim())
+            ? reject('TargetNotFound', `Service ${missing.name} has no port ${missing.section}`.trim())
             : findings,
       ...(tls !== undefined && { tls }),
     };
@@ -87,14 +87,14 @@ function validationOf(
 ): Pick<CheckedPolicy, 'findings' | 'tls'> {
   const { hostname, caCertificateRefs = [], subjectAltNames = [] } = spec.validation;
   const faults: Finding[] = [];
-  const refuse = (reason: string, message: string): void => {
+  const reject = (reason: string, message: string): void => {
     faults.push({ type: 'ResolvedRefs', status: false, reason, message });
   };
   const cas = caCertificateRefs.flatMap(({ group, kind, name }): readonly string[] => {
     const found = group === '' && kind === 'ConfigMap' ? caBundleOf(view, namespace, name) : undefined;
-    if (found === undefined) refuse('InvalidKind', `${kind} ${name} is not a ConfigMap`);
+    if (found === undefined) reject('InvalidKind', `${kind} ${name} is not a ConfigMap`);
     else if ('value' in found) return [found.value];
-    else refuse('InvalidCACertificateRef', found.fault);
+    else reject('InvalidCACertificateRef', found.fault);
     return [];
   });
   const resolved = faults[0] ?? { type: 'ResolvedRefs', status: true, reason: 'ResolvedRefs' };

@@ -89,7 +89,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       await rig.until('both listeners have the route', () => it.attached('modified').join() === '1,1');
       await rig.until(
         'the new listener answers',
-        async () => (await it.ask('modified', '/', { host: 'data.test' }).catch(String)) === 'v1',
+        async () => (await it.send('modified', '/', { host: 'data.test' }).catch(String)) === 'v1',
       );
       expect(it.status('modified').conditions?.map((row) => row.observedGeneration)).toEqual([2, 2]);
       rig.server.change(gateways, `${infra}/modified`, (old) => ({
@@ -151,8 +151,8 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       await settled('crossing', web);
       await it.routeHas('uninvited', 'Accepted=False NotAllowedByListeners', web);
       await it.routeHas('uninvited', 'ResolvedRefs=True ResolvedRefs', web);
-      expect(await it.ask('all', '/', { host: 'cross.test' })).toBe('web');
-      expect(await it.ask('same', '/', { host: 'no.test' })).toBe('404');
+      expect(await it.send('all', '/', { host: 'cross.test' })).toBe('web');
+      expect(await it.send('same', '/', { host: 'no.test' })).toBe('404');
     });
 
     test('httproute-invalid-*-backendref*, httproute-invalid-reference-grant', async () => {
@@ -166,7 +166,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       await it.routeHas('unknown-kind', 'ResolvedRefs=False InvalidKind');
       await it.routeHas('nonexistent', 'ResolvedRefs=False BackendNotFound');
       await it.routeHas('forbidden', 'ResolvedRefs=False RefNotPermitted');
-      for (const path of ['/kind', '/none', '/grant']) expect(await it.ask('invalid', path)).toBe('500');
+      for (const path of ['/kind', '/none', '/grant']) expect(await it.send('invalid', path)).toBe('500');
     });
 
     test('httproute-invalid-parentref-not-matching-section-name', async () => {
@@ -181,8 +181,8 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       it.gateway('partial');
       it.route('partial', 'partial', [rule([prefix('/v2')], [app('app-v2')]), rule([], [app('app-v1')])]);
       await it.routeHas('partial', 'ResolvedRefs=False RefNotPermitted');
-      expect(await it.ask('partial', '/v2')).toBe('500');
-      expect(await it.ask('partial', '/')).toBe('app-v1');
+      expect(await it.send('partial', '/v2')).toBe('500');
+      expect(await it.send('partial', '/')).toBe('app-v1');
     });
 
     test('httproute-observed-generation-bump', async () => {
@@ -196,14 +196,14 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
         const [parent] = rig.object(httpRoutes, infra, 'bumped')?.status?.parents ?? [];
         return parent?.conditions.every((row) => row.observedGeneration === 2) === true;
       });
-      expect(await it.ask('same', '/bumped', { host: 'bumped.test' })).toBe('v2');
+      expect(await it.send('same', '/bumped', { host: 'bumped.test' })).toBe('v2');
     });
   });
 
   describe('matches of HTTPRoute', () => {
     const expectAll = async (gateway: string, rows: readonly (readonly [string, string, object?])[]): Promise<void> => {
       const seen = [];
-      for (const [path, , more] of rows) seen.push([path, await it.ask(gateway, path, more), more]);
+      for (const [path, , more] of rows) seen.push([path, await it.send(gateway, path, more), more]);
       expect(seen).toEqual(rows.map(([path, wanted, more]) => [path, wanted, more]));
     };
     const having = (values: Readonly<Record<string, string>>): object => ({ headers: values });
@@ -395,7 +395,10 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
         rule([prefix('/host-and-status')], [], redirect({ statusCode: 301 })),
       ]);
       await settled('redirect');
-      const seen = [await it.answer('redirect', '/hostname-redirect'), await it.answer('redirect', '/host-and-status')];
+      const seen = [
+        await it.fetchResponse('redirect', '/hostname-redirect'),
+        await it.fetchResponse('redirect', '/host-and-status'),
+      ];
       expect(seen.map((row) => [row.status, row.headers.location])).toEqual([
         [302, 'http://example.org/hostname-redirect'],
         [301, 'http://example.org/host-and-status'],
@@ -415,7 +418,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       ]);
       await settled('modifier');
       const sent = { 'x-header-set': 'former', 'x-header-add': 'former', 'x-header-remove': 'former', other: 'val' };
-      const { seen } = await it.answer('modifier', '/', { headers: sent });
+      const { seen } = await it.fetchResponse('modifier', '/', { headers: sent });
       expect(seen?.headers).toMatchObject({
         'x-header-set': 'set 100% "it\'s"',
         'x-header-add': 'former, added',
@@ -432,7 +435,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       }));
       it.route('types', 'same', [rule([exact('/headless')], ['headless'])]);
       await settled('types');
-      expect(await it.ask('same', '/headless')).toBe('headless');
+      expect(await it.send('same', '/headless')).toBe('headless');
     });
 
     test('httproute-weight', async () => {
@@ -442,7 +445,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       await settled('weight');
       const counts = { v1: 0, v2: 0, v3: 0 };
       for (let sent = 0; sent < 500; sent += 10)
-        for (const backend of await Promise.all(Array.from({ length: 10 }, () => it.ask('weight', '/'))))
+        for (const backend of await Promise.all(Array.from({ length: 10 }, () => it.send('weight', '/'))))
           counts[backend as keyof typeof counts]++;
       expect(counts.v3).toBe(0);
       expect(Math.abs(counts.v1 / 500 - 0.7)).toBeLessThan(0.08);

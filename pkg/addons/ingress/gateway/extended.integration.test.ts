@@ -56,11 +56,11 @@ const setHeader = (value: string): object => ({
       rule([animal('whale')], ['v1']),
       rule([animal('a b')], ['v2']),
     );
-    expect(await it.ask('query', '/', { method: 'POST' })).toBe('v2');
-    expect(await it.ask('query', '/')).toBe('404');
-    expect(await it.ask('query', '/?x=1&animal=whale')).toBe('v1');
-    expect(await it.ask('query', '/?animal=a%20b')).toBe('v2');
-    expect(await it.ask('query', '/?animal=whales')).toBe('404');
+    expect(await it.send('query', '/', { method: 'POST' })).toBe('v2');
+    expect(await it.send('query', '/')).toBe('404');
+    expect(await it.send('query', '/?x=1&animal=whale')).toBe('v1');
+    expect(await it.send('query', '/?animal=a%20b')).toBe('v2');
+    expect(await it.send('query', '/?animal=whales')).toBe('404');
   });
 
   test('httproute-rewrite-path, httproute-rewrite-host', async () => {
@@ -74,13 +74,13 @@ const setHeader = (value: string): object => ({
         filters: [{ type: 'URLRewrite', urlRewrite: { hostname: 'one.example.org' } }],
       }),
     );
-    const seen = async (path: string): Promise<unknown> => (await it.answer('rewrite', path)).seen?.path;
+    const seen = async (path: string): Promise<unknown> => (await it.fetchResponse('rewrite', path)).seen?.path;
     expect(await seen('/prefix/one/two?a=b')).toBe('/one/two?a=b');
     expect(await seen('/strip-prefix/three')).toBe('/three');
     expect(await seen('/strip-prefix')).toBe('/');
     expect(await seen('/full/one/two')).toBe('/one');
     expect(await seen('/full/empty')).toBe('/');
-    expect((await it.answer('rewrite', '/host')).seen?.headers.host).toBe('one.example.org');
+    expect((await it.fetchResponse('rewrite', '/host')).seen?.headers.host).toBe('one.example.org');
   });
 
   test('httproute-redirect-path, -port, -scheme, -port-and-scheme', async () => {
@@ -97,7 +97,7 @@ const setHeader = (value: string): object => ({
     ]);
     await it.routeHas('redirects', 'Accepted=True Accepted');
     const to = async (path: string, at = 80): Promise<unknown> =>
-      (await it.answer('redirects', path, { at, host: 'a.test' })).headers.location;
+      (await it.fetchResponse('redirects', path, { at, host: 'a.test' })).headers.location;
     expect(await to('/original/lemon')).toBe('http://a.test/replacement/lemon');
     expect(await to('/full/path')).toBe('http://example.org/whole');
     expect(await to('/nil')).toBe('http://example.org/nil');
@@ -115,7 +115,7 @@ const setHeader = (value: string): object => ({
       'modified',
       rule([], backends, { filters: [{ type: 'ResponseHeaderModifier', responseHeaderModifier }] }),
     );
-    const responses = await Promise.all(Array.from({ length: 30 }, () => it.answer('modified', '/')));
+    const responses = await Promise.all(Array.from({ length: 30 }, () => it.fetchResponse('modified', '/')));
     expect(new Set(responses.map((row) => `${row.backend ?? ''}: ${String(row.seen?.headers['x-from'])}`))).toEqual(
       new Set(['v1: to v1', 'v2: to v2']),
     );
@@ -130,9 +130,9 @@ const setHeader = (value: string): object => ({
       rule([prefix('/backend')], ['slow'], { timeouts: { backendRequest: '500ms' } }),
       rule([prefix('/disabled')], ['slow'], { timeouts: { request: '0s' } }),
     );
-    expect(await it.ask('timeouts', '/request')).toBe('504');
-    expect(await it.ask('timeouts', '/backend')).toBe('504');
-    expect(await it.ask('timeouts', '/disabled')).toBe('200');
+    expect(await it.send('timeouts', '/request')).toBe('504');
+    expect(await it.send('timeouts', '/backend')).toBe('504');
+    expect(await it.send('timeouts', '/disabled')).toBe('200');
   });
 
   test('httproute-request-mirror', async () => {
@@ -157,7 +157,7 @@ const setHeader = (value: string): object => ({
     } as never);
     const requestMirror = { backendRef: { name: 'mirror', port } };
     await routed('mirrored', rule([], ['v1'], { filters: [{ type: 'RequestMirror', requestMirror }] }));
-    expect(await it.ask('mirrored', '/copy?a=b', { method: 'POST', body: 'text' })).toBe('v1');
+    expect(await it.send('mirrored', '/copy?a=b', { method: 'POST', body: 'text' })).toBe('v1');
     await rig.until('the copy', () => copies.length > 0);
     expect(copies).toEqual(['POST /copy?a=b text']);
     mirrored.closeAllConnections();
@@ -180,11 +180,11 @@ const setHeader = (value: string): object => ({
     const hosts = ['bar.com', 'bar.example.com', 'bar.foo.example.com', 'abc.foo.example.com'];
     for (const [at, host] of hosts.entries())
       for (const index of hostnames.keys())
-        expect([host, index, await it.ask('isolated', `/l${index}`, { host })]).toEqual([
+        expect([host, index, await it.send('isolated', `/l${index}`, { host })]).toEqual([
           host,
           index,
           index === at ? 'v1' : '404',
         ]);
-    expect(await it.ask('isolated', '/', { at: 8080 })).toBe('v2');
+    expect(await it.send('isolated', '/', { at: 8080 })).toBe('v2');
   });
 });

@@ -38,7 +38,7 @@ export class GatewayApi implements RouteSource {
     this.#configMaps = new Informer(client, configMaps, { transform: onlyCas }, deps);
     this.watches = [
       ...Object.values(this.#objects).map((row) => ({ informer: row })),
-      { informer: this.#configMaps, isNews: changesCas },
+      { informer: this.#configMaps, isRelevant: changesCas },
     ];
   }
 

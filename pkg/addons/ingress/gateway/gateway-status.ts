@@ -64,10 +64,10 @@ function programmedFinding(
   listeners: readonly CheckedListener[],
   assigned: readonly GatewayAddress[],
 ): Finding {
-  const refuse = (reason: string, message: string): Finding => ({ type: 'Programmed', status: false, reason, message });
-  if (!listeners.some(({ usable }) => usable)) return refuse('Invalid', 'no listener is valid');
-  if (assigned.length === 0) return refuse('AddressNotAssigned', 'the Service of this Gateway has no address yet');
+  const reject = (reason: string, message: string): Finding => ({ type: 'Programmed', status: false, reason, message });
+  if (!listeners.some(({ usable }) => usable)) return reject('Invalid', 'no listener is valid');
+  if (assigned.length === 0) return reject('AddressNotAssigned', 'the Service of this Gateway has no address yet');
   const missing = addresses.find(({ value }) => value !== undefined && !assigned.some((row) => row.value === value));
-  if (missing !== undefined) return refuse('AddressNotUsable', `address ${missing.value ?? ''} was not assigned`);
+  if (missing !== undefined) return reject('AddressNotUsable', `address ${missing.value ?? ''} was not assigned`);
   return { type: 'Programmed', status: true, reason: 'Programmed' };
 }

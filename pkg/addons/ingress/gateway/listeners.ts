@@ -103,21 +103,21 @@ function readCertificates(
   if (protocol !== 'HTTPS') return { certificates: [] };
   const { namespace = '' } = metadata;
   const certificates: Certificate[] = [];
-  const refuse = (reason: string, message: string): { certificates: readonly Certificate[]; fault: Finding } => ({
+  const reject = (reason: string, message: string): { certificates: readonly Certificate[]; fault: Finding } => ({
     certificates: [],
     fault: { type: 'ResolvedRefs', status: false, reason, message },
   });
   for (const { group = '', kind = 'Secret', name, ...ref } of tls?.certificateRefs ?? []) {
     const to = { kind: 'Secret', namespace: ref.namespace ?? namespace, name } as const;
     if (group !== '' || kind !== 'Secret')
-      return refuse('InvalidCertificateRef', `${group}/${kind} ${name} is not a Secret`);
+      return reject('InvalidCertificateRef', `${group}/${kind} ${name} is not a Secret`);
     if (!isPermitted(grants, { kind: 'Gateway', namespace }, to))
-      return refuse('RefNotPermitted', `no ReferenceGrant in ${to.namespace} permits the use of Secret ${name}`);
+      return reject('RefNotPermitted', `no ReferenceGrant in ${to.namespace} permits the use of Secret ${name}`);
     const found = certificateOf(view, to.namespace, name);
-    if ('fault' in found) return refuse('InvalidCertificateRef', found.fault);
+    if ('fault' in found) return reject('InvalidCertificateRef', found.fault);
     certificates.push({ pem: found.value, hosts: hostname === undefined ? [] : [hostname] });
   }
-  return certificates.length > 0 ? { certificates } : refuse('InvalidCertificateRef', 'no certificate is specified');
+  return certificates.length > 0 ? { certificates } : reject('InvalidCertificateRef', 'no certificate is specified');
 }
 
 /** Whether the listener accepts routes of this kind from this namespace. */

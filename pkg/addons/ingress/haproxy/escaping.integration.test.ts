@@ -8,7 +8,7 @@ import { isPattern, toPcre } from './patterns.ts';
 import { render } from './render.ts';
 
 /** Returns HAProxy's configuration errors for this route. */
-function complaintsAbout(match: Partial<Match>, actions: readonly Action[]): string {
+function configErrors(match: Partial<Match>, actions: readonly Action[]): string {
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-texts-'));
   const route = {
     hostname: '',
@@ -49,13 +49,13 @@ const patterns = [
     const set = (value: string): Action => ({ kind: 'set-header', on: 'request', name: odd, value });
     const texts = ['\t', '', 'x'.repeat(4096), `"'\\%[x]`].map(set);
     const response: Action = { kind: 'answer', status: 500, text: 'two\nlines' };
-    expect(complaintsAbout({ headers: values, query: values }, [...texts, response])).toBe('');
+    expect(configErrors({ headers: values, query: values }, [...texts, response])).toBe('');
   });
 
   test('RE2 patterns that PCRE2 would reject', () => {
     expect(patterns.filter((text) => !isPattern(text))).toEqual([]);
     const headers = patterns.map((text) => ({ kind: 'regex', name: 'x', value: `^(?:${toPcre(text)})$` }) as const);
-    expect(complaintsAbout({ headers }, [])).toBe('');
+    expect(configErrors({ headers }, [])).toBe('');
   });
 });
 

@@ -166,7 +166,10 @@ describe('Proxy', () => {
     directory = mkdtempSync(path.join(tmpdir(), 'coxswain-proxy-'));
     running = new FakeProxyProcess(directory);
     clock = new VirtualClock(1_000_000);
-    proxy = new Proxy({ directory, ipv6: false, accessLog: false }, { clock, logger: silentLogger, ask: running.ask });
+    proxy = new Proxy(
+      { directory, ipv6: false, accessLog: false },
+      { clock, logger: silentLogger, runtimeApi: running.runtimeApi },
+    );
   });
   afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
@@ -223,13 +226,13 @@ describe('Proxy', () => {
   test('a rejected configuration leaves the previous one and its files in place', async () => {
     await proxy.apply(model(), () => [server(1)]);
     const before = config();
-    running.refusing = true;
+    running.rejectsConfig = true;
     const rejected = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('did not take its configuration');
     await advanceSeconds(clock, 1);
     await rejected;
     expect(config()).toBe(before);
     expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);
-    running.refusing = false;
+    running.rejectsConfig = false;
     expect(await proxy.apply(model('/x'), () => [])).toBe('reloaded');
     expect(readdirSync(directory).filter((name) => name !== 'current')).toHaveLength(1);
   });

@@ -22,7 +22,7 @@ export interface ProxyOptions {
 export interface ProxyDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly ask: RuntimeApi;
+  readonly runtimeApi: RuntimeApi;
 }
 
 const loadDeadlineMs = 10_000;
@@ -179,7 +179,7 @@ export class Proxy {
   }
 
   #request(socket: 'admin.sock' | 'master.sock', command: string): Promise<string> {
-    return this.#deps.ask(path.join(this.#options.directory, socket), command);
+    return this.#deps.runtimeApi(path.join(this.#options.directory, socket), command);
   }
 }
 

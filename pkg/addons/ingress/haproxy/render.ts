@@ -29,7 +29,7 @@ const failure: Target = {
   backend: { actions: [{ kind: 'answer', status: 500, text: 'no valid backend' }] },
 };
 /** Random numbers below this select one of several targets. */
-const diceSides = 1_000_000;
+const randomRange = 1_000_000;
 
 /** Derives a backend's name from its Service and its other distinguishing settings. */
 export function backendName(backend: Backend): string {
@@ -179,7 +179,7 @@ function lookups(
 function choiceRules(groups: readonly Group[]): readonly string[] {
   const split = groups.some(({ choices }) => choices.some(({ targets }) => targets.length > 1));
   return [
-    ...(split ? [`http-request set-var(txn.dice) rand(${diceSides})`] : []),
+    ...(split ? [`http-request set-var(txn.dice) rand(${randomRange})`] : []),
     ...groups.flatMap(({ name, choices }) => [
       ...choices.flatMap((choice, index) => choiceRule(name, index, choice)),
       `http-request set-var(txn.backend) str(none) if { var(txn.backend) -m str ${name} }`,
@@ -202,7 +202,7 @@ function choiceRule(group: string, choice: number, { match, targets }: Choice): 
   const rules = targets.map(({ weight, backend }, index) => {
     below += weight;
     const dice =
-      index === targets.length - 1 ? '' : ` { var(txn.dice) -m int lt ${Math.round((below / total) * diceSides)} }`;
+      index === targets.length - 1 ? '' : ` { var(txn.dice) -m int lt ${Math.round((below / total) * randomRange)} }`;
     return `http-request set-var(txn.backend) str(${backendName(backend)}) if ${conditions}${dice}`;
   });
   return [...names.map((name, index) => `acl ${name} ${inner[index]}`), ...rules];

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 
-const answerMs = 5_000;
+const responseTimeoutMs = 5_000;
 
 /** Sends one command to an HAProxy CLI socket, which responds and closes. */
 export function callRuntimeApi(socket: string, command: string): Promise<string> {
@@ -8,7 +8,7 @@ export function callRuntimeApi(socket: string, command: string): Promise<string>
     let response = '';
     const connection = connect(socket);
     connection.setEncoding('utf8');
-    connection.setTimeout(answerMs, () => connection.destroy(new Error(`no response from ${socket}`)));
+    connection.setTimeout(responseTimeoutMs, () => connection.destroy(new Error(`no response from ${socket}`)));
     connection.on('data', (text: string) => {
       response += text;
     });

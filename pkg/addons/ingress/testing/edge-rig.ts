@@ -32,7 +32,7 @@ import { callRuntimeApi } from '../haproxy/runtime-api.ts';
 import { Proxy } from '../haproxy/proxy.ts';
 import { IngressController } from '../ingress-controller.ts';
 
-export interface Asked {
+export interface EdgeRequest {
   readonly port: number;
   readonly host?: string;
   readonly path?: string;
@@ -42,7 +42,7 @@ export interface Asked {
   readonly tls?: boolean;
 }
 
-export interface Answer {
+export interface EdgeResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly text: string;
@@ -117,7 +117,7 @@ export class EdgeRig {
         others: [gatewayApi],
         proxy: new Proxy(
           { directory: this.#directory, ipv6: false, accessLog: false },
-          { ...this.#deps, ask: callRuntimeApi },
+          { ...this.#deps, runtimeApi: callRuntimeApi },
         ),
         events: new EventRecorder(this.#client, { component: 'ingress-controller' }, this.#deps),
         makeCertificate: async () => {
@@ -277,7 +277,7 @@ export class EdgeRig {
     return Number(service?.spec.ports?.find((row) => row.port === port)?.targetPort ?? 0);
   }
 
-  ask({
+  send({
     port,
     host = 'localhost',
     path: url = '/',
@@ -285,7 +285,7 @@ export class EdgeRig {
     headers = {},
     body,
     tls = false,
-  }: Asked): Promise<Answer> {
+  }: EdgeRequest): Promise<EdgeResponse> {
     return new Promise((resolve, reject) => {
       const options = {
         host: '127.0.0.1',

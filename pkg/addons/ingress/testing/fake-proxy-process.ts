@@ -7,7 +7,7 @@ export class FakeProxyProcess {
   readonly commands: string[] = [];
   reloads = 0;
   /** Rejects subsequent configurations. */
-  refusing = false;
+  rejectsConfig = false;
   readonly #directory: string;
   #failed = 0;
   #loaded = '';
@@ -15,7 +15,7 @@ export class FakeProxyProcess {
     this.#directory = directory;
   }
 
-  readonly ask: RuntimeApi = (socket, command) => {
+  readonly runtimeApi: RuntimeApi = (socket, command) => {
     if (path.basename(socket) === 'admin.sock') {
       if (command === 'show info') return Promise.resolve(`Name: HAProxy\ndescription: ${this.#loaded}\n`);
       this.commands.push(...command.split('; '));
@@ -24,8 +24,8 @@ export class FakeProxyProcess {
     if (command === 'show proc')
       return Promise.resolve(`7 master ${this.reloads} [failed: ${this.#failed}] 0d00h00m04s\n`);
     this.reloads++;
-    this.#failed = this.refusing ? this.#failed + 1 : 0;
-    if (!this.refusing) this.#loaded = readlinkSync(path.join(this.#directory, 'current'));
+    this.#failed = this.rejectsConfig ? this.#failed + 1 : 0;
+    if (!this.rejectsConfig) this.#loaded = readlinkSync(path.join(this.#directory, 'current'));
     return Promise.resolve('');
   };
 }

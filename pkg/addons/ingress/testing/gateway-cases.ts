@@ -6,7 +6,7 @@ import {
   type Condition,
   type Gateway,
 } from '../gateway/types.ts';
-import type { Answer, Asked, EdgeRig } from './edge-rig.ts';
+import type { EdgeResponse, EdgeRequest, EdgeRig } from './edge-rig.ts';
 
 export const infra = 'infra';
 
@@ -67,17 +67,21 @@ export class GatewayCases {
   }
 
   /** Sends a request to a Gateway. Returns the backend's name, or the status if no backend responded. */
-  async ask(gateway: string, path: string, more: Partial<Asked> & { readonly at?: number } = {}): Promise<string> {
-    const { status, backend } = await this.answer(gateway, path, more);
+  async send(
+    gateway: string,
+    path: string,
+    more: Partial<EdgeRequest> & { readonly at?: number } = {},
+  ): Promise<string> {
+    const { status, backend } = await this.fetchResponse(gateway, path, more);
     return backend ?? String(status);
   }
 
-  answer(
+  fetchResponse(
     gateway: string,
     path: string,
-    { at = 80, ...more }: Partial<Asked> & { readonly at?: number } = {},
-  ): Promise<Answer> {
-    return this.#rig.ask({ port: this.#rig.gatewayPort(infra, gateway, at), path, ...more });
+    { at = 80, ...more }: Partial<EdgeRequest> & { readonly at?: number } = {},
+  ): Promise<EdgeResponse> {
+    return this.#rig.send({ port: this.#rig.gatewayPort(infra, gateway, at), path, ...more });
   }
 
   status(gateway: string): NonNullable<Gateway['status']> {

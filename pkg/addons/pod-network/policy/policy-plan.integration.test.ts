@@ -75,7 +75,7 @@ function planAllows(plan: PolicyPlan, connection: Connection, direction: Directi
 }
 
 /** A literal implementation of the API's definition, without sets or groups. */
-function oracleAllows(
+function referenceAllows(
   { policies, pods, namespaces }: PolicyInput,
   connection: Connection,
   direction: Direction,
@@ -206,7 +206,7 @@ test('every plan agrees with a reference implementation of the API', () => {
       const plan = planPolicies(input);
       for (const one of connections)
         for (const direction of ['ingress', 'egress'] as const) {
-          const expected = oracleAllows(input, one, direction);
+          const expected = referenceAllows(input, one, direction);
           if (!expected) rejected++;
           expect({ ...one, direction, allowed: planAllows(plan, one, direction) }).toEqual({
             ...one,

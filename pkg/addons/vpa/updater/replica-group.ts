@@ -20,10 +20,10 @@ export class ReplicaGroup {
   /** Whether enough pods remain without this one. A pending pod serves no traffic and may always be evicted. */
   canSpare({ status }: Pod): boolean {
     if (status.phase === 'Pending') return true;
-    const mayBeAway = Math.floor(this.#wanted * tolerated);
+    const maxUnavailable = Math.floor(this.#wanted * tolerated);
     return (
-      this.#running > this.#wanted - mayBeAway ||
-      (mayBeAway === 0 && this.#taken === 0 && this.#running === this.#wanted)
+      this.#running > this.#wanted - maxUnavailable ||
+      (maxUnavailable === 0 && this.#taken === 0 && this.#running === this.#wanted)
     );
   }
 

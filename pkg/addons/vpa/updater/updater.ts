@@ -147,12 +147,12 @@ export class Updater {
       );
     } catch (err) {
       signal.throwIfAborted();
-      const isRefused = hasCode(err, 'invalid') || hasCode(err, 'forbidden');
+      const isRejected = hasCode(err, 'invalid') || hasCode(err, 'forbidden');
       this.#deps.logger.info(
         { pod: keyOf(pod), cause: errorMessage(err) },
-        isRefused ? 'cannot resize pod in place; evicting it' : 'failed to resize pod',
+        isRejected ? 'cannot resize pod in place; evicting it' : 'failed to resize pod',
       );
-      return isRefused ? 'refused' : 'failed';
+      return isRejected ? 'refused' : 'failed';
     }
     this.#deps.events.record(pod, {
       type: 'Normal',

@@ -13,7 +13,7 @@ import { type PlainState, plainState } from './plain-state.ts';
 /** A Wednesday. */
 const startMs = Date.parse('2030-01-09T12:00:00Z');
 /** Stops actors that would otherwise react to each other forever. */
-const answersMax = 100;
+const reactionsMax = 100;
 
 /** A component that talks only to the API server, such as a controller manager. Resolves when the signal aborts. */
 export type Component = (client: ApiClient, deps: ClientDependencies, signal: AbortSignal) => Promise<void>;
@@ -72,7 +72,7 @@ export class MemoryCluster {
     const running = component(client, deps, stop.signal);
     running.catch(() => undefined);
     const settle = async (): Promise<void> => {
-      for (let responses = 0; responses < answersMax; responses++) {
+      for (let responses = 0; responses < reactionsMax; responses++) {
         await settled();
         if (faultyRun.wasKilled) throw new Error('killed');
         const { revision } = this.server.store;

@@ -342,7 +342,7 @@ export class Simulation {
       throw new Error(`member ${member.id} applied ${entry.index} before its own disk had it`);
     if (entry.type === 'confChange') {
       const change = changeOf(entry.data.toString());
-      if (member.raft.refusal(change) === undefined) member.raft.applyConfChange(change);
+      if (member.raft.checkConfChange(change) === undefined) member.raft.applyConfChange(change);
     }
     member.applied = entry.index;
     member.raft.applied(entry.index);
@@ -392,7 +392,7 @@ export class Simulation {
     if (this.#options.membership === false) return;
     const text = this.#drawChange(member.raft.configuration());
     if (
-      member.raft.refusal(changeOf(text)) !== undefined ||
+      member.raft.checkConfChange(changeOf(text)) !== undefined ||
       this.#awake(member).propose(Buffer.from(text), 'confChange') !== 'accepted'
     )
       return;
