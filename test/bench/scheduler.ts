@@ -74,7 +74,7 @@ async function measure(rig: ApiRig, count: number, theirs: string | undefined): 
         if (seen === 0) [firstMs, firstCount] = [lastMs, now];
         seen = now;
       }
-      if (child.exitCode !== null) throw new Error(`the scheduler ended with code ${child.exitCode}`);
+      if (child.exitCode !== null) throw new Error(`the scheduler exited with code ${child.exitCode}`);
       if (performance.now() - lastMs > silenceMaxMs) throw new Error(`only ${seen} of ${count} pods were bound`);
     }
     const perSecond = (count - firstCount) / ((lastMs - firstMs) / 1000);

@@ -60,7 +60,7 @@ async function startApp(): Promise<void> {
   await kubectl('expose', 'deployment', 'bench', '--port=80');
   const { spec } = await json<{ readonly spec: { readonly clusterIP: string } }>('get', 'service', 'bench');
   await eventually(
-    'the app answers',
+    'the app responds',
     () => curl('w1-k8s', `http://${spec.clusterIP}/`),
     (answer) => answer.stdout.includes('Welcome to nginx!'),
   );
@@ -110,11 +110,11 @@ async function main(): Promise<void> {
   await startApp();
   rows.push({ what: 'app running', seconds: since() });
   await eventually(
-    'the app answers by its name',
+    'the app responds at its DNS name',
     () => tryKubectl(['exec', 'deployment/bench', '--', 'wget', '-qO-', 'http://bench/']),
     (answer) => answer.stdout.includes('Welcome to nginx!'),
   );
-  rows.push({ what: 'app answers by its name', seconds: since() });
+  rows.push({ what: 'app responds at its DNS name', seconds: since() });
   const cpuSeconds = await clusterCpuSeconds();
   write('\n');
   for (const { what, seconds } of rows) write(`${what.padEnd(32)} ${seconds.toFixed(2)} s\n`);

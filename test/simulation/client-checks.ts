@@ -22,12 +22,12 @@ export class ClientChecks {
     if (revision < floor)
       this.#world.fail(
         'fresh',
-        `a ${kind} was answered at revision ${revision}, but revision ${floor} had been shown before it was called`,
+        `a ${kind} returned revision ${revision}, but revision ${floor} was observed before the call`,
       );
     if (revision > this.#model.revision)
       this.#world.fail(
         'acknowledged-is-committed',
-        `a ${kind} was answered at revision ${revision}, which no entry of the log has made`,
+        `a ${kind} returned revision ${revision}, which no log entry created`,
       );
     this.floor = Math.max(this.floor, revision);
   }
@@ -38,32 +38,26 @@ export class ClientChecks {
     if (!made)
       this.#world.fail(
         'acknowledged-is-committed',
-        `${key}=${value} was acknowledged at revision ${revision}, which does not hold it`,
+        `${key}=${value} was acknowledged at revision ${revision}, which does not contain it`,
       );
   }
   sawPrevious(revision: number, key: string, shown: KeyValue | undefined): void {
     const event = (this.#model.revisions[revision] ?? []).find(({ version }) => version.key === key);
     const wrong = differs(shown, event?.previous);
     if (wrong !== undefined)
-      this.#world.fail(
-        'prev-kv',
-        `the answer to a put of ${key} at revision ${revision} shows a wrong previous value: ${wrong}`,
-      );
+      this.#world.fail('prev-kv', `a put of ${key} at revision ${revision} returned a wrong previous value: ${wrong}`);
   }
   deleted(revision: number, shown: readonly KeyValue[]): void {
     const events = shown.length === 0 ? [] : (this.#model.revisions[revision] ?? []);
     if (events.length !== shown.length)
       this.#world.fail(
         'acknowledged-is-committed',
-        `a delete answered ${shown.length} keys at revision ${revision}, which deletes ${events.length}`,
+        `a delete returned ${shown.length} keys at revision ${revision}, which deletes ${events.length}`,
       );
     shown.forEach((kv, i) => {
       const wrong = differs(kv, events[i]?.previous);
       if (wrong !== undefined)
-        this.#world.fail(
-          'prev-kv',
-          `the answer to a delete at revision ${revision} shows a wrong previous value: ${wrong}`,
-        );
+        this.#world.fail('prev-kv', `a delete at revision ${revision} returned a wrong previous value: ${wrong}`);
     });
   }
   read(response: RangeResponse, from: string, to: string, revision: number): void {
@@ -72,12 +66,12 @@ export class ClientChecks {
     if (shown.length !== wanted.length)
       this.#world.fail(
         'exact',
-        `a range [${from}, ${to}) at revision ${revision} shows ${shown.length} keys instead of ${wanted.length}`,
+        `a range [${from}, ${to}) at revision ${revision} returned ${shown.length} keys instead of ${wanted.length}`,
       );
     shown.forEach((kv, i) => {
       const wrong = differs(kv, wanted[i]);
       if (wrong !== undefined)
-        this.#world.fail('exact', `a range [${from}, ${to}) at revision ${revision} shows a wrong key: ${wrong}`);
+        this.#world.fail('exact', `a range [${from}, ${to}) at revision ${revision} returned a wrong key: ${wrong}`);
     });
   }
   readPast(response: RangeResponse, from: string, to: string, revision: number, compacted: number): void {

@@ -261,7 +261,7 @@ export class KvClient {
       else if (answer.kind === 'refused' && answer.code === 'compacted' && revision >= model.compactRevision)
         world.fail(
           'compacted-read',
-          `a read at revision ${revision} was refused as compacted, but only ${model.compactRevision} is`,
+          `a read at revision ${revision} was rejected as compacted, but the compact revision is ${model.compactRevision}`,
         );
       this.#later();
     });

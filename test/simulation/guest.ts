@@ -133,9 +133,9 @@ export class Guest {
     this.#ask(world.pick(['grpc', 'http']), request, { token: session.token }, (answer, process) => {
       if (answer?.code !== 0) this.#session = undefined;
       else if (rights === 'revoked' && turn === this.#administrator.turn)
-        world.fail('rights', `the tenant may call ${request[0]}, although its rights were revoked`);
+        world.fail('rights', `the tenant can call ${request[0]}, although its permissions were revoked`);
       else if (session.password < oldestPassword)
-        world.fail('token-ends', 'a token is valid that was made with a former password');
+        world.fail('token-ends', 'a token that was issued for a previous password is still valid');
       if (answer?.code === 0 && process !== undefined && world.chance(0.2)) this.#rest(session, process);
       else this.#later();
     });
@@ -148,7 +148,7 @@ export class Guest {
       this.#ask('grpc', ['/v3/kv/range', own], { token: session.token }, (answer, by) => {
         // The time during which the process was paused does not count.
         if (answer?.code === 0 && by === process && process.running.lostMs === lostMs)
-          world.fail('token-ends', `a token is valid that nobody has used for more than ${tokenTtlMs} ms`);
+          world.fail('token-ends', `a token that was unused for more than ${tokenTtlMs} ms is still valid`);
         this.#session = undefined;
         this.#later();
       });

@@ -59,7 +59,7 @@ export class LeaseChecks {
       if (this.#gone.has(id) || lease.askedAt > calmSince) continue;
       this.#world.fail(
         'lease-late',
-        `lease ${id} of ${lease.ttl} s, last renewed at ${lease.askedAt.toFixed(0)}, is still there at ${this.#world.now.toFixed(0)}; all has been calm since ${calmSince.toFixed(0)}`,
+        `lease ${id} of ${lease.ttl} s, last renewed at ${lease.askedAt.toFixed(0)}, still exists at ${this.#world.now.toFixed(0)}; no faults since ${calmSince.toFixed(0)}`,
       );
     }
   }
@@ -72,7 +72,7 @@ export class LeaseChecks {
     if (lease === undefined || goneAt === undefined || lease.revokedByClient || goneAt >= lease.notBefore) return;
     this.#world.fail(
       'lease-early',
-      `lease ${id} of ${lease.ttl} s ended at ${goneAt.toFixed(0)}, but it was acknowledged until ${lease.notBefore.toFixed(0)}`,
+      `lease ${id} of ${lease.ttl} s expired at ${goneAt.toFixed(0)}, but it was acknowledged until ${lease.notBefore.toFixed(0)}`,
     );
   }
 }

@@ -181,7 +181,7 @@ test('any history of a map is linearizable, whatever the durations of the calls'
   fc.assert(fc.property(steps, (calls) => checkLinearizable(historyOf(calls)).kind === 'linearizable'));
 });
 
-test('a late read of an overwritten value never is', () => {
+test('a late read of an overwritten value is never linearizable', () => {
   fc.assert(
     fc.property(steps, (calls) => {
       const end = 10 * calls.length + 100;

@@ -87,7 +87,7 @@ async function runInProcesses(first: number, count: number, totals: Totals): Pro
       child.on('exit', (code) =>
         code === 0
           ? resolve()
-          : reject(new Error(`a worker of the simulation ended with code ${code}; was it short of memory?`)),
+          : reject(new Error(`a simulation worker exited with code ${code}; it may have run out of memory`)),
       );
     });
   await Promise.all(Array.from({ length: Math.min(availableParallelism(), Math.ceil(count / chunk)) }, one));
@@ -109,7 +109,7 @@ async function main(argv: readonly string[]): Promise<void> {
   const first = Number(argv[0] ?? 1);
   const count = Number(argv[1] ?? 1);
   if (!Number.isSafeInteger(first) || !Number.isSafeInteger(count) || count < 1)
-    throw new Error('usage: make sim SEED=first SEEDS=how-many, both whole numbers');
+    throw new Error('usage: make sim SEED=FIRST SEEDS=COUNT, where both are integers');
   const totals: Totals = { seeds: 0, failed: [], steps: 0, virtualMs: 0, figures: new Map() };
   const began = performance.now();
   if (count === 1) {

@@ -223,7 +223,7 @@ export class SimMember {
       walExists(files, '/data/member/wal') &&
       this.#hasBegun
     )
-      world.fail('promise-kept', `member ${this.number} takes its damaged log for none`);
+      world.fail('promise-kept', `member ${this.number} treats its corrupt log as missing`);
     let disk = await openDisk('/data', snapshots, {
       identity,
       initialMembers: this.#initialMembers,
@@ -356,7 +356,7 @@ export class SimMember {
     const { world, observer } = this.#environment;
     world.trace.note(world.now, 'died', this.number, 0, 0, String(cause).slice(0, 200));
     if (!observer.mayDie(this, cause))
-      world.fail('no-crash', `member ${this.number} ended by itself: ${String(cause)}`, cause);
+      world.fail('no-crash', `member ${this.number} exited unexpectedly: ${String(cause)}`, cause);
     this.crash('process');
   }
 

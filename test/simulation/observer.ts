@@ -137,7 +137,7 @@ export class ClusterObserver implements Observer {
     if (wrong !== undefined)
       this.#world.fail(
         'state-machine',
-        `entry ${entry.index} made of member ${member.number} an unexpected state: ${wrong}`,
+        `entry ${entry.index} left member ${member.number} in an unexpected state: ${wrong}`,
       );
     if (entry.type === 'confChange') this.#compareMembers(member, entry.index, server);
   }
@@ -151,7 +151,7 @@ export class ClusterObserver implements Observer {
     if (before !== undefined && before !== now)
       this.#world.fail(
         'state-machine',
-        `after entry ${index} member ${member.number} knows other members (${now}) than another did (${before})`,
+        `after entry ${index}, member ${member.number} has a different member list (${now}) than another member had (${before})`,
       );
     this.#members.set(index, now);
   }

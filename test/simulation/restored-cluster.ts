@@ -110,7 +110,7 @@ export class RestoredCluster {
       raiseRestored(server, bumpRevision, { signal }).then(
         () => this.#serving.add(server),
         (cause: unknown) =>
-          this.world.fail('no-crash', `member ${member.number} cannot be raised: ${String(cause)}`, cause),
+          this.world.fail('no-crash', `cannot bump the revision of member ${member.number}: ${String(cause)}`, cause),
       );
     });
   }

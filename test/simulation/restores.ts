@@ -58,7 +58,7 @@ function explain(cluster: RestoredCluster, readers: readonly CachedReader[]): st
   const state = cluster.agreed();
   if (state === undefined) return `${agreeMaxMs} ms after the last fault the members do not agree`;
   const wrong = readers.find((reader) => !reader.holds(state));
-  return `a reader remembers other keys than the members hold: it has seen revision ${wrong?.revision}, and they are at ${state.store.revision}`;
+  return `a reader's cached keys differ from those of the members: it has seen revision ${wrong?.revision}, and they are at ${state.store.revision}`;
 }
 
 function runUntil(world: World, done: () => boolean): void {

@@ -133,7 +133,7 @@ export class Safety {
     else if (known.before !== before || known.crc !== crc) {
       this.#world.fail(
         'log-matching',
-        `member ${member.number} holds another entry ${entry.index} of term ${entry.term} than was written before, or another past before it`,
+        `entry ${entry.index} of term ${entry.term} on member ${member.number}, or its predecessors, differ from what was written before`,
       );
     }
   }
@@ -227,7 +227,7 @@ export class Safety {
       if (known.term !== entry.term || known.crc !== crc)
         this.#world.fail(
           'committed-stays',
-          `member ${member.number} applies another entry ${entry.index} (term ${entry.term}) than was committed (term ${known.term})`,
+          `member ${member.number} applies an entry ${entry.index} (term ${entry.term}) that differs from the committed one (term ${known.term})`,
         );
     }
     if (member.entries.get(entry.index) !== entry.term && entry.index > member.snapshotIndex) {
@@ -243,7 +243,7 @@ export class Safety {
     if (mark.index < member.applied)
       this.#world.fail(
         'applied-forward',
-        `member ${member.number} became a snapshot at ${mark.index} after applying ${member.applied}`,
+        `member ${member.number} restored a snapshot at ${mark.index} after applying ${member.applied}`,
       );
     member.applied = mark.index;
   }
@@ -335,7 +335,7 @@ export class Safety {
     if (this.leaderStays)
       this.#world.fail(
         'leader-stays',
-        `member ${member.number} was elected in term ${status.term}, though the leader before it could have led on`,
+        `member ${member.number} was elected in term ${status.term}, although the previous leader could have continued`,
       );
     this.#world.trace.note(this.#world.now, 'elected', member.number, status.term);
     for (let index = status.firstIndex; index < this.#committed.length; index++) {

@@ -41,7 +41,7 @@ export class WatchChecks {
   }
   /** Handles a progress notification: all events up to `revision` must have been delivered. */
   progress(revision: number): void {
-    this.#nothingMissing(revision + 1, 'watch-bookmark', `a progress answer names revision ${revision}`);
+    this.#nothingMissing(revision + 1, 'watch-bookmark', `a progress notification has revision ${revision}`);
     if (this.next !== undefined) this.next = Math.max(this.next, revision + 1);
   }
   /** Handles the end of a watch whose next revision is compacted. */
@@ -67,23 +67,23 @@ export class WatchChecks {
   #revision(revision: number, events: readonly Event[]): void {
     const next = this.next ?? revision;
     if (revision > this.#model.revision)
-      this.#fail('watch-exact', `it was shown revision ${revision}, which no entry of the log has made`);
+      this.#fail('watch-exact', `it received revision ${revision}, which no log entry created`);
     if (revision < next) {
       const wanted = this.#matching(revision).length;
       this.#fail(
         events.length < wanted ? 'watch-atomic' : 'watch-unique',
-        `it was shown ${events.length} events of revision ${revision} and had been shown everything before ${next}`,
+        `it received ${events.length} events of revision ${revision} after receiving everything before ${next}`,
       );
       return;
     }
-    this.#nothingMissing(revision, 'watch-gap', `it was shown revision ${revision} next`);
+    this.#nothingMissing(revision, 'watch-gap', `it received revision ${revision} next`);
     const wanted = this.#matching(revision);
     if (events.length < wanted.length)
-      this.#fail('watch-atomic', `it was shown ${events.length} of ${wanted.length} events of revision ${revision}`);
+      this.#fail('watch-atomic', `it received ${events.length} of ${wanted.length} events of revision ${revision}`);
     else if (events.length > wanted.length)
       this.#fail(
         'watch-unique',
-        `it was shown ${events.length} events of revision ${revision}, which has ${wanted.length} for it`,
+        `it received ${events.length} events of revision ${revision}, which has ${wanted.length} for it`,
       );
     else events.forEach((event, i) => this.#event(event, wanted[i] as ModelEvent));
     this.events += events.length;
@@ -110,7 +110,7 @@ export class WatchChecks {
     for (let revision = this.next; revision < before; revision++) {
       const missing = this.#matching(revision)[0];
       if (missing !== undefined)
-        this.#fail(rule, `${why}, but it has not been shown ${missing.version.key} at revision ${revision}`);
+        this.#fail(rule, `${why}, but it has not received ${missing.version.key} at revision ${revision}`);
     }
   }
   #matching(revision: number): ModelEvent[] {

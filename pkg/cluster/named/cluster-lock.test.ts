@@ -8,7 +8,7 @@ let directory = '';
 beforeEach(() => void (directory = mkdtempSync(path.join(tmpdir(), 'cluster-lock-'))));
 afterEach(() => rmSync(directory, { recursive: true }));
 
-test('holders take turns, and a failure releases the lock', async () => {
+test('holders acquire the lock one at a time, and a failure releases it', async () => {
   const events: string[] = [];
   const work = async (): Promise<void> => {
     events.push('begin');

@@ -15,7 +15,7 @@ export interface ClusterRecord {
   readonly spec: ClusterSpec;
   /** False until the first start has succeeded. */
   readonly isComplete: boolean;
-  /** The user did not choose the API port, so it may move when it is taken. */
+  /** Whether the API port was chosen automatically, in which case it may change if it is in use. */
   readonly hasAnyPort?: boolean;
   /** The user's kubeconfig files to which the cluster's context was added. */
   readonly kubeconfigs?: readonly string[];

@@ -108,7 +108,7 @@ nodes:
   });
 });
 
-test('each field of kind that has no effect gets a warning', () => {
+test('each kind field that has no effect produces a warning', () => {
   const { warnings } = kind(`
 networking: {ipFamily: dual, apiServerAddress: 0.0.0.0, serviceSubnet: 10.0.0.0/16, dnsSearch: [a]}
 containerdConfigPatches: [a]

@@ -47,7 +47,7 @@ export interface StartOptions {
   readonly from?: string | undefined;
   /** Uses the images in the state directory without checking that they are up to date. */
   readonly hasImages?: boolean;
-  /** The API port of a new cluster was not the user's choice. */
+  /** Whether the API port of a new cluster was chosen automatically. */
   readonly hasAnyPort?: boolean;
 }
 

@@ -20,7 +20,7 @@ afterEach(() => rmSync(home, { recursive: true }));
 const docker: ClusterSpec = { driver: 'docker' };
 const userFile = (): string => path.join(home, '.kube', 'config');
 
-/** A driver whose nodes are entries of a map, and a bring-up that only writes the kubeconfig. */
+/** A fake driver that keeps its nodes in a map, and a bring-up that only writes the kubeconfig. */
 function rig(env: Readonly<Record<string, string>> = {}) {
   const isUp = new Map<string, boolean>();
   const state = { boots: [] as ClusterSpec[], failure: undefined as Error | undefined };
@@ -62,7 +62,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
   return { clusters: new NamedClusters(host), isUp, state };
 }
 
-test('clusters get their own ports and contexts, and deleting them leaves nothing', async () => {
+test('clusters get their own ports and contexts, and deleting them leaves nothing behind', async () => {
   const { clusters } = rig();
   await Promise.all([clusters.create('a', docker), clusters.create('b', docker)]);
   await clusters.get('b').stop();
@@ -87,7 +87,7 @@ test('of two concurrent creations of one name, the second fails and leaves the c
   expect([state.boots.length, (await clusters.list())[0]?.status]).toEqual([1, 'Running']);
 });
 
-test('a failed creation is removed, or with retain kept until the next one', async () => {
+test('a failed creation is removed, or kept until the next one with retain', async () => {
   const { clusters, state, isUp } = rig();
   state.failure = new ClusterError('timeout', 'not Ready', 'read the log with "coxswain shell"');
   await expect(clusters.create('a', docker)).rejects.toMatchObject({
@@ -136,7 +136,7 @@ test('a command that the driver lacks is rejected before it changes anything', a
   );
 });
 
-test('a start uses the stored settings, stores changes that worked, and keeps the current context', async () => {
+test('a start uses the stored settings, persists successful changes, and keeps the current context', async () => {
   const { clusters, state } = rig({ COXSWAIN_OFFLINE: '1' });
   const settings = { ...docker, featureGates: { A: true }, mirrors: [{ registry: 'docker.io', url: 'http://m' }] };
   await clusters.create('a', settings);
@@ -158,7 +158,7 @@ test('a cluster whose containers were removed is started with its own driver and
   expect(state.boots[1]).toEqual(state.boots[0]);
 });
 
-test('a context in a file of its own is removed from there', async () => {
+test('a context in a separate kubeconfig is removed from that file', async () => {
   const { clusters } = rig();
   const kubeconfig = path.join(home, 'ci.yaml');
   await clusters.create('a', docker, { kubeconfig });

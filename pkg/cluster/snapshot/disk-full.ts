@@ -3,7 +3,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../cluster-error.ts';
 
 /**
- * How Node.js, most commands, and GNU tar after a short write report a full disk. Commands have no exit code for it.
+ * Matches the disk full errors of Node.js, most commands, and GNU tar after a short write. No exit code identifies
+ * them.
  */
 const fullDisk = /ENOSPC|EDQUOT|No space left on device|Disk quota exceeded|Wrote only \d+ of \d+ bytes/i;
 

@@ -102,7 +102,8 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     await rename(fresh, nodes);
     await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
   }
-  // Each node has thousands of image files, so they are deleted in the background. The next reset removes any rest.
+  // Each node has thousands of image files, so they are deleted in the background. The next reset removes any
+  // leftovers.
   const [program, ...args] = toolboxFor(root).command(['nice', '-n', '19', 'rm', '-rf', former]);
   spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
   return manifest !== undefined;

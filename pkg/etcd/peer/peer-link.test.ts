@@ -32,7 +32,7 @@ const heartbeat: Message = {
 async function until(what: string, holds: () => boolean): Promise<void> {
   const deadline = Date.now() + 60_000;
   while (!holds()) {
-    if (Date.now() > deadline) throw new Error(`not within a minute: ${what}`);
+    if (Date.now() > deadline) throw new Error(`timed out after a minute waiting for: ${what}`);
     await new Promise((resolve) => {
       setTimeout(resolve, 5);
     });

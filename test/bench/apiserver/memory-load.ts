@@ -36,7 +36,7 @@ export async function runLoad(target: Target, done: (name: string) => void): Pro
       if (status < 300 || status === 404 || (status === 409 && tries > 1)) return status;
       // Retries when etcd is slow, so that the load stays the same.
       if (status < 500 || tries === triesMax)
-        throw new Error(`${method} ${path} was answered with ${status}: ${text.slice(0, 300)}`);
+        throw new Error(`${method} ${path} returned status ${status}: ${text.slice(0, 300)}`);
       await delay(1000);
     }
   };

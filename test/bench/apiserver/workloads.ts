@@ -63,7 +63,7 @@ async function calls(
         const n = next++;
         const beganMs = performance.now();
         const { status } = await call(connections[i % connections.length] as ApiConnection, n);
-        if (status >= 300) throw new Error(`call ${n} was answered with ${status}`);
+        if (status >= 300) throw new Error(`call ${n} returned status ${status}`);
         latencies.push(performance.now() - beganMs);
       }
     }),

@@ -40,7 +40,7 @@ function dnsperf(args: readonly string[], onLine: (line: string) => void): Promi
     });
     child.on('error', (cause) => reject(new Error('cannot run dnsperf; install it with "make deps"', { cause })));
     child.on('close', (code) =>
-      code === 0 ? resolve() : reject(new Error(`dnsperf ended with code ${String(code)}`)),
+      code === 0 ? resolve() : reject(new Error(`dnsperf exited with code ${String(code)}`)),
     );
   });
 }
@@ -155,17 +155,17 @@ async function measure(api: FakeApiServer, directory: string, running: ServerUnd
   );
   for (const [server, own] of turns) {
     report(
-      `${server.name}: answers a second`,
+      `${server.name}: queries per second`,
       quantile(
         own.map((row) => row.perSecond),
         0.5,
       ).toFixed(0),
     );
-    report(`${server.name}: processor time for an answer`, `${(cpuUs.get(server.name) ?? NaN).toFixed(1)} us`);
+    report(`${server.name}: CPU time per query`, `${(cpuUs.get(server.name) ?? NaN).toFixed(1)} us`);
   }
   const perCore = 1e6 / (cpuUs.get('cluster-dns') ?? NaN);
   report(
-    `answers a second of one core (goal ${goals.answersPerCore})`,
+    `queries per second per core (goal ${goals.answersPerCore})`,
     perCore.toFixed(0),
     perCore >= goals.answersPerCore,
   );
@@ -175,7 +175,7 @@ async function measure(api: FakeApiServer, directory: string, running: ServerUnd
       ((cpuUs.get('cluster-dns') ?? NaN) / (cpuUs.get('nsd') ?? NaN)).toFixed(2),
     );
   const waits = await latencies(ours, questions);
-  report(`median latency at ${goals.answersPerCore} a second`, `${quantile(waits, 0.5).toFixed(2)} ms`);
+  report(`median latency at ${goals.answersPerCore} queries per second`, `${quantile(waits, 0.5).toFixed(2)} ms`);
   report(
     `p99 latency at that rate (goal ${goals.p99Ms} ms)`,
     `${quantile(waits, 0.99).toFixed(2)} ms`,

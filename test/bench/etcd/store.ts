@@ -159,7 +159,7 @@ async function ask(url: string, method: string, request: Buffer): Promise<Buffer
   try {
     return await new Promise((resolve, reject) => {
       const stream = connection.duplex(method, resolve);
-      stream.on('close', () => reject(new Error(`${url} does not answer ${method}`)));
+      stream.on('close', () => reject(new Error(`${url} does not respond to ${method}`)));
       stream.end(frame(request));
     });
   } finally {
@@ -174,7 +174,7 @@ async function answers(url: string, deadlineMs: number): Promise<void> {
       await connection.unary('/etcdserverpb.KV/Range', probe);
       return;
     } catch (cause) {
-      if (performance.now() > deadlineMs) throw new Error(`${url} does not answer`, { cause });
+      if (performance.now() > deadlineMs) throw new Error(`${url} does not respond`, { cause });
       await delay(10);
     } finally {
       connection.close();

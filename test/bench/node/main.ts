@@ -100,7 +100,7 @@ async function main(): Promise<void> {
   try {
     const use = kubeletUse(node);
     write(`\n${'the kubelet at rest'.padEnd(44)}${'RSS, MB'.padStart(10)}${'CPU, %'.padStart(10)}\n`);
-    await measureRest('  no pods of ours', use);
+    await measureRest('  no benchmark pods', use);
     await pods.create('original');
     await pods.start('original');
     const endpoint = path.join(nodeRoot(node), 'run/containerd/containerd.sock');

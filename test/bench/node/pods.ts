@@ -82,7 +82,7 @@ export class BenchPods {
         if (isTrue()) end(resolve);
       };
       const timer = setTimeout(
-        () => end(() => reject(new Error(`not within ${waitMsMax / 1000} s: ${what}`))),
+        () => end(() => reject(new Error(`timed out after ${waitMsMax / 1000} s waiting for: ${what}`))),
         waitMsMax,
       );
       this.#waiting.add(check);

@@ -24,7 +24,7 @@ export interface ProcessUse {
 export function kubeletUse(name: string): () => ProcessUse {
   const proc = path.join(nodeRoot(name), 'proc');
   const pid = readdirSync(proc).find((entry) => /^\d+$/.test(entry) && isKubelet(path.join(proc, entry)));
-  if (pid === undefined) throw new Error(`no kubelet runs on ${name}`);
+  if (pid === undefined) throw new Error(`no kubelet is running on ${name}`);
   return () => {
     const resident = /^VmRSS:\s+(\d+)/m.exec(read(proc, pid, 'status'))?.[1];
     // Thread times are in nanoseconds, whereas process times are in ticks of 10 ms.

@@ -36,7 +36,7 @@ export class RuntimeCopies {
         callMs,
       );
       const found = (JSON.parse(answer.info?.['info'] ?? '{}') as JsonObject)['config'];
-      if (!isJsonObject(found)) throw new Error(`${method}: the runtime does not tell the configuration`);
+      if (!isJsonObject(found)) throw new Error(`${method}: the runtime did not report its configuration`);
       return found;
     };
     try {

@@ -57,7 +57,7 @@ async function untilAnswered(ip: string, port: number, limitMs: number, check: (
   const end = performance.now() + limitMs;
   while ((await backendPort(ip)) !== port) {
     check();
-    if (performance.now() > end) throw new Error(`${ip} does not lead to port ${port} after ${limitMs / 1000} s`);
+    if (performance.now() > end) throw new Error(`${ip} is not forwarded to port ${port} after ${limitMs / 1000} s`);
     await delay(2);
   }
 }
@@ -75,7 +75,7 @@ async function measure(
   const child = startProxy(place, way, theirs);
   const pid = child.pid ?? 0;
   const check = (): void => {
-    if (child.exitCode !== null) throw new Error(`kube-proxy ended with code ${child.exitCode}`);
+    if (child.exitCode !== null) throw new Error(`kube-proxy exited with code ${child.exitCode}`);
   };
   try {
     await untilAnswered(ips.at(-1) ?? '', first, startMaxMs, check);
@@ -134,7 +134,7 @@ async function main(): Promise<void> {
     write(`${`${count} Services`.padEnd(32)}${columns.map(([name]) => name.padStart(12)).join('')}\n`);
     for (const way of wanted) {
       if (!isPossible(way)) {
-        write(`${way.padEnd(32)}  not on this machine\n`);
+        write(`${way.padEnd(32)}  not available on this host\n`);
         continue;
       }
       const turns: { readonly theirs: string | undefined; readonly row: Measurement }[] = [];

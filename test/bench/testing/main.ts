@@ -53,9 +53,7 @@ async function inProcess(): Promise<void> {
     own.push(await timesOf('dist'));
     if (beside !== undefined) others.push(await timesOf(beside));
   }
-  write(
-    `${String(runs)} processes; of the time, that of the processor${beside === undefined ? '' : `; beside ${beside}`}:`,
-  );
+  write(`${String(runs)} processes; CPU time${beside === undefined ? '' : `; compared with ${beside}`}:`);
   for (const row of Object.keys(titles) as Row[]) {
     const column = (index: 0 | 1): string => spread(own.map((times) => times[row][index]));
     const processor = (times: readonly Times[]): number => median(times.map((each) => each[row][1]));

@@ -51,7 +51,7 @@ export async function runInParallel(count: number): Promise<ParallelResult> {
         jest.on('close', (code) => resolve(code ?? 1));
       }),
     ]);
-    if (exitCode !== 0) throw new Error(`Jest ended with code ${exitCode}:\n${out}${err}`);
+    if (exitCode !== 0) throw new Error(`Jest exited with code ${exitCode}:\n${out}${err}`);
     const results = files.map((file) => JSON.parse(readFileSync(file, 'utf8')) as FileResult);
     const figures = {
       started: results.flatMap(({ urls }) => urls).length,

@@ -67,7 +67,7 @@ test('a cluster-scoped custom object cannot be reached through a namespace', asy
   expect(await ask('GET', '/apis/wide.example/v1/wides/one')).toMatchObject({ status: 200 });
 });
 
-test('no spelling of a name leads to objects of another kind', async () => {
+test('no encoding of a name gives access to objects of another kind', async () => {
   await define('near.example', 'near', 'Namespaced');
   await define('near.example', 'nears', 'Namespaced');
   const root = '/apis/near.example/v1/namespaces/default';
@@ -86,7 +86,7 @@ test('no spelling of a name leads to objects of another kind', async () => {
   expect(listed.items).toHaveLength(1);
 });
 
-test('tables of a kind whose column has a range are read side by side', async () => {
+test('tables with a JSONPath range column can be read concurrently', async () => {
   const column = { name: 'Items', type: 'string', jsonPath: '{range .items[*]}{@}{end}' };
   const definition = {
     apiVersion: 'apiextensions.k8s.io/v1',
@@ -121,7 +121,7 @@ test('tables of a kind whose column has a range are read side by side', async ()
   expect(answers[0]?.status).toBe(200);
 });
 
-test('a policy for nodes sees the old object, whatever a change of the status writes into the new one', async () => {
+test('a policy for nodes sees the original old object, regardless of the status update', async () => {
   const registration = '/apis/admissionregistration.k8s.io/v1';
   await made(`${registration}/validatingadmissionpolicies`, {
     apiVersion: 'admissionregistration.k8s.io/v1',
@@ -157,7 +157,7 @@ test('a policy for nodes sees the old object, whatever a change of the status wr
   expect((await ask('GET', '/api/v1/nodes/w2')).text).toContain('"zone":"a"');
 });
 
-test('an account that may mount its own secrets only cannot read others through envFrom', async () => {
+test('a service account that is limited to its mountable secrets cannot read others through envFrom', async () => {
   await made('/api/v1/namespaces/default/serviceaccounts', {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
@@ -171,7 +171,7 @@ test('an account that may mount its own secrets only cannot read others through 
 });
 
 test.each(['127.0.0.1', '::1', '169.254.169.254', '224.0.0.1', '0.0.0.0'])(
-  'no endpoint has the address %s, which would lead to the node itself',
+  'an endpoint cannot have the address %s, which would reach the node itself',
   async (ip) => {
     const metadata = { name: 'strange' };
     const endpoints = { apiVersion: 'v1', kind: 'Endpoints', metadata, subsets: [{ addresses: [{ ip }] }] };
@@ -184,7 +184,7 @@ test.each(['127.0.0.1', '::1', '169.254.169.254', '224.0.0.1', '0.0.0.0'])(
   },
 );
 
-test('who edits a namespace cannot point its Services at addresses of others', async () => {
+test("a namespace editor cannot point its Services at other tenants' addresses", async () => {
   for (const role of ['system:aggregate-to-edit', 'system:aggregate-to-admin']) {
     const { text } = await ask('GET', `/apis/rbac.authorization.k8s.io/v1/clusterroles/${role}`);
     const { rules } = JSON.parse(text) as {
@@ -198,7 +198,7 @@ test('who edits a namespace cannot point its Services at addresses of others', a
   }
 });
 
-test('requests for resources that do not exist leave no series of metrics behind', async () => {
+test('requests for unknown resources create no metric series', async () => {
   const series = async (): Promise<number> =>
     (await ask('GET', '/metrics')).text.split('\n').filter((line) => line.startsWith('apiserver_request')).length;
   const strange = async (index: number): Promise<Answer> =>

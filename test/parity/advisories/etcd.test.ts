@@ -17,7 +17,7 @@ function guarded(): AuthStore {
   return auth;
 }
 
-test('a user of one key may not watch or read what comes after it', () => {
+test('a user with access to one key cannot watch or read the keys after it', () => {
   const auth = guarded();
   const caller = { username: 'u', revision: auth.revision };
   const key = Buffer.from('a');
@@ -26,7 +26,7 @@ test('a user of one key may not watch or read what comes after it', () => {
     expect(() => checkRangeAccess(auth, caller, { key, range_end: Buffer.from(end) })).toThrow('permissionDenied');
 });
 
-test('the keys of a lease are shown only to those who may read them', () => {
+test('the keys of a lease are returned only to users who may read them', () => {
   const auth = guarded();
   const state = { auth, lessor: { get: () => ({ keys: ['a', 'secret'] }) } } as unknown as Parameters<
     typeof checkLeaseKeys
@@ -36,7 +36,7 @@ test('the keys of a lease are shown only to those who may read them', () => {
   );
 });
 
-test('with auth enabled, strangers learn nothing about members, alarms and leases, and compact nothing', async () => {
+test('with auth enabled, anonymous clients cannot list members, alarms or leases, or compact', async () => {
   const server = { state: { auth: guarded() }, linearize: async () => Promise.resolve() };
   const member = { server } as unknown as RpcMember;
   for (const [service, method] of [

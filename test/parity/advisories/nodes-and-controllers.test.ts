@@ -21,13 +21,13 @@ beforeEach(() => {
 afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 test.each(['x/proxy', 'x%2Fproxy', '..', '.', 'a/../../services/x/proxy'])(
-  'a name like %j from an owner reference sends no request, and no credentials, elsewhere',
+  'an owner reference name like %j does not redirect requests or credentials',
   (name) => {
     expect(() => objectPath(pods, { namespace: 'default', name })).toThrow('invalid resource name');
   },
 );
 
-test('a node cannot give itself an owner, nor make pods with devices', async () => {
+test('a node cannot set its own owner references or create pods with devices', async () => {
   const found = { object: { metadata: { uid: 'n' } } };
   const storage = { get: async () => Promise.resolve(found) };
   const rules = new NodeRestriction({} as never, { storage } as never);
@@ -51,7 +51,7 @@ test('a node cannot give itself an owner, nor make pods with devices', async () 
   await expect(write('pods', 'CREATE', mirror({ resourceClaims }))).rejects.toThrow('resourceclaim');
 });
 
-test('a revision that somebody has written makes no pod in another namespace', () => {
+test('a user-written revision cannot create a pod in another namespace', () => {
   const set = {
     metadata: { name: 'db', namespace: 'mine', uid: 'u' },
     spec: { selector: {} },
@@ -64,7 +64,7 @@ test('a revision that somebody has written makes no pod in another namespace', (
   expect(made.metadata).toMatchObject({ namespace: 'mine', name: 'db-0', ownerReferences: [{ uid: 'u' }] });
 });
 
-test('a profile without a name is refused, not taken for none', () => {
+test('a profile without a name is rejected, not treated as unconfined', () => {
   expect(() => seccompProfile({ type: 'Localhost' }, '/seccomp')).toThrow('localhostProfile must be set');
   const securityContext = { appArmorProfile: { type: 'Localhost', localhostProfile: '' } } as const;
   const container: Container = { name: 'c', securityContext };
@@ -134,7 +134,7 @@ test('a container that swaps a directory for a symlink cannot create a directory
   expect(readdirSync(outside)).toEqual([]);
 });
 
-test('a container runs as the user of its image each time, not as root when the image is there already', () => {
+test("a container always runs as its image's user, even if the image is already present", () => {
   const container: Container = { name: 'c' };
   const pod = { metadata: {}, spec: { containers: [container] } } as unknown as Pod;
   const user = (uid: number | undefined, username: string): unknown =>
@@ -143,7 +143,7 @@ test('a container runs as the user of its image each time, not as root when the 
   expect(user(undefined, 'web')).toMatchObject({ run_as_username: 'web' });
 });
 
-test('the name of a container in a request leads to no other log', () => {
+test('the container name in a request cannot select another log', () => {
   const pod = { metadata: { name: 'p', uid: 'u' }, spec: { containers: [{ name: 'c' }] } } as unknown as Pod;
   const log = { name: 'c', logPath: '/logs/c/0.log', state: 'CONTAINER_RUNNING' };
   const cache = { get: () => ({ containers: [log] }) } as unknown as RuntimeCache;

@@ -22,7 +22,7 @@ function frame(type: number, payload = Buffer.alloc(0)): Buffer {
 test.each([
   ['pings', frame(6, Buffer.alloc(8))],
   ['settings', frame(4)],
-])('HTTP/2: a client that sends %s and reads no answer is sent away', async (_, flood) => {
+])('HTTP/2: a client that sends %s and reads no responses is disconnected', async (_, flood) => {
   const server = new TestServer();
   await server.start({});
   const socket = server.socket();
@@ -48,7 +48,7 @@ test.each([
   await server.stop();
 });
 
-test('DNS: an answer without checks is not given to who asks for checks', async () => {
+test('DNS: a response cached with the CD bit is not served to queries without it', async () => {
   const asked: boolean[] = [];
   const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
   const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
@@ -67,7 +67,7 @@ test('DNS: an answer without checks is not given to who asks for checks', async 
   expect(asked).toEqual([true, false]);
 });
 
-test('CNI: the type of a plugin names no program outside of the folders of plugins', async () => {
+test('CNI: a plugin type cannot name a binary outside the plugin directories', async () => {
   const root = mkdtempSync(path.join(tmpdir(), 'cni-'));
   try {
     mkdirSync(path.join(root, 'bin'));

@@ -52,7 +52,7 @@ function ask(agent: Agent, port: number, token: string, operation: Operation): P
       },
     );
     outgoing.on('timeout', () => {
-      outgoing.destroy(new Error(`${operation.method} ${urlOf(operation)}: no answer in ${answerMaxMs} ms`));
+      outgoing.destroy(new Error(`${operation.method} ${urlOf(operation)}: no response within ${answerMaxMs} ms`));
     });
     outgoing.on('error', reject);
     outgoing.end(body?.text);

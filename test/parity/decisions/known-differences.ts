@@ -21,7 +21,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     fn: 'cel.rule',
     part: 'cost',
-    reason: 'upstream goes through maps in any order, and stops where the answer is known',
+    reason: 'upstream iterates over maps in random order, and stops as soon as the result is known',
     when: ({ in: input }) => /\.m\.(?:all|exists)\(/.test((input as { readonly rule: string }).rule),
   },
 ];

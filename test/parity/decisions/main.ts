@@ -66,7 +66,7 @@ function line(name: string, { all, agree, known }: Omit<Tally, 'shown'>): string
 async function main(): Promise<number> {
   const tallies = new Map<string, Tally>();
   for (const folder of folders.length > 0 ? folders : [path.join(root, 'test/recorded/decisions')]) {
-    if (!existsSync(folder)) throw new Error(`there is no folder ${folder}`);
+    if (!existsSync(folder)) throw new Error(`directory ${folder} does not exist`);
     for (const name of readdirSync(folder).sort())
       if (/\.jsonl(\.gz)?$/.test(name)) await judgeFile(path.join(folder, name), tallies);
   }
@@ -76,7 +76,7 @@ async function main(): Promise<number> {
     for (const field of ['all', 'agree', 'known'] as const) total[field] += tally[field];
   }
   process.stdout.write(`${line('all', total)}\n`);
-  if (total.all === 0) process.stderr.write('nothing was judged: no recording matches\n');
+  if (total.all === 0) process.stderr.write('nothing was compared: no recording matches\n');
   return total.all > 0 && total.agree + total.known === total.all ? 0 : 1;
 }
 

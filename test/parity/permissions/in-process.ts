@@ -11,7 +11,7 @@ export interface Reply {
   readonly text: string;
 }
 
-const enough = new Error('the answer has begun');
+const enough = new Error('the response has started');
 const neverStopping = new AbortController().signal;
 setMaxListeners(0, neverStopping);
 

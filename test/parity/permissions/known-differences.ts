@@ -23,7 +23,7 @@ const differences: readonly Difference[] = [
     own: 'amn',
   },
   {
-    reason: 'a request for an upgrade that leads to no stream is refused; upstream ignores the upgrade',
+    reason: 'an upgrade request for a path without a stream is rejected; upstream ignores the upgrade',
     upgrades: true,
     real: 'a',
     own: 'm',

@@ -146,7 +146,7 @@ async function record(wire: Wire, file: string): Promise<void> {
 
 async function main(file: string): Promise<void> {
   const [apiserverProgram, etcdProgram] = [process.env['KUBE_APISERVER_BIN'], process.env['ETCD_BIN']];
-  if (apiserverProgram === undefined) throw new Error('KUBE_APISERVER_BIN names no program');
+  if (apiserverProgram === undefined) throw new Error('KUBE_APISERVER_BIN does not name a binary');
   const dir = mkdtempSync(path.join(tmpdir(), 'rights-'));
   const clock = new SystemClock();
   const now = clock.nowMs();

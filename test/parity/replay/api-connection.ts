@@ -130,7 +130,7 @@ export class ApiConnection {
     if (as === 'anonymous') return {};
     if (as.startsWith('token:')) return { token: as.slice('token:'.length) };
     const user = this.#users[as];
-    if (user === undefined) throw new Error(`the file of users has no "${as}"`);
+    if (user === undefined) throw new Error(`the users file has no user "${as}"`);
     return user.impersonate === undefined ? user : { ...this.#users['admin'], impersonate: user.impersonate };
   }
 

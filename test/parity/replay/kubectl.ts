@@ -65,7 +65,7 @@ export class Kubectl {
   async minorVersion(): Promise<string> {
     const { stdout, stderr } = await this.run(['version', '--client', '-o', 'json']);
     const version = valueAt(parsed(stdout), '/clientVersion');
-    if (!isJsonObject(version)) throw new Error(`kubectl does not tell its version: ${stderr}`);
+    if (!isJsonObject(version)) throw new Error(`cannot get the kubectl version: ${stderr}`);
     // Some builds have the minor version "36+".
     return `${String(version['major'])}.${Number.parseInt(String(version['minor']), 10)}`;
   }

@@ -127,7 +127,7 @@ function record(folder: string, { replays, answered }: Replayed): number {
   writeRecordings(folder, answered);
   const all = replays.flatMap(({ results }) => results).length;
   const written = answered.scenarios.length + answered.transcripts.length + Object.keys(answered.verdicts).length;
-  say(`the answers of ${written} of ${all} scenarios are recorded in ${folder}`);
+  say(`recorded the responses of ${written} of ${all} scenarios in ${folder}`);
   return written === all ? 0 : 1;
 }
 
@@ -135,7 +135,7 @@ async function main(): Promise<number> {
   const keep = process.env['KEEP'] !== undefined;
   const dir = mkdtempSync(path.join(tmpdir(), 'coxswain-oracle-'));
   const clear = (): void => {
-    if (keep) say(`logs, answers and credentials are kept in ${dir}`);
+    if (keep) say(`logs, responses and credentials are kept in ${dir}`);
     else rmSync(dir, { recursive: true, force: true });
   };
   for (const name of ['SIGINT', 'SIGTERM'] as const)

@@ -37,7 +37,7 @@ describe('random requests of clients', () => {
       let failure: string | undefined;
       for (let seed = 1; seed <= 40 && failure === undefined; seed++)
         failure = (await outsideMicrotasks(() => runRequests(seed))).failure;
-      expect(failure).toContain('another effect from the log than from memory');
+      expect(failure).toContain('a different effect from the log than from memory');
     } finally {
       bug.remove();
     }

@@ -59,7 +59,7 @@ export function runRequests(seed: number): RequestsResult {
     const before = member.state;
     last = 'a restart';
     member.start();
-    if (member.state !== before) return result(`the disk has another state:\n${firstDifference(before, member.state)}`);
+    if (member.state !== before) return result(`the state on disk differs:\n${firstDifference(before, member.state)}`);
   } catch (cause) {
     return result(`${cause instanceof Violation ? `${cause.rule}: ${cause.message}` : String(cause)}\nafter ${last}`);
   } finally {

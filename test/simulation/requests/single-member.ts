@@ -64,7 +64,7 @@ export class SingleMember {
     const latestMs = this.#world.now + answerMaxMs;
     while (!isDone()) {
       if (this.#world.now > latestMs || !this.#world.step())
-        throw new Error(`not within ${answerMaxMs / 1000} s: ${what}`);
+        throw new Error(`timed out after ${answerMaxMs / 1000} s waiting for: ${what}`);
     }
   }
 
@@ -94,7 +94,7 @@ export class SingleMember {
       if (here !== there)
         this.#world.fail(
           'state-machine',
-          `entry ${entry.index} has another effect from the log than from memory:\n${firstDifference(there, here)}`,
+          `entry ${entry.index} has a different effect from the log than from memory:\n${firstDifference(there, here)}`,
         );
     };
   }

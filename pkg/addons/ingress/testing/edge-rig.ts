@@ -260,7 +260,7 @@ export class EdgeRig {
       this.#assignAddresses();
       if (await condition()) return;
       if (this.clock.monotonicMs() > endMs)
-        throw new Error(`not within ${timeoutMs / 1000} s: ${what}\n${this.output.slice(-3000)}`);
+        throw new Error(`timed out after ${timeoutMs / 1000} s waiting for: ${what}\n${this.output.slice(-3000)}`);
       await sleep(this.clock, 20);
     }
   }

@@ -16,7 +16,7 @@ interface Reply {
   readonly text: string;
 }
 
-/** What the control server needs as soon as the API server is up. */
+/** The dependencies of the control server that are available once the API server is up. */
 export interface ControlCredentials {
   readonly identity: Pick<Identity, 'authority' | 'serving'>;
   /** Returns the kubeconfig with which a worker joins under this name. */

@@ -42,7 +42,7 @@ export interface FirstNodeOptions extends NodeSettings {
   readonly from: string | undefined;
   readonly tlsSans: readonly string[];
   readonly balancerAddresses: string | undefined;
-  /** What `extraArgs` change in the control plane. */
+  /** The control plane settings derived from `extraArgs`. */
   readonly settings: ControlPlaneSettings & { readonly controllers?: readonly string[] };
 }
 

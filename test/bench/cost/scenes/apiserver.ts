@@ -42,7 +42,7 @@ class Client {
       stream.on('response', (headers) => (status = headers[':status'] ?? 0));
       stream.on('end', () => {
         if (status < 300) resolve();
-        else reject(new Error(`${method} ${path} was answered with ${status}`));
+        else reject(new Error(`${method} ${path} returned status ${status}`));
       });
       stream.on('error', reject);
       stream.resume();

@@ -44,7 +44,7 @@ export const controllers: Scene = {
         status: {},
       } as unknown as ReplicaSet);
       await rig.until(
-        'it has its pods, and says so',
+        'the controller has created its pods and reported them',
         () =>
           rig.server.all(pods).length === before + 5 &&
           rig.server.get(replicaSets, `default/${name}`)?.status?.replicas === 5,

@@ -17,7 +17,7 @@ export const apiDifferences = [
   ...['undecodable', 'causes', 'object'].map((part) => ({
     fn: 'api.update.daemonsets',
     part,
-    reason: 'upstream does not read a DaemonSet whose deprecated template generation is no number',
+    reason: 'upstream fails to read a DaemonSet whose deprecated template generation is not a number',
     when: ({ in: input }: Recording) =>
       /"deprecated.daemonset.template.generation":"(?!\d+")/.test(JSON.stringify(input)),
   })),

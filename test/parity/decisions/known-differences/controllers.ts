@@ -43,27 +43,27 @@ export const controllerDifferences = [
     ['hpa.metric', 'hpa.turn'].map((fn) => ({
       fn,
       part,
-      reason: 'upstream overflows: a huge metric asks for a negative number of replicas',
+      reason: 'upstream overflows: a huge metric yields a negative number of replicas',
       when: overflows,
     })),
   ),
   {
     fn: 'cron.next',
     part: 'times',
-    reason: "upstream's parser crashes when nothing follows a time zone, and the error tells of its slices",
+    reason: "upstream's parser panics when nothing follows a time zone, and reports a slice bounds error",
     when: ({ in: input }: Recording) => /^(CRON_)?TZ=[^ ]*$/.test((input as { readonly schedule: string }).schedule),
   },
   {
     fn: 'job.life',
     part: 'active',
     reason:
-      'upstream says that no pod is active while a job waits for its back-off, whatever runs; an API server refuses that when one is ready',
+      'upstream reports no active pods while a job is in back-off, even if some are running; the API server rejects that status when a pod is ready',
     when: waitsBesidePods,
   },
   ...['create', 'next look'].map((part) => ({
     fn: 'job.life',
     part,
-    reason: 'because of the same fault, upstream forgets failures that change nothing else in the status',
+    reason: 'because of the same bug, upstream drops failures that change nothing else in the status',
     when: (recording: Recording) =>
       waitsBesidePods(recording) &&
       (recording.out as JobLife['out']).some(
@@ -74,7 +74,7 @@ export const controllerDifferences = [
     fn: 'daemon.place',
     part: 'delete',
     reason:
-      'a pod for a node that is gone is deleted once, not again while a finalizer keeps it: the set would wait for that',
+      'a pod on a deleted node is deleted only once, even if a finalizer keeps it; otherwise the set would wait for that deletion',
     when: ({ in: input }: Recording) =>
       (input as DaemonView).pods.some(
         ({ metadata, spec }) => metadata.deletionTimestamp !== undefined && spec.nodeName === undefined,

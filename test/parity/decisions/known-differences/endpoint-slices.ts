@@ -21,7 +21,7 @@ export const endpointSliceDifferences = [
   {
     fn: 'endpointslices',
     part: 'hints',
-    reason: 'upstream leaves endpoints to zones that need none, and too few to others',
+    reason: 'upstream leaves endpoints in zones that need none, and too few in others',
     when: (recording: Recording) => {
       const shares = zoneShares((recording.in as { readonly nodes: readonly Node[] }).nodes);
       if ('refusal' in shares) return false;
