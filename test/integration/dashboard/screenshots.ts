@@ -22,7 +22,7 @@ const commands = [
   'create cronjob backup --image=busybox --schedule=@daily',
   'set image deployment/web nginx=nginx:1.28',
   'set image deployment/api nginx=nginx:1.3O',
-  `apply -f ${path.join(__dirname, 'problems/no-room.yaml')}`,
+  `apply -f ${path.join(__dirname, 'problems/insufficient-cpu.yaml')}`,
 ];
 
 const toggleTimeline = (page: Page): Promise<void> =>
