@@ -4,7 +4,7 @@ import { ApiClient } from '../../client/api-client.ts';
 import type { ClientError } from '../../client/client-error.ts';
 import { customResourceDefinitions, namespaces } from '../../client/resources.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import type { SavedState } from './saved-state.ts';
+import type { BrowserState } from './saved-state.ts';
 import { startBrowserCluster, type BrowserCluster } from './browser-cluster.ts';
 
 let cluster: BrowserCluster | undefined;
@@ -54,15 +54,15 @@ async function createWidget(client: ApiClient): Promise<void> {
 }
 
 test('restores all objects and the clock from the last saved state', async () => {
-  const saved: SavedState[] = [];
+  const saved: BrowserState[] = [];
   // Like IndexedDB, structuredClone rejects functions.
-  const save = (state: SavedState): Promise<void> => Promise.resolve(void saved.push(structuredClone(state)));
+  const save = (state: BrowserState): Promise<void> => Promise.resolve(void saved.push(structuredClone(state)));
   cluster = await startBrowserCluster({ save });
   await createWidget(clientOf(cluster));
   const service = { metadata: { name: 'web' }, spec: { type: 'NodePort', ports: [{ port: 80 }] } };
   const { spec } = await clientOf(cluster).raw<Service>('POST', services, service);
   await cluster.advance(hourMs);
-  const isThere = ({ nowMs, resources }: SavedState): boolean =>
+  const isThere = ({ nowMs, resources }: BrowserState): boolean =>
     nowMs > Date.now() + hourMs / 2 && resources.some(({ resource }) => resource.kind === 'Widget');
   await until(() => saved.some(isThere));
   await cluster.stop();

@@ -4,7 +4,7 @@ import type { InProcessSocket } from '../simulator/in-process-socket.ts';
 import { packLink } from './cluster-link.ts';
 import { initialSnapshot } from './initial-snapshot.ts';
 import { RunningClock } from './running-clock.ts';
-import { toSavedState, fromSavedState, type SavedState } from './saved-state.ts';
+import { toSavedState, fromSavedState, type BrowserState } from './saved-state.ts';
 import { startBrowserControlPlane, type BrowserControlPlane } from './browser-control-plane.ts';
 
 const nodes = 3;
@@ -33,9 +33,9 @@ export interface BrowserCluster {
 
 export interface BrowserClusterOptions {
   /** The state to restore. Defaults to a new cluster. */
-  readonly from?: SavedState | undefined;
+  readonly from?: BrowserState | undefined;
   /** Called after changes, never concurrently. It is not called again after it fails. */
-  readonly save?: (state: SavedState) => Promise<void>;
+  readonly save?: (state: BrowserState) => Promise<void>;
   /** The system clock. */
   readonly clock?: Clock;
 }
@@ -68,12 +68,12 @@ export async function startBrowserCluster(options: BrowserClusterOptions = {}): 
   const clock = new RunningClock(systemClock, Math.max(systemClock.nowMs(), from?.nowMs ?? 0), onClockChange);
   const plane: BrowserControlPlane = await startBrowserControlPlane({
     nodes,
-    containers: 'played',
+    containers: 'simulated',
     clock,
     ...(from !== undefined && { from: fromSavedState(from) }),
   });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
-  const state = (): SavedState => toSavedState(plane.snapshot(), clock.nowMs());
+  const state = (): BrowserState => toSavedState(plane.snapshot(), clock.nowMs());
   const stopSaving =
     save === undefined
       ? () => undefined

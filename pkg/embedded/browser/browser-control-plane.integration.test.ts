@@ -46,7 +46,7 @@ test('simulates logs, exec and crashes without Node.js APIs', async () => {
 }, 120_000);
 
 test('requires the pods/exec permission for exec', async () => {
-  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
+  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'simulated' });
   try {
     const path = '/api/v1/namespaces/default/pods/web/exec?command=ls';
     await expect(plane.openSocket(plane.transport('bob'), path)).rejects.toThrow(

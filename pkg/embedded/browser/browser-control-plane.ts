@@ -20,7 +20,7 @@ export interface BrowserControlPlane extends CoreControlPlane {
 /** Starts a control plane in a browser or web worker. It has no certificates and no outbound network access. */
 export async function startBrowserControlPlane(options: CoreOptions = {}): Promise<BrowserControlPlane> {
   const random = new SystemRandom();
-  const played = new SimulatedCluster();
+  const simulator = new SimulatedCluster();
   const plane = await startCore(options, {
     config: { ...localConfig({ cert: '', key: '' }), hostname: 'tab', port: 443 },
     random,
@@ -28,7 +28,7 @@ export async function startBrowserControlPlane(options: CoreOptions = {}): Promi
     outgoing: functionOutgoing(({ host }) => {
       throw new Error(`cannot connect to ${host}: the playground has no outbound network access`);
     }),
-    simulator: played,
+    simulator,
     // Client certificates are not supported, so the client CA bundle is empty.
     readText: (name) =>
       name === 'ca.crt'
@@ -41,6 +41,6 @@ export async function startBrowserControlPlane(options: CoreOptions = {}): Promi
   return {
     ...plane,
     openSocket: (transport, path) =>
-      played.openSocket(path, new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, deps)),
+      simulator.openSocket(path, new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, deps)),
   };
 }

@@ -1,4 +1,4 @@
-import type { SavedState } from './saved-state.ts';
+import type { BrowserState } from './saved-state.ts';
 
 /** Format version prefix. Later versions must keep reading this format. */
 const format = '1.';
@@ -7,7 +7,7 @@ const format = '1.';
 const textBytesMax = 32 * 1024 * 1024;
 
 /** Encodes the state for use in a URL. */
-export async function packLink(state: SavedState): Promise<string> {
+export async function packLink(state: BrowserState): Promise<string> {
   const stream = new Blob([JSON.stringify(state)]).stream().pipeThrough(new CompressionStream('deflate-raw'));
   return format + Buffer.from(await new Response(stream).arrayBuffer()).toString('base64url');
 }
@@ -28,10 +28,10 @@ async function unpack(text: string): Promise<string> {
 }
 
 /** Decodes a link's state. Rejects if the format is unknown or the data is corrupt. */
-export async function unpackLink(text: string): Promise<SavedState> {
+export async function unpackLink(text: string): Promise<BrowserState> {
   if (!text.startsWith(format)) throw new Error('this link is not a cluster link, or was created by a later version');
   try {
-    return JSON.parse(await unpack(text.slice(format.length))) as SavedState;
+    return JSON.parse(await unpack(text.slice(format.length))) as BrowserState;
   } catch (cause) {
     throw new Error('the cluster in this link cannot be read', { cause });
   }

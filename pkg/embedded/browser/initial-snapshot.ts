@@ -7,7 +7,7 @@ const settledMs = 60_000;
 
 /** Returns a snapshot of a newly started cluster. */
 export async function initialSnapshot(nodes: number, nowMs: number): Promise<Snapshot> {
-  const plane = await startBrowserControlPlane({ nodes, containers: 'played', clock: new VirtualClock(nowMs) });
+  const plane = await startBrowserControlPlane({ nodes, containers: 'simulated', clock: new VirtualClock(nowMs) });
   try {
     await plane.advance(settledMs);
     return plane.snapshot();

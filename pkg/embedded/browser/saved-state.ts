@@ -7,7 +7,7 @@ import type { Snapshot } from '../core-types.ts';
  * The JSON format of a cluster in browser storage and in shared links. It is stable: later versions may add optional
  * fields, and must read states without them.
  */
-export interface SavedState {
+export interface BrowserState {
   /** The cluster's time, which may be ahead of the system clock. */
   readonly nowMs: number;
   readonly resources: readonly {
@@ -26,7 +26,7 @@ const stableJson = (object: JsonObject): string =>
  * Converts a snapshot for saving. Objects that are unchanged from `baseline` are omitted, because a new cluster
  * recreates them.
  */
-export function toSavedState(snapshot: Snapshot, nowMs: number, baseline?: Snapshot): SavedState {
+export function toSavedState(snapshot: Snapshot, nowMs: number, baseline?: Snapshot): BrowserState {
   const resources = [...snapshot].map(([prefix, { resource, items }]) => {
     const { translator: _, ...described } = resource;
     const others = baseline?.get(prefix)?.items;
@@ -40,7 +40,7 @@ export function toSavedState(snapshot: Snapshot, nowMs: number, baseline?: Snaps
 }
 
 /** Converts a saved state back into a snapshot. Throws if it is malformed. */
-export function fromSavedState({ resources }: SavedState): Snapshot {
+export function fromSavedState({ resources }: BrowserState): Snapshot {
   return new Map(
     resources.map(({ resource, objects }) => {
       const items = objects.map(({ key, object }) => {

@@ -1,6 +1,6 @@
 import { openBrowserStore, type DatabaseFactory } from './browser-store.ts';
 import { unpackLink } from './cluster-link.ts';
-import type { SavedState } from './saved-state.ts';
+import type { BrowserState } from './saved-state.ts';
 import { serveClient, type LockReleased, type ClientPort } from './rpc-server.ts';
 import { startBrowserCluster, type BrowserCluster } from './browser-cluster.ts';
 
@@ -32,11 +32,11 @@ async function startSavedCluster(databases: DatabaseFactory): Promise<BrowserClu
       return forever;
     });
   });
-  const save = async (state: SavedState): Promise<void> => {
+  const save = async (state: BrowserState): Promise<void> => {
     await saveLock;
     await store.save(state);
   };
-  const from = (await store.load()) as SavedState | undefined;
+  const from = (await store.load()) as BrowserState | undefined;
   try {
     return await startBrowserCluster({ from, save });
   } catch (cause) {

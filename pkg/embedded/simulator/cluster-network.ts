@@ -11,10 +11,13 @@ export interface ClusterView {
    * Returns the handler at a pod IP and port: undefined if no pod has the IP, `none` if nothing listens on the port.
    */
   readonly handlerAt: (ip: string, port: number) => HttpHandler | 'none' | undefined;
+  /** Reports whether NetworkPolicies allow a connection between two IPs. */
+  readonly isAllowed: (from: string, to: string, port: number) => boolean;
   /** Returns a number in [0, 1), used to pick a Service's endpoint. */
   readonly random: () => number;
 }
 
+export const nameServer = '10.96.0.10';
 const domain = 'cluster.local';
 const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
 
@@ -22,10 +25,16 @@ const isAddress = (host: string): boolean => /^[\d.]+$|:/.test(host);
  * Returns a pod's view of the network. Names resolve through the DNS search list, and Services route to ready
  * endpoints.
  */
-export function podNetwork(view: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PodNetwork {
+export function podNetwork(cluster: ClusterView, pod: { readonly ip: string; readonly namespace: string }): PodNetwork {
+  // A NetworkPolicy drops packets, so a blocked pod looks like an unused address.
+  const view: ClusterView = {
+    ...cluster,
+    handlerAt: (ip, port) => (cluster.isAllowed(pod.ip, ip, port) ? cluster.handlerAt(ip, port) : undefined),
+  };
   const resolve = (name: string): Awaited<ReturnType<PodNetwork['resolve']>> => {
     if (name === 'localhost') return { name, addresses: ['127.0.0.1'] };
     if (isAddress(name)) return { name, addresses: [name] };
+    if (!view.isAllowed(pod.ip, nameServer, 53)) return undefined;
     const searches = name.endsWith('.') ? [] : [`${pod.namespace}.svc.${domain}`, `svc.${domain}`, domain];
     for (const full of [...searches.map((search) => `${name}.${search}`), name.replace(/\.$/, '')]) {
       const addresses = addressesOf(view, full);
@@ -43,7 +52,7 @@ export function podNetwork(view: ClusterView, pod: { readonly ip: string; readon
     return handler;
   };
   return {
-    nameServer: '10.96.0.10',
+    nameServer,
     resolve: (name) => Promise.resolve(resolve(name)),
     connect: async (host, port) => {
       await Promise.resolve(serverOf(host, port));

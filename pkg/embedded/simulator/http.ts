@@ -1,4 +1,4 @@
-export interface HttpRequest {
+export interface SimulatedRequest {
   readonly method: string;
   /** Includes the query. */
   readonly path: string;
@@ -7,11 +7,11 @@ export interface HttpRequest {
   readonly body?: string;
 }
 
-export interface HttpResponse {
+export interface SimulatedResponse {
   readonly status: number;
   readonly type?: string;
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-export type HttpHandler = (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
+export type HttpHandler = (request: SimulatedRequest) => SimulatedResponse | Promise<SimulatedResponse>;

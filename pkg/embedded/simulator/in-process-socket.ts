@@ -41,19 +41,21 @@ export async function openInProcessSocket(
   nodes: SimulatedNodes,
   client: ApiClient,
 ): Promise<InProcessSocket> {
-  const options = parseRequest(path);
-  await assertAllowed(options, client);
+  const request = parseRequest(path);
+  await assertAllowed(request, client);
   const waiting: Uint8Array[] = [];
   let [wake, isOver] = [(): void => undefined, false];
   const emit = (channel: number, text: string): void => {
-    waiting.push(Uint8Array.of(channel, ...new TextEncoder().encode(text)));
+    const bytes = new TextEncoder().encode(` ${text}`);
+    bytes[0] = channel;
+    waiting.push(bytes);
     wake();
   };
   const pipe = openPipe();
-  const input: Input | undefined = options.hasInput ? pipe : undefined;
+  const input: Input | undefined = request.hasInput ? pipe : undefined;
   const out = (text: string): void => emit(channels.stdout, text);
   const err = (text: string): void => emit(channels.stderr, text);
-  void runSession(options, nodes, { input, out, err })
+  void runSession(request, nodes, { input, out, err })
     .then(statusOf, (thrown: unknown) => ({ status: 'Failure', message: errorMessage(thrown) }))
     .then((status) => {
       isOver = true;

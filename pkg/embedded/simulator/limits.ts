@@ -1,5 +1,10 @@
 /** Simulated containers run in the control plane's process, so a runaway script must not exhaust it. */
 
+import { CommandError } from './process.ts';
+
+/** A command exceeded a limit of the simulator. */
+export class LimitError extends CommandError {}
+
 /** Maximum length of a file, variable, command output or pipe buffer. */
 export const textCharsMax = 8 * 1024 * 1024;
 
@@ -15,6 +20,6 @@ export const commandsPerPause = 5000;
 
 /** Returns the text, or throws if it exceeds `textCharsMax`. */
 export function assertWithinLimit(text: string): string {
-  if (text.length > textCharsMax) throw new Error('out of memory');
+  if (text.length > textCharsMax) throw new LimitError('out of memory');
   return text;
 }

@@ -5,7 +5,7 @@ import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { containerHash, podName, podNamespace, podUid } from '../../kubelet/contracts/labels.ts';
 import type { PodRuntimeState, RuntimeContainer } from '../../kubelet/pod/runtime-state.ts';
 import { ContainerLog } from './container-log.ts';
-import { type ExitStatus, SimulatedContainer, type ContainerConfig } from './simulated-container.ts';
+import { type ExitStatus, SimulatedContainer, type ContainerSetup } from './simulated-container.ts';
 import type { HttpHandler } from './http.ts';
 
 interface ContainerRecord {
@@ -19,7 +19,7 @@ export interface NewContainer {
   readonly container: Container;
   readonly restartCount: number;
   readonly imageRef: string;
-  readonly config: ContainerConfig;
+  readonly config: ContainerSetup;
   /** Set when adopting a container from a restored snapshot. */
   readonly known?: { readonly reference: string; readonly startedMs: number };
 }

@@ -6,12 +6,13 @@ import { expand } from '../../kubelet/pod/expand.ts';
 import { containerAmounts } from '../../kubelet/pod/resources.ts';
 import { containerVariables } from '../../kubelet/runtime/container-variables.ts';
 import { resolvePath, type Mount, mountedFiles, type Volume } from './files.ts';
+import { nameServer } from './cluster-network.ts';
 import { findImage, versionOf } from './images/find-image.ts';
 import { commandsOf } from './images/image-commands.ts';
 import type { KnownImage } from './images/known-images.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { NodeContext } from './node-context.ts';
-import type { ContainerConfig } from './simulated-container.ts';
+import type { ContainerSetup } from './simulated-container.ts';
 import { openPipe } from './shell/pipe.ts';
 import { findExecutable, type Executable, runUntilSignaled } from './process.ts';
 
@@ -48,15 +49,16 @@ const placeholderServer =
   (container: Container): Executable =>
   (process) => {
     const probes = [container.readinessProbe, container.livenessProbe, container.startupProbe];
-    const asked = probes.flatMap((probe) => probe?.httpGet?.port ?? probe?.tcpSocket?.port ?? probe?.grpc?.port ?? []);
+    const probed = probes.flatMap((probe) => probe?.httpGet?.port ?? probe?.tcpSocket?.port ?? probe?.grpc?.port ?? []);
     const named = (container.ports ?? []).map(({ containerPort }) => containerPort);
-    const ports = named.length > 0 ? named : asked.map(Number).filter((port) => port > 0);
+    const ports = named.length > 0 ? named : probed.map(Number).filter((port) => port > 0);
     const body = `${container.image ?? ''} at ${process.system.hostname}\n`;
     for (const port of new Set(ports)) process.system.listen(port, () => ({ status: 200, type: 'text/plain', body }));
+    process.err(`The simulator does not know the image ${container.image ?? ''}, and runs a placeholder instead.\n`);
     return runUntilSignaled(process);
   };
 
-export interface PreparedContainer extends ContainerConfig {
+export interface PreparedContainer extends ContainerSetup {
   /** Whether the image contains the command. */
   readonly isFound: boolean;
 }
@@ -85,7 +87,7 @@ export async function prepareContainer(
   ]);
   const hosts = hostsFile(pod, { ips: [ip], hostname, domain: own, nodeHosts: '127.0.0.1\tlocalhost\n' });
   const files = mountedFiles([
-    rootOf(known, { hosts, hostname: kernelName }, container),
+    rootOf(known, { hosts, hostname: kernelName, namespace: podNamespace(pod) }, container),
     ...mountsOf(container, volumes, env),
   ]);
   const argv = commandOf(container, known, env);
@@ -96,6 +98,8 @@ export async function prepareContainer(
     files,
     hostname: kernelName,
     ip,
+    uid: Number(container.securityContext?.runAsUser ?? pod.spec.securityContext?.runAsUser ?? 0),
+    gid: Number(container.securityContext?.runAsGroup ?? pod.spec.securityContext?.runAsGroup ?? 0),
     version: versionOf(image),
     env,
     network: node.network({ ip, namespace: podNamespace(pod) }),
@@ -114,15 +118,20 @@ export async function prepareContainer(
 /** Creates a container's root file system from its image. */
 function rootOf(
   known: KnownImage | undefined,
-  { hosts, hostname }: { readonly hosts: string; readonly hostname: string },
+  { hosts, hostname, namespace }: Readonly<Record<'hosts' | 'hostname' | 'namespace', string>>,
   { securityContext }: Container,
 ): Mount {
-  const folders = ['bin', 'dev', 'etc', 'home', 'proc', 'root', 'tmp', 'usr', 'var'].map(
+  const directories = ['bin', 'dev', 'etc', 'home', 'proc', 'root', 'tmp', 'usr', 'var'].map(
     (name) => [`${name}/`, ''] as const,
   );
   const volume: Volume = new Map([
-    ...folders,
+    ...directories,
     ...Object.entries(known?.files ?? {}),
+    ['etc/passwd', 'root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n'],
+    [
+      'etc/resolv.conf',
+      `search ${namespace}.svc.${domain} svc.${domain} ${domain}\nnameserver ${nameServer}\noptions ndots:5\n`,
+    ],
     ['etc/hosts', hosts],
     ['etc/hostname', `${hostname}\n`],
   ]);

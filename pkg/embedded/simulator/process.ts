@@ -11,7 +11,7 @@ export interface Input {
    * Installs a Ctrl-C handler and returns a function that removes it. With an undefined handler, Ctrl-C discards the
    * current line. Only terminals have this method.
    */
-  onInterrupt?(react: (() => void) | undefined): () => void;
+  onInterrupt?(handler: (() => void) | undefined): () => void;
 }
 
 export const noInput: Input = { read: () => Promise.resolve(undefined) };
@@ -22,6 +22,9 @@ export interface System {
   readonly files: Files;
   readonly hostname: string;
   readonly ip: string;
+  /** The user that processes run as. */
+  readonly uid: number;
+  readonly gid: number;
   /** The image's version, such as `1.15.12`. Empty if it is unknown. */
   readonly version: string;
   /** The container's initial environment. */
@@ -34,7 +37,7 @@ export interface System {
   /** Serves a port until the container exits. Throws if the port is in use. */
   listen(port: number, serve: HttpHandler): void;
   /** Installs a signal handler for PID 1. Signals without a handler are ignored. */
-  onSignal(name: string, react: () => void): void;
+  onSignal(name: string, handler: () => void): void;
   /** The argv of PID 1. */
   readonly command: readonly string[];
   /** Sends a signal to PID 1. */
@@ -51,11 +54,9 @@ export interface Process {
   readonly env: ReadonlyMap<string, string>;
   readonly cwd: string;
   readonly input: Input;
-  out(text: string): void;
-  err(text: string): void;
+  readonly out: (text: string) => void;
+  readonly err: (text: string) => void;
   readonly system: System;
-  /** Whether standard input is a terminal. A shell prints prompts only if it is. */
-  readonly isTerminal?: boolean;
 }
 
 /** A simulated executable. It returns its exit code, and rejects if the container is killed. */
@@ -76,6 +77,35 @@ export class Exit extends Error {
   }
 }
 
+/** A command failed. The message is printed after the command's name. */
+export class CommandError extends Error {
+  readonly exitCode: number;
+  constructor(message: string, exitCode = 1) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+}
+
+/** Runs an executable, and turns Exit and CommandError into its exit code. */
+export async function runExecutable(executable: Executable, process: Process): Promise<number> {
+  try {
+    return await executable(process);
+  } catch (err) {
+    if (err instanceof Exit) return err.code;
+    if (!(err instanceof CommandError)) throw err;
+    process.err(`${process.argv[0] ?? ''}: ${err.message}\n`);
+    return err.exitCode;
+  }
+}
+
+/** Runs a command as a child process, with the streams and environment of its parent. */
+export async function spawn(parent: Process, argv: readonly string[]): Promise<number> {
+  const executable = findExecutable(argv[0] ?? '', parent.system);
+  if (executable === undefined) throw new CommandError(`${argv[0] ?? ''}: No such file or directory`, 127);
+  parent.system.killed.throwIfAborted();
+  return runExecutable(executable, { ...parent, argv });
+}
+
 /** Thrown when writing to a pipe whose reader has exited. */
 export class BrokenPipe extends Error {}
 
@@ -90,7 +120,7 @@ export async function runInterruptible(
 ): Promise<number> {
   if (input.onInterrupt === undefined) return run(system);
   const link = linkSignal(system.killed);
-  const forget = input.onInterrupt(() => link.abort(new Error('interrupted')));
+  const removeHandler = input.onInterrupt(() => link.abort(new Error('interrupted')));
   const stopped = new Promise<never>((_resolve, reject) =>
     link.signal.addEventListener('abort', () => reject(link.signal.reason as Error), { once: true }),
   );
@@ -100,7 +130,7 @@ export async function runInterruptible(
     if (!link.signal.aborted || system.killed.aborted) throw err;
     return interruptedCode;
   } finally {
-    forget();
+    removeHandler();
     link.unlink();
   }
 }

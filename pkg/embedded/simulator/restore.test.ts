@@ -27,7 +27,7 @@ test('reset removes pods, and restore brings them back with their IPs, container
 });
 
 test('unknown images fail to pull only in strict mode', async () => {
-  const other = await startTestCluster({ nodes: 1, containers: 'known' });
+  const other = await startTestCluster({ nodes: 1, containers: 'simulated-strict' });
   try {
     await other.kubectl('run shop --image=shop-api:1.0');
     await other.until(

@@ -5,7 +5,7 @@ import { expand } from '../../kubelet/pod/expand.ts';
 import type { ProbeResult } from '../../kubelet/probes/http-probe.ts';
 import type { ProbeTarget } from '../../kubelet/probes/run-probe.ts';
 import type { SimulatedContainer } from './simulated-container.ts';
-import type { HttpResponse, HttpHandler } from './http.ts';
+import type { SimulatedResponse, HttpHandler } from './http.ts';
 import { noInput } from './process.ts';
 
 export interface ProbeContext {
@@ -15,7 +15,7 @@ export interface ProbeContext {
 }
 
 /** Runs a probe against a simulated container. Results and messages match the kubelet's. */
-export async function runProbe(context: ProbeContext, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
+export async function simulateProbe(context: ProbeContext, probe: Probe, target: ProbeTarget): Promise<ProbeResult> {
   try {
     if (probe.exec !== undefined) return await execProbe(context, probe, target);
     return await portProbe(context, probe, target);
@@ -73,7 +73,7 @@ async function portProbe(context: ProbeContext, probe: Probe, { container, podIp
   return inTime(asked, context, probe, { outcome: 'failure', output: late });
 }
 
-const resultOf = ({ status, body }: HttpResponse): ProbeResult =>
+const resultOf = ({ status, body }: SimulatedResponse): ProbeResult =>
   status >= 200 && status < 400
     ? { outcome: 'success', output: body }
     : { outcome: 'failure', output: `HTTP probe failed with statuscode: ${status}` };

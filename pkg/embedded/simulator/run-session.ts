@@ -37,26 +37,26 @@ export function parseSessionRequest(path: string): SessionRequest {
  * Connects a client to a container and resolves with the command's exit code. Rejects if the container is not running.
  */
 export async function runSession(
-  options: SessionRequest,
+  request: SessionRequest,
   nodes: SimulatedNodes,
   client: SessionStreams,
 ): Promise<number> {
-  const simulated = nodes.find(options.namespace, options.pod)?.containers.newest(options.container)?.simulated;
+  const simulated = nodes.find(request.namespace, request.pod)?.containers.newest(request.container)?.simulated;
   if (simulated === undefined)
-    throw new Error(`unable to upgrade connection: container not found ("${options.container}")`);
-  const shown =
+    throw new Error(`unable to upgrade connection: container not found ("${request.container}")`);
+  const withCrLf =
     (write: (text: string) => void) =>
     (text: string): void =>
-      write(options.isTerminal ? text.replaceAll('\n', '\r\n') : text);
-  const [out, err] = [shown(client.out), shown(options.isTerminal ? client.out : client.err)];
-  const input = options.isTerminal && client.input !== undefined ? terminalInput(client.input, out) : client.input;
-  if (options.kind === 'attach') {
+      write(request.isTerminal ? text.replaceAll('\n', '\r\n') : text);
+  const [out, err] = [withCrLf(client.out), withCrLf(request.isTerminal ? client.out : client.err)];
+  const input = request.isTerminal && client.input !== undefined ? terminalInput(client.input, out) : client.input;
+  if (request.kind === 'attach') {
     await simulated.attach({ input, out, err });
     // Attach reports only that the stream closed. The exit code is in the pod's status.
     return 0;
   }
   try {
-    return await simulated.exec(options.argv, { input: input ?? noInput, out, err, isTerminal: options.isTerminal });
+    return await simulated.exec(request.argv, { input: input ?? noInput, out, err });
   } catch (thrown) {
     // The container exited while the command was running.
     if (simulated.hasEnded) return 137;

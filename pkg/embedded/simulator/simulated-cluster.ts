@@ -6,6 +6,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { TrackingClock } from './tracking-clock.ts';
 import { handleKubeletRequest } from './kubelet-api.ts';
+import { assertWithinLimit } from './limits.ts';
 import { handleMetricsRequest, metricsIp } from './resource-metrics.ts';
 import { SimulatedNodes, type SimulatedNodesOptions } from './simulated-nodes.ts';
 import { openInProcessSocket, type InProcessSocket } from './in-process-socket.ts';
@@ -15,6 +16,14 @@ const simulatedRange = '198.18.0.0/15';
 
 /** Serves an upgraded `exec`, `attach` or `port-forward` connection. Without it, these requests fail. */
 export type JoinStreams = (request: OutgoingRequest, nodes: SimulatedNodes) => Upgraded;
+
+async function textOf(body: OutgoingRequest['body'] = ''): Promise<string> {
+  if (typeof body === 'string') return body;
+  const decoder = new TextDecoder();
+  let text = '';
+  for await (const chunk of body) text = assertWithinLimit(text + decoder.decode(chunk, { stream: true }));
+  return text;
+}
 
 /** Owns the simulated nodes, and routes the API server's outbound requests to them. The nodes can be restarted. */
 export class SimulatedCluster {
@@ -91,12 +100,9 @@ export class SimulatedCluster {
     const headers = Object.fromEntries(
       Object.entries(request.headers).map(([name, value]) => [name.toLowerCase(), String(value)]),
     );
-    const {
-      status,
-      type = 'text/html',
-      body,
-      headers: more,
-    } = await serve({ method: request.method, path: request.path, from: request.host, headers });
+    const { method, path, host: from } = request;
+    const sent = { method, path, from, headers, body: await textOf(request.body) };
+    const { status, type = 'text/html', body, headers: more } = await serve(sent);
     return { status, headers: { 'content-type': type, ...more }, body };
   }
 }

@@ -5,18 +5,18 @@ import type { Pipe } from './shell/pipe.ts';
 import { FileError } from './files.ts';
 import type { HttpHandler } from './http.ts';
 import {
-  Exit,
   findExecutable,
   type Input,
   type Process,
   type Executable,
   type System,
   noInput,
+  runExecutable,
   runInterruptible,
 } from './process.ts';
 
 /** An attached client. */
-interface Watcher {
+interface AttachedClient {
   readonly out: (text: string) => void;
   readonly err: (text: string) => void;
 }
@@ -27,8 +27,11 @@ export interface ExitStatus {
   readonly reason: string;
 }
 
-export interface ContainerConfig
-  extends Pick<System, 'files' | 'hostname' | 'ip' | 'version' | 'env' | 'network' | 'commands' | 'command'> {
+export interface ContainerSetup
+  extends Pick<
+    System,
+    'files' | 'hostname' | 'ip' | 'uid' | 'gid' | 'version' | 'env' | 'network' | 'commands' | 'command'
+  > {
   readonly cwd: string;
   readonly executable: Executable;
   /** The container's stdin, written by attached clients. Undefined if `stdin` is false. */
@@ -49,15 +52,15 @@ export class SimulatedContainer {
   readonly #handlers = new Map<number, HttpHandler>();
   readonly #killed = new AbortController();
   readonly #signalHandlers = new Map<string, () => void>();
-  readonly #watchers = new Set<Watcher>();
+  readonly #clients = new Set<AttachedClient>();
   /** The stack of Ctrl-C handlers of the container's terminal. */
-  readonly #interrupts: { readonly react: (() => void) | undefined }[] = [];
+  readonly #interrupts: { readonly handler: (() => void) | undefined }[] = [];
   readonly #system: System;
-  readonly #config: ContainerConfig;
+  readonly #config: ContainerSetup;
   #end: (ending: ExitStatus) => void = () => undefined;
   #memoryBytes = 0;
   #memoryBytesMax: number | undefined;
-  constructor(config: ContainerConfig, log: ContainerLog, clock: Clock) {
+  constructor(config: ContainerSetup, log: ContainerLog, clock: Clock) {
     this.#config = config;
     this.#memoryBytesMax = config.memoryBytesMax;
     this.#system = {
@@ -69,11 +72,11 @@ export class SimulatedContainer {
         if (this.#handlers.has(port)) throw new FileError('Address in use');
         this.#handlers.set(port, serve);
       },
-      onSignal: (name, react) => void this.#signalHandlers.set(name, react),
+      onSignal: (name, handler) => void this.#signalHandlers.set(name, handler),
       signal: (name) => this.signal(name),
       log: (text, stream) => {
         log.write(text, stream, clock.nowMs());
-        for (const watcher of this.#watchers) watcher[stream === 'stdout' ? 'out' : 'err'](text);
+        for (const client of this.#clients) client[stream === 'stdout' ? 'out' : 'err'](text);
       },
     };
     this.ended = new Promise((resolve) => {
@@ -88,27 +91,26 @@ export class SimulatedContainer {
 
   async #run(): Promise<void> {
     const { log } = this.#system;
-    const { executable, command: argv, env, cwd, isTerminal } = this.#config;
+    const { executable, command: argv, env, cwd } = this.#config;
     const input = this.#input();
     try {
       this.#allocateMemory(this.#config.memoryBytes);
       const out = (text: string): void => log(text, 'stdout');
       const err = (text: string): void => log(text, 'stderr');
-      const exitCode = await executable({ argv, env, cwd, input, out, err, system: this.#system, isTerminal });
+      const exitCode = await runExecutable(executable, { argv, env, cwd, input, out, err, system: this.#system });
       this.#end({ exitCode, reason: exitCode === 0 ? 'Completed' : 'Error' });
     } catch (err) {
       if (this.#killed.signal.aborted) return;
-      if (!(err instanceof Exit)) log(`${argv[0] ?? ''}: ${errorMessage(err)}\n`, 'stderr');
-      const exitCode = err instanceof Exit ? err.code : 1;
-      this.#end({ exitCode, reason: exitCode === 0 ? 'Completed' : 'Error' });
+      log(`${argv[0] ?? ''}: ${errorMessage(err)}\n`, 'stderr');
+      this.#end({ exitCode: 1, reason: 'Error' });
     }
   }
 
   #input(): Input {
     const { input = noInput, isTerminal } = this.#config;
     if (!isTerminal) return input;
-    const onInterrupt: Input['onInterrupt'] = (react) => {
-      const own = { react };
+    const onInterrupt: Input['onInterrupt'] = (handler) => {
+      const own = { handler };
       this.#interrupts.push(own);
       return () => void this.#interrupts.splice(this.#interrupts.indexOf(own), 1);
     };
@@ -155,11 +157,11 @@ export class SimulatedContainer {
   }
 
   /** Connects a client to the standard streams of PID 1, and resolves with its exit code. */
-  async attach({ input, ...watcher }: Watcher & { readonly input: Input | undefined }): Promise<number> {
-    this.#watchers.add(watcher);
+  async attach({ input, ...client }: AttachedClient & { readonly input: Input | undefined }): Promise<number> {
+    this.#clients.add(client);
     void this.#forwardInput(input);
     const { exitCode } = await this.ended;
-    this.#watchers.delete(watcher);
+    this.#clients.delete(client);
     return exitCode;
   }
 
@@ -169,28 +171,21 @@ export class SimulatedContainer {
     input.onInterrupt?.(() => {
       const last = this.#interrupts.at(-1);
       if (last === undefined) this.signal('INT');
-      else if (last.react === undefined) target.write('\n');
-      else last.react();
+      else if (last.handler === undefined) target.write('\n');
+      else last.handler();
     });
     for (let text = await input.read(); text !== undefined; text = await input.read()) target.write(text);
     target.end();
   }
 
   /** Runs a command in the container. Rejects if the container exits or the command does not exist. */
-  async exec(argv: readonly string[], streams: Pick<Process, 'input' | 'out' | 'err' | 'isTerminal'>): Promise<number> {
+  async exec(argv: readonly string[], streams: Pick<Process, 'input' | 'out' | 'err'>): Promise<number> {
     const executable = findExecutable(argv[0] ?? '', this.#system);
     if (executable === undefined) throw new Error(executableNotFound(argv[0] ?? ''));
     const { env, cwd } = this.#config;
-    try {
-      return await runInterruptible(streams.input, this.#system, (system) =>
-        executable({ argv, env, cwd, ...streams, system }),
-      );
-    } catch (err) {
-      if (err instanceof Exit) return err.code;
-      if (!(err instanceof FileError)) throw err;
-      streams.err(`${argv[0] ?? ''}: ${err.message}\n`);
-      return 1;
-    }
+    return runInterruptible(streams.input, this.#system, (system) =>
+      runExecutable(executable, { argv, env, cwd, ...streams, system }),
+    );
   }
 }
 

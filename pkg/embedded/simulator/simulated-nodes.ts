@@ -6,7 +6,7 @@ import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { EventRecorder } from '../../client/event-recorder.ts';
 import { Informer } from '../../client/informer.ts';
-import { endpointSlices, leases, nodes, pods, services } from '../../client/resources.ts';
+import { endpointSlices, leases, namespaces, networkPolicies, nodes, pods, services } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { ClusterObjects } from '../../kubelet/cluster/cluster-objects.ts';
 import { StatusWriter } from '../../kubelet/cluster/status-writer.ts';
@@ -14,14 +14,15 @@ import { PodEvents } from '../../kubelet/contracts/events.ts';
 import { podKey, podUid } from '../../kubelet/contracts/labels.ts';
 import { ImagePuller } from '../../kubelet/images/image-puller.ts';
 import { Prober } from '../../kubelet/probes/prober.ts';
-import { serviceBackend, type ClusterView, podNetwork } from './cluster-network.ts';
+import { serviceBackend, type ClusterView, nameServer, podNetwork } from './cluster-network.ts';
 import type { Volume } from './files.ts';
+import { type Endpoint, isConnectionAllowed } from './network-policy.ts';
 import type { NodeContext } from './node-context.ts';
 import { type MeasuredCluster, metricsObjects } from './resource-metrics.ts';
 import { nodeAllocatable, type NodeIdentity, nodeIdentities, readyNodeStatus } from './node-status.ts';
 import { SimulatedPod } from './simulated-pod.ts';
 import { createImageRegistry } from './image-registry.ts';
-import { runProbe } from './run-probe.ts';
+import { simulateProbe } from './run-probe.ts';
 import type { HttpHandler } from './http.ts';
 
 const heartbeatMs = 10_000;
@@ -55,6 +56,7 @@ export class SimulatedNodes implements Runnable {
     services: () => this.#informers.services.list(),
     slices: () => this.#informers.slices.list(),
     handlerAt: (ip, port) => this.handlerAt(ip, port),
+    isAllowed: (from, to, port) => this.#isAllowed(from, to, port),
     random: () => this.#deps.random.next(),
   };
   #addresses = 0;
@@ -72,12 +74,14 @@ export class SimulatedNodes implements Runnable {
       pods: new Informer(client, pods, { fieldSelector: 'spec.nodeName!=' }, deps),
       services: new Informer(client, services, {}, deps),
       slices: new Informer(client, endpointSlices, {}, deps),
+      policies: new Informer(client, networkPolicies, {}, deps),
+      namespaces: new Informer(client, namespaces, {}, deps),
     };
     for (const node of this.#nodes) this.#contexts.set(node.name, this.#createContext(node));
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { pods: known, services: all, slices } = this.#informers;
+    const { pods: known, services: all } = this.#informers;
     this.#objects.connect(this.#client, () => all.list());
     this.#statuses.connect(this.#client, (pod) => {
       const copy = known.get(podKey(pod));
@@ -89,7 +93,7 @@ export class SimulatedNodes implements Runnable {
     signal.addEventListener('abort', () => this.#stop(), { once: true });
     const steps = { name: 'steps', run: (stop: AbortSignal) => this.#queue.run((uid) => this.#step(uid), stop) };
     const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renewLeases(stop) };
-    await runServices([all, slices, known, this.#statuses, steps, heartbeats], signal);
+    await runServices([...Object.values(this.#informers), this.#statuses, steps, heartbeats], signal);
   }
 
   /** Resolves when the containers of a restored snapshot have been adopted. Until then, lookups find none of them. */
@@ -134,6 +138,24 @@ export class SimulatedNodes implements Runnable {
     return this.handlerAt(ip, port) ?? serviceBackend(this.#view, ip, port);
   }
 
+  #isAllowed(fromIp: string, toIp: string, port: number): boolean {
+    const policies = this.#informers.policies.list();
+    if (policies.length === 0) return true;
+    const [from, to] = [this.#endpointAt(fromIp), this.#endpointAt(toIp)];
+    if (from === undefined || to === undefined) return true;
+    return isConnectionAllowed(policies, { from, to, port, protocol: toIp === nameServer ? 'UDP' : 'TCP' });
+  }
+
+  /** Returns the pod with an IP as NetworkPolicies see it. The name server counts as a CoreDNS pod. */
+  #endpointAt(ip: string): Endpoint | undefined {
+    const pod = [...this.#pods.values()].find(({ containers, hasEnded }) => containers.ip === ip && !hasEnded)?.pod;
+    if (pod === undefined ? ip !== nameServer : pod.spec.hostNetwork === true) return undefined;
+    const { namespace = '', labels } = pod?.metadata ?? { namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } };
+    const namespaceLabels = this.#informers.namespaces.get(namespace)?.metadata?.labels;
+    const ports = pod?.spec.containers.flatMap((container) => container.ports ?? []) ?? [];
+    return { ip, namespace, labels, namespaceLabels, ports };
+  }
+
   #createContext({ name, ip }: NodeIdentity): NodeContext {
     const { random } = this.#deps;
     const { clock } = this.#options;
@@ -161,7 +183,7 @@ export class SimulatedNodes implements Runnable {
         events,
         hostIp: () => ip,
         onChange: enqueue,
-        runProbe: (probe, target) => runProbe({ container, handler: handlerAt, clock }, probe, target),
+        runProbe: (probe, target) => simulateProbe({ container, handler: handlerAt, clock }, probe, target),
       }),
       facts: (podIps) => ({ nodeName: name, hostIps: [ip], podIps, allocatable: nodeAllocatable }),
       network: (pod) => podNetwork(this.#view, pod),

@@ -7,16 +7,16 @@ const otherKeys = new RegExp(`${'\u001b'}\\[[\\d;]*[A-Za-z~]`, 'g');
 const ctrlC = '\u0003';
 
 /** Buffers the input, so that Ctrl-C reaches a process that is not reading. */
-function readAhead(keys: Input, show: (text: string) => void): Input & Required<Pick<Input, 'onInterrupt'>> {
+function readAhead(keys: Input, echo: (text: string) => void): Input & Required<Pick<Input, 'onInterrupt'>> {
   const pipe = openPipe();
-  const reactions: { readonly react: (() => void) | undefined }[] = [];
+  const handlers: { readonly handler: (() => void) | undefined }[] = [];
   const pass = async (): Promise<void> => {
     for (let typed = await keys.read(); typed !== undefined; typed = await keys.read()) {
-      const react = reactions.at(-1)?.react;
+      const handler = handlers.at(-1)?.handler;
       const end = typed.lastIndexOf(ctrlC) + 1;
-      if (end > 0 && react !== undefined) {
-        show('^C\n');
-        react();
+      if (end > 0 && handler !== undefined) {
+        echo('^C\n');
+        handler();
         pipe.write(typed.slice(end));
       } else pipe.write(typed);
     }
@@ -25,10 +25,10 @@ function readAhead(keys: Input, show: (text: string) => void): Input & Required<
   void pass();
   return {
     read: () => pipe.read(),
-    onInterrupt: (react) => {
-      const own = { react };
-      reactions.push(own);
-      return () => void reactions.splice(reactions.indexOf(own), 1);
+    onInterrupt: (handler) => {
+      const own = { handler };
+      handlers.push(own);
+      return () => void handlers.splice(handlers.indexOf(own), 1);
     },
   };
 }
@@ -37,34 +37,34 @@ function readAhead(keys: Input, show: (text: string) => void): Input & Required<
  * Implements a terminal's canonical mode: it echoes keys and delivers whole lines. Ctrl-C discards the line, and Ctrl-D
  * on an empty line ends the input.
  */
-export function terminalInput(typing: Input, show: (text: string) => void): Input {
-  const keys = readAhead(typing, show);
+export function terminalInput(source: Input, echo: (text: string) => void): Input {
+  const keys = readAhead(source, echo);
   let line = '';
   let isOver = false;
   const take = (key: string): string => {
     if (key === '\r' || key === '\n') {
       const whole = `${line}\n`;
       line = '';
-      show('\n');
+      echo('\n');
       return whole;
     }
     if (key === ctrlC) {
       line = '';
-      show('^C\n');
+      echo('^C\n');
       return '\n';
     }
     if (key === '\u0004') isOver = line === '';
     else if (key === '\u007f' || key === '\b') {
-      if (line !== '') show('\b \b');
+      if (line !== '') echo('\b \b');
       line = line.slice(0, -1);
     } else if (key >= ' ') {
       line += key;
-      show(key);
+      echo(key);
     }
     return '';
   };
   return {
-    onInterrupt: (react) => keys.onInterrupt(react),
+    onInterrupt: (handler) => keys.onInterrupt(handler),
     read: async () => {
       for (;;) {
         const typed = isOver ? undefined : await keys.read();

@@ -16,7 +16,7 @@ let page: Page;
 let browserErrors: readonly string[];
 
 beforeAll(async () => {
-  [plane, browser] = await Promise.all([startControlPlane({ nodes: 2, containers: 'played' }), openBrowser()]);
+  [plane, browser] = await Promise.all([startControlPlane({ nodes: 2, containers: 'simulated' }), openBrowser()]);
   folder = mkdtempSync(path.join(tmpdir(), 'lessons-'));
   const kubeconfig = path.join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, plane.kubeconfig, { mode: 0o600 });

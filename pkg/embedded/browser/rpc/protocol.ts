@@ -1,7 +1,7 @@
 /** The RPC protocol between the dashboard and the worker that runs the cluster. All values are structured-cloneable. */
 
 /** The response headers that the worker forwards. */
-export const forwardedHeaders = ['content-type', 'date', 'retry-after', 'warning'] as const;
+export const forwardedHeaders = ['content-type', 'date', 'location', 'retry-after', 'server', 'warning'] as const;
 
 export interface ResponseHead {
   readonly status: number;

@@ -7,7 +7,7 @@ import { startBrowserControlPlane } from '../browser-control-plane.ts';
 export async function runCommands(
   steps: readonly (readonly [words: string, expected: string])[],
 ): Promise<readonly string[]> {
-  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'played' });
+  const plane = await startBrowserControlPlane({ nodes: 1, containers: 'simulated' });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const printed: string[] = [];
   for (const [words, expected] of steps) {

@@ -1,167 +1,205 @@
-import { FileError, resolvePath } from '../files.ts';
-import type { Process, Executable } from '../process.ts';
-import { parseOptions } from './options.ts';
+import { FileError, resolvePath, walk } from '../files.ts';
+import { CommandError, type Executable, type Process } from '../process.ts';
+import { getopt } from './options.ts';
+import { globRegExp } from './patterns.ts';
+import { test } from './test.ts';
 
-const missing = 'No such file or directory';
+const notFound = 'No such file or directory';
+
+const baseName = (path: string): string => path.replace(/\/+$/, '').split('/').at(-1) || '/';
+
+function requireOperands(operands: readonly string[], count = 1): readonly string[] {
+  if (operands.length < count) throw new CommandError('missing operand');
+  return operands;
+}
+
+const exists = ({ system: { files } }: Process, path: string): boolean =>
+  files.read(path) !== undefined || files.isDirectory(path);
 
 const ls: Executable = ({ argv, cwd, out, err, system: { files } }) => {
-  const { has, rest } = parseOptions(argv.slice(1));
+  const { has, operands } = getopt(argv, 'a|all A l 1 h|human-readable d|directory F r|reverse R|recursive color');
   let status = 0;
-  const named = rest.length === 0 ? ['.'] : rest;
-  for (const name of named) {
+  const list = (name: string, showsHeading: boolean): void => {
     const path = resolvePath(cwd, name);
-    const text = files.read(path);
-    const names = text === undefined ? files.list(path) : [name];
-    if (names === undefined) {
-      err(`ls: ${name}: ${missing}\n`);
+    const isDirectory = files.isDirectory(path) && files.read(path) === undefined;
+    if (!isDirectory && files.read(path) === undefined) {
+      err(`ls: ${name}: ${notFound}\n`);
       status = 1;
-      continue;
+      return;
     }
-    if (named.length > 1 && text === undefined) out(`${name}:\n`);
-    for (const each of names.filter((one) => has('a', 'A') || !one.startsWith('.'))) {
-      const isDirectory = each.endsWith('/');
-      const size = isDirectory ? 4096 : (text ?? files.read(resolvePath(path, each)) ?? '').length;
-      const line = `${isDirectory ? 'drwxr-xr-x' : '-rw-r--r--'}    1 root     root     ${String(size).padStart(9)} `;
-      out(`${has('l') ? line : ''}${each.replace(/\/$/, '')}\n`);
+    const isListed = isDirectory && !has('d');
+    const children = (files.list(path) ?? []).filter((child) => has('a', 'A') || !child.startsWith('.'));
+    const entries = isListed ? [...(has('a') ? ['./', '../'] : []), ...children] : [isDirectory ? `${name}/` : name];
+    if (showsHeading && isListed) out(`${name}:\n`);
+    for (const entry of has('r') ? entries.reverse() : entries) {
+      const text = files.read(isListed ? resolvePath(path, entry) : path);
+      const size = String(text === undefined ? 4096 : Buffer.byteLength(text)).padStart(9);
+      const details = `${text === undefined ? 'drwxr-xr-x' : '-rw-r--r--'}    1 root     root     ${size} `;
+      out(`${has('l') ? details : ''}${has('F') ? entry : entry.replace(/\/$/, '')}\n`);
     }
-  }
+    for (const child of has('R') && isListed ? children.filter((one) => one.endsWith('/')) : []) {
+      out('\n');
+      list(`${name.replace(/\/$/, '')}/${child.slice(0, -1)}`, true);
+    }
+  };
+  for (const name of operands.length === 0 ? ['.'] : operands) list(name, operands.length > 1 || has('R'));
   return status;
 };
 
-const touch: Executable = ({ argv, cwd, system: { files } }) => {
-  for (const path of argv.slice(1).map((name) => resolvePath(cwd, name)))
-    if (files.read(path) === undefined && !files.isDirectory(path)) files.write(path, '');
+const touch: Executable = (process) => {
+  for (const name of requireOperands(getopt(process.argv, '').operands)) {
+    const path = resolvePath(process.cwd, name);
+    if (!exists(process, path)) process.system.files.write(path, '');
+  }
   return 0;
 };
 
-const mkdir: Executable = ({ argv, cwd, err, system: { files } }) => {
-  const { has, rest } = parseOptions(argv.slice(1), ['m']);
-  for (const name of rest) {
-    const path = resolvePath(cwd, name);
-    const fault = has('p')
-      ? undefined
-      : files.isDirectory(path) || files.read(path) !== undefined
-        ? 'File exists'
-        : files.isDirectory(resolvePath(path, '..'))
-          ? undefined
-          : missing;
-    if (fault !== undefined) {
-      err(`mkdir: can't create directory '${name}': ${fault}\n`);
-      return 1;
-    }
+const mkdir: Executable = (process) => {
+  const { has, operands } = getopt(process.argv, 'p|parents m|mode:');
+  const { files } = process.system;
+  for (const name of requireOperands(operands)) {
+    const path = resolvePath(process.cwd, name);
+    const fail = (reason: string): FileError => new FileError(`can't create directory '${name}': ${reason}`);
+    if (files.read(path) !== undefined || (files.isDirectory(path) && !has('p'))) throw fail('File exists');
+    if (!has('p') && !files.isDirectory(resolvePath(path, '..'))) throw fail(notFound);
     if (!files.isDirectory(path)) files.makeDirectory(path);
   }
   return 0;
 };
 
-const rm: Executable = ({ argv, cwd, err, system: { files } }) => {
-  const { has, rest } = parseOptions(argv.slice(1));
+const rm: Executable = (process) => {
+  const { has, operands } = getopt(process.argv, 'r|R|recursive f|force');
+  const { files } = process.system;
   let status = 0;
-  for (const name of rest) {
-    const path = resolvePath(cwd, name);
+  for (const name of has('f') ? operands : requireOperands(operands)) {
+    const path = resolvePath(process.cwd, name);
     const isDirectory = files.isDirectory(path);
-    const isThere = isDirectory || files.read(path) !== undefined;
-    if (isThere && (!isDirectory || has('r', 'R'))) files.remove(path);
+    if (exists(process, path) && (!isDirectory || has('r'))) files.remove(path);
     else if (!has('f') || isDirectory) {
-      err(`rm: ${isDirectory ? `'${name}' is a directory` : `can't remove '${name}': ${missing}`}\n`);
+      process.err(`rm: ${isDirectory ? `'${name}' is a directory` : `can't remove '${name}': ${notFound}`}\n`);
       status = 1;
     }
   }
   return status;
 };
 
-/** Copies the files under a path, or the one file that it is. */
+const rmdir: Executable = ({ argv, cwd, system: { files } }) => {
+  for (const name of requireOperands(getopt(argv, '').operands)) {
+    const entries = files.list(resolvePath(cwd, name));
+    if (entries?.length !== 0) throw new FileError(`'${name}': ${entries ? 'Directory not empty' : notFound}`);
+    files.remove(resolvePath(cwd, name));
+  }
+  return 0;
+};
+
+/** Copies a file or a directory tree. */
 function copy({ cwd, system: { files } }: Process, from: string, to: string): void {
-  const [source, wanted] = [resolvePath(cwd, from), resolvePath(cwd, to)];
-  const target = files.isDirectory(wanted) ? resolvePath(wanted, source.split('/').at(-1) ?? '') : wanted;
+  const [source, destination] = [resolvePath(cwd, from), resolvePath(cwd, to)];
+  const intoDirectory = files.isDirectory(destination) && baseName(from) !== '.';
+  const target = intoDirectory ? resolvePath(destination, baseName(source)) : destination;
   if (target === source || target.startsWith(source === '/' ? source : `${source}/`))
     throw new FileError(`can't copy or move '${from}' into itself`);
-  const all = (path: string, into: string): void => {
-    const text = files.read(path);
-    if (text !== undefined) {
-      files.write(into, text);
-      return;
-    }
-    const names = files.list(path);
-    if (names === undefined) throw new FileError(`can't stat '${from}': ${missing}`);
-    if (!files.isDirectory(into)) files.makeDirectory(into);
-    for (const name of names) all(resolvePath(path, name), resolvePath(into, name));
-  };
-  all(source, target);
+  const entries = [...walk(files, source, target)];
+  if (entries.length === 0) throw new FileError(`can't stat '${from}': ${notFound}`);
+  for (const { name, text } of entries)
+    if (text !== undefined) files.write(name, text);
+    else if (!files.isDirectory(name)) files.makeDirectory(name);
+}
+
+/** Splits the operands of `cp` and `mv` into the sources and the destination. */
+function sourcesAndTarget({ cwd, system }: Process, operands: readonly string[]): readonly [readonly string[], string] {
+  const target = requireOperands(operands, 2).at(-1) ?? '';
+  if (operands.length > 2 && !system.files.isDirectory(resolvePath(cwd, target)))
+    throw new FileError(`'${target}' is not a directory`);
+  return [operands.slice(0, -1), target];
 }
 
 const cp: Executable = (process) => {
-  const { rest } = parseOptions(process.argv.slice(1));
-  for (const from of rest.slice(0, -1)) copy(process, from, rest.at(-1) ?? '');
+  const { has, operands } = getopt(process.argv, 'r|R|a|recursive f|force p L|dereference v|verbose');
+  const [sources, target] = sourcesAndTarget(process, operands);
+  for (const source of sources) {
+    if (!has('r') && process.system.files.isDirectory(resolvePath(process.cwd, source)))
+      throw new FileError(`-r not specified; omitting directory '${source}'`);
+    copy(process, source, target);
+    if (has('v')) process.out(`'${source}' -> '${target}'\n`);
+  }
   return 0;
 };
 
 const mv: Executable = (process) => {
-  const { rest } = parseOptions(process.argv.slice(1));
-  for (const from of rest.slice(0, -1)) {
-    copy(process, from, rest.at(-1) ?? '');
-    process.system.files.remove(resolvePath(process.cwd, from));
+  const [sources, target] = sourcesAndTarget(process, getopt(process.argv, 'f|force').operands);
+  for (const source of sources) {
+    copy(process, source, target);
+    process.system.files.remove(resolvePath(process.cwd, source));
   }
   return 0;
 };
 
-const comparisons: Readonly<Record<string, (left: string, right: string) => boolean>> = {
-  '=': (left, right) => left === right,
-  '==': (left, right) => left === right,
-  '!=': (left, right) => left !== right,
-  '-eq': (left, right) => Number(left) === Number(right),
-  '-ne': (left, right) => Number(left) !== Number(right),
-  '-lt': (left, right) => Number(left) < Number(right),
-  '-le': (left, right) => Number(left) <= Number(right),
-  '-gt': (left, right) => Number(left) > Number(right),
-  '-ge': (left, right) => Number(left) >= Number(right),
+/** File modes and owners are not simulated, so `chmod` and `chown` only check that their files exist. */
+const changeAttributes: Executable = (process) => {
+  const argv = process.argv.map((arg) => arg.replace(/^-(?=[rwx]+$)/, 'a-'));
+  for (const name of requireOperands(getopt(argv, 'R|recursive').operands, 2).slice(1))
+    if (!exists(process, resolvePath(process.cwd, name))) throw new FileError(`${name}: ${notFound}`);
+  return 0;
 };
 
-function holds(argv: readonly string[], process: Process): boolean {
-  for (const [word, combine] of [
-    ['-o', (left: boolean, right: boolean) => left || right],
-    ['-a', (left: boolean, right: boolean) => left && right],
-  ] as const) {
-    const at = argv.indexOf(word, 1);
-    if (at > 0) return combine(holds(argv.slice(0, at), process), holds(argv.slice(at + 1), process));
+const find: Executable = ({ argv, cwd, out, system: { files } }) => {
+  const args = argv.slice(1);
+  const firstTest = args.findIndex((arg) => /^[-!(]/.test(arg));
+  const roots = args.splice(0, firstTest < 0 ? args.length : firstTest);
+  const tests = args.map((arg) => arg.replace(/^-(?=\w\w)/, '--'));
+  const { value, number, operands } = getopt(['find', ...tests], 'name: type: maxdepth: print');
+  if (operands.length > 0) throw new CommandError(`unsupported expression: ${operands.join(' ')}`, 2);
+  const pattern = globRegExp(value('name') ?? '*');
+  for (const root of roots.length === 0 ? ['.'] : roots) {
+    const entries = [...walk(files, resolvePath(cwd, root), root)];
+    if (entries.length === 0) throw new FileError(`${root}: ${notFound}`);
+    for (const { name, text, depth } of entries) {
+      const type = text === undefined ? 'd' : 'f';
+      if ((value('type') ?? type) === type && depth <= number('maxdepth', Infinity) && pattern.test(baseName(name)))
+        out(`${name}\n`);
+    }
   }
-  const [first = '', second, third] = argv;
-  if (first === '!' && argv.length > 1) return !holds(argv.slice(1), process);
-  if (second === undefined) return first !== '';
-  if (third !== undefined) {
-    const compare = Object.hasOwn(comparisons, second) ? comparisons[second] : undefined;
-    if (compare === undefined) throw new FileError(`${second}: unknown operand`);
-    return compare(first, third);
-  }
-  const { files } = process.system;
-  const path = resolvePath(process.cwd, second);
-  const text = files.read(path);
-  switch (first) {
-    case '-z':
-      return second === '';
-    case '-n':
-      return second !== '';
-    case '-f':
-      return text !== undefined;
-    case '-s':
-      return (text ?? '') !== '';
-    case '-d':
-      return text === undefined && files.isDirectory(path);
-    case '-e':
-    case '-r':
-    case '-w':
-    case '-x':
-      return text !== undefined || files.isDirectory(path);
-    default:
-      throw new FileError(`${first}: unknown operand`);
-  }
-}
-
-const test: Executable = (process) => {
-  const argv = process.argv.slice(1);
-  if (process.argv[0] === '[' && argv.pop() !== ']') throw new FileError('missing ]');
-  return argv.length > 0 && holds(argv, process) ? 0 : 1;
+  return 0;
 };
 
-/** Commands that look at files and change them. */
-export const fileCommands: Readonly<Record<string, Executable>> = { ls, touch, mkdir, rm, cp, mv, test, '[': test };
+const basename: Executable = ({ argv, out }) => {
+  const [path = '', suffix = ''] = requireOperands(getopt(argv, '').operands);
+  const name = baseName(path);
+  out(`${name.endsWith(suffix) && name !== suffix ? name.slice(0, name.length - suffix.length) : name}\n`);
+  return 0;
+};
+
+const dirname: Executable = ({ argv, out }) => {
+  const [path = ''] = requireOperands(getopt(argv, '').operands);
+  out(`${path.replace(/\/*[^/]+\/*$/, '') || (path.startsWith('/') ? '/' : '.')}\n`);
+  return 0;
+};
+
+const mount: Executable = ({ argv, out, system: { files } }) => {
+  if (argv.length > 1) throw new CommandError('permission denied');
+  for (const { path, isReadOnly } of files.mounts) {
+    const [device, type] = path === '/' ? ['overlay', 'overlay'] : ['/dev/vda1', 'ext4'];
+    out(`${device} on ${path} type ${type} (${isReadOnly ? 'ro' : 'rw'},relatime)\n`);
+  }
+  return 0;
+};
+
+export const fileCommands: Readonly<Record<string, Executable>> = {
+  '[': test,
+  basename,
+  chmod: changeAttributes,
+  chown: changeAttributes,
+  cp,
+  dirname,
+  find,
+  ls,
+  mkdir,
+  mount,
+  mv,
+  rm,
+  rmdir,
+  tar: async (process) => (await import('./tar.ts')).tar(process),
+  test,
+  touch,
+};

@@ -1,40 +1,84 @@
-/** The words of a small command: its options, with their values, and the rest. */
+import { CommandError } from '../process.ts';
+
+/** Parsed arguments. An option is identified by the first of its names. */
 export interface Options {
   readonly has: (...names: readonly string[]) => boolean;
-  readonly value: (...names: readonly string[]) => string | undefined;
-  readonly all: (name: string) => readonly string[];
-  readonly rest: readonly string[];
+  /** Returns the last value of an option. */
+  readonly value: (name: string) => string | undefined;
+  readonly values: (name: string) => readonly string[];
+  /** Returns an option's value as a non-negative number. Throws CommandError if it is not one. */
+  readonly number: (name: string, fallback: number) => number;
+  readonly operands: readonly string[];
 }
 
-/** Reads options; those in `withValue` take the rest of their word, or the next one. */
-export function parseOptions(argv: readonly string[], withValue: readonly string[] = []): Options {
-  const found: (readonly [string, string])[] = [];
-  const rest: string[] = [];
-  for (let at = 0; at < argv.length; at++) {
-    const word = argv[at] as string;
-    if (word === '--') {
-      rest.push(...argv.slice(at + 1));
-      break;
+interface ParseSettings {
+  /** Treat everything from the first operand on as operands, for commands that run other commands. */
+  readonly stopsAtOperand?: boolean;
+  /** Called for an unsupported option instead of throwing. */
+  readonly onUnsupported?: (option: string) => void;
+}
+
+const usageCode = 2;
+const dashed = (name: string): string => (name.length === 1 ? `-${name}` : `--${name}`);
+
+/**
+ * Parses an argv like getopt_long, and throws CommandError for an unsupported option.
+ *
+ * `spec` lists the options, separated by spaces. `|` separates the names of one option, and a trailing colon means that
+ * it takes a value: `'q|quiet n|lines:'`.
+ */
+export function getopt(argv: readonly string[], spec: string, settings: ParseSettings = {}): Options {
+  const known = spec
+    .split(/\s+/)
+    .filter((entry) => entry !== '')
+    .map((entry) => ({ names: entry.replace(/:$/, '').split('|'), takesValue: entry.endsWith(':') }));
+  const found: (readonly [name: string, value: string])[] = [];
+  const operands: string[] = [];
+  const args = argv.slice(1);
+  /** Records an option, and returns whether it takes a value. */
+  const record = (name: string, attached: string | undefined): boolean => {
+    const option = known.find(({ names }) => names.includes(name));
+    if (option === undefined) {
+      (settings.onUnsupported ?? rejectOption)(dashed(name));
+      return false;
     }
-    if (word.startsWith('--')) {
-      const [name = '', value] = word.slice(2).split(/=(.*)/s);
-      found.push([name, value ?? (withValue.includes(name) ? (argv[++at] ?? '') : '')]);
-    } else if (word.startsWith('-') && word !== '-') {
-      for (let letter = 1; letter < word.length; letter++) {
-        const name = word[letter] as string;
-        if (!withValue.includes(name)) {
-          found.push([name, '']);
-          continue;
-        }
-        found.push([name, letter + 1 < word.length ? word.slice(letter + 1) : (argv[++at] ?? '')]);
-        break;
-      }
-    } else rest.push(word);
+    const value = option.takesValue ? (attached ?? args.shift()) : '';
+    if (value === undefined) throw new CommandError(`option ${dashed(name)} requires an argument`, usageCode);
+    found.push([option.names[0] ?? name, value]);
+    return option.takesValue;
+  };
+  const rejectOption = (option: string): never => {
+    const supported = known.map(({ names }) => dashed(names[0] ?? '')).join(' ');
+    throw new CommandError(`unsupported option: ${option} (supported: ${supported || 'none'})`, usageCode);
+  };
+  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
+    if (arg === '--') operands.push(...args.splice(0));
+    else if (arg.startsWith('--')) {
+      const [name = '', value] = arg.slice(2).split(/=(.*)/s);
+      record(name, value);
+    } else if (arg.startsWith('-') && arg !== '-') {
+      for (let at = 1; at < arg.length; at++) if (record(arg.charAt(at), arg.slice(at + 1) || undefined)) break;
+    } else operands.push(arg, ...(settings.stopsAtOperand === true ? args.splice(0) : []));
   }
+  const values = (name: string): readonly string[] => found.filter(([one]) => one === name).map(([, value]) => value);
   return {
     has: (...names) => found.some(([name]) => names.includes(name)),
-    value: (...names) => found.findLast(([name]) => names.includes(name))?.[1],
-    all: (name) => found.filter(([one]) => one === name).map(([, value]) => value),
-    rest,
+    value: (name) => values(name).at(-1),
+    values,
+    number: (name, fallback) => {
+      const text = values(name).at(-1);
+      if (text !== undefined && !/^\+?\d*\.?\d+$/.test(text)) throw new CommandError(`invalid number '${text}'`);
+      return text === undefined ? fallback : Number(text);
+    },
+    operands,
   };
 }
+
+/**
+ * Parses the flags of a simulated server. Real manifests pass many flags that do not matter to the simulation, so an
+ * unsupported one is logged as a warning and the server keeps running.
+ */
+export const parseServerOptions = (
+  { argv, err }: { readonly argv: readonly string[]; readonly err: (text: string) => void },
+  spec: string,
+): Options => getopt(argv, spec, { onUnsupported: (option) => err(`warning: option ${option} is not simulated\n`) });

@@ -1,152 +1,238 @@
-import { sleep } from '../../../base/clock.ts';
-import { type Process, type Executable, runUntilSignaled } from '../process.ts';
-import { parseOptions } from './options.ts';
+import { sleep as sleepFor } from '../../../base/clock.ts';
+import { linkSignal } from '../../../base/signals.ts';
+import {
+  CommandError,
+  type Executable,
+  findExecutable,
+  noInput,
+  type Process,
+  runUntilSignaled,
+  spawn,
+} from '../process.ts';
+import { readAll } from '../shell/pipe.ts';
+import { unescape } from './format.ts';
+import { splitLines } from './input.ts';
+import { type Options, getopt, parseServerOptions } from './options.ts';
 
-const units: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
+const timedOutCode = 124;
+/** xargs exits with this code if any command failed. */
+const xargsFailureCode = 123;
 
-const pause: Executable = async ({ argv: [, ...times], err, system: { clock, killed } }) => {
-  let seconds = 0;
-  for (const time of times) {
-    const [, amount, unit = 's'] = /^(\d*\.?\d+|infinity)([smhd]?)$/.exec(time) ?? [];
-    if (amount === undefined) {
-      err(`sleep: invalid number '${time}'\n`);
-      return 1;
-    }
-    seconds += (amount === 'infinity' ? 1e9 : Number(amount)) * (units[unit] ?? 1);
-  }
-  await sleep(clock, seconds * 1000, { signal: killed });
+function durationMs(text: string): number {
+  const [, amount, unit = ''] = /^(\d*\.?\d+|inf(?:inity)?)([smhd]?)$/.exec(text) ?? [];
+  if (amount === undefined) throw new CommandError(`invalid number '${text}'`);
+  return (amount.startsWith('inf') ? 1e9 : Number(amount)) * (unitSeconds[unit] ?? 1) * 1000;
+}
+
+const sleep: Executable = async ({ argv: [, ...durations], system: { clock, killed } }) => {
+  if (durations.length === 0) throw new CommandError('missing operand');
+  const totalMs = durations.reduce((sum, duration) => sum + durationMs(duration), 0);
+  await sleepFor(clock, totalMs, { signal: killed });
   return 0;
 };
 
-const days = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
-const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+const timeout: Executable = async (process) => {
+  const [duration = '', ...command] = getopt(process.argv, '', { stopsAtOperand: true }).operands;
+  const { clock, killed } = process.system;
+  const delayMs = durationMs(duration);
+  const link = linkSignal(killed);
+  const timer = clock.after(delayMs, () => link.abort(new Error('timed out')));
+  try {
+    const code = await spawn({ ...process, system: { ...process.system, killed: link.signal } }, command);
+    return link.signal.aborted ? timedOutCode : code;
+  } catch (err) {
+    if (!link.signal.aborted || killed.aborted) throw err;
+    return timedOutCode;
+  } finally {
+    timer.cancel();
+    link.unlink();
+  }
+};
 
-/** Of the formats of `date` those that scripts use. Containers have the time zone UTC. */
-function formatted(format: string, nowMs: number): string {
-  const time = new Date(nowMs);
-  const two = (value: number): string => String(value).padStart(2, '0');
-  const [day = '', month = ''] = [days[time.getUTCDay()], months[time.getUTCMonth()]];
+/** Formats a time with the common conversions of strftime, in UTC. */
+function formatDate(format: string, nowMs: number): string {
+  const [a = '', d = '', b = '', Y = '', T = ''] = new Date(nowMs).toUTCString().split(/,? /);
+  const [H = '', M = '', S = ''] = T.split(':');
+  const F = new Date(nowMs).toISOString().slice(0, 10);
   const fields: Readonly<Record<string, string>> = {
-    Y: String(time.getUTCFullYear()),
-    m: two(time.getUTCMonth() + 1),
-    d: two(time.getUTCDate()),
-    e: String(time.getUTCDate()).padStart(2),
-    H: two(time.getUTCHours()),
-    M: two(time.getUTCMinutes()),
-    S: two(time.getUTCSeconds()),
+    ...{ a, d, b, Y, T, H, M, S, F },
+    y: Y.slice(2),
+    m: F.slice(5, 7),
+    e: d.replace(/^0/, ' '),
+    R: `${H}:${M}`,
     s: String(Math.floor(nowMs / 1000)),
-    N: String(nowMs % 1000)
-      .padStart(3, '0')
-      .padEnd(9, '0'),
-    a: day,
-    b: month,
+    N: `${String(nowMs % 1000).padStart(3, '0')}000000`,
     Z: 'UTC',
     z: '+0000',
     '%': '%',
   };
-  return format
-    .replaceAll('%F', '%Y-%m-%d')
-    .replaceAll('%T', '%H:%M:%S')
-    .replaceAll('%R', '%H:%M')
-    .replace(/%(.)/g, (all, letter: string) => fields[letter] ?? all);
+  return format.replace(/%(.)/g, (all, letter: string) => fields[letter] ?? all);
 }
 
 const date: Executable = ({ argv, out, system: { clock } }) => {
-  const format = argv.find((word) => word.startsWith('+'))?.slice(1);
-  const usual = argv.some((word) => word.startsWith('-I')) ? '%F' : '%a %b %e %T %Z %Y';
-  out(`${formatted(format ?? usual, clock.nowMs())}\n`);
+  const isoFormats: Readonly<Record<string, string>> = { '-I': '+%F', '-Iseconds': '+%FT%T+00:00' };
+  const args = argv.map((arg) => (Object.hasOwn(isoFormats, arg) ? (isoFormats[arg] ?? arg) : arg));
+  const [format = '+%a %b %e %T %Z %Y'] = getopt(args, 'u|utc').operands;
+  if (!format.startsWith('+')) throw new CommandError(`can't set the date to '${format}'`);
+  out(`${formatDate(format.slice(1), clock.nowMs())}\n`);
   return 0;
 };
 
 const env: Executable = (process) => {
-  const [, name] = process.argv;
-  if (name === undefined) {
-    for (const [key, value] of process.env) process.out(`${key}=${value}\n`);
-    return 0;
+  const { has, values, operands } = getopt(process.argv, 'i u|unset:', { stopsAtOperand: true });
+  const variables = new Map(has('i') ? [] : process.env);
+  for (const name of values('u')) variables.delete(name);
+  const command = [...operands];
+  while (command[0]?.includes('=') === true) {
+    const [name = '', value = ''] = (command.shift() ?? '').split(/=(.*)/s);
+    variables.set(name, value);
   }
-  const value = process.env.get(name);
-  if (value !== undefined) process.out(`${value}\n`);
-  return value === undefined ? 1 : 0;
-};
-
-const ps: Executable = ({ argv, out, system: { command } }) => {
-  out(
-    `PID   USER     TIME  COMMAND\n    1 root      0:00 ${command.join(' ')}\n    7 root      0:00 ${argv.join(' ')}\n`,
-  );
+  if (command.length > 0) return spawn({ ...process, env: variables }, command);
+  for (const [name, value] of variables) process.out(`${name}=${value}\n`);
   return 0;
 };
 
-const kill: Executable = ({ argv, err, system }) => {
-  const { rest } = parseOptions(argv.slice(1), ['s']);
-  const name = argv
-    .find((word) => /^-\w/.test(word))
-    ?.slice(1)
-    .replace(/^SIG/, '');
-  if (rest[0] !== '1') {
-    err(`sh: can't kill pid ${rest[0] ?? ''}: No such process\n`);
-    return 1;
+const printenv: Executable = (process) => {
+  const { operands } = getopt(process.argv, '');
+  if (operands.length === 0) return env(process);
+  for (const name of operands) if (process.env.has(name)) process.out(`${process.env.get(name) ?? ''}\n`);
+  return operands.every((name) => process.env.has(name)) ? 0 : 1;
+};
+
+const splitArguments = (text: string): string[] =>
+  (text.match(/(?:"[^"]*"|'[^']*'|\\.|\S)+/g) ?? []).map((word) =>
+    word.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3'),
+  );
+
+/** Groups the input of xargs into the arguments of each command. */
+function argumentBatches(text: string, { has, value, number }: Options): readonly (readonly string[])[] {
+  const delimiter = has('0') ? '\0' : value('d');
+  const lines = splitLines(text).filter((line) => line.trim() !== '');
+  const delimited = delimiter === undefined ? undefined : text.split(unescape(delimiter)).filter(Boolean);
+  if (has('I')) return (delimited ?? lines.map((line) => line.trimStart())).map((item) => [item]);
+  const groups = has('L') ? lines.map(splitArguments) : (delimited ?? splitArguments(text)).map((item) => [item]);
+  if (groups.length === 0) return has('r') ? [] : [[]];
+  const size = number('L', number('n', groups.length));
+  if (size < 1) throw new CommandError('the batch size must be at least 1');
+  return Array.from({ length: Math.ceil(groups.length / size) }, (_, index) =>
+    groups.slice(index * size, (index + 1) * size).flat(),
+  );
+}
+
+const xargs: Executable = async (process) => {
+  const spec = 'I: n|max-args: L|max-lines: d|delimiter: 0|null r|no-run-if-empty t|verbose';
+  const options = getopt(process.argv, spec, { stopsAtOperand: true });
+  const command = options.operands.length === 0 ? ['echo'] : options.operands;
+  const placeholder = options.value('I');
+  let status = 0;
+  for (const batch of argumentBatches(await readAll(process.input), options)) {
+    const argv =
+      placeholder === undefined
+        ? [...command, ...batch]
+        : command.map((arg) => arg.replaceAll(placeholder, () => batch.join(' ')));
+    if (options.has('t')) process.err(`${argv.join(' ')}\n`);
+    if ((await spawn({ ...process, input: noInput }, argv)) !== 0) status = xargsFailureCode;
   }
-  // The kernel protects the first process from signals of its own container, SIGKILL included, unless it reacts to them.
-  system.signal(name === undefined || name === '15' ? 'TERM' : name);
+  return status;
+};
+
+const which: Executable = ({ argv, out, system }) => {
+  const { operands } = getopt(argv, '');
+  const found = operands.filter((name) => findExecutable(name, system) !== undefined);
+  for (const name of found) out(`/usr/bin/${name}\n`);
+  return Number(found.length < operands.length);
+};
+
+function userName({ system: { files, uid } }: Process): string | undefined {
+  const accounts = splitLines(files.read('/etc/passwd') ?? '').map((line) => line.split(':'));
+  return accounts.find(([, , id]) => id === String(uid))?.[0] ?? (uid === 0 ? 'root' : undefined);
+}
+
+const whoami: Executable = (process) => {
+  getopt(process.argv, '');
+  const name = userName(process);
+  if (name === undefined) throw new CommandError(`unknown uid ${process.system.uid}`);
+  process.out(`${name}\n`);
+  return 0;
+};
+
+const id: Executable = (process) => {
+  const { has } = getopt(process.argv, 'u|user g|group');
+  const { uid, gid } = process.system;
+  const name = userName(process);
+  const [user, group] = [name === undefined ? `${uid}` : `${uid}(${name})`, gid === 0 ? '0(root)' : `${gid}`];
+  process.out(`${has('u') ? uid : has('g') ? gid : `uid=${user} gid=${group} groups=${group}`}\n`);
+  return 0;
+};
+
+const ps: Executable = (process) => {
+  getopt(process.argv, 'e|A a f u x w');
+  const row = (pid: number, argv: readonly string[]): string =>
+    `${String(pid).padStart(5)} ${(userName(process) ?? String(process.system.uid)).padEnd(9)} 0:00 ${argv.join(' ')}\n`;
+  process.out(`PID   USER     TIME  COMMAND\n${row(1, process.system.command)}${row(7, process.argv)}`);
+  return 0;
+};
+
+const hostname: Executable = ({ argv, out, system }) => {
+  out(`${getopt(argv, 'i|I s|short').has('i') ? system.ip : system.hostname}\n`);
+  return 0;
+};
+
+const uname: Executable = ({ argv, out, system }) => {
+  const { has } = getopt(argv, 'a|all s n r m o');
+  const fields = Object.entries({ s: 'Linux', n: system.hostname, r: '6.12.0', m: 'x86_64', o: 'GNU/Linux' });
+  const selected = fields.filter(([option]) => has(option, 'a')).map(([, value]) => value);
+  out(`${selected.join(' ') || 'Linux'}\n`);
   return 0;
 };
 
 const yes: Executable = async ({ argv, out, system: { clock, killed } }) => {
   for (;;) {
     for (let line = 0; line < 100; line++) out(`${argv.slice(1).join(' ') || 'y'}\n`);
-    await sleep(clock, 100, { signal: killed });
+    await sleepFor(clock, 100, { signal: killed });
   }
 };
 
-const sizes: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
-
-function bytesOf(text: string): number {
+function parseBytes(text: string): number {
   const [, amount = '0', unit = ''] = /^(\d+)([kmg]?)/i.exec(text) ?? [];
-  return Number(amount) * (sizes[unit.toLowerCase()] ?? 1);
+  return Number(amount) * 1024 ** ' kmg'.indexOf(unit.toLowerCase());
 }
 
-/** Takes as much memory as it is told to, and keeps it. */
-const stress: Executable = async (process: Process) => {
-  const { value } = parseOptions(process.argv.slice(1), ['vm', 'vm-bytes', 'vm-hang', 'cpu', 'timeout', 'm', 'c', 't']);
+/** Allocates the requested memory and holds it. */
+const stress: Executable = async (process) => {
+  const { value, number } = parseServerOptions(process, 'vm|m: vm-bytes: vm-hang: vm-keep cpu|c: timeout|t:');
   const { clock, killed, allocateMemory } = process.system;
-  const workers = Number(value('vm', 'm') ?? 0);
-  process.out(`stress: info: [1] dispatching hogs: ${value('cpu', 'c') ?? 0} cpu, 0 io, ${workers} vm, 0 hdd\n`);
+  const workers = number('vm', 0);
+  process.out(`stress: info: [1] dispatching hogs: ${number('cpu', 0)} cpu, 0 io, ${workers} vm, 0 hdd\n`);
   for (let worker = 0; worker < workers; worker++) {
-    await sleep(clock, 200, { signal: killed });
-    allocateMemory(bytesOf(value('vm-bytes') ?? '256M'));
+    await sleepFor(clock, 200, { signal: killed });
+    allocateMemory(parseBytes(value('vm-bytes') ?? '256M'));
   }
-  const seconds = value('timeout', 't');
-  if (seconds === undefined) return runUntilSignaled(process);
-  await sleep(clock, Number.parseFloat(seconds) * 1000, { signal: killed });
+  const duration = value('timeout');
+  if (duration === undefined) return runUntilSignaled(process);
+  await sleepFor(clock, durationMs(duration), { signal: killed });
   return 0;
 };
 
-/** Commands that tell about the container, or let time pass. */
 export const systemCommands: Readonly<Record<string, Executable>> = {
-  sleep: pause,
   date,
   env,
-  printenv: env,
-  ps,
-  kill,
-  yes,
-  stress,
-  true: () => 0,
   false: () => 1,
-  hostname: ({ argv, out, system }) => {
-    out(`${argv[1] === '-i' ? system.ip : system.hostname}\n`);
-    return 0;
-  },
-  whoami: ({ out }) => {
-    out('root\n');
-    return 0;
-  },
-  id: ({ argv, out }) => {
-    out(argv[1] === '-u' ? '0\n' : 'uid=0(root) gid=0(root) groups=0(root)\n');
-    return 0;
-  },
-  uname: ({ argv, out, system: { hostname } }) => {
-    out(argv[1] === '-a' ? `Linux ${hostname} 6.12.0 x86_64 GNU/Linux\n` : argv[1] === '-r' ? '6.12.0\n' : 'Linux\n');
-    return 0;
-  },
+  hostname,
+  id,
+  // These two are shell builtins too, and share their implementation.
+  kill: (process) => spawn(process, ['sh', '-c', 'kill "$@"', ...process.argv]),
+  pwd: (process) => spawn(process, ['sh', '-c', 'pwd "$@"', ...process.argv]),
+  printenv,
+  ps,
+  sleep,
+  stress,
+  timeout,
+  true: () => 0,
+  uname,
+  which,
+  whoami,
+  xargs,
+  yes,
 };

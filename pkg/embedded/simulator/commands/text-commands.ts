@@ -1,307 +1,271 @@
 import { sleep } from '../../../base/clock.ts';
 import { resolvePath } from '../files.ts';
-import type { Process, Executable } from '../process.ts';
-import { lineReader, readAll } from '../shell/pipe.ts';
-import { parseOptions } from './options.ts';
+import { LimitError } from '../limits.ts';
+import { CommandError, type Executable } from '../process.ts';
+import { readAll } from '../shell/pipe.ts';
+import { sprintf, unescape } from './format.ts';
+import { grep } from './grep.ts';
+import { forEachFile, forEachLine, joinLines, splitLines } from './input.ts';
+import { getopt } from './options.ts';
+import { expandCharacterClasses } from './patterns.ts';
+import { sed } from './sed.ts';
 
-/** Between two looks at a file that is followed. */
+/** The polling interval of `tail -f`. */
 const followMs = 1000;
-/** What one process reads from `/dev/zero` before the next look at its memory. */
-const zeroBytes = 64 * 1024 * 1024;
-
-/** Reads the named files one after the other, or the input. Reports those that are missing, and returns the status. */
-async function readEach(
-  process: Process,
-  names: readonly string[],
-  take: (text: string, name: string) => void,
-): Promise<number> {
-  if (names.length === 0) take(await readAll(process.input), '-');
-  let status = 0;
-  for (const name of names) {
-    const path = resolvePath(process.cwd, name);
-    if (path === '/dev/zero') await takeForEver(process);
-    const { files } = process.system;
-    const text = name === '-' ? await readAll(process.input) : path === '/dev/null' ? '' : files.read(path);
-    if (text !== undefined) {
-      take(text, name);
-      continue;
-    }
-    const what = files.isDirectory(path) ? 'Is a directory' : 'No such file or directory';
-    process.err(`${process.argv[0] ?? ''}: can't open '${name}': ${what}\n`);
-    status = 1;
-  }
-  return status;
-}
-
-/** Something endless is read for its end: the container's limit ends that. Without one, it goes on for ever. */
-async function takeForEver({ system }: Process): Promise<void> {
-  for (;;) {
-    system.allocateMemory(zeroBytes);
-    await sleep(system.clock, 100, { signal: system.killed });
-  }
-}
-
-const linesOf = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
-const printed = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
-
-const escapes: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', '\\': '\\', '0': '\0', e: '\u001b' };
-const unescaped = (text: string): string =>
-  text.replace(/\\([ntr\\0e])/g, (_, letter: string) => escapes[letter] ?? '');
+const seqLengthMax = 100_000;
 
 const echo: Executable = ({ argv, out }) => {
-  const rest = argv.slice(1);
-  let [isOpen, isRaw] = [false, true];
-  while (/^-[neE]+$/.test(rest[0] ?? '')) {
-    const option = rest.shift() as string;
-    isOpen ||= option.includes('n');
-    if (option.includes('e')) isRaw = false;
-  }
-  const text = rest.join(' ');
-  out(`${isRaw ? text : unescaped(text)}${isOpen ? '' : '\n'}`);
+  const args = argv.slice(1);
+  let flags = '';
+  while (/^-[neE]+$/.test(args[0] ?? '')) flags += args.shift();
+  const text = args.join(' ');
+  out(`${flags.includes('e') ? unescape(text) : text}${flags.includes('n') ? '' : '\n'}`);
   return 0;
 };
 
-const printf: Executable = ({ argv: [, format = '', ...values], out, err }) => {
-  const unknown = [...format.matchAll(/%(?:-?0?\d{0,6}[sdic%]|(.?))/gs)].find(([, other]) => other !== undefined);
-  if (unknown !== undefined) {
-    err(`printf: ${format.slice(unknown.index).trimEnd()}: only %s, %d, %i and %c are simulated\n`);
-    return 1;
+const printf: Executable = ({ argv: [, format, ...args], out }) => {
+  if (format === undefined) throw new CommandError('usage: printf FORMAT [ARGUMENT]...', 2);
+  // The format is reused while it consumes arguments.
+  for (let remaining = Infinity; args.length < remaining; ) {
+    remaining = args.length;
+    out(sprintf(unescape(format), args));
+    if (args.length === 0) break;
   }
-  const left = [...values];
-  let before: number;
-  do {
-    before = left.length;
-    out(
-      unescaped(format).replace(
-        /%(-?)(0?)(\d*)([sdic%])/g,
-        (_, minus: string, zero: string, width: string, kind: string) => {
-          if (kind === '%') return '%';
-          const value = left.shift() ?? (kind === 's' ? '' : '0');
-          return minus === '-' ? value.padEnd(Number(width)) : value.padStart(Number(width), zero === '0' ? '0' : ' ');
-        },
-      ),
-    );
-  } while (left.length > 0 && left.length < before);
   return 0;
 };
+
+const cat: Executable = async (process) => {
+  const { has, operands } = getopt(process.argv, 'n|number');
+  const { input, out } = process;
+  if (operands.length === 0 && !has('n')) {
+    for (let chunk = await input.read(); chunk !== undefined; chunk = await input.read()) out(chunk);
+    return 0;
+  }
+  let count = 0;
+  const numbered = (line: string): string => `${String(++count).padStart(6)}\t${line}`;
+  return forEachFile(process, operands, (text) => out(has('n') ? joinLines(splitLines(text).map(numbered)) : text));
+};
+
+/** Rewrites the traditional `-5` to `-n5`. */
+const withLineOption = (argv: readonly string[]): readonly string[] =>
+  argv.map((arg, index) => (/^-[nc]$/.test(argv[index - 1] ?? '') ? arg : arg.replace(/^-(\d+)$/, '-n$1')));
 
 const head: Executable = async (process) => {
-  const { value, rest } = parseOptions(
-    process.argv.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
-    ['n', 'c'],
-  );
-  const bytes = value('c');
-  if (bytes !== undefined) return readEach(process, rest, (text) => process.out(text.slice(0, Number(bytes))));
-  const count = Number(value('n') ?? 10);
-  if (rest.length > 0) return readEach(process, rest, (text) => process.out(printed(linesOf(text).slice(0, count))));
-  const lines = lineReader(process.input);
-  for (let left = count; left > 0; left--) {
-    const line = await lines.next();
-    if (line === undefined) break;
-    process.out(`${line}\n`);
+  const { has, number, operands } = getopt(withLineOption(process.argv), 'n|lines: c|bytes:');
+  if (has('c')) return forEachFile(process, operands, (text) => process.out(text.slice(0, number('c', 0))));
+  let status = 0;
+  for (const name of operands.length === 0 ? ['-'] : operands) {
+    let remaining = number('n', 10);
+    if (operands.length > 1) process.out(`${name === operands[0] ? '' : '\n'}==> ${name} <==\n`);
+    const isReadable = await forEachLine(process, name, (line) => {
+      if (remaining > 0) process.out(`${line}\n`);
+      return --remaining > 0;
+    });
+    if (!isReadable) status = 1;
   }
-  return 0;
+  return status;
 };
 
 const tail: Executable = async (process) => {
-  const { has, value, rest } = parseOptions(
-    process.argv.slice(1).map((word) => word.replace(/^-(\d+)$/, '-n$1')),
-    ['n', 'c'],
-  );
-  const count = Number(value('n') ?? 10);
-  const seen = new Map<string, number>();
-  const status = await readEach(process, rest, (text, name) => {
-    seen.set(name, text.length);
-    const lines = linesOf(text);
-    process.out(printed(count === 0 ? [] : lines.slice(-count)));
+  const { has, value, number, operands } = getopt(withLineOption(process.argv), 'n|lines: c|bytes: f|follow F');
+  const unit = has('c') ? 'c' : 'n';
+  const count = number(unit, 10);
+  const start = (length: number): number =>
+    Math.max(0, value(unit)?.startsWith('+') === true ? count - 1 : length - count);
+  const offsets = new Map(has('F') ? operands.map((name) => [name, 0]) : []);
+  const status = await forEachFile(process, operands, (text, name) => {
+    if (name !== '-') offsets.set(name, text.length);
+    const lines = splitLines(text);
+    process.out(has('c') ? text.slice(start(text.length)) : joinLines(lines.slice(start(lines.length))));
   });
-  if (!has('f', 'F') || seen.size === 0) return status;
+  if (!has('f', 'F') || offsets.size === 0) return status;
   const { clock, files, killed } = process.system;
   for (;;) {
     await sleep(clock, followMs, { signal: killed });
-    for (const [name, length] of seen) {
+    for (const [name, offset] of offsets) {
       const text = files.read(resolvePath(process.cwd, name)) ?? '';
-      if (text.length > length) process.out(text.slice(length));
-      seen.set(name, text.length);
+      if (text.length > offset) process.out(text.slice(offset));
+      offsets.set(name, text.length);
     }
   }
 };
 
-const grep: Executable = async (process) => {
-  const { has, value, rest } = parseOptions(process.argv.slice(1), ['e', 'm', 'A', 'B', 'C']);
-  const given = value('e');
-  const [pattern = '', ...names] = given === undefined ? rest : [given, ...rest];
-  const plain = has('F') ? pattern.replace(/[.*+?^${}()|[\]\\]/g, '\\$&') : pattern;
-  let shape: RegExp;
-  try {
-    shape = new RegExp(has('w') ? `\\b(?:${plain})\\b` : plain, has('i') ? 'i' : '');
-  } catch {
-    process.err(`grep: bad regex '${pattern}'\n`);
-    return 2;
-  }
-  let matches = 0;
-  const show = (line: string, name: string): void => {
-    if (shape.test(line) === has('v')) return;
-    matches++;
-    if (!has('q', 'c'))
-      process.out(`${names.length > 1 ? `${name}:` : ''}${has('o') ? (shape.exec(line)?.[0] ?? '') : line}\n`);
-  };
-  let status = 0;
-  if (names.length === 0) {
-    // As it comes, for a log that goes on.
-    const lines = lineReader(process.input);
-    for (let line = await lines.next(); line !== undefined; line = await lines.next()) show(line, '-');
-  } else status = await readEach(process, names, (text, name) => linesOf(text).forEach((line) => show(line, name)));
-  if (has('c')) process.out(`${matches}\n`);
-  return status === 0 ? Number(matches === 0) : 2;
-};
-
 const wc: Executable = (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1));
-  return readEach(process, rest, (text, name) => {
-    const counts = [
-      ['l', text.split('\n').length - 1],
-      ['w', (text.match(/\S+/g) ?? []).length],
-      ['c', new TextEncoder().encode(text).length],
-    ] as const;
-    const wanted = counts.filter(([option]) => has(option) || !has('l', 'w', 'c')).map(([, count]) => count);
-    process.out(`${wanted.join(' ')}${name === '-' ? '' : ` ${name}`}\n`);
+  const { has, operands } = getopt(process.argv, 'l|lines w|words c|bytes');
+  return forEachFile(process, operands, (text, name) => {
+    const counts = { l: text.split('\n').length - 1, w: text.match(/\S+/g)?.length ?? 0, c: Buffer.byteLength(text) };
+    const selected = Object.entries(counts).filter(([option]) => has(option) || !has('l', 'w', 'c'));
+    process.out(`${selected.map(([, count]) => count).join(' ')}${name === '-' ? '' : ` ${name}`}\n`);
   });
 };
 
+const compareText = (a: string, b: string): number => Number(a > b) - Number(a < b);
+
+function humanNumber(text: string): number {
+  const [, digits = '0', unit = ''] = /^\s*(-?[\d.]+)([kKMGT]?)/.exec(text) ?? [];
+  return Number(digits) * 1024 ** ' KMGT'.indexOf(unit.toUpperCase());
+}
+
 const sort: Executable = async (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1), ['k', 't']);
-  const lines: string[] = [];
-  const status = await readEach(process, rest, (text) => lines.push(...linesOf(text)));
-  lines.sort((a, b) => (has('n') ? Number.parseFloat(a) - Number.parseFloat(b) : a < b ? -1 : a > b ? 1 : 0));
-  if (has('r')) lines.reverse();
-  process.out(printed(has('u') ? [...new Set(lines)] : lines));
+  const spec = 'n|numeric-sort h|human-numeric-sort r|reverse u|unique f|ignore-case k|key: t|field-separator:';
+  const { has, value, values, operands } = getopt(process.argv, spec);
+  const separator = value('t');
+  const comparators = (has('k') ? values('k') : ['1']).map((key) => {
+    const [, first, last] = /^([1-9]\d*)(?:[nhrf]*,(\d+))?[nhrf]*$/.exec(key) ?? [];
+    if (first === undefined) throw new CommandError(`unsupported key: ${key}`, 2);
+    const uses = (flag: string): boolean => (/[nhrf]/.test(key) ? key.includes(flag) : has(flag));
+    const keyOf = (line: string): string =>
+      (separator === undefined ? (line.match(/\s*\S+/g) ?? []) : line.split(separator))
+        .slice(Number(first) - 1, last === undefined ? undefined : Number(last))
+        .join(separator ?? '')
+        .replace(has('k') ? /^\s+/ : /^/, '');
+    const compare = (a: string, b: string): number => {
+      if (uses('h')) return humanNumber(a) - humanNumber(b);
+      if (uses('n')) return (Number.parseFloat(a) || 0) - (Number.parseFloat(b) || 0);
+      return uses('f') ? compareText(a.toUpperCase(), b.toUpperCase()) : compareText(a, b);
+    };
+    return (a: string, b: string): number => compare(keyOf(a), keyOf(b)) * (uses('r') ? -1 : 1);
+  });
+  const compareKeys = (a: string, b: string): number => comparators.reduce((order, next) => order || next(a, b), 0);
+  const texts: string[] = [];
+  const status = await forEachFile(process, operands, (text) => texts.push(text));
+  const lines = texts.flatMap(splitLines).sort((a, b) => compareKeys(a, b) || compareText(a, b) * (has('r') ? -1 : 1));
+  const isRepeated = (line: string, index: number): boolean =>
+    index > 0 && compareKeys(line, lines[index - 1] ?? '') === 0;
+  process.out(joinLines(has('u') ? lines.filter((line, index) => !isRepeated(line, index)) : lines));
   return status;
 };
 
 const uniq: Executable = (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1));
-  return readEach(process, rest, (text) => {
+  const { has, operands } = getopt(process.argv, 'c|count d|repeated u|unique');
+  return forEachFile(process, operands, (text) => {
     const groups: { readonly line: string; count: number }[] = [];
-    for (const line of linesOf(text)) {
+    for (const line of splitLines(text)) {
       const last = groups.at(-1);
       if (last?.line === line) last.count++;
       else groups.push({ line, count: 1 });
     }
-    process.out(printed(groups.map(({ line, count }) => (has('c') ? `${String(count).padStart(7)} ${line}` : line))));
+    for (const { line, count } of groups)
+      if (!has(count === 1 ? 'd' : 'u')) process.out(`${has('c') ? `${String(count).padStart(7)} ` : ''}${line}\n`);
   });
 };
 
-const cut: Executable = (process) => {
-  const { value, rest } = parseOptions(process.argv.slice(1), ['d', 'f', 'c']);
-  const [from = 1, to] = (value('f') ?? value('c') ?? '1').split('-').map(Number);
-  const separator = value('c') === undefined ? (value('d') ?? '\t') : '';
-  return readEach(process, rest, (text) =>
-    process.out(
-      printed(
-        linesOf(text).map((line) =>
-          line
-            .split(separator)
-            .slice(from - 1, to === 0 ? undefined : (to ?? from))
-            .join(separator),
+const cut: Executable = async (process) => {
+  const { has, value, operands } = getopt(process.argv, 'd|delimiter: f|fields: c|b|characters: s');
+  const ranges = (value('f') ?? value('c') ?? '').split(',').map((range) => {
+    const [, first = '', dash, last = ''] = /^(\d*)(-?)(\d*)$/.exec(range) ?? [];
+    if (first + last === '') throw new CommandError('expected a list of fields (-f) or characters (-c)');
+    return [Number(first || 1), dash === '' ? Number(first) : Number(last || Infinity)] as const;
+  });
+  const delimiter = has('f') ? (value('d') ?? '\t') : '';
+  const isSelected = (_: string, index: number): boolean =>
+    ranges.some(([from, to]) => index >= from - 1 && index < to);
+  let status = 0;
+  for (const name of operands.length === 0 ? ['-'] : operands) {
+    const isReadable = await forEachLine(process, name, (line) => {
+      if (line.includes(delimiter)) process.out(`${line.split(delimiter).filter(isSelected).join(delimiter)}\n`);
+      else if (!has('s')) process.out(`${line}\n`);
+      return true;
+    });
+    if (!isReadable) status = 1;
+  }
+  return status;
+};
+
+const characterSet = (set: string): readonly string[] =>
+  [...unescape(expandCharacterClasses(set)).matchAll(/(.)-(.)|[^]/g)].flatMap(([all, first, last]) =>
+    first === undefined || last === undefined
+      ? [all]
+      : Array.from({ length: Math.max(0, last.charCodeAt(0) - first.charCodeAt(0) + 1) }, (_, index) =>
+          String.fromCharCode(first.charCodeAt(0) + index),
         ),
-      ),
-    ),
-  );
-};
-
-const letters = (set: string): readonly string[] =>
-  [...unescaped(set.replace('[:upper:]', 'A-Z').replace('[:lower:]', 'a-z')).matchAll(/(.)-(.)|[^]/g)].flatMap(
-    ([all, first, last]) =>
-      first === undefined || last === undefined
-        ? [all]
-        : Array.from({ length: Math.max(0, last.charCodeAt(0) - first.charCodeAt(0) + 1) }, (_, index) =>
-            String.fromCharCode(first.charCodeAt(0) + index),
-          ),
   );
 
-const tr: Executable = async (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1));
-  const [from, to] = rest.map(letters);
-  const text = await readAll(process.input);
-  const changed = [...text].map((letter) => {
-    const place = (from ?? []).indexOf(letter);
-    return place < 0 ? letter : has('d') ? '' : ((to ?? [])[Math.min(place, (to ?? []).length - 1)] ?? letter);
+const tr: Executable = async ({ argv, input, out }) => {
+  const { has, operands } = getopt(argv, 'd|delete s|squeeze-repeats c|complement');
+  const [from, to] = operands.map(characterSet);
+  if (from === undefined || (to === undefined && !has('d', 's'))) throw new CommandError('missing operand');
+  const isSelected = (char: string): boolean => from.includes(char) !== has('c');
+  const isSqueezed = (char: string): boolean => has('s') && (to === undefined ? isSelected(char) : to.includes(char));
+  const translated = [...(await readAll(input))].flatMap((char) => {
+    if (!isSelected(char)) return [char];
+    return has('d') ? [] : [to?.[from.indexOf(char)] ?? to?.at(-1) ?? char];
   });
-  process.out(changed.join(''));
+  out(translated.filter((char, index) => char !== translated[index - 1] || !isSqueezed(char)).join(''));
   return 0;
 };
 
-/** `s/from/to/g`, which is what most scripts want of it. */
-const sed: Executable = (process) => {
-  const { value, rest } = parseOptions(process.argv.slice(1), ['e']);
-  const given = value('e');
-  const [script = '', ...names] = given === undefined ? rest : [given, ...rest];
-  const [, , from, to = '', flags] = /^s(.)(.*?)\1(.*?)\1([gi]*)$/.exec(script) ?? [];
-  if (from === undefined) {
-    process.err(`sed: only s/from/to/ can be played, not: ${script}\n`);
-    return 1;
-  }
-  const shape = new RegExp(from, flags);
-  const put = to
-    .replaceAll('$', '$$$$')
-    .replaceAll('&', '$$&')
-    .replace(/\\(\d)/g, '$$$1');
-  return readEach(process, names, (text) =>
-    process.out(printed(linesOf(text).map((line) => line.replace(shape, put)))),
-  );
-};
-
-const seqLengthMax = 100_000;
-
-const seq: Executable = ({ argv, out, err }) => {
-  const numbers = argv.slice(1).map(Number);
-  const [first, step, last] =
-    numbers.length === 1 ? [1, 1, numbers[0]] : numbers.length === 2 ? [numbers[0], 1, numbers[1]] : numbers;
-  const length = Math.floor(((last ?? 0) - (first ?? 0)) / (step ?? 1)) + 1;
-  if (!(length <= seqLengthMax)) {
-    err(`seq: only sequences of up to ${seqLengthMax} numbers are simulated\n`);
-    return 1;
-  }
-  out(printed(Array.from({ length: Math.max(0, length) }, (_, at) => String((first ?? 0) + at * (step ?? 1)))));
+const seq: Executable = ({ argv, out }) => {
+  const args = argv.slice(1);
+  const invalid = args.find((arg) => !/^-?\d*\.?\d+$/.test(arg));
+  if (invalid !== undefined || args.length === 0 || args.length > 3)
+    throw new CommandError(`${invalid ?? 'invalid arguments'}: usage: seq [FIRST [STEP]] LAST`);
+  const [last = 0, first = 1, step = 1] = [args.pop(), ...args].map(Number);
+  const length = Math.floor((last - first) / step) + 1;
+  if (!(length <= seqLengthMax)) throw new LimitError(`only sequences of up to ${seqLengthMax} numbers are simulated`);
+  out(joinLines(Array.from({ length: Math.max(0, length) }, (_, index) => String(first + index * step))));
   return 0;
 };
 
-const tee: Executable = async (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1));
-  const { files } = process.system;
-  const paths = rest.map((name) => resolvePath(process.cwd, name));
+const tee: Executable = async ({ argv, cwd, input, out, system: { files } }) => {
+  const { has, operands } = getopt(argv, 'a|append');
+  const paths = operands.map((name) => resolvePath(cwd, name)).filter((path) => path !== '/dev/null');
   for (const path of paths) if (!has('a')) files.write(path, '');
-  for (let text = await process.input.read(); text !== undefined; text = await process.input.read()) {
-    process.out(text);
-    for (const path of paths) files.write(path, (files.read(path) ?? '') + text);
+  for (let chunk = await input.read(); chunk !== undefined; chunk = await input.read()) {
+    out(chunk);
+    for (const path of paths) files.write(path, (files.read(path) ?? '') + chunk);
   }
   return 0;
 };
 
 const base64: Executable = (process) => {
-  const { has, rest } = parseOptions(process.argv.slice(1), ['w']);
-  return readEach(process, rest, (text) =>
-    process.out(has('d') ? Buffer.from(text, 'base64').toString() : `${Buffer.from(text).toString('base64')}\n`),
-  );
+  const { has, number, operands } = getopt(process.argv, 'd|D|decode w|wrap:');
+  const width = number('w', 76);
+  return forEachFile(process, operands, (text) => {
+    if (has('d')) {
+      if (/[^A-Za-z0-9+/=\s]/.test(text)) throw new CommandError('invalid input');
+      // Padding may also occur in the middle, where several encoded values were concatenated.
+      for (const [value] of text.replace(/\s/g, '').matchAll(/[^=]+/g))
+        process.out(Buffer.from(value, 'base64').toString());
+      return;
+    }
+    const encoded = Buffer.from(text).toString('base64');
+    process.out(width < 1 ? encoded : joinLines(encoded.match(new RegExp(`.{1,${Math.floor(width)}}`, 'g')) ?? []));
+  });
 };
 
-/** Commands that read and write text. */
+/** Aligns columns, as `column -t` does. */
+const column: Executable = (process) => {
+  const { has, value, operands } = getopt(process.argv, 't|table s|separator:');
+  if (!has('t')) throw new CommandError('only column -t is supported', 2);
+  return forEachFile(process, operands, (text) => {
+    const rows = splitLines(text).map((line) => line.trim().split(value('s') ?? /\s+/));
+    const widths: number[] = [];
+    for (const row of rows) row.forEach((cell, index) => (widths[index] = Math.max(widths[index] ?? 0, cell.length)));
+    const align = (row: readonly string[]): string => row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ');
+    process.out(joinLines(rows.map((row) => align(row).trimEnd())));
+  });
+};
+
 export const textCommands: Readonly<Record<string, Executable>> = {
-  echo,
-  printf,
-  cat: (process) => readEach(process, parseOptions(process.argv.slice(1)).rest, process.out),
-  head,
-  tail,
-  grep,
-  egrep: grep,
-  wc,
-  sort,
-  uniq,
+  // The interpreter is large and rarely used, so browsers load it on demand.
+  awk: async (process) => (await import('./awk/awk.ts')).awk(process),
+  base64,
+  cat,
+  column,
   cut,
-  tr,
+  echo,
+  egrep: grep,
+  fgrep: grep,
+  grep,
+  head,
+  printf,
   sed,
   seq,
+  sort,
+  tail,
   tee,
-  base64,
+  tr,
+  uniq,
+  wc,
 };

@@ -14,6 +14,26 @@ test.each(['nginx:1.17.23', 'nginx:1.99', 'nginx:1.2O', 'shop-api:2.O'])('%s is 
 );
 
 test.each([
+  'ngnix',
+  'nginxx:1.28',
+  'ngix',
+  'busbox',
+  'bussyboxx',
+  'reddis',
+  'postgre',
+  'noed',
+  'golnag',
+  'ubunto:24.04',
+])('the misspelled %s does not exist', (image) =>
+  expect(pullError(image, false)?.message).toContain('repository does not exist'),
+);
+
+test.each(['web', 'app', 'code', 'mono', 'golang', 'my-nginx', 'nginx-v2', 'acme/ngnix', 'registry.example.com/ngnix'])(
+  '%s is not taken for a misspelling',
+  (image) => expect(pullError(image, false)).toBeUndefined(),
+);
+
+test.each([
   ['nginx:1.15.12', '1.15.12'],
   ['nginx:1.17-alpine', '1.17.10'],
   ['httpd', '2.4.66'],

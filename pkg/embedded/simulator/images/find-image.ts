@@ -1,6 +1,7 @@
 import { CriError } from '../../../cri/client/cri-error.ts';
 import { normalizeImage } from '../../../cri/client/image-name.ts';
 import { type KnownImage, knownImages } from './known-images.ts';
+import { isMisspelling, otherOfficialImages } from './misspelling.ts';
 
 const registries =
   /^(?:docker\.io|registry\.k8s\.io|k8s\.gcr\.io|gcr\.io|ghcr\.io|quay\.io|mirror\.gcr\.io|public\.ecr\.aws\/docker)\//;
@@ -50,13 +51,19 @@ function isLater(one: string, other: string): boolean {
   return at >= 0 && (left[at] as number) > (right[at] as number);
 }
 
+/** Reports whether an unknown repository in a public registry is a typo of a well-known one. */
+function isTypo(name: string): boolean {
+  if (otherOfficialImages.includes(name)) return false;
+  return [...Object.keys(knownImages), ...otherOfficialImages].some((image) => isMisspelling(name, image));
+}
+
 /** Returns the error that containerd reports for an image that cannot be pulled, or undefined. */
 export function pullError(image: string, isKnownOnly: boolean): CriError | undefined {
   const full = normalizeImage(image) ?? image;
-  const { tag } = partsOf(image);
+  const { name, tag } = partsOf(image);
   const known = findImage(image);
   const start = `failed to pull and unpack image "${full}": failed to resolve reference "${full}": `;
-  if (known === undefined && isKnownOnly) {
+  if (known === undefined && (isKnownOnly || isTypo(name))) {
     const text = `${start}pull access denied, repository does not exist or may require authorization: server message: insufficient_scope: authorization failed`;
     return new CriError('failed', `rpc error: code = Unknown desc = ${text}`, text);
   }

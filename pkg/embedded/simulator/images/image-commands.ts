@@ -6,7 +6,8 @@ import { textCommands } from '../commands/text-commands.ts';
 import { runShell } from '../shell/shell.ts';
 import type { KnownImage } from './known-images.ts';
 
-const all: Readonly<Record<string, Executable>> = {
+/** The commands of a complete Linux system. */
+export const allCommands: Readonly<Record<string, Executable>> = {
   ...textCommands,
   ...fileCommands,
   ...systemCommands,
@@ -17,20 +18,20 @@ const all: Readonly<Record<string, Executable>> = {
 /** Commands that Debian-based and BusyBox-based images do not include. */
 const missing = { debian: ['wget', 'nslookup', 'nc', 'ps', 'stress'], busybox: ['curl', 'stress'] } as const;
 
-const own: Readonly<Record<string, Executable>> = { bash: runShell };
+const bash: Readonly<Record<string, Executable>> = { bash: runShell };
 
 /** Returns the commands available in an image. An unknown image has all of them. */
 export function commandsOf(known: KnownImage | undefined, image: string): Readonly<Record<string, Executable>> {
-  if (known === undefined) return { ...all, ...own, ash: runShell };
+  if (known === undefined) return { ...allCommands, ...bash, ash: runShell };
   if (known.tools === 'none') return known.commands ?? {};
   const tools = image.includes('alpine') ? 'busybox' : known.tools;
-  const named = Object.entries(all).filter(([name]) => !(missing[tools] as readonly string[]).includes(name));
+  const named = Object.entries(allCommands).filter(([name]) => !(missing[tools] as readonly string[]).includes(name));
   return {
     ...Object.fromEntries(named),
-    ...(tools === 'debian' ? own : { ash: runShell }),
+    ...(tools === 'debian' ? bash : { ash: runShell }),
     // Images that exist to provide a tool.
-    ...(/curl|netshoot|nginx/.test(image) && { curl: networkCommands['curl'] as Executable }),
-    ...(/netshoot/.test(image) && { ...own, zsh: runShell }),
+    ...(/curl|netshoot|nginx/.test(image) && { curl: networkCommands.curl }),
+    ...(/netshoot/.test(image) && { ...bash, zsh: runShell }),
     ...(/stress/.test(image) && { stress: systemCommands['stress'] as Executable }),
     ...known.commands,
   };

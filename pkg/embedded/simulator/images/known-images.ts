@@ -1,5 +1,6 @@
 import { type Executable, runUntilSignaled } from '../process.ts';
 import { database, databaseCheck, redisClient, redisServer } from './databases.ts';
+import { perl } from './perl.ts';
 import {
   agnhost,
   bootcamp,
@@ -12,6 +13,7 @@ import {
   missingFile,
   nginx,
   python,
+  simpleApp,
   whoami,
 } from './web-servers.ts';
 
@@ -59,10 +61,30 @@ const server = (executable: Executable, name: string, newest: string): KnownImag
 
 const mysql = database({
   port: 3306,
-  needs: ['MYSQL_ROOT_PASSWORD', 'MYSQL_ALLOW_EMPTY_PASSWORD', 'MYSQL_RANDOM_ROOT_PASSWORD', 'MARIADB_ROOT_PASSWORD'],
-  isReady: 'mysqld: ready for connections.',
+  passwordVariables: [
+    'MYSQL_ROOT_PASSWORD',
+    'MYSQL_ALLOW_EMPTY_PASSWORD',
+    'MYSQL_RANDOM_ROOT_PASSWORD',
+    'MARIADB_ROOT_PASSWORD',
+  ],
+  readyMessage: 'mysqld: ready for connections.',
 });
 const mysqlCheck = databaseCheck(3306, 'mysqld is alive', "mysqladmin: connect to server at 'localhost' failed");
+
+/** The application of the "Kubernetes Basics" tutorial, which asks the reader to look at its source. */
+const bootcampImage: KnownImage = {
+  ...server(bootcamp, 'node', '2'),
+  command: ['node', 'server.js'],
+  tools: 'debian',
+  files: {
+    'server.js': `// This container is simulated. It behaves like the following server.
+const greeting = 'Hello Kubernetes bootcamp! | Running on: ' + process.env.HOSTNAME;
+require('http')
+  .createServer((request, response) => response.end(greeting + ' | v=' + imageVersion + '\\n'))
+  .listen(8080);
+`,
+  },
+};
 
 /** Keyed by repository, without the registry and `library/`. */
 export const knownImages: Readonly<Record<string, KnownImage>> = {
@@ -138,8 +160,8 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
     commands: {
       postgres: database({
         port: 5432,
-        needs: ['POSTGRES_PASSWORD', 'POSTGRES_HOST_AUTH_METHOD', 'POSTGRES_PASSWORD_FILE'],
-        isReady: '[1] LOG:  database system is ready to accept connections',
+        passwordVariables: ['POSTGRES_PASSWORD', 'POSTGRES_HOST_AUTH_METHOD', 'POSTGRES_PASSWORD_FILE'],
+        readyMessage: '[1] LOG:  database system is ready to accept connections',
       }),
       pg_isready: databaseCheck(5432, 'localhost:5432 - accepting connections', 'localhost:5432 - no response'),
     },
@@ -166,7 +188,7 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
     command: ['mongod'],
     memoryMi: 120,
     tools: 'debian',
-    commands: { mongod: database({ port: 27_017, needs: [], isReady: 'Waiting for connections' }) },
+    commands: { mongod: database({ port: 27_017, passwordVariables: [], readyMessage: 'Waiting for connections' }) },
   },
   memcached: {
     newest: '1.6.40',
@@ -174,7 +196,7 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
     command: ['memcached'],
     memoryMi: 3,
     tools: 'debian',
-    commands: { memcached: database({ port: 11_211, needs: [], isReady: 'memcached: listening' }) },
+    commands: { memcached: database({ port: 11_211, passwordVariables: [], readyMessage: 'memcached: listening' }) },
   },
   node: {
     newest: '25',
@@ -223,7 +245,11 @@ export const knownImages: Readonly<Record<string, KnownImage>> = {
   'hashicorp/http-echo': { ...server(httpEcho, '/http-echo', '1.0.0'), entrypoint: ['/http-echo'], command: [] },
   'traefik/whoami': server(whoami, '/whoami', '1.11'),
   'google-samples/hello-app': server(helloApp, './hello-app', '2.0'),
-  'google-samples/kubernetes-bootcamp': { ...server(bootcamp, 'node', '2'), tools: 'debian' },
+  'google-samples/kubernetes-bootcamp': bootcampImage,
+  'jocatalin/kubernetes-bootcamp': bootcampImage,
+  'dgkanatsios/simpleapp': server(simpleApp, 'node', '2.0'),
+  'google-containers/busybox': shellOnly('1.27', 'busybox', 'sh'),
+  perl: { ...server(perl, 'perl', '5.42'), namedTags: ['slim', 'stable'], tools: 'debian' },
   'sysnet4admin/echo-hname': { ...server(echoHostname, 'echo-hname', '1'), tools: 'debian' },
   'kodekloud/event-simulator': {
     ...server(eventSimulator, 'event-simulator', '1'),

@@ -1,9 +1,9 @@
 import { sleep } from '../../../base/clock.ts';
 import { resolvePath } from '../files.ts';
-import type { HttpResponse, HttpRequest, HttpHandler } from '../http.ts';
+import type { SimulatedResponse, SimulatedRequest, HttpHandler } from '../http.ts';
 import type { Process, Executable } from '../process.ts';
 import { runUntilSignaled } from '../process.ts';
-import { parseOptions } from '../commands/options.ts';
+import { parseServerOptions } from '../commands/options.ts';
 
 /** The size at which a log file is truncated. */
 const logBytesMax = 100_000;
@@ -25,7 +25,7 @@ function logTime(nowMs: number): string {
   return `${day}/${month}/${year}:${time} +0000`;
 }
 
-const errorPage = (status: number, reason: string, server: string): HttpResponse => ({
+const errorPage = (status: number, reason: string, server: string): SimulatedResponse => ({
   status,
   type: 'text/html',
   body: `<html><head><title>${status} ${reason}</title></head><body><h1>${status} ${reason}</h1><hr>${server}</body></html>\n`,
@@ -35,23 +35,23 @@ const errorPage = (status: number, reason: string, server: string): HttpResponse
 function filesOf(process: Process, root: string, server: string): HttpHandler {
   const { files } = process.system;
   return ({ path }) => {
-    const asked = resolvePath(root, `.${decodeURIComponent(path.replace(/\?.*/, ''))}`);
-    const file = files.isDirectory(asked) ? resolvePath(asked, 'index.html') : asked;
+    const requested = resolvePath(root, `.${decodeURIComponent(path.replace(/\?.*/, ''))}`);
+    const file = files.isDirectory(requested) ? resolvePath(requested, 'index.html') : requested;
     const body = files.read(file);
     if (body !== undefined)
       return { status: 200, type: types[file.split('.').at(-1) ?? ''] ?? 'application/octet-stream', body };
-    return files.isDirectory(asked) ? errorPage(403, 'Forbidden', server) : errorPage(404, 'Not Found', server);
+    return files.isDirectory(requested) ? errorPage(403, 'Forbidden', server) : errorPage(404, 'Not Found', server);
   };
 }
 
 /** Adds an access log to a handler. */
 function logged({ system, out }: Process, serve: HttpHandler): HttpHandler {
   return async (request) => {
-    const answer = await serve(request);
+    const response = await serve(request);
     const agent = request.headers['user-agent'] ?? '-';
-    const what = `"${request.method} ${request.path} HTTP/1.1" ${answer.status} ${answer.body.length}`;
+    const what = `"${request.method} ${request.path} HTTP/1.1" ${response.status} ${response.body.length}`;
     out(`${request.from} - - [${logTime(system.clock.nowMs())}] ${what} "-" "${agent}"\n`);
-    return answer;
+    return response;
   };
 }
 
@@ -112,18 +112,18 @@ export const python: Executable = (process) => {
 export const missingFile: Executable = ({ argv, system, cwd, err }) => {
   const file = argv.slice(1).find((word) => !word.startsWith('-'));
   if (file === undefined) return 0;
-  const isThere = system.files.read(resolvePath(cwd, file)) !== undefined;
+  const exists = system.files.read(resolvePath(cwd, file)) !== undefined;
   err(
-    `${argv[0] ?? ''}: ${isThere ? `${file}: scripts cannot run in a simulated container` : `can't open file '${file}': No such file or directory`}\n`,
+    `${argv[0] ?? ''}: ${exists ? `${file}: scripts cannot run in a simulated container` : `can't open file '${file}': No such file or directory`}\n`,
   );
-  return isThere ? 1 : 2;
+  return exists ? 1 : 2;
 };
 
-const text = (body: string): HttpResponse => ({ status: 200, type: 'text/plain', body });
+const text = (body: string): SimulatedResponse => ({ status: 200, type: 'text/plain', body });
 
 /** Creates an HTTP server with one handler for all paths. */
 const httpServer =
-  (port: number, respond: (process: Process, request: HttpRequest) => HttpResponse): Executable =>
+  (port: number, respond: (process: Process, request: SimulatedRequest) => SimulatedResponse): Executable =>
   (process) => {
     process.out(`listening on port ${port}\n`);
     return listenAll(
@@ -136,7 +136,7 @@ const httpServer =
   };
 
 export const helloApp = httpServer(8080, ({ env, system }) =>
-  text(`Hello, world!\nVersion: ${env.get('VERSION') ?? '1.0.0'}\nHostname: ${system.hostname}\n`),
+  text(`Hello, world!\nVersion: ${env.get('VERSION') ?? `${system.version}.0`}\nHostname: ${system.hostname}\n`),
 );
 
 export const whoami = httpServer(80, ({ system }, { path, method, from }) =>
@@ -152,6 +152,8 @@ export const echoServer = httpServer(8080, ({ system }, { path, method, from, he
 
 /** Responds to every request with the pod's name. */
 export const echoHostname = httpServer(80, ({ system }) => text(`${system.hostname}\n`));
+
+export const simpleApp = httpServer(8080, ({ system }) => text(`Hello world from ${system.hostname}\n`));
 
 export const bootcamp = httpServer(8080, ({ system }) =>
   text(`Hello Kubernetes bootcamp! | Running on: ${system.hostname} | v=${system.version}\n`),
@@ -175,22 +177,22 @@ export const eventSimulator: Executable = async ({ system, out }) => {
 
 /** `http-echo -text=hello -listen=:5678` */
 export const httpEcho: Executable = (process) => {
-  const argv = process.argv.slice(1).map((word) => word.replace(/^-(?=\w\w)/, '--'));
-  const { value } = parseOptions(argv, ['text', 'listen']);
+  const argv = process.argv.map((word) => word.replace(/^-(?=\w\w)/, '--'));
+  const { value } = parseServerOptions({ ...process, argv }, 'text: listen:');
   const port = Number((value('listen') ?? ':5678').split(':').at(-1));
   return httpServer(port, () => text(`${value('text') ?? 'hello-world'}\n`))(process);
 };
 
 /** Supports the `pause`, `netexec` and `serve-hostname` subcommands of the Kubernetes e2e test image. */
 export const agnhost: Executable = (process) => {
-  const { value, rest } = parseOptions(process.argv.slice(1), ['http-port', 'port', 'udp-port']);
-  const [part = 'pause'] = rest;
-  if (part === 'pause') return runUntilSignaled(process);
-  const port = Number(value('http-port', 'port') ?? (part === 'netexec' ? 8080 : 9376));
+  const { value, operands } = parseServerOptions(process, 'http-port|port: udp-port: http');
+  const [subcommand = 'pause'] = operands;
+  if (subcommand === 'pause') return runUntilSignaled(process);
+  const port = Number(value('http-port') ?? (subcommand === 'netexec' ? 8080 : 9376));
   return httpServer(port, ({ system }, { path }) => {
     const { pathname, searchParams } = new URL(path, 'http://pod');
     if (pathname === '/echo') return text(searchParams.get('msg') ?? '');
-    if (pathname === '/hostname' || part === 'serve-hostname') return text(system.hostname);
+    if (pathname === '/hostname' || subcommand === 'serve-hostname') return text(system.hostname);
     return text(pathname === '/healthz' ? 'ok' : `NOW: ${new Date(system.clock.nowMs()).toISOString()}`);
   })(process);
 };

@@ -1,27 +1,28 @@
-/** Names and their values, which a sum may change. */
-export interface Numbers {
+import { CommandError } from '../process.ts';
+
+/** The shell variables that an expression can read and assign. */
+export interface Variables {
   get(name: string): string | undefined;
   set(name: string, value: string): void;
 }
 
-/** A sum that is being read, and how far. */
-interface Sum {
+interface Parser {
   readonly tokens: readonly string[];
-  readonly numbers: Numbers;
+  readonly variables: Variables;
   at: number;
 }
 
-type Combine = (left: number, right: number) => number;
+type Operator = (left: number, right: number) => number;
 
-function divided(divide: Combine): Combine {
+function nonZeroDivisor(divide: Operator): Operator {
   return (left, right) => {
-    if (right === 0) throw new Error('divide by zero');
+    if (right === 0) throw new CommandError('divide by zero');
     return divide(left, right);
   };
 }
 
-/** The operators, the weakest first. */
-const levels: readonly Readonly<Record<string, Combine>>[] = [
+/** The binary operators, from lowest to highest precedence. */
+const precedence: readonly Readonly<Record<string, Operator>>[] = [
   { '||': (left, right) => Number(left !== 0 || right !== 0) },
   { '&&': (left, right) => Number(left !== 0 && right !== 0) },
   { '==': (left, right) => Number(left === right), '!=': (left, right) => Number(left !== right) },
@@ -34,87 +35,87 @@ const levels: readonly Readonly<Record<string, Combine>>[] = [
   { '+': (left, right) => left + right, '-': (left, right) => left - right },
   {
     '*': (left, right) => left * right,
-    '/': divided((left, right) => Math.trunc(left / right)),
-    '%': divided((left, right) => left % right),
+    '/': nonZeroDivisor((left, right) => Math.trunc(left / right)),
+    '%': nonZeroDivisor((left, right) => left % right),
   },
 ];
 
-/** Returns the value of what stands in `$((...))`. Throws Error with the shell's words. */
-export function evaluate(text: string, numbers: Numbers): number {
+/** Evaluates the expression in `$((...))`. Throws CommandError. */
+export function evaluateArithmetic(text: string, variables: Variables): number {
   const tokens = text.match(/\d+|[A-Za-z_]\w*|\+\+|--|[-+*/%]=|&&|\|\||[=!<>]=|\S/g) ?? [];
-  const sum: Sum = { tokens, numbers, at: 0 };
+  const parser: Parser = { tokens, variables, at: 0 };
   if (tokens.length === 0) return 0;
-  const value = choice(sum);
-  if (sum.at < tokens.length) throw fault();
+  const value = conditional(parser);
+  if (parser.at < tokens.length) throw syntaxError();
   return value;
 }
 
-const fault = (): Error => new Error('arithmetic syntax error');
+const syntaxError = (): Error => new CommandError('arithmetic syntax error');
 
-function need(sum: Sum, token: string): void {
-  if (sum.tokens[sum.at++] !== token) throw fault();
+function expect(parser: Parser, token: string): void {
+  if (parser.tokens[parser.at++] !== token) throw syntaxError();
 }
 
-function choice(sum: Sum): number {
-  const value = level(sum, 0);
-  if (sum.tokens[sum.at] !== '?') return value;
-  sum.at++;
-  const yes = choice(sum);
-  need(sum, ':');
-  const no = choice(sum);
-  return value === 0 ? no : yes;
+function conditional(parser: Parser): number {
+  const value = binary(parser, 0);
+  if (parser.tokens[parser.at] !== '?') return value;
+  parser.at++;
+  const ifTrue = conditional(parser);
+  expect(parser, ':');
+  const ifFalse = conditional(parser);
+  return value === 0 ? ifFalse : ifTrue;
 }
 
-function level(sum: Sum, depth: number): number {
-  const operators = levels[depth];
-  if (operators === undefined) return single(sum);
-  let value = level(sum, depth + 1);
+function binary(parser: Parser, depth: number): number {
+  const operators = precedence[depth];
+  if (operators === undefined) return unary(parser);
+  let value = binary(parser, depth + 1);
   for (;;) {
-    const token = sum.tokens[sum.at] ?? '';
-    const combine = Object.hasOwn(operators, token) ? operators[token] : undefined;
-    if (combine === undefined) return value;
-    sum.at++;
-    value = combine(value, level(sum, depth + 1));
+    const token = parser.tokens[parser.at] ?? '';
+    const apply = Object.hasOwn(operators, token) ? operators[token] : undefined;
+    if (apply === undefined) return value;
+    parser.at++;
+    value = apply(value, binary(parser, depth + 1));
   }
 }
 
-function single(sum: Sum): number {
-  const token = sum.tokens[sum.at++];
+function unary(parser: Parser): number {
+  const token = parser.tokens[parser.at++];
   if (token === '(') {
-    const value = choice(sum);
-    need(sum, ')');
+    const value = conditional(parser);
+    expect(parser, ')');
     return value;
   }
-  if (token === '-') return -single(sum);
-  if (token === '+') return single(sum);
-  if (token === '!') return Number(single(sum) === 0);
+  if (token === '-') return -unary(parser);
+  if (token === '+') return unary(parser);
+  if (token === '!') return Number(unary(parser) === 0);
   if (token === '++' || token === '--') {
-    const name = sum.tokens[sum.at++] ?? '';
-    return assign(sum, name, numberOf(sum, name) + (token === '++' ? 1 : -1));
+    const name = parser.tokens[parser.at++] ?? '';
+    return assign(parser, name, numberOf(parser, name) + (token === '++' ? 1 : -1));
   }
-  if (token === undefined || !/^\w/.test(token)) throw fault();
-  return /^\d/.test(token) ? Number(token) : named(sum, token);
+  if (token === undefined || !/^\w/.test(token)) throw syntaxError();
+  return /^\d/.test(token) ? Number(token) : variable(parser, token);
 }
 
-const numberOf = ({ numbers }: Sum, name: string): number => Number(numbers.get(name) ?? '0') || 0;
+const numberOf = ({ variables }: Parser, name: string): number => Number(variables.get(name) ?? '0') || 0;
 
-function assign({ numbers }: Sum, name: string, value: number): number {
-  numbers.set(name, String(value));
+function assign({ variables }: Parser, name: string, value: number): number {
+  variables.set(name, String(value));
   return value;
 }
 
-/** A name, perhaps with `++`, `=` or `+=` and its like behind it. */
-function named(sum: Sum, name: string): number {
-  const value = numberOf(sum, name);
-  const next = sum.tokens[sum.at] ?? '';
+/** Evaluates a variable reference, with an optional increment or assignment. */
+function variable(parser: Parser, name: string): number {
+  const value = numberOf(parser, name);
+  const next = parser.tokens[parser.at] ?? '';
   if (next === '++' || next === '--') {
-    sum.at++;
-    assign(sum, name, value + (next === '++' ? 1 : -1));
+    parser.at++;
+    assign(parser, name, value + (next === '++' ? 1 : -1));
     return value;
   }
   if (next !== '=' && !/^[-+*/%]=$/.test(next)) return value;
-  sum.at++;
-  const given = choice(sum);
-  const combine = levels.find((operators) => Object.hasOwn(operators, next.charAt(0)))?.[next.charAt(0)];
-  return assign(sum, name, next === '=' || combine === undefined ? given : combine(value, given));
+  parser.at++;
+  const given = conditional(parser);
+  const apply = precedence.find((operators) => Object.hasOwn(operators, next.charAt(0)))?.[next.charAt(0)];
+  return assign(parser, name, next === '=' || apply === undefined ? given : apply(value, given));
 }

@@ -1,8 +1,7 @@
 import { sleep } from '../../../base/clock.ts';
 import type { Files } from '../files.ts';
 import { commandsPerPause, runningCommandsMax } from '../limits.ts';
-import { Exit } from '../process.ts';
-import type { ShellState, Streams } from './shell-state.ts';
+import { ScriptAbort, type ShellState, type Streams } from './shell-state.ts';
 
 const pauseMs = 100;
 
@@ -11,7 +10,7 @@ interface Budget {
   started: number;
 }
 
-/** All shells of a container share its files, which identify it here. */
+/** One budget per container, keyed by the file system that all of its shells share. */
 const budgets = new WeakMap<Files, Budget>();
 
 /** Runs one command, within the limits that stop endless recursion and fork bombs. */
@@ -21,7 +20,7 @@ export async function withinBudget(state: ShellState, streams: Streams, run: () 
   budgets.set(files, budget);
   if (budget.running >= runningCommandsMax) {
     streams.err(`${state.name}: can't fork: Resource temporarily unavailable\n`);
-    throw new Exit(2);
+    throw new ScriptAbort();
   }
   budget.running++;
   try {

@@ -1,154 +1,152 @@
-import { resolvePath, type Files } from '../files.ts';
+import { globRegExp } from '../commands/patterns.ts';
+import { type Files, resolvePath } from '../files.ts';
 import { assertWithinLimit } from '../limits.ts';
-import { evaluate } from './arithmetic.ts';
-import type { Command, ValueChange, Word, WordPart } from './syntax.ts';
+import { CommandError } from '../process.ts';
+import { evaluateArithmetic, type Variables } from './arithmetic.ts';
+import type { Command, Modifier, Word, WordPart } from './syntax.ts';
 
-/** What words are expanded with. */
-export interface Values {
-  get(name: string): string | undefined;
-  set(name: string, value: string): void;
-  /** `$1` and those after it. */
+/** The shell state that word expansion needs. */
+export interface ExpansionContext extends Variables {
+  /** `$1`, `$2` and so on. */
   readonly positional: readonly string[];
+  /** Whether expanding an unset variable is an error (`set -u`). */
+  readonly rejectsUnset: boolean;
   readonly cwd: string;
   readonly files: Files;
-  /** Runs a script and returns what it printed. */
-  output(script: Command): Promise<string>;
+  /** Runs a script in a subshell and returns its standard output. */
+  capture(script: Command): Promise<string>;
+  /** Runs a script in a subshell and returns the path of a file with its standard output. */
+  captureToFile(script: Command): Promise<string>;
 }
 
-/** One piece of an expanded word. Only pieces without quotes are split, and only their `*` and `?` mean files. */
+/** An expanded part of a word. Only the results of unquoted expansions are split into fields. */
 interface Piece {
   readonly text: string;
-  readonly isQuoted: boolean;
+  readonly isSplit: boolean;
 }
 
-/** Throws Error for `${NAME:?why}`. */
-async function partText(part: WordPart, values: Values): Promise<string> {
+async function expandPart(part: WordPart, context: ExpansionContext): Promise<string> {
   switch (part.kind) {
-    case 'text':
+    case 'literal':
       return part.text;
-    case 'output':
-      return (await values.output(part.script)).replace(/\n+$/, '');
-    case 'sum':
-      return String(evaluate(await wordText(part.text, values), values));
+    case 'command':
+      return (await context.capture(part.script)).replace(/\n+$/, '');
+    case 'process':
+      return context.captureToFile(part.script);
+    case 'arithmetic':
+      return String(evaluateArithmetic(await expandToString(part.expression, context), context));
+    case 'invalid':
+      throw new CommandError(part.message);
     case 'variable': {
-      const value = part.name === '@' || part.name === '*' ? values.positional.join(' ') : values.get(part.name);
-      return part.change === undefined ? (value ?? '') : changedValue(part.name, value, part.change, values);
+      const value = part.name === '@' || part.name === '*' ? context.positional.join(' ') : context.get(part.name);
+      if (part.modifier !== undefined) return applyModifier(part.name, value, part.modifier, context);
+      if (value === undefined && context.rejectsUnset) throw new CommandError(`${part.name}: parameter not set`);
+      return value ?? '';
     }
   }
 }
 
-async function changedValue(
+async function applyModifier(
   name: string,
   value: string | undefined,
-  { operator, withEmpty, word }: ValueChange,
-  values: Values,
+  { operator, hasColon, word, second }: Modifier,
+  context: ExpansionContext,
 ): Promise<string> {
-  const isSet = value !== undefined && !(withEmpty && value === '');
-  const text = await wordText(word, values);
+  const isSet = value !== undefined && !(hasColon && value === '');
+  if (isSet && ['-', '=', '?'].includes(operator)) return value;
+  if (!isSet && operator === '+') return '';
+  const operand = await expandToString(word, context);
+  const secondOperand = second && (await expandToString(second, context));
+  const text = value ?? '';
   switch (operator) {
     case 'length':
-      return String((value ?? '').length);
+      return String(text.length);
     case '-':
-      return isSet ? value : text;
     case '+':
-      return isSet ? text : '';
+      return operand;
     case '=':
-      if (!isSet) values.set(name, text);
-      return isSet ? value : text;
+      context.set(name, operand);
+      return operand;
     case '?':
-      if (!isSet) throw new Error(`${name}: ${text === '' ? 'parameter not set' : text}`);
-      return value;
+      throw new CommandError(`${name}: ${operand === '' ? 'parameter not set' : operand}`);
+    case '/':
+    case '//': {
+      const pattern = new RegExp(globRegExp(operand).source.slice(1, -1), operator === '//' ? 'g' : '');
+      return assertWithinLimit(text.replace(pattern, () => secondOperand ?? ''));
+    }
+    case 'slice':
+      return text
+        .slice(evaluateArithmetic(operand, context))
+        .slice(0, second && evaluateArithmetic(secondOperand ?? '', context));
     default:
-      return withoutEnd(value ?? '', text, operator);
+      return removeAffix(text, operand, operator);
   }
 }
 
-function withoutEnd(value: string, pattern: string, operator: string): string {
+/** Removes the shortest (`#`, `%`) or longest (`##`, `%%`) matching prefix or suffix. */
+function removeAffix(value: string, glob: string, operator: string): string {
   const lengths = Array.from({ length: value.length + 1 }, (_, length) => length);
   if (operator.length === 2) lengths.reverse();
-  const shape = patternShape(pattern);
-  const isFront = operator.startsWith('#');
+  const pattern = globRegExp(glob);
+  const isPrefix = operator.startsWith('#');
   const found = lengths.find((length) =>
-    shape.test(isFront ? value.slice(0, length) : value.slice(value.length - length)),
+    pattern.test(isPrefix ? value.slice(0, length) : value.slice(value.length - length)),
   );
   if (found === undefined) return value;
-  return isFront ? value.slice(found) : value.slice(0, value.length - found);
+  return isPrefix ? value.slice(found) : value.slice(0, value.length - found);
 }
 
-/** The regular expression for a pattern with `*`, `?` and `[...]`. */
-export function patternShape(pattern: string): RegExp {
-  const source = pattern.replace(/\[!?[^\]]+\]|[\s\S]/g, (piece) => {
-    if (piece === '*') return '[^]*';
-    if (piece === '?') return '[^]';
-    if (piece.length > 1) return piece.replace('[!', '[^').replaceAll('\\', '\\\\');
-    return piece.replace(/[.+^${}()|[\]\\/]/, '\\$&');
-  });
-  return new RegExp(`^${source}$`);
-}
-
-/** Returns a word as one text, as in an assignment. */
-export async function wordText(word: Word, values: Values): Promise<string> {
+/** Expands a word without field splitting or globbing, as in an assignment. */
+export async function expandToString(word: Word, context: ExpansionContext): Promise<string> {
   let text = '';
-  for (const part of word) text = assertWithinLimit(text + (await partText(part, values)));
+  for (const part of word) text = assertWithinLimit(text + (await expandPart(part, context)));
   return text;
 }
 
-/** Returns the words that a command gets. */
-export async function expandWords(words: readonly Word[], values: Values): Promise<readonly string[]> {
-  const all: string[] = [];
-  for (const word of words) {
-    const [only] = word;
-    const arePositional = word.find((part) => part.kind === 'variable' && part.name === '@' && part.isQuoted);
-    if (
-      arePositional !== undefined &&
-      word.every((part) => part === arePositional || (part.kind === 'text' && part.text === ''))
-    ) {
-      all.push(...values.positional);
-      continue;
-    }
-    if (word.length === 1 && only?.kind === 'text' && only.isQuoted) {
-      all.push(only.text);
-      continue;
-    }
-    const pieces: Piece[] = [];
-    for (const part of word)
-      pieces.push({ text: await partText(part, values), isQuoted: part.isQuoted || part.kind === 'text' });
-    const isGlob = word.some((part) => !part.isQuoted && part.kind === 'text' && /[*?[]/.test(part.text));
-    for (const field of split(pieces)) all.push(...(isGlob ? matching(field, values) : [field]));
-  }
-  return all;
+const isQuotedPositional = (part: WordPart): boolean => part.kind === 'variable' && part.name === '@' && part.isQuoted;
+const isEmptyLiteral = (part: WordPart): boolean => part.kind === 'literal' && part.text === '';
+
+/** Expands a word into any number of arguments. */
+export async function expandToFields(word: Word, context: ExpansionContext): Promise<readonly string[]> {
+  if (word.some(isQuotedPositional) && word.every((part) => isQuotedPositional(part) || isEmptyLiteral(part)))
+    return context.positional;
+  const pieces: Piece[] = [];
+  for (const part of word)
+    pieces.push({ text: await expandPart(part, context), isSplit: !part.isQuoted && part.kind !== 'literal' });
+  const isGlob = word.some((part) => !part.isQuoted && part.kind === 'literal' && /[*?[]/.test(part.text));
+  return splitFields(pieces).flatMap((field) => (isGlob ? matchFiles(field, context) : [field]));
 }
 
-/** Splits at the blanks of pieces that are not quoted. */
-function split(pieces: readonly Piece[]): readonly string[] {
+function splitFields(pieces: readonly Piece[]): readonly string[] {
   const fields: string[] = [];
-  let open: string | undefined;
-  for (const { text, isQuoted } of pieces) {
-    if (isQuoted) {
-      open = assertWithinLimit((open ?? '') + text);
+  let current: string | undefined;
+  for (const { text, isSplit } of pieces) {
+    if (!isSplit) {
+      current = assertWithinLimit((current ?? '') + text);
       continue;
     }
-    for (const part of text.split(/([ \t\n]+)/))
-      if (/^[ \t\n]+$/.test(part)) {
-        if (open !== undefined) fields.push(open);
-        open = undefined;
-      } else if (part !== '') open = (open ?? '') + part;
+    for (const token of text.split(/([ \t\n]+)/))
+      if (/^[ \t\n]+$/.test(token)) {
+        if (current !== undefined) fields.push(current);
+        current = undefined;
+      } else if (token !== '') current = (current ?? '') + token;
   }
-  return open === undefined ? fields : [...fields, open];
+  return current === undefined ? fields : [...fields, current];
 }
 
-/** The files that a pattern means; the pattern itself if there are none. */
-function matching(pattern: string, { cwd, files }: Values): readonly string[] {
-  const parts = pattern.split('/');
-  let found = [pattern.startsWith('/') ? '/' : ''];
-  for (const part of parts.filter((one) => one !== '')) {
-    const shape = patternShape(part);
-    found = found.flatMap((before) =>
-      (files.list(resolvePath(cwd, before)) ?? [])
+/** Returns the paths that match a glob, or the glob itself if there are none. */
+function matchFiles(glob: string, { cwd, files }: ExpansionContext): readonly string[] {
+  const join = (parent: string, name: string): string => (/^\/?$/.test(parent) ? parent + name : `${parent}/${name}`);
+  let paths = [glob.startsWith('/') ? '/' : ''];
+  for (const segment of glob.split('/').filter((one) => one !== '')) {
+    const pattern = globRegExp(segment);
+    paths = paths.flatMap((parent) =>
+      ['.', '..', ...(files.list(resolvePath(cwd, parent)) ?? [])]
         .map((name) => name.replace(/\/$/, ''))
-        .filter((name) => shape.test(name) && (part.startsWith('.') || !name.startsWith('.')))
-        .map((name) => (before === '' || before === '/' ? before + name : `${before}/${name}`)),
+        .filter((name) => (/^\.\.?$/.test(name) ? name === segment : pattern.test(name)))
+        .filter((name) => segment.startsWith('.') || !name.startsWith('.'))
+        .map((name) => join(parent, name)),
     );
   }
-  return found.length === 0 ? [pattern] : found;
+  return paths.length === 0 ? [glob] : paths;
 }

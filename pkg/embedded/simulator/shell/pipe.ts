@@ -2,22 +2,20 @@ import { assertWithinLimit } from '../limits.ts';
 import { BrokenPipe, type Input } from '../process.ts';
 
 export interface Pipe extends Input {
-  /** Throws BrokenPipe once nobody reads any more. */
+  /** Throws BrokenPipe after the reader has closed its end. */
   write(text: string): void;
-  /** Nothing more is written. */
+  /** Signals end of file to the reader. */
   end(): void;
-  /** Nothing more is read. */
-  leave(): void;
+  closeReader(): void;
 }
 
-/** Joins the output of one process with the input of another. */
 export function openPipe(): Pipe {
   let unread = '';
-  let [isEnded, isLeft] = [false, false];
+  let [isEnded, isReaderClosed] = [false, false];
   let wake: () => void = () => undefined;
   return {
     write: (text) => {
-      if (isLeft) throw new BrokenPipe();
+      if (isReaderClosed) throw new BrokenPipe();
       unread = assertWithinLimit(unread + text);
       wake();
     },
@@ -25,8 +23,8 @@ export function openPipe(): Pipe {
       isEnded = true;
       wake();
     },
-    leave: () => {
-      isLeft = true;
+    closeReader: () => {
+      isReaderClosed = true;
       unread = '';
     },
     read: async () => {
@@ -41,16 +39,20 @@ export function openPipe(): Pipe {
   };
 }
 
-/** Reads all that comes. */
+/** Reads an input to its end. */
 export async function readAll(input: Input): Promise<string> {
   let text = '';
-  for (let piece = await input.read(); piece !== undefined; piece = await input.read())
-    text = assertWithinLimit(text + piece);
+  for (let chunk = await input.read(); chunk !== undefined; chunk = await input.read())
+    text = assertWithinLimit(text + chunk);
   return text;
 }
 
-/** Reads line by line: each `next` returns one without its end, and undefined after the last. */
-export function lineReader(input: Input): { next(): Promise<string | undefined> } {
+export interface LineReader {
+  /** Returns the next line without its newline, or undefined at end of file. */
+  next(): Promise<string | undefined>;
+}
+
+export function lineReader(input: Input): LineReader {
   let rest = '';
   return {
     next: async () => {
@@ -61,9 +63,9 @@ export function lineReader(input: Input): { next(): Promise<string | undefined> 
           rest = rest.slice(end + 1);
           return line;
         }
-        const piece = await input.read();
-        if (piece !== undefined) {
-          rest = assertWithinLimit(rest + piece);
+        const chunk = await input.read();
+        if (chunk !== undefined) {
+          rest = assertWithinLimit(rest + chunk);
           continue;
         }
         const last = rest;

@@ -13,22 +13,26 @@ const network: PodNetwork = {
   connect: () => Promise.reject(new Error('no network')),
 };
 
-/** Runs a script in a container of its own, and returns what it wrote and how it ended. */
-async function run(script: string, clock = new VirtualClock(Date.parse('2026-12-24T03:00:00Z'))): Promise<string> {
+/** Runs a script in a new container, and returns its log followed by its exit code. */
+async function run(script: string, shell = 'sh'): Promise<string> {
+  const clock = new VirtualClock(Date.parse('2026-12-24T03:00:00Z'));
   const log = new ContainerLog();
   const root = new Map([
     ['tmp/', ''],
+    ['dev/', ''],
     ['etc/motd', 'first\nsecond\nthird\n'],
   ]);
-  const what = {
+  const setup = {
     files: mountedFiles([{ path: '/', volume: root, subPath: '', isReadOnly: false }]),
     hostname: 'box',
     version: '',
     ip: '198.19.0.1',
+    uid: 0,
+    gid: 0,
     env: new Map([['NAME', 'a b']]),
     network,
     commands: commandsOf(undefined, ''),
-    command: ['sh', '-c', script],
+    command: [shell, '-c', script],
     cwd: '/',
     executable: runShell,
     input: undefined,
@@ -36,7 +40,7 @@ async function run(script: string, clock = new VirtualClock(Date.parse('2026-12-
     memoryBytesMax: undefined,
     memoryBytes: 0,
   };
-  const { ended } = new SimulatedContainer(what, log, clock);
+  const { ended } = new SimulatedContainer(setup, log, clock);
   let isOver = false;
   void ended.then(() => {
     isOver = true;
@@ -70,7 +74,7 @@ test.each([
   ['trap "echo bye" EXIT; echo hi; exit 2', 'hi\nbye\n(2)'],
   ['(cd /tmp; pwd; exit 5); echo $?; pwd', '/tmp\n5\n/\n(0)'],
   ['X=1 env | grep X=; echo "[$X]"', 'X=1\n[]\n(0)'],
-  ['printf "%f\\n" 1', 'printf: %f\\n: only %s, %d, %i and %c are simulated\n(1)'],
+  ['printf "%q\\n" 1', 'printf: %q: only %s, %b, %c, %d, %i, %f and %x are supported\n(1)'],
   ['printf "100%%d" a b', '100%d(0)'],
   ['seq 1 0 2', 'seq: only sequences of up to 100000 numbers are simulated\n(1)'],
   ['mv /etc/motd /etc; head -1 /etc/motd', "mv: can't copy or move '/etc/motd' into itself\nfirst\n(0)"],
@@ -91,8 +95,80 @@ test.each([
   expect(await run(script)).toBe(expected);
 });
 
-test('a loop without a pause leaves time for others, and ends with its container', async () => {
+test('a busy loop yields to other processes', async () => {
   expect(await run('(sleep 1; exit 0) & while :; do i=$((i + 1)); [ $i -ge 500 ] && break; done; date +%S')).toBe(
     '00\n(0)',
   );
+});
+
+// The expected output is that of bash with the GNU tools.
+test.each([
+  [
+    'echo web{1..3} {a,b}.yaml "{1..2}" {.items..name} {{.a}}',
+    'web1 web2 web3 a.yaml b.yaml {1..2} {.items..name} {{.a}}',
+  ],
+  ['HOME=/h; P=~/a:~/b; echo ~ ~/x "~" a~ $P', '/h /h/x ~ a~ /h/a:/h/b'],
+  ['export A=$(echo 1 2); B=1 C=$B; echo "$A" $C', '1 2 1'],
+  ['cat <<-END\n\t\\"$NAME\\" \\$x\n\tEND\ncat <<\'END\'\n$NAME\nEND', '\\"a b\\" $x\n$NAME'],
+  ['IFS=: read a b <<< x:y:z; echo $b; cat <(echo sub)', 'y:z\nsub'],
+  ['v=a-b-c; echo ${v/-/+} ${v//-/} ${v:2:1} ${v%%-*} ${v:-$(echo never >&2)}', 'a+b-c abc b a a-b-c'],
+  ['f() { local v=in; }; v=out; f; echo $v; [[ $NAME == a* && -n $v ]] && echo yes', 'out\nyes'],
+  ['set -o pipefail; false | true; echo $?', '1'],
+  ['sleep 99 & kill $!; wait $!; echo $?', '143'],
+  ['seq 6 | grep -n -B1 -A1 "^[25]$" | tr "\\n" " "; echo', '1-1 2:2 3-3 4-4 5:5 6-6 '],
+  ['echo "a|b (c)" | grep -o "a|b\\|(c)"; echo ab | grep -cE "a|x"', 'a|b\n(c)\n1'],
+  ["sed -n '2,$p;1=' /etc/motd; sed -e '/^s/d' -e '1a new' /etc/motd", '1\nsecond\nthird\nfirst\nnew\nthird'],
+  ["echo 'image: x:v1' | sed 's/\\(image: x\\):.*$/\\1:v4\\n[&]/'", 'image: x:v4\n[image: x:v1]'],
+  ["sed -i -E 's#(s|t)#<\\1>#2' /etc/motd; head -1 /etc/motd", 'firs<t>'],
+  [
+    'printf \'a 1\\nb 10\\nc 9\\n\' | awk \'$2 > 5 { n += $2; print NR ":" $1, $NF } END { printf("%.1f\\n", n / 2) }\'',
+    '2:b 10\n3:c 9\n9.5',
+  ],
+  [
+    'echo a:b:a | awk -F: -v OFS=- \'{ for (i = 1; i <= NF; i++) seen[$i]++; $2 = toupper($2); print; print seen["a"] }\'',
+    'a-B-a\n2',
+  ],
+  [
+    'awk \'/fir|thi/ && !/x/ { sub(/r/, "[&]"); if (NR == 1) print; else print substr($0, 2, 3) }\' /etc/motd',
+    'fi[r]st\nhi[',
+  ],
+  ['seq 3 | xargs -n2 echo x; seq 2 | xargs -I{} echo "<{}>"; true | xargs -r echo never', 'x 1 2\nx 3\n<1>\n<2>'],
+  ["printf 'a 2Gi\\nb 10Mi\\nc 9Mi\\n' | sort -k2 -h | cut -c1; echo a:b:c:d | cut -d: -f1,3-", 'c\nb\na\na:c:d'],
+  ['echo -n ada | base64 -w0 | base64 -d; echo; tail -n +3 /etc/motd', 'ada\nthird'],
+  ['tar cf - -C /etc motd | tar xf - -C /tmp; find /tmp -type f -name "m*"', '/tmp/motd'],
+  ["printf '#!/bin/sh\\necho $1' > /tmp/s; chmod +x /tmp/s; /tmp/s ran; env X=1 printenv X", 'ran\n1'],
+])('bash: %s', async (script, expected) => {
+  expect(await run(script, 'bash')).toBe(`${expected}\n(0)`);
+});
+
+test.each([
+  'awk -W x 1',
+  'base64 -Z',
+  'cat -Z',
+  'curl --http3 web',
+  'cut -Z',
+  'date -d yesterday',
+  'find . -newer x',
+  'grep -Z x',
+  'ls -S',
+  'read -t 1 x',
+  'sed -s p',
+  'set -C',
+  'sh -n',
+  'sort -V',
+  'tar czf - .',
+  'wget -r web',
+  'xargs -P2',
+])('rejects the unsupported option in %s', async (script) => {
+  expect(await run(script)).toMatch(/unsupported option: .*\n\(2\)$/);
+});
+
+test.each([
+  ["awk 'BEGIN { while (1) x++ }'", /limited to/],
+  ['echo {1..999999}', /limited to/],
+  ["echo | sed 'y/a/b/'", /unsupported command/],
+  ["awk 'BEGIN { getline }'", /not supported/],
+  ['list=(a b)', /arrays are not supported/],
+])('fails with a message for %s', async (script, expected) => {
+  expect(await run(script, 'bash')).toMatch(expected);
 });

@@ -31,7 +31,7 @@ const timeoutMs = 60_000;
 
 export async function startTestCluster(options: ControlPlaneOptions = {}): Promise<TestCluster> {
   const clock: Clock = options.clock ?? new SystemClock();
-  const plane = await startControlPlane({ nodes: 2, containers: 'played', ...options });
+  const plane = await startControlPlane({ nodes: 2, containers: 'simulated', ...options });
   const transport = plane.transport('kubernetes-admin', 'system:masters');
   const config = parseKubeconfig(plane.kubeconfig, { file: 'test' });
   const credentials = new CredentialFiles(config, clock);

@@ -1,0 +1,32 @@
+/** Text from the input. Unlike a string literal, it compares as a number if it looks like one. */
+export class InputText {
+  readonly text: string;
+  constructor(text: string) {
+    this.text = text;
+  }
+}
+
+export type Value = string | number | InputText;
+
+/** The value of an unset variable: both the empty string and zero. */
+export const uninitialized = new InputText('');
+
+const numeric = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?\s*$/i;
+
+export function toText(value: Value): string {
+  if (typeof value !== 'number') return typeof value === 'string' ? value : value.text;
+  return String(Number.isInteger(value) ? value : Number(value.toPrecision(6)));
+}
+
+export const toNumber = (value: Value): number =>
+  typeof value === 'number' ? value : Number.parseFloat(toText(value)) || 0;
+
+const isNumeric = (value: Value): boolean =>
+  typeof value === 'number' || value === uninitialized || (value instanceof InputText && numeric.test(value.text));
+
+export const isTrue = (value: Value): boolean => (isNumeric(value) ? toNumber(value) !== 0 : toText(value) !== '');
+
+export function compare(left: Value, right: Value): number {
+  if (isNumeric(left) && isNumeric(right)) return toNumber(left) - toNumber(right);
+  return Number(toText(left) > toText(right)) - Number(toText(left) < toText(right));
+}
