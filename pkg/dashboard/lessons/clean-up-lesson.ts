@@ -3,28 +3,28 @@ import type { PersistentVolume } from '../../generated/types/core-v1.ts';
 import { authorOf } from '../../recording/history/author.ts';
 import { untranslated } from '../../diagnosis/model/language.ts';
 import { LessonError } from './lesson-error.ts';
-import { ask, type Kubectl } from './lesson-kubectl.ts';
+import { runOrThrow, type Kubectl } from './lesson-kubectl.ts';
 import { withNode, type Lesson, type NodeChange } from './lesson.ts';
-import { findPlace, lessonManager, type Place } from './lesson-namespace.ts';
+import { findLocation, lessonManager, type LessonLocation } from './lesson-namespace.ts';
 
-/** Resources that tell of others, and hold nothing of anybody's. */
-const records = new Set(['events', 'events.events.k8s.io', 'endpoints', 'leases.coordination.k8s.io']);
+/** Resources that only reflect other objects, and never hold a user's work. */
+const derivedResources = new Set(['events', 'events.events.k8s.io', 'endpoints', 'leases.coordination.k8s.io']);
 
-/** Each namespace has these by itself. */
-const given = new Set(['serviceaccount/default', 'configmap/kube-root-ca.crt']);
+/** Objects that every namespace has. */
+const defaultObjects = new Set(['serviceaccount/default', 'configmap/kube-root-ca.crt']);
 
-/** What somebody made or changed where the lesson takes place, as `deployment/web`. Leaving removes it, too. */
-export async function findOwnWork(lesson: Lesson, kubectl: Kubectl): Promise<readonly string[]> {
-  const place = await findPlace(lesson, kubectl);
-  if (place === undefined) return [];
-  // It fails when one of several servers is away, and lists what the others have.
+/** Lists the objects, such as `deployment/web`, that the user created or changed and that a cleanup would delete. */
+export async function findUserChanges(lesson: Lesson, kubectl: Kubectl): Promise<readonly string[]> {
+  const location = await findLocation(lesson, kubectl);
+  if (location === undefined) return [];
+  // If an aggregated API is unavailable, this fails but still lists the other resources.
   const { out: listed, err } = await kubectl(['api-resources', '--namespaced', '--verbs=list,delete', '-o', 'name']);
   if (listed === '') throw new LessonError('refused', untranslated(err.trim()));
-  const resources = listed.split('\n').filter((name) => name !== '' && !records.has(name));
+  const resources = listed.split('\n').filter((name) => name !== '' && !derivedResources.has(name));
   const items = await listAllowed<ApiObject>(kubectl, [resources.join(), '--show-managed-fields']);
-  const volumes = (await volumesOf(place, kubectl)).map((name) => `persistentvolume/${name}`);
-  const own = items.filter(isOfPerson).map(({ kind, metadata }) => `${kind?.toLowerCase()}/${metadata.name}`);
-  return [...own.filter((name) => !given.has(name)), ...volumes];
+  const volumes = (await volumesOf(location, kubectl)).map((name) => `persistentvolume/${name}`);
+  const own = items.filter(isWrittenByUser).map(({ kind, metadata }) => `${kind?.toLowerCase()}/${metadata.name}`);
+  return [...own.filter((name) => !defaultObjects.has(name)), ...volumes];
 }
 
 /** Skips resources that the user may not list. Any other failure throws: it does not mean that nothing is there. */
@@ -35,11 +35,11 @@ async function listAllowed<T>(kubectl: Kubectl, args: readonly string[]): Promis
   return out === '' ? [] : (JSON.parse(out) as { readonly items: readonly T[] }).items;
 }
 
-/** Whether a person wrote it, other than as this lesson's setup. What a controller keeps for others counts as theirs. */
-function isOfPerson(object: ApiObject): boolean {
+/** Reports whether a user wrote an object after the setup. Objects with a controller are covered by their owner. */
+function isWrittenByUser(object: ApiObject): boolean {
   const { managedFields = [], ownerReferences = [] } = object.metadata;
   if (ownerReferences.some(({ controller }) => controller === true)) return false;
-  // Nobody is a manager of an object that has a name only.
+  // An object with nothing but a name has no field managers.
   if (managedFields.length === 0) return true;
   return managedFields.some(
     (entry) =>
@@ -49,43 +49,43 @@ function isOfPerson(object: ApiObject): boolean {
   );
 }
 
-/** Volumes of the cluster that hold the data of the lesson's claims, and would outlive them. */
-async function volumesOf({ namespace }: Place, kubectl: Kubectl): Promise<readonly string[]> {
+/** Lists the PersistentVolumes that are bound to the lesson's claims and would outlive them. */
+async function volumesOf({ namespace }: LessonLocation, kubectl: Kubectl): Promise<readonly string[]> {
   const items = await listAllowed<PersistentVolume>(kubectl, ['persistentvolumes']);
   return items
     .filter(({ spec }) => spec?.claimRef?.namespace === namespace && spec.persistentVolumeReclaimPolicy !== 'Delete')
     .map(({ metadata }) => metadata?.name ?? '');
 }
 
-/** Removes what the lesson made, and what was made in its namespace since. A lesson that was not begun stays so. */
-export async function leaveLesson(lesson: Lesson, kubectl: Kubectl): Promise<void> {
-  const place = await findPlace(lesson, kubectl);
-  if (place === undefined) return;
-  const { namespace, node } = place;
+/** Deletes the lesson's namespace and cluster-scoped objects, and restores its node. Does nothing if it has not started. */
+export async function cleanUpLesson(lesson: Lesson, kubectl: Kubectl): Promise<void> {
+  const location = await findLocation(lesson, kubectl);
+  if (location === undefined) return;
+  const { namespace, node } = location;
   if (node !== '') await restoreNode(lesson.node ?? {}, node, kubectl);
-  const volumes = await volumesOf(place, kubectl);
-  await ask(kubectl, ['delete', 'namespace', namespace, '--wait=false']);
-  await releaseHeld(lesson, kubectl);
-  // Programs that do not listen to signals would have half a minute each.
+  const volumes = await volumesOf(location, kubectl);
+  await runOrThrow(kubectl, ['delete', 'namespace', namespace, '--wait=false']);
+  await removeFinalizers(lesson, kubectl);
+  // Containers that ignore SIGTERM would otherwise take the default grace period of 30 seconds.
   await kubectl(['delete', 'pods', '--all', '--grace-period=1', '--wait=false']);
-  await ask(kubectl, ['wait', '--for=delete', `namespace/${namespace}`, '--timeout=3m']);
-  // What belongs to no namespace is still there.
+  await runOrThrow(kubectl, ['wait', '--for=delete', `namespace/${namespace}`, '--timeout=3m']);
+  // Delete the cluster-scoped objects of the setup.
   for (const manifests of [lesson.setup ?? []].flat())
-    await ask(kubectl, ['delete', '-f', '-', '--ignore-not-found'], withNode(manifests, node));
-  if (volumes.length > 0) await ask(kubectl, ['delete', 'persistentvolumes', '--ignore-not-found', ...volumes]);
+    await runOrThrow(kubectl, ['delete', '-f', '-', '--ignore-not-found'], withNode(manifests, node));
+  if (volumes.length > 0) await runOrThrow(kubectl, ['delete', 'persistentvolumes', '--ignore-not-found', ...volumes]);
 }
 
-/** A finalizer that a lesson is about would hold its namespace for ever. */
-async function releaseHeld({ setup = [] }: Lesson, kubectl: Kubectl): Promise<void> {
+/** A finalizer from the setup would block the namespace's deletion forever. */
+async function removeFinalizers({ setup = [] }: Lesson, kubectl: Kubectl): Promise<void> {
   for (const manifests of [setup].flat())
     if (manifests.includes('finalizers:'))
       await kubectl(['patch', '-f', '-', '--type=merge', '-p', '{"metadata":{"finalizers":null}}'], manifests);
 }
 
-/** The node took any pod when it was chosen. */
+/** The node was schedulable and untainted when it was chosen. */
 async function restoreNode({ labels = {}, taint }: NodeChange, node: string, kubectl: Kubectl): Promise<void> {
   const [key = ''] = (taint ?? '').split('=');
-  // Each may have been taken away meanwhile, and the node, too.
+  // Ignore failures: the user may have removed the label, the taint or the node.
   for (const label of Object.keys(labels)) await kubectl(['label', 'node', node, `${label}-`]);
   if (key !== '') await kubectl(['taint', 'node', node, `${key}-`]);
   await kubectl(['uncordon', node]);

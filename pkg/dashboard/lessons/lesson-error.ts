@@ -1,8 +1,8 @@
 import type { Text } from '../../diagnosis/model/language.ts';
 
-/** Why a lesson could not be begun or left, for whoever learns. */
+/** A failure to start or clean up a lesson, with a message for the user. */
 export class LessonError extends Error {
-  /** `refused`: by the server. `taken`: somebody else has a namespace of this name. `noNode`: too few nodes take pods. */
+  /** `refused`: a request failed. `taken`: the namespace belongs to something else. `noNode`: too few nodes. */
   readonly code: 'refused' | 'taken' | 'noNode';
   readonly text: Text;
 

@@ -1,23 +1,23 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { beginLesson, hasArrived } from './start-lesson.ts';
-import { findOwnWork, leaveLesson } from './clean-up-lesson.ts';
+import { startLesson, isSetupObserved, resumeLesson } from './start-lesson.ts';
+import { findUserChanges, cleanUpLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import type { Lesson } from './lesson.ts';
 import { ClusterState } from '../../recording/history/cluster-state.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { lessons, lessonsOn } from './lessons.ts';
-import { Classroom } from './testing/lesson-cluster.ts';
+import { LessonCluster } from './testing/lesson-cluster.ts';
 
 const lessonOf = (id: string): Lesson => lessons.find((lesson) => lesson.id === id) as Lesson;
 const lesson = lessonOf('wrong-selector');
 
-let room: Classroom;
+let fixture: LessonCluster;
 let kubectl: Kubectl;
 beforeAll(async () => {
-  room = await Classroom.open(1);
-  kubectl = room.kubectl(lesson);
+  fixture = await LessonCluster.open(1);
+  kubectl = fixture.kubectl(lesson);
 });
-afterAll(() => room.learner.plane.stop());
+afterAll(() => fixture.cluster.plane.stop());
 
 const specs = async (): Promise<string> =>
   (
@@ -29,54 +29,54 @@ const specs = async (): Promise<string> =>
     ])
   ).out;
 
-test('only what somebody made or changed is their own work, and a second beginning undoes it', async () => {
-  await beginLesson(lesson, kubectl);
-  await room.learner.plane.advance(60_000);
-  expect(await findOwnWork(lesson, kubectl)).toEqual([]);
+test("lists the user's changes, and a restart undoes them", async () => {
+  await startLesson(lesson, kubectl);
+  await fixture.cluster.plane.advance(60_000);
+  expect(await findUserChanges(lesson, kubectl)).toEqual([]);
   const before = await specs();
   await kubectl(['set', 'selector', 'service', 'cart', 'app=cart']);
   await kubectl(['create', 'configmap', 'mine']);
   await kubectl(['scale', 'deployment', 'cart', '--replicas=5']);
-  await room.learner.plane.advance(60_000);
-  expect([...(await findOwnWork(lesson, kubectl))].sort()).toEqual([
+  await fixture.cluster.plane.advance(60_000);
+  expect([...(await findUserChanges(lesson, kubectl))].sort()).toEqual([
     'configmap/mine',
     'deployment/cart',
     'service/cart',
   ]);
-  const failingLists: Kubectl = async (words, input) =>
-    words.includes('--show-managed-fields')
+  const failingLists: Kubectl = async (args, input) =>
+    args.includes('--show-managed-fields')
       ? { code: 1, out: '', err: 'Error from server (InternalError): etcdserver: request timed out\n' }
-      : kubectl(words, input);
-  await expect(findOwnWork(lesson, failingLists)).rejects.toThrow('request timed out');
-  await beginLesson(lesson, kubectl);
+      : kubectl(args, input);
+  await expect(findUserChanges(lesson, failingLists)).rejects.toThrow('request timed out');
+  await startLesson(lesson, kubectl);
   expect(await specs()).toBe(before);
-  expect(await findOwnWork(lesson, kubectl)).toEqual([]);
-  await leaveLesson(lesson, kubectl);
+  expect(await findUserChanges(lesson, kubectl)).toEqual([]);
+  await cleanUpLesson(lesson, kubectl);
 });
 
-test('a namespace that no lesson made is left alone', async () => {
+test('leaves a namespace alone that no lesson created', async () => {
   await kubectl(['create', 'namespace', 'lesson-wrong-selector']);
-  await expect(beginLesson(lesson, kubectl)).rejects.toMatchObject({ code: 'taken' });
-  await expect(leaveLesson(lesson, kubectl)).rejects.toMatchObject({ code: 'taken' });
+  await expect(startLesson(lesson, kubectl)).rejects.toMatchObject({ code: 'taken' });
+  await expect(cleanUpLesson(lesson, kubectl)).rejects.toMatchObject({ code: 'taken' });
   expect((await kubectl(['get', 'namespace', 'lesson-wrong-selector', '-o', 'name'])).code).toBe(0);
   await kubectl(['delete', 'namespace', 'lesson-wrong-selector']);
 });
 
-test('a lesson that needs two nodes says so, and makes nothing', async () => {
+test('creates nothing if the cluster has too few nodes', async () => {
   const drain = lessonOf('drain');
-  await expect(beginLesson(drain, room.kubectl(drain))).rejects.toMatchObject({ code: 'noNode' });
+  await expect(startLesson(drain, fixture.kubectl(drain))).rejects.toMatchObject({ code: 'noNode' });
   expect((await kubectl(['get', 'namespace', 'lesson-drain'])).err).toMatch(/not found/);
 });
 
-test('whoever may not make namespaces reads why', async () => {
-  const refusing: Kubectl = (words, input) => kubectl([...words, '--as=jane'], input);
-  await expect(beginLesson(lesson, refusing)).rejects.toMatchObject({
+test('reports missing permissions', async () => {
+  const refusing: Kubectl = (args, input) => kubectl([...args, '--as=jane'], input);
+  await expect(startLesson(lesson, refusing)).rejects.toMatchObject({
     code: 'refused',
     text: { ko: expect.stringMatching(/User "jane" cannot get resource "namespaces"/) },
   });
 });
 
-test('lessons on machines are offered where there are some', () => {
+test('offers the administration lessons only where nodes have shells', () => {
   const named = (name: string) => ({ apiVersion: 'v1', kind: 'Any', metadata: { name }, spec: { containers: [] } });
   const worldOf = (...nodes: readonly string[]) =>
     new ClusterState([
@@ -85,10 +85,10 @@ test('lessons on machines are offered where there are some', () => {
     ]);
   expect(lessonsOn(modelOf(worldOf('m-k8s', 'w1-k8s')))).toEqual(lessons);
   for (const others of [['node-1'], ['m-k8s', 'm2-k8s', 'm3-k8s']])
-    expect(lessonsOn(modelOf(worldOf(...others))).some(({ topic }) => topic === 'machines')).toBe(false);
+    expect(lessonsOn(modelOf(worldOf(...others))).some(({ topic }) => topic === 'nodes')).toBe(false);
 });
 
-test('a check waits until the page has heard of the setup', () => {
+test('waits until the watches have seen the setup', () => {
   const object = (uid: string, resourceVersion: string) => ({
     apiVersion: 'v1',
     kind: 'Pod',
@@ -102,9 +102,23 @@ test('a check waits until the page has heard of the setup', () => {
     after: object(uid, String(revision)),
     author: { role: 'person' as const, name: '' },
   });
-  const begun = { namespace: '', node: '', made: [object('a', '5'), object('b', '6')] };
+  const started = { namespace: '', node: '', created: [object('a', '5'), object('b', '6')] };
   const kinds = new Set(['Pod']);
-  expect(hasArrived(begun, [change(3, 'b'), change(5, 'a')], kinds)).toBe(false);
-  expect(hasArrived(begun, [change(5, 'a'), change(9, 'b')], kinds)).toBe(true);
-  expect(hasArrived(begun, [], new Set())).toBe(true);
+  expect(isSetupObserved(started, [change(3, 'b'), change(5, 'a')], kinds)).toBe(false);
+  expect(isSetupObserved(started, [change(5, 'a'), change(9, 'b')], kinds)).toBe(true);
+  expect(isSetupObserved(started, [], new Set())).toBe(true);
+});
+
+test('does not resume a lesson whose setup was interrupted', async () => {
+  const closedTab: Kubectl = (args, input) =>
+    input?.includes('kind: Deployment') === true ? new Promise(() => interrupted()) : kubectl(args, input);
+  let interrupted = (): void => undefined;
+  await new Promise<void>((resolve) => {
+    interrupted = resolve;
+    void startLesson(lesson, closedTab);
+  });
+  expect(await resumeLesson(lesson, kubectl)).toBeUndefined();
+  await startLesson(lesson, kubectl);
+  expect(await resumeLesson(lesson, kubectl)).toMatchObject({ namespace: 'lesson-wrong-selector' });
+  await cleanUpLesson(lesson, kubectl);
 });

@@ -3,43 +3,44 @@ import { objectsOf, type Model } from '../../diagnosis/model/model.ts';
 import type { PodView } from '../../diagnosis/model/pod-view.ts';
 import type { Workload } from '../../diagnosis/model/workloads.ts';
 
-/** What a check looks at: the cluster as the page shows it, and where the lesson takes place. */
-export interface Seen {
+/** The input of a lesson's check. */
+export interface LessonState {
   readonly model: Model;
   readonly namespace: string;
-  /** The node of the lesson, if it has one. */
+  /** The lesson's node, or empty. */
   readonly node: string;
-  /** What the lesson's `look` printed; empty before it was asked. */
-  readonly said: string;
+  /** The output of the lesson's queries. Empty until they have run. */
+  readonly outputs: readonly string[];
 }
 
-/** The objects of the lesson's namespace, by the resource's name: `deployments.apps`. */
-export const ownObjects = <T>({ model, namespace }: Seen, resource: string): readonly (T & ApiObject)[] =>
+/** Returns the objects of a resource, such as `deployments.apps`, in the lesson's namespace. */
+export const lessonObjects = <T>({ model, namespace }: LessonState, resource: string): readonly (T & ApiObject)[] =>
   objectsOf<T>(model.cluster, resource)
     .map(([, object]) => object)
     .filter(({ metadata }) => metadata.namespace === namespace);
 
-export const ownWorkloads = ({ model, namespace }: Seen): readonly Workload[] =>
+export const lessonWorkloads = ({ model, namespace }: LessonState): readonly Workload[] =>
   model.workloads.filter((workload) => workload.namespace === namespace);
 
-/** The pods of the lesson's namespace, but for those that are on their way out. */
-export const ownPods = (seen: Seen): readonly PodView[] =>
-  ownWorkloads(seen)
-    .flatMap(({ pods }) => pods)
-    .filter(({ state }) => state !== 'stopping');
+const activePods = (workloads: readonly Workload[]): readonly PodView[] =>
+  workloads.flatMap(({ pods }) => pods).filter(({ state }) => state !== 'stopping');
 
-export const podImages = ({ pod }: PodView): readonly string[] =>
-  (pod.spec?.containers ?? []).map(({ image }) => image ?? '');
+/** Returns the pods in the lesson's namespace that are not terminating. */
+export const lessonPods = (state: LessonState): readonly PodView[] => activePods(lessonWorkloads(state));
 
-/** Whether a workload has at least so many pods, all of them ready. */
-export function runs(seen: Seen, name: string, atLeast = 1): boolean {
-  const pods = ownWorkloads(seen)
-    .filter((workload) => workload.name === name)
-    .flatMap((workload) => workload.pods)
-    .filter(({ state }) => state !== 'stopping');
-  return pods.length >= atLeast && pods.every(({ state }) => state === 'ready');
+/** Returns the pods of a workload that are not terminating. */
+export const podsOf = (state: LessonState, name: string): readonly PodView[] =>
+  activePods(lessonWorkloads(state).filter((workload) => workload.name === name));
+
+/** Reports whether a workload has at least `count` pods, and all of its pods are ready. */
+export function isReady(state: LessonState, name: string, count = 1): boolean {
+  const pods = podsOf(state, name);
+  return pods.length >= count && pods.every((pod) => pod.state === 'ready');
 }
 
-/** The words of a lesson's `look`, which stands there as one types it. */
-export const lookAt = (look: string, { namespace, node }: Pick<Seen, 'namespace' | 'node'>): readonly string[] =>
-  look.replaceAll('{namespace}', namespace).replaceAll('{node}', node).split(' ').slice(1);
+/** Returns the arguments of each of a lesson's queries. */
+export const queryArguments = (
+  queries: readonly string[] = [],
+  { namespace, node }: Pick<LessonState, 'namespace' | 'node'>,
+): readonly (readonly string[])[] =>
+  queries.map((query) => query.replaceAll('{namespace}', namespace).replaceAll('{node}', node).split(' ').slice(1));

@@ -1,46 +1,49 @@
 import type { Text } from '../../diagnosis/model/language.ts';
-import type { Seen } from './lesson-state.ts';
+import type { LessonState } from './lesson-state.ts';
 
-export const topicNames = ['steps', 'pods', 'services', 'placement', 'changes', 'rights', 'machines'] as const;
+export const topicNames = ['basics', 'pods', 'services', 'scheduling', 'rollouts', 'rbac', 'nodes'] as const;
 
 export type TopicName = (typeof topicNames)[number];
 
-/** One exercise: what is there at its start, what should be there at its end, and what leads from one to the other. */
+/** An exercise. In its texts, backticks enclose code, and `{node}` is replaced with the lesson's node. */
 export interface Lesson {
-  /** Its namespace is `lesson-` and this. Browsers keep it as solved: it stays the same for ever. */
+  /** Names the lesson's namespace. Browsers store the IDs of solved lessons, so an ID must never change. */
   readonly id: string;
   readonly topic: TopicName;
   readonly title: Text;
-  /** What should be so at the end, never how. Names stand between backticks; `{node}` is the node of the lesson. */
+  /** Introduces the concept in two sentences. */
+  readonly concept: Text;
+  /** The concept's page, relative to https://kubernetes.io/docs/. */
+  readonly docs: string;
+  /** Describes the goal, not the steps. */
   readonly task: Text;
   /**
-   * Manifests as YAML; without a namespace they belong to the lesson's own. Of several, each is applied once the
-   * Deployments of the one before run.
+   * YAML manifests, applied in the lesson's namespace. In a list, each entry is applied after the Deployments of the
+   * previous one are available.
    */
   readonly setup?: string | readonly string[];
-  /** What is different about one node of the cluster while the lesson lasts. `{}`: the lesson only needs its name. */
+  /** Changes one node for the duration of the lesson. With `{}`, the lesson only picks a node. */
   readonly node?: NodeChange;
-  /** From looking to the mend. */
+  /** Ordered from the first diagnostic step to the fix. */
   readonly hints: readonly Text[];
-  /** A kubectl command that tells what the page does not follow. `check` gets its output as `said`. */
-  readonly look?: string;
-  /** Whether the task is done. It looks at what is there, not at how it came. */
-  readonly check: (seen: Seen) => boolean;
-  /** One sentence worth keeping. */
-  readonly after: Text;
-  /** What no request can break is broken by these commands, in a shell of a machine. Only clusters of `make up` have them. */
-  readonly onMachine?: { readonly name: string; readonly script: string };
+  /** kubectl commands for state that the dashboard does not watch. `check` receives their output. */
+  readonly queries?: readonly string[];
+  /** Reports whether the task is done. It checks the resulting state, so any correct method passes. */
+  readonly check: (state: LessonState) => boolean;
+  /** The takeaway, shown when the lesson is solved. */
+  readonly summary: Text;
+  /** A script that the user runs on a node, for faults that cannot be set up through the API. */
+  readonly onNode?: { readonly name: string; readonly script: string };
 }
 
 export interface NodeChange {
   readonly labels?: Readonly<Record<string, string>>;
-  /** `key=value:NoSchedule` */
+  /** For example, `key=value:NoSchedule`. */
   readonly taint?: string;
   readonly isCordoned?: true;
 }
 
-/** The namespace of a lesson. */
 export const namespaceOf = ({ id }: Lesson): string => `lesson-${id}`;
 
-/** A text or a manifest in which `{node}` stands for the node of the lesson. */
+/** Replaces `{node}` in a text or manifest. */
 export const withNode = (text: string, node: string): string => text.replaceAll('{node}', node);

@@ -1,35 +1,35 @@
 import type { Text } from '../../diagnosis/model/language.ts';
 import type { Model } from '../../diagnosis/model/model.ts';
 import type { Lesson, TopicName } from './lesson.ts';
-import { changes } from './topics/rollouts.ts';
-import { hasMachines, machines } from './topics/nodes.ts';
-import { placement } from './topics/scheduling.ts';
+import { basics } from './topics/basics.ts';
+import { hasNodeShells, nodeLessons } from './topics/nodes.ts';
 import { pods } from './topics/pods.ts';
-import { rights } from './topics/rbac.ts';
+import { rbac } from './topics/rbac.ts';
+import { rollouts } from './topics/rollouts.ts';
+import { scheduling } from './topics/scheduling.ts';
 import { services } from './topics/services.ts';
-import { steps } from './topics/basics.ts';
 
 export const topics: Readonly<Record<TopicName, Text>> = {
-  steps: { en: 'First steps', ko: '첫걸음' },
-  pods: { en: 'Pods that do not run', ko: '실행되지 않는 파드' },
-  services: { en: 'Services that do not answer', ko: '응답하지 않는 서비스' },
-  placement: { en: 'Nodes and room', ko: '노드와 자리' },
-  changes: { en: 'Rollouts, Jobs, scaling', ko: '롤아웃, 잡, 스케일링' },
-  rights: { en: 'Rights and deletion', ko: '권한과 삭제' },
-  machines: { en: 'On the machines', ko: '머신에서' },
+  basics: { en: 'Basics', ko: '기초' },
+  pods: { en: 'Troubleshooting pods', ko: '파드 문제 해결' },
+  services: { en: 'Troubleshooting Services', ko: '서비스 문제 해결' },
+  scheduling: { en: 'Scheduling and quotas', ko: '스케줄링과 쿼터' },
+  rollouts: { en: 'Rollouts, Jobs and autoscaling', ko: '롤아웃, 잡, 오토스케일링' },
+  rbac: { en: 'RBAC and finalizers', ko: 'RBAC와 파이널라이저' },
+  nodes: { en: 'Cluster administration', ko: '클러스터 관리' },
 };
 
-/** In the order in which they stand in the list. */
+/** All lessons, in display order. */
 export const lessons: readonly Lesson[] = [
-  ...steps,
+  ...basics,
   ...pods,
   ...services,
-  ...placement,
-  ...changes,
-  ...rights,
-  ...machines,
+  ...scheduling,
+  ...rollouts,
+  ...rbac,
+  ...nodeLessons,
 ];
 
-/** Those that can be done on this cluster. */
+/** Returns the lessons that are possible on a cluster. */
 export const lessonsOn = (model: Model): readonly Lesson[] =>
-  hasMachines(model) ? lessons : lessons.filter(({ onMachine }) => onMachine === undefined);
+  hasNodeShells(model) ? lessons : lessons.filter(({ onNode }) => onNode === undefined);

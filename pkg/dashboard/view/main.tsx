@@ -41,8 +41,8 @@ const { worker } = document.documentElement.dataset;
 if (recording === undefined && worker === undefined) connect(store, new FetchTransport(base, token));
 else if (recording === undefined)
   void import('./playground/open-cluster.tsx').then(({ openCluster }) => {
-    const { transport, tools } = openCluster(worker ?? '');
-    connect(store, transport, { tools });
+    const { transport, ...extras } = openCluster(worker ?? '');
+    connect(store, transport, extras);
     store.update({ terminal: true });
   });
 else

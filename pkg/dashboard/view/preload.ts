@@ -1,4 +1,4 @@
-import { loadKubectl } from './terminal/load-kubectl.ts';
+import { loadTerminalPanel } from './terminal/terminal.tsx';
 
 /** Loads the code of all views in the background, so that they still open after the server has become unreachable. */
 export function preloadViews(): Promise<unknown> {
@@ -17,12 +17,10 @@ export function preloadViews(): Promise<unknown> {
 export function preloadEverything(): Promise<unknown> {
   return Promise.all([
     preloadViews(),
-    loadKubectl(),
+    loadTerminalPanel(),
     import('./lessons/lesson-drawer.tsx'),
     import('../source/history-transport.ts'),
-    import('./terminal/browser.tsx'),
-    import('./terminal/ask-text.ts'),
-    import('./terminal/split-words.ts'),
-    import('./terminal/message-socket.ts'),
+    import('../../embedded/simulator/commands/awk/awk.ts'),
+    import('../../embedded/terminal/jq/jq.ts'),
   ]);
 }

@@ -1,11 +1,11 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { spawn, type ChildProcess } from 'node:child_process';
-import { beginLesson, type Begun } from '../../../pkg/dashboard/lessons/start-lesson.ts';
-import { leaveLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
+import { startLesson, type StartedLesson } from '../../../pkg/dashboard/lessons/start-lesson.ts';
+import { cleanUpLesson } from '../../../pkg/dashboard/lessons/clean-up-lesson.ts';
 import type { Kubectl } from '../../../pkg/dashboard/lessons/lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../../../pkg/dashboard/lessons/lesson.ts';
 import { isSolved } from '../../../pkg/dashboard/lessons/testing/is-solved.ts';
-import { machines } from '../../../pkg/dashboard/lessons/topics/nodes.ts';
+import { nodeLessons } from '../../../pkg/dashboard/lessons/topics/nodes.ts';
 import { eventually, kubectl, readyNode, readyPods, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
 
@@ -46,7 +46,7 @@ class Shell {
 
 interface Attempt {
   readonly lesson: Lesson;
-  readonly begun: Begun;
+  readonly started: StartedLesson;
   readonly shell: Shell;
   /** Runs the command between backticks in a hint. */
   follow(hint: number): Promise<string>;
@@ -54,29 +54,29 @@ interface Attempt {
 
 const inNamespaceOf =
   (lesson: Lesson): Kubectl =>
-  async (words, input) => {
-    const { code, stdout, stderr } = await tryKubectl([`--namespace=${namespaceOf(lesson)}`, ...words], input);
+  async (args, input) => {
+    const { code, stdout, stderr } = await tryKubectl([`--namespace=${namespaceOf(lesson)}`, ...args], input);
     return { code, out: stdout, err: stderr };
   };
 
-const scriptOf = ({ onMachine }: Lesson): string => onMachine?.script ?? '';
+const scriptOf = ({ onNode }: Lesson): string => onNode?.script ?? '';
 
 const open: Attempt[] = [];
 
 /** Starts a lesson, and runs its setup script. */
 async function begin(id: string): Promise<Attempt> {
-  const lesson = machines.find((one) => one.id === id) as Lesson;
-  const begun = await beginLesson(lesson, inNamespaceOf(lesson));
-  const shell = new Shell(lesson.onMachine?.name ?? '');
+  const lesson = nodeLessons.find((one) => one.id === id) as Lesson;
+  const started = await startLesson(lesson, inNamespaceOf(lesson));
+  const shell = new Shell(lesson.onNode?.name ?? '');
   const follow = (hint: number): Promise<string> =>
     shell.type(/`([^`]+)`/.exec(lesson.hints[hint]?.en ?? '')?.[1] as string);
-  const attempt = { lesson, begun, shell, follow };
+  const attempt = { lesson, started, shell, follow };
   open.push(attempt);
   await shell.type(scriptOf(lesson));
   return attempt;
 }
 
-const isDone = ({ lesson, begun }: Attempt): Promise<boolean> => isSolved(lesson, begun, inNamespaceOf(lesson));
+const isDone = ({ lesson, started }: Attempt): Promise<boolean> => isSolved(lesson, started, inNamespaceOf(lesson));
 
 const becomesDone = (attempt: Attempt, timeoutMs?: number): Promise<boolean> =>
   eventually(`${attempt.lesson.id} is solved`, () => isDone(attempt), Boolean, timeoutMs);
@@ -84,7 +84,7 @@ const becomesDone = (attempt: Attempt, timeoutMs?: number): Promise<boolean> =>
 afterEach(async () => {
   for (const { shell, lesson } of open.splice(0)) {
     await shell.close();
-    await leaveLesson(lesson, inNamespaceOf(lesson));
+    await cleanUpLesson(lesson, inNamespaceOf(lesson));
   }
 }, 300_000);
 
@@ -113,7 +113,7 @@ test('an expired certificate is rejected until kubeadm has renewed it', async ()
 
 test('after a lost quorum, the API server reports etcd, and writes fail until the members resume', async () => {
   const attempt = await begin('lost-quorum');
-  const create = ['create', 'configmap', 'decided', `--namespace=${attempt.begun.namespace}`];
+  const create = ['create', 'configmap', 'decided', `--namespace=${attempt.started.namespace}`];
   try {
     // A running kubelet would restart the members, and the lesson would solve itself.
     expect(await attempt.shell.type('systemctl is-active kubelet')).toContain('inactive');
@@ -140,7 +140,7 @@ test('restoring a backup, twice, returns the cluster to that state and leaves it
     await becomesDone(attempt, 400_000);
   }
   for (const node of ['m-k8s', 'w1-k8s', 'w2-k8s']) await readyNode(node);
-  const { namespace } = open[0]?.begun as Begun;
+  const { namespace } = open[0]?.started as StartedLesson;
   await kubectl('create', 'deployment', 'after', `--namespace=${namespace}`, '--image=nginx', '--replicas=2');
   await readyPods('app=after', 2, namespace, 300_000);
 }, 900_000);

@@ -3,19 +3,20 @@ import { idOf } from '../../../recording/history/change.ts';
 import { ClusterState } from '../../../recording/history/cluster-state.ts';
 import { watchedResources } from '../../../recording/history/watched-resources.ts';
 import { modelOf } from '../../../diagnosis/model/model.ts';
-import { ask, type Kubectl } from '../lesson-kubectl.ts';
+import { runOrThrow, type Kubectl } from '../lesson-kubectl.ts';
 import type { Lesson } from '../lesson.ts';
-import type { Place } from '../lesson-namespace.ts';
-import { lookAt } from '../lesson-state.ts';
+import type { LessonLocation } from '../lesson-namespace.ts';
+import { queryArguments } from '../lesson-state.ts';
 
-/** Whether the lesson's task is done now, as the page finds it. `kubectl` works in the lesson's namespace. */
-export async function isSolved(lesson: Lesson, place: Place, kubectl: Kubectl): Promise<boolean> {
+/** Evaluates a lesson's check as the dashboard does. `kubectl` must default to the lesson's namespace. */
+export async function isSolved(lesson: Lesson, location: LessonLocation, kubectl: Kubectl): Promise<boolean> {
   const names = watchedResources.map(({ plural, group }) => (group === '' ? plural : `${plural}.${group}`));
-  const { items } = JSON.parse(await ask(kubectl, ['get', names.join(), '-A', '-o', 'json'])) as {
+  const { items } = JSON.parse(await runOrThrow(kubectl, ['get', names.join(), '-A', '-o', 'json'])) as {
     readonly items: readonly ApiObject[];
   };
-  const said = lesson.look === undefined ? '' : (await kubectl(lookAt(lesson.look, place))).out;
-  return lesson.check({ ...place, model: modelOf(worldOf(items)), said });
+  const outputs: string[] = [];
+  for (const args of queryArguments(lesson.queries, location)) outputs.push((await kubectl(args)).out);
+  return lesson.check({ ...location, model: modelOf(worldOf(items)), outputs });
 }
 
 function worldOf(items: readonly ApiObject[]): ClusterState {

@@ -1,52 +1,51 @@
 import { VirtualClock } from '../../../base/clock.ts';
 import { type TestCluster, startTestCluster } from '../../../embedded/simulator/testing/test-cluster.ts';
-import type { Begun } from '../start-lesson.ts';
+import type { StartedLesson } from '../start-lesson.ts';
 import type { Kubectl } from '../lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../lesson.ts';
 import { isSolved } from './is-solved.ts';
 
 const stepMs = 1000;
 
-/** A cluster whose containers are played, where time passes as fast as this computer can. */
-export class Classroom {
-  readonly learner: TestCluster;
+/** A cluster with simulated containers, in virtual time. */
+export class LessonCluster {
+  readonly cluster: TestCluster;
 
-  private constructor(learner: TestCluster) {
-    this.learner = learner;
+  private constructor(cluster: TestCluster) {
+    this.cluster = cluster;
   }
 
-  static async open(nodes = 3): Promise<Classroom> {
-    // Long ago: clients check certificates by the time of day.
-    return new Classroom(
+  static async open(nodes = 3): Promise<LessonCluster> {
+    // Start in the past, because clients validate certificates against the real time.
+    return new LessonCluster(
       await startTestCluster({ clock: new VirtualClock(Date.parse('2001-01-01T00:30:00Z')), nodes }),
     );
   }
 
-  /** kubectl in the lesson's namespace. Time passes until it has answered. */
+  /** Returns a kubectl for the lesson's namespace that advances virtual time until each command exits. */
   kubectl(lesson: Lesson): Kubectl {
-    return async (words, input = '') => {
+    return async (args, input = '') => {
       let isOver = false;
-      const answer = this.learner
-        .kubectl(words, { namespace: namespaceOf(lesson), readFile: () => Promise.resolve(input) })
+      const result = this.cluster
+        .kubectl(args, { namespace: namespaceOf(lesson), readFile: () => Promise.resolve(input) })
         .finally(() => {
           isOver = true;
         });
       for (let turn = 0; turn < 20 && !isOver; turn++) await new Promise(setImmediate);
-      while (!isOver) await this.learner.plane.advance(stepMs);
-      return answer;
+      while (!isOver) await this.cluster.plane.advance(stepMs);
+      return result;
     };
   }
 
-  /** Whether the lesson's task is done now. */
-  isSolved(lesson: Lesson, begun: Begun): Promise<boolean> {
-    return isSolved(lesson, begun, this.kubectl(lesson));
+  isSolved(lesson: Lesson, started: StartedLesson): Promise<boolean> {
+    return isSolved(lesson, started, this.kubectl(lesson));
   }
 
-  /** Lets time pass until the task is done, at most so long. */
-  async becomesSolved(lesson: Lesson, begun: Begun, withinMs: number): Promise<boolean> {
+  /** Advances time until the lesson is solved or `withinMs` have passed. */
+  async becomesSolved(lesson: Lesson, started: StartedLesson, withinMs: number): Promise<boolean> {
     for (let passedMs = 0; passedMs < withinMs; passedMs += 5 * stepMs) {
-      if (await this.isSolved(lesson, begun)) return true;
-      await this.learner.plane.advance(5 * stepMs);
+      if (await this.isSolved(lesson, started)) return true;
+      await this.cluster.plane.advance(5 * stepMs);
     }
     return false;
   }

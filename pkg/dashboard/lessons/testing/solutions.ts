@@ -1,15 +1,15 @@
-/** One command as somebody types it; `input` is what `-f -` reads. */
+/** A command line, optionally with standard input. */
 export type Step = string | { readonly line: string; readonly input: string };
 
 const patch = (what: string, change: object, type = 'strategic'): string =>
   `kubectl patch ${what} --type=${type} -p '${JSON.stringify(change)}'`;
 
-/** Changes the pods of a Deployment. */
-const ofPods = (name: string, spec: object): string => patch(`deployment ${name}`, { spec: { template: { spec } } });
+/** Patches a Deployment's pod template. */
+const patchPods = (name: string, spec: object): string => patch(`deployment ${name}`, { spec: { template: { spec } } });
 
-/** Changes the one container of a Deployment of web servers. */
-const ofContainer = (name: string, change: object): string =>
-  ofPods(name, { containers: [{ name: 'nginx', ...change }] });
+/** Patches the container of an nginx Deployment. */
+const patchContainer = (name: string, change: object): string =>
+  patchPods(name, { containers: [{ name: 'nginx', ...change }] });
 
 const claim = (name: string, storageClassName: string): string =>
   JSON.stringify({
@@ -37,17 +37,17 @@ const apply = (input: string): Step => ({ line: 'kubectl apply -f -', input });
 const fileSource = { 'kubernetes.io/config.source': 'file' };
 
 /**
- * Ways to solve each lesson, by its id. `{node}` is the lesson's node. For lessons on machines, what the commands there
- * leave in the API.
+ * Correct solutions, by lesson ID. `{node}` is the lesson's node. For lessons that are solved on a node, the steps
+ * reproduce the effects in the API.
  */
-export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
+export const solutions: Readonly<Record<string, readonly (readonly Step[])[]>> = {
   'first-pod': [['kubectl run web --image=nginx'], ['kubectl create deployment web --image=nginx:1.29']],
   deployment: [['kubectl create deployment web --image=nginx']],
-  scale: [['kubectl scale deployment web --replicas=4'], [patch('deployment web', { spec: { replicas: 5 } })]],
+  scale: [['kubectl scale deployment web --replicas=4'], [patch('deployment web', { spec: { replicas: 4 } })]],
   expose: [['kubectl expose deployment web --port=80'], ['kubectl create service nodeport web --tcp=80:80']],
   rollout: [
     ['kubectl set image deployment/web nginx=nginx:1.29'],
-    ['kubectl delete deployment web', 'kubectl create deployment web --image=nginx:1.29-alpine'],
+    ['kubectl delete deployment web', 'kubectl create deployment web --image=nginx:1.29-alpine --replicas=3'],
   ],
   labels: [
     ['kubectl label pod blue live=yes', 'kubectl label pod green live-'],
@@ -60,12 +60,12 @@ export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
     ],
     [
       'kubectl create configmap colors --from-literal=COLOR=blue',
-      ofContainer('web', { envFrom: [{ configMapRef: { name: 'colors' } }] }),
+      patchContainer('web', { envFrom: [{ configMapRef: { name: 'colors' } }] }),
     ],
   ],
   probe: [
-    [ofContainer('web', { readinessProbe: { httpGet: { port: 80 } } })],
-    [ofContainer('web', { readinessProbe: { exec: { command: ['curl', '-s', 'localhost'] } } })],
+    [patchContainer('web', { readinessProbe: { httpGet: { port: 80 } } })],
+    [patchContainer('web', { readinessProbe: { exec: { command: ['curl', '-s', 'localhost'] } } })],
   ],
   volume: [[apply(claim('data', 'lesson-shelf'))]],
   drain: [
@@ -74,27 +74,24 @@ export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
   ],
   'bad-image': [
     ['kubectl set image deployment/shop nginx=nginx:1.28'],
-    ['kubectl delete deployment shop', 'kubectl create deployment shop --image=httpd'],
+    ['kubectl delete deployment shop', 'kubectl create deployment shop --image=docker.io/library/nginx'],
   ],
   'wrong-command': [
     [
-      ofPods('clock', {
+      patchPods('clock', {
         containers: [{ name: 'clock', command: ['sh', '-c', 'while true; do date; sleep 60; done'] }],
       }),
     ],
   ],
   'missing-config': [
     ['kubectl create configmap price-list --from-literal=currency=EUR'],
-    [ofContainer('prices', { env: [{ name: 'CURRENCY', value: 'EUR', valueFrom: null }] })],
+    [patchContainer('prices', { env: [{ name: 'CURRENCY', value: 'EUR', valueFrom: null }] })],
   ],
   'small-memory': [
     ['kubectl set resources deployment db --limits=memory=256Mi'],
-    [ofPods('db', { containers: [{ name: 'postgres', resources: null }] })],
+    [patchPods('db', { containers: [{ name: 'postgres', resources: null }] })],
   ],
-  'lying-probe': [
-    [ofContainer('search', { readinessProbe: { httpGet: { port: 80 } } })],
-    [ofContainer('search', { readinessProbe: null })],
-  ],
+  'lying-probe': [[patchContainer('search', { readinessProbe: { httpGet: { port: 80 } } })]],
   'wrong-selector': [
     ['kubectl set selector service cart app=cart'],
     ['kubectl delete service cart', 'kubectl expose deployment cart --port=80'],
@@ -110,9 +107,9 @@ export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
   ],
   taint: [
     ['kubectl taint node {node} lesson-'],
-    [ofPods('video', { tolerations: [{ key: 'lesson', operator: 'Exists' }] })],
+    [patchPods('video', { tolerations: [{ key: 'lesson', operator: 'Exists' }] })],
   ],
-  cordoned: [['kubectl uncordon {node}'], [ofPods('cache', { nodeSelector: null })]],
+  cordoned: [['kubectl uncordon {node}']],
   quota: [['kubectl delete resourcequota small'], [patch('resourcequota small', { spec: { hard: { pods: '10' } } })]],
   'no-class': [
     [apply(volume('photos-1', 'lesson-quick'))],
@@ -128,10 +125,7 @@ export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
     ['kubectl delete pdb vote', 'kubectl drain {node} --ignore-daemonsets'],
   ],
   undo: [['kubectl rollout undo deployment/web'], ['kubectl set image deployment/web nginx=nginx:1.29']],
-  'endless-job': [
-    ['kubectl expose deployment queue --port=80'],
-    ['kubectl delete job import', 'kubectl create job import --image=busybox -- date'],
-  ],
+  'endless-job': [['kubectl expose deployment queue --port=80']],
   suspended: [
     [patch('cronjob report', { spec: { suspend: false } })],
     ['kubectl delete cronjob report', `kubectl create cronjob report --image=busybox --schedule='* * * * *' -- date`],
@@ -163,4 +157,83 @@ export const roads: Readonly<Record<string, readonly (readonly Step[])[]>> = {
   'expired-certificate': [['kubectl create configmap renewed']],
   'lost-quorum': [['kubectl create configmap decided']],
   'restored-backup': [['kubectl create configmap kept', 'kubectl delete configmap accident']],
+};
+
+const emptyDir = (name: string): object => ({ volumes: [{ name, emptyDir: {}, persistentVolumeClaim: null }] });
+const fakeClient = ['kubectl delete pod visitor', 'kubectl run visitor --image=nginx'];
+const blue = 'kubectl create configmap blue --from-literal=COLOR=blue';
+const red = [
+  'kubectl create configmap red --from-literal=COLOR=red',
+  'kubectl set env deployment/web --from=configmap/red',
+];
+
+/** Attempts that look plausible, or that hide the symptom, but do not do what the task says. */
+export const wrongSolutions: Readonly<Record<string, readonly (readonly Step[])[]>> = {
+  'first-pod': [
+    ['kubectl run a --image=ngnix', 'kubectl run b --image=my-nginx', 'kubectl run c --image=nginx -- sleep 1d'],
+  ],
+  deployment: [['kubectl run web --image=nginx', 'kubectl create deployment other --image=httpd']],
+  scale: [
+    ['kubectl scale deployment web --replicas=3', 'kubectl run extra --image=nginx'],
+    ['kubectl scale deployment web --replicas=5'],
+  ],
+  expose: [
+    ['kubectl expose deployment web --port=8080'],
+    ['kubectl run other --image=nginx', 'kubectl expose pod other --name=web --port=80'],
+    fakeClient,
+  ],
+  rollout: [
+    ['kubectl set image deployment/web nginx=nginx:1.27'],
+    ['kubectl scale deployment web --replicas=1', 'kubectl set image deployment/web nginx=nginx:1.29'],
+  ],
+  labels: [['kubectl label pod blue live=yes']],
+  configmap: [
+    [blue, ...red],
+    [blue, 'kubectl set env deployment/web COLOR=blue'],
+    [...red, 'kubectl rollout status deployment/web', patch('configmap red', { data: { COLOR: 'blue' } })],
+  ],
+  probe: [
+    [patchContainer('web', { readinessProbe: { exec: { command: ['true'] } } })],
+    [patchContainer('web', { livenessProbe: { httpGet: { port: 80 } } })],
+  ],
+  volume: [[patchPods('notes', emptyDir('data'))], [apply(volume('other', 'other')), apply(claim('data', 'other'))]],
+  drain: [
+    ['kubectl scale deployment web --replicas=2', 'kubectl drain {node} --ignore-daemonsets'],
+    ['kubectl delete pods --all'],
+  ],
+  'bad-image': [['kubectl set image deployment/shop nginx=ngnix'], ['kubectl set image deployment/shop nginx=shop']],
+  'wrong-command': [[patchPods('clock', { containers: [{ name: 'clock', command: ['sleep', '1d'] }] })]],
+  'missing-config': [
+    ['kubectl set env deployment/prices CURRENCY-'],
+    ['kubectl create configmap price-list --from-literal=CURRENCY=EUR'],
+  ],
+  'small-memory': [['kubectl set image deployment/db postgres=nginx']],
+  'lying-probe': [[patchContainer('search', { readinessProbe: null })]],
+  'wrong-selector': [fakeClient, ['kubectl run other --image=nginx --labels=app=card']],
+  'no-endpoints': [fakeClient],
+  'wrong-port': [[patch('service blog', { spec: { ports: [{ port: 8080, targetPort: 80 }] } }, 'merge')]],
+  'no-room': [
+    ['kubectl set resources deployment report --requests=cpu=100'],
+    [patchPods('report', { nodeName: 'node-1' })],
+  ],
+  taint: [[patchPods('video', { nodeSelector: null })]],
+  cordoned: [[patchPods('cache', { nodeSelector: null })]],
+  quota: [['kubectl scale deployment team --replicas=2']],
+  'no-class': [[patchPods('photos', emptyDir('photos'))]],
+  'blocked-drain': [
+    ['kubectl cordon {node}'],
+    ['kubectl delete pdb vote', 'kubectl scale deployment vote --replicas=1', 'kubectl drain {node}'],
+  ],
+  undo: [['kubectl rollout restart deployment/web'], ['kubectl set image deployment/web nginx=anything']],
+  'endless-job': [['kubectl delete job import', 'kubectl create job import --image=busybox -- date']],
+  suspended: [['kubectl create job once --from=cronjob/report']],
+  autoscaler: [['kubectl set resources deployment busy --requests=memory=100Mi']],
+  'missing-role': [
+    ['kubectl create rolebinding robot-admin --clusterrole=admin --serviceaccount=lesson-missing-role:robot'],
+  ],
+  finalizer: [['kubectl delete pod old --force --grace-period=0 --wait=false']],
+  'static-pod': [['kubectl run hello --image=nginx']],
+  'expired-certificate': [['kubectl create secret generic renewed']],
+  'lost-quorum': [['kubectl create configmap decided --dry-run=server']],
+  'restored-backup': [['kubectl create configmap kept']],
 };

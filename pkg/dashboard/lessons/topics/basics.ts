@@ -1,36 +1,57 @@
+import type { PersistentVolumeClaim } from '../../../generated/types/core-v1.ts';
 import type { Lesson } from '../lesson.ts';
-import { podImages, ownPods, ownWorkloads, runs } from '../lesson-state.ts';
-import { visitorOf } from './client-pod.ts';
-import { webServers } from './web.ts';
+import {
+  allPods,
+  clientReaches,
+  isDrained,
+  mountsClaim,
+  probesPort80,
+  readsFromConfigMap,
+  routesToWorkload,
+  runsImage,
+} from '../checks.ts';
+import { isReady, lessonObjects, lessonPods, lessonWorkloads, podsOf } from '../lesson-state.ts';
+import { clientPod } from './client-pod.ts';
+import { nginxDeployment } from './web.ts';
 
-const topic = 'steps';
+const topic = 'basics';
 
-/** What everybody does first, in this order. */
-export const steps: readonly Lesson[] = [
+/** The first lessons, in order. */
+export const basics: readonly Lesson[] = [
   {
     id: 'first-pod',
     topic,
-    title: { en: 'A first pod', ko: '첫 파드' },
+    title: { en: 'Run a pod', ko: '파드 실행하기' },
+    concept: {
+      en: 'A pod is the smallest unit that Kubernetes runs: one or more containers that share an IP address and a node. You name an image, and the cluster picks a node and starts it.',
+      ko: '파드는 쿠버네티스가 실행하는 가장 작은 단위로, IP 주소와 노드를 함께 쓰는 하나 이상의 컨테이너입니다. 이미지를 지정하면 클러스터가 노드를 골라 실행합니다.',
+    },
+    docs: 'concepts/workloads/pods',
     task: { en: 'Run the image `nginx` in a pod.', ko: '`nginx` 이미지를 파드로 실행하세요.' },
     hints: [
       {
-        en: '`kubectl run --help` shows how a pod is made: it needs a name and an image.',
+        en: '`kubectl run --help` shows how to create a pod. It needs a name and an image.',
         ko: '`kubectl run --help`를 보면 파드를 만드는 방법이 나옵니다. 이름과 이미지가 필요합니다.',
       },
       { en: '`kubectl run web --image=nginx`', ko: '`kubectl run web --image=nginx`' },
     ],
-    check: (seen) => ownPods(seen).some((pod) => pod.state === 'ready' && /nginx/.test(podImages(pod).join())),
-    after: {
-      en: 'A pod is the smallest thing that Kubernetes runs: one or more containers that share an address and a node.',
-      ko: '파드는 쿠버네티스가 실행하는 가장 작은 단위이며, 그 안의 컨테이너들은 주소와 노드를 함께 씁니다.',
+    check: (state) => lessonPods(state).some((pod) => pod.state === 'ready' && runsImage(pod, 'nginx')),
+    summary: {
+      en: 'The scheduler assigned your pod to a node, and the kubelet on that node pulled the image and started the container.',
+      ko: '스케줄러가 파드를 노드에 배정했고, 그 노드의 kubelet이 이미지를 받아 컨테이너를 시작했습니다.',
     },
   },
   {
     id: 'deployment',
     topic,
-    title: { en: 'A pod that comes back', ko: '다시 살아나는 파드' },
+    title: { en: 'Create a Deployment', ko: '디플로이먼트 만들기' },
+    concept: {
+      en: 'A Deployment keeps a number of identical pods running. When one of them is deleted or its node fails, the Deployment replaces it.',
+      ko: '디플로이먼트는 동일한 파드를 정해진 수만큼 유지합니다. 파드가 삭제되거나 노드에 장애가 나면 새 파드로 교체합니다.',
+    },
+    docs: 'concepts/workloads/controllers/deployment',
     task: {
-      en: 'The pod `alone` was made by hand: if you delete it, it is gone. Run `nginx` so that a deleted pod is replaced.',
+      en: 'The pod `alone` has no controller, so nothing replaces it if it is deleted. Run `nginx` so that a deleted pod is replaced.',
       ko: '`alone` 파드는 직접 만든 것이라 삭제하면 그대로 사라집니다. 파드가 삭제되어도 새로 만들어지도록 `nginx`를 실행하세요.',
     },
     setup: `
@@ -41,82 +62,96 @@ spec: { containers: [{ name: nginx, image: nginx }] }
 `,
     hints: [
       {
-        en: 'Something has to watch over the pod. `kubectl create --help` lists what can be made: one of them is a Deployment.',
+        en: 'A controller has to manage the pod. `kubectl create --help` lists what you can create, including a Deployment.',
         ko: '파드를 지켜보는 것이 있어야 합니다. `kubectl create --help`에 만들 수 있는 것이 나오며, 그중 하나가 디플로이먼트입니다.',
       },
       {
-        en: '`kubectl create deployment web --image=nginx`. Then delete its pod, and look again.',
+        en: '`kubectl create deployment web --image=nginx`. Then delete its pod, and list the pods again.',
         ko: '`kubectl create deployment web --image=nginx`. 그런 다음 그 파드를 삭제하고 다시 보세요.',
       },
     ],
-    check: (seen) =>
-      ownWorkloads(seen).some(
-        ({ kind, name, pods }) =>
+    check: (state) =>
+      lessonWorkloads(state).some(
+        ({ kind, name }) =>
           ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet'].includes(kind) &&
-          /nginx/.test(pods.flatMap(podImages).join()) &&
-          runs(seen, name),
+          allPods(state, name, (pod) => runsImage(pod, 'nginx')),
       ),
-    after: {
-      en: 'A Deployment keeps as many pods as you asked for; a pod that was made by hand has nobody who replaces it.',
+    summary: {
+      en: 'A Deployment maintains the requested number of pods. A pod without a controller is never replaced.',
       ko: '디플로이먼트는 요청한 수만큼 파드를 유지하지만, 직접 만든 파드는 사라져도 아무도 다시 만들지 않습니다.',
     },
   },
   {
     id: 'scale',
     topic,
-    title: { en: 'More pods', ko: '파드 늘리기' },
+    title: { en: 'Scale a Deployment', ko: '디플로이먼트 스케일링' },
+    concept: {
+      en: 'The `replicas` field of a Deployment is its desired number of pods. A controller creates or deletes pods until the actual number matches.',
+      ko: '디플로이먼트의 `replicas` 필드는 원하는 파드 수입니다. 컨트롤러가 실제 수가 일치할 때까지 파드를 만들거나 삭제합니다.',
+    },
+    docs: 'concepts/workloads/controllers/deployment',
     task: {
-      en: 'The Deployment `web` has one pod. Let it have four.',
+      en: 'The Deployment `web` has one replica. Scale it to four.',
       ko: '`web` 디플로이먼트에는 파드가 하나 있습니다. 네 개로 늘리세요.',
     },
-    setup: webServers('web'),
+    setup: nginxDeployment('web'),
     hints: [
       {
-        en: '`kubectl get deployment web` shows how many there are, and how many there should be.',
+        en: '`kubectl get deployment web` shows the ready and the desired number of replicas.',
         ko: '`kubectl get deployment web`을 보면 지금 몇 개이고 몇 개여야 하는지 나옵니다.',
       },
       { en: '`kubectl scale deployment web --replicas=4`', ko: '`kubectl scale deployment web --replicas=4`' },
     ],
-    check: (seen) => runs(seen, 'web', 4),
-    after: {
-      en: 'You say how many pods there should be; making them, and replacing lost ones, is the work of a controller.',
+    check: (state) => isReady(state, 'web', 4) && podsOf(state, 'web').length === 4,
+    summary: {
+      en: 'You declare the number of replicas. A controller creates the pods and replaces lost ones.',
       ko: '사람은 파드가 몇 개여야 하는지만 정하고, 만들고 다시 채우는 일은 컨트롤러가 합니다.',
     },
   },
   {
     id: 'expose',
     topic,
-    title: { en: 'One address for many pods', ko: '여러 파드에 주소 하나' },
+    title: { en: 'Expose pods with a Service', ko: '서비스로 파드 노출하기' },
+    concept: {
+      en: 'Each pod has its own IP address, which changes when the pod is replaced. A Service gives a set of pods one stable DNS name and balances requests across them.',
+      ko: '파드마다 IP 주소가 있고 파드가 교체되면 주소도 바뀝니다. 서비스는 파드 집합에 고정된 DNS 이름을 주고 요청을 분산합니다.',
+    },
+    docs: 'concepts/services-networking/service',
     task: {
-      en: 'The pod `visitor` asks for the page `http://web` every two seconds, and gets no answer. Give the pods of the Deployment `web` this name.',
+      en: 'The pod `visitor` requests `http://web` every two seconds and gets no response. Make the pods of the Deployment `web` reachable under that name.',
       ko: '`visitor` 파드가 2초마다 `http://web`을 요청하지만 응답이 없습니다. `web` 디플로이먼트의 파드들이 이 이름으로 응답하게 하세요.',
     },
-    setup: webServers('web', { replicas: 2 }) + visitorOf('http://web'),
+    setup: nginxDeployment('web', { replicas: 2 }) + clientPod('http://web'),
     hints: [
       {
-        en: '`kubectl get pods -o wide` shows that each pod has an address of its own. A Service has one name for all of them.',
+        en: '`kubectl get pods -o wide` shows the IP address of each pod. A Service provides one name for all of them.',
         ko: '`kubectl get pods -o wide`를 보면 파드마다 주소가 다릅니다. 서비스는 이 파드들에 이름 하나를 줍니다.',
       },
       {
-        en: 'nginx answers at port 80: `kubectl expose deployment web --port=80`',
+        en: 'nginx listens on port 80: `kubectl expose deployment web --port=80`',
         ko: 'nginx는 80번 포트에서 응답합니다: `kubectl expose deployment web --port=80`',
       },
     ],
-    check: (seen) => runs(seen, 'visitor') && runs(seen, 'web'),
-    after: {
-      en: 'Pods come and go with their addresses; a Service keeps its name and leads to those that are ready.',
+    check: (state) => clientReaches(state, 'web') && routesToWorkload(state, 'web'),
+    summary: {
+      en: 'Pod IPs change. A Service keeps its name and routes to the pods that are ready.',
       ko: '파드는 주소와 함께 생기고 사라지지만, 서비스는 이름을 유지하며 준비된 파드로 연결합니다.',
     },
   },
   {
     id: 'rollout',
     topic,
-    title: { en: 'A new version', ko: '새 버전 배포' },
-    task: {
-      en: 'The Deployment `web` runs `nginx:1.28`. Bring all its pods to `nginx:1.29`.',
-      ko: '`web` 디플로이먼트가 `nginx:1.28`을 실행합니다. 모든 파드를 `nginx:1.29`로 바꾸세요.',
+    title: { en: 'Perform a rolling update', ko: '롤링 업데이트' },
+    concept: {
+      en: 'Changing the pod template of a Deployment starts a rollout. The Deployment replaces old pods with new ones gradually, so the application stays available.',
+      ko: '디플로이먼트의 파드 템플릿을 바꾸면 롤아웃이 시작됩니다. 파드를 조금씩 교체하므로 애플리케이션이 중단되지 않습니다.',
     },
-    setup: webServers('web', { replicas: 3 }),
+    docs: 'concepts/workloads/controllers/deployment',
+    task: {
+      en: 'The Deployment `web` runs three replicas of `nginx:1.28`. Update all three to `nginx:1.29`.',
+      ko: '`web` 디플로이먼트가 `nginx:1.28` 레플리카 세 개를 실행합니다. 세 개 모두 `nginx:1.29`로 업데이트하세요.',
+    },
+    setup: nginxDeployment('web', { replicas: 3 }),
     hints: [
       {
         en: '`kubectl get deployment web -o wide` shows the name of the container and its image.',
@@ -127,18 +162,23 @@ spec: { containers: [{ name: nginx, image: nginx }] }
         ko: '`kubectl set image deployment/web nginx=nginx:1.29`, 그다음 `kubectl rollout status deployment/web`',
       },
     ],
-    check: (seen) => runs(seen, 'web') && ownPods(seen).every((pod) => /nginx:1\.29/.test(podImages(pod).join())),
-    after: {
-      en: 'A rollout replaces the pods a few at a time, and goes on only while the new ones become ready.',
+    check: (state) => allPods(state, 'web', (pod) => runsImage(pod, 'nginx', /^1\.29\b/), 3),
+    summary: {
+      en: 'A rolling update replaces a few pods at a time, and continues only while the new pods become ready.',
       ko: '롤아웃은 파드를 조금씩 교체하며, 새 파드가 준비되어야 다음으로 넘어갑니다.',
     },
   },
   {
     id: 'labels',
     topic,
-    title: { en: 'Labels choose', ko: '레이블이 고른다' },
+    title: { en: 'Labels and selectors', ko: '레이블과 셀렉터' },
+    concept: {
+      en: 'Labels are key-value pairs on objects. A Service routes to every ready pod whose labels match its selector.',
+      ko: '레이블은 오브젝트에 붙이는 키-값 쌍입니다. 서비스는 셀렉터와 레이블이 일치하는 모든 준비된 파드로 요청을 보냅니다.',
+    },
+    docs: 'concepts/overview/working-with-objects/labels',
     task: {
-      en: 'The Service `shop` should lead to the pod `blue`, and to no other. It leads to `green`.',
+      en: 'The Service `shop` routes to the pod `green`. Make it route to the pod `blue` only.',
       ko: '`shop` 서비스는 `blue` 파드로만 연결되어야 하는데 지금은 `green`으로 연결됩니다. 바로잡으세요.',
     },
     setup: `
@@ -163,7 +203,7 @@ spec: { selector: { live: "yes" }, ports: [{ port: 80 }] }
         ko: '`kubectl get pods --show-labels`로 레이블을, `kubectl get service shop -o wide`로 셀렉터를 보세요.',
       },
       {
-        en: '`kubectl label pod blue live=yes` gives a label, `kubectl label pod green live-` takes it away.',
+        en: '`kubectl label pod blue live=yes` adds a label, and `kubectl label pod green live-` removes it.',
         ko: '`kubectl label pod blue live=yes`는 레이블을 붙이고, `kubectl label pod green live-`는 뗍니다.',
       },
     ],
@@ -172,23 +212,28 @@ spec: { selector: { live: "yes" }, ports: [{ port: 80 }] }
       const blue = model.workloads.find(({ id }) => id === `pods/${namespace}/blue`)?.pods[0]?.pod.status?.podIP;
       return blue !== undefined && shop?.addresses.join() === blue;
     },
-    after: {
-      en: 'Nothing in Kubernetes names its pods one by one: a selector takes all that have its labels, at every moment anew.',
+    summary: {
+      en: 'A selector does not list pods by name. It matches whichever pods currently have its labels.',
       ko: '쿠버네티스에서는 파드를 하나하나 지정하지 않고, 셀렉터가 레이블이 맞는 파드를 매 순간 새로 고릅니다.',
     },
   },
   {
     id: 'configmap',
     topic,
-    title: { en: 'Settings apart from the image', ko: '이미지 밖의 설정' },
+    title: { en: 'Configure with a ConfigMap', ko: '컨피그맵으로 설정하기' },
+    concept: {
+      en: 'A ConfigMap stores configuration outside the image. Containers read it as environment variables or as files.',
+      ko: '컨피그맵은 설정을 이미지 밖에 저장합니다. 컨테이너는 이를 환경 변수나 파일로 읽습니다.',
+    },
+    docs: 'concepts/configuration/configmap',
     task: {
-      en: 'Keep the setting `COLOR=blue` in a ConfigMap, and let the containers of the Deployment `web` have it from there.',
+      en: 'Store `COLOR=blue` in a ConfigMap, and make the containers of the Deployment `web` read `COLOR` from it.',
       ko: '`COLOR=blue` 설정을 컨피그맵에 두고, `web` 디플로이먼트의 컨테이너가 거기서 가져오게 하세요.',
     },
-    setup: webServers('web'),
+    setup: nginxDeployment('web'),
     hints: [
       {
-        en: '`kubectl create configmap --help` has examples. One is made from words on the command line.',
+        en: '`kubectl create configmap --help` has examples, including one with literal values.',
         ko: '`kubectl create configmap --help`에 예제가 있습니다. 명령줄에 적은 값으로도 만들 수 있습니다.',
       },
       {
@@ -200,52 +245,54 @@ spec: { selector: { live: "yes" }, ports: [{ port: 80 }] }
         ko: '`kubectl set env deployment/web --from=configmap/settings`',
       },
     ],
-    look: 'kubectl get configmaps -o jsonpath={.items[*].data}',
-    check: (seen) =>
-      runs(seen, 'web') &&
-      /COLOR\W+blue/.test(seen.said) &&
-      ownPods(seen).every(({ pod: { spec } }) =>
-        /"(configMapKeyRef|configMapRef|configMap)":/.test(
-          JSON.stringify([spec?.containers, spec?.volumes?.filter(({ name }) => !name.startsWith('kube-api-access'))]),
-        ),
-      ),
-    after: {
-      en: 'One image runs everywhere when its settings come from outside; variables are read at the start of a container only.',
+    queries: ['kubectl get configmaps -o json --show-managed-fields'],
+    check: (state) => allPods(state, 'web', (pod) => readsFromConfigMap(pod, state.outputs[0] ?? '', 'COLOR', 'blue')),
+    summary: {
+      en: 'With external configuration, one image runs everywhere. Environment variables are read only when a container starts.',
       ko: '설정이 밖에 있으면 같은 이미지를 어디서나 쓸 수 있으며, 환경 변수는 컨테이너가 시작할 때만 읽힙니다.',
     },
   },
   {
     id: 'probe',
     topic,
-    title: { en: 'Ready to answer?', ko: '응답할 준비가 되었나' },
+    title: { en: 'Add a readiness probe', ko: '준비성 프로브 추가하기' },
+    concept: {
+      en: 'A readiness probe is a check that the kubelet runs periodically. A pod receives traffic from Services only while the probe succeeds.',
+      ko: '준비성 프로브는 kubelet이 주기적으로 실행하는 검사입니다. 프로브가 성공하는 동안에만 파드가 서비스의 트래픽을 받습니다.',
+    },
+    docs: 'tasks/configure-pod-container/configure-liveness-readiness-startup-probes',
     task: {
-      en: 'Kubernetes sends requests to a pod of `web` as soon as its container runs. Let it first ask whether port 80 answers.',
+      en: 'The pods of `web` are Ready as soon as their container starts. Add a readiness probe that checks port 80.',
       ko: '지금은 컨테이너가 실행되기만 하면 `web` 파드로 요청이 갑니다. 먼저 80번 포트가 응답하는지 확인하게 하세요.',
     },
-    setup: webServers('web', { replicas: 2 }),
+    setup: nginxDeployment('web', { replicas: 2 }),
     hints: [
       {
         en: '`kubectl explain deployment.spec.template.spec.containers.readinessProbe` shows the fields.',
         ko: '`kubectl explain deployment.spec.template.spec.containers.readinessProbe`에 필드가 나옵니다.',
       },
       {
-        en: '`kubectl edit deployment web`, and below `image`, in the same column: `readinessProbe: { httpGet: { port: 80 } }`',
+        en: 'Run `kubectl edit deployment web`, and add this below `image`, with the same indentation: `readinessProbe: { httpGet: { port: 80 } }`',
         ko: '`kubectl edit deployment web`에서 `image` 아래 같은 열에 적으세요: `readinessProbe: { httpGet: { port: 80 } }`',
       },
     ],
-    check: (seen) =>
-      runs(seen, 'web') && ownPods(seen).every(({ pod }) => pod.spec?.containers.every((one) => one.readinessProbe)),
-    after: {
-      en: 'A readiness probe decides who gets requests; a liveness probe decides who is started again.',
+    check: (state) => allPods(state, 'web', probesPort80),
+    summary: {
+      en: 'A readiness probe controls whether a pod receives traffic. A liveness probe controls whether its container is restarted.',
       ko: '준비성 프로브는 요청을 받을 파드를 정하고, 활성 프로브는 다시 시작할 컨테이너를 정합니다.',
     },
   },
   {
     id: 'volume',
     topic,
-    title: { en: 'Data that outlives its pod', ko: '파드보다 오래 남는 데이터' },
+    title: { en: 'Claim a PersistentVolume', ko: '퍼시스턴트볼륨 요청하기' },
+    concept: {
+      en: 'Files in a container are lost when its pod is deleted. A PersistentVolumeClaim requests storage that outlives the pod.',
+      ko: '파드가 삭제되면 컨테이너 안의 파일도 사라집니다. 퍼시스턴트볼륨클레임은 파드보다 오래 남는 스토리지를 요청합니다.',
+    },
+    docs: 'concepts/storage/persistent-volumes',
     task: {
-      en: 'The Deployment `notes` wants to keep its files in the claim `data`, which nobody has made. Make it: 1Gi of the class `lesson-shelf`.',
+      en: 'The Deployment `notes` mounts the PersistentVolumeClaim `data`, which does not exist. Create it with 1Gi of the storage class `lesson-shelf`.',
       ko: '`notes` 디플로이먼트는 파일을 `data` 클레임에 두려 하지만 아직 없습니다. `lesson-shelf` 클래스에서 1Gi로 만드세요.',
     },
     setup: `
@@ -257,58 +304,62 @@ spec:
   accessModes: [ReadWriteOnce]
   storageClassName: lesson-shelf
   hostPath: { path: /tmp/lesson-volume }
-${webServers('notes', {
+${nginxDeployment('notes', {
   pod: 'volumes: [{ name: data, persistentVolumeClaim: { claimName: data } }]',
   container: 'volumeMounts: [{ name: data, mountPath: /data }]',
 })}`,
     hints: [
       {
-        en: '`kubectl describe pods` says at its end what the pod waits for, and `kubectl get pv` what there is to claim.',
+        en: 'The events in `kubectl describe pods` show what the pod is waiting for. `kubectl get pv` lists the available volumes.',
         ko: '`kubectl describe pods`의 끝에 무엇을 기다리는지, `kubectl get pv`에 무엇을 요청할 수 있는지 나옵니다.',
       },
       {
-        en: 'A claim is made from a manifest. `kubectl apply -f -` takes one that you write: kind `PersistentVolumeClaim`, name `data`.',
-        ko: '클레임은 매니페스트로 만듭니다. `kubectl apply -f -`에 직접 적으세요: 종류는 `PersistentVolumeClaim`, 이름은 `data`입니다.',
+        en: 'Write a manifest with `vi claim.yaml`: apiVersion `v1`, kind `PersistentVolumeClaim`, name `data`. Then run `kubectl apply -f claim.yaml`.',
+        ko: '`vi claim.yaml`로 매니페스트를 작성하세요. apiVersion은 `v1`, kind는 `PersistentVolumeClaim`, 이름은 `data`입니다. 그다음 `kubectl apply -f claim.yaml`을 실행하세요.',
       },
       {
         en: 'Its `spec`: `{ storageClassName: lesson-shelf, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }`',
         ko: '`spec`은 이렇습니다: `{ storageClassName: lesson-shelf, accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }`',
       },
     ],
-    check: (seen) =>
-      runs(seen, 'notes') &&
-      ownPods(seen).some(({ pod }) => pod.spec?.volumes?.some((volume) => volume.persistentVolumeClaim !== undefined)),
-    after: {
-      en: 'A pod asks for storage by a claim, and the data belong to the claim: a new pod with the same claim finds them again.',
+    check: (state) =>
+      allPods(state, 'notes', mountsClaim) &&
+      lessonObjects<PersistentVolumeClaim>(state, 'persistentvolumeclaims').some(
+        ({ metadata, spec }) => metadata.name === 'data' && spec?.volumeName === 'lesson-volume',
+      ),
+    summary: {
+      en: 'The data belongs to the claim, not to the pod. A new pod that mounts the same claim finds it again.',
       ko: '파드는 클레임으로 저장 공간을 요청하고 데이터는 클레임에 남으므로, 같은 클레임을 쓰는 새 파드가 다시 찾습니다.',
     },
   },
   {
     id: 'drain',
     topic,
-    title: { en: 'Empty a node', ko: '노드 비우기' },
+    title: { en: 'Drain a node', ko: '노드 드레인하기' },
+    concept: {
+      en: 'Before maintenance, you drain a node. This marks it unschedulable and evicts its pods, which their controllers recreate on other nodes.',
+      ko: '유지 보수 전에는 노드를 드레인합니다. 노드를 스케줄 불가로 표시하고 파드를 축출하면 컨트롤러가 다른 노드에 파드를 다시 만듭니다.',
+    },
+    docs: 'tasks/administer-cluster/safely-drain-node',
     task: {
-      en: 'The node `{node}` gets new memory today. Move its pods elsewhere, and let no new ones come. The Deployment `web` keeps its four pods.',
+      en: 'The node `{node}` is due for maintenance. Move its pods to other nodes, and keep new pods off it. The Deployment `web` must keep its four replicas.',
       ko: '오늘 `{node}` 노드의 메모리를 교체합니다. 파드를 다른 노드로 옮기고 새 파드가 오지 않게 하세요. `web` 디플로이먼트는 파드 네 개를 유지해야 합니다.',
     },
     node: {},
-    setup: webServers('web', { replicas: 4 }),
+    setup: nginxDeployment('web', { replicas: 4 }),
     hints: [
       {
-        en: '`kubectl get pods -o wide` shows who runs where.',
+        en: '`kubectl get pods -o wide` shows the node of each pod.',
         ko: '`kubectl get pods -o wide`에 어디서 실행되는지 나옵니다.',
       },
       {
-        en: '`kubectl drain {node} --ignore-daemonsets`. It refuses what would be lost, and says which flag allows it.',
+        en: '`kubectl drain {node} --ignore-daemonsets`. If a pod would be lost, it stops and names the flag that allows this.',
         ko: '`kubectl drain {node} --ignore-daemonsets`. 잃게 될 것이 있으면 거절하고, 허용하는 플래그를 알려 줍니다.',
       },
     ],
-    check: (seen) =>
-      runs(seen, 'web', 4) &&
-      ownPods(seen).every(({ nodeName }) => nodeName !== seen.node) &&
-      seen.model.nodes.find(({ name }) => name === seen.node)?.object.spec?.unschedulable === true,
-    after: {
-      en: 'Cordon closes a node for new pods, drain also moves the old ones; it stays closed until `kubectl uncordon`.',
+    check: (state) => isReady(state, 'web', 4) && isDrained(state),
+    summary: {
+      en: 'Cordon marks a node unschedulable, and drain also evicts its pods. It stays unschedulable until you run `kubectl uncordon`.',
       ko: 'cordon은 새 파드를 막고 drain은 있던 파드까지 옮기며, `kubectl uncordon`을 할 때까지 노드는 닫혀 있습니다.',
     },
   },

@@ -1,5 +1,5 @@
-/** A pod that is ready as long as a page answers: what a Service is for, whatever way its answer comes. */
-export const visitorOf = (address: string): string => `
+/** A pod that is Ready while a URL responds. Checks use it to test a Service end to end. */
+export const clientPod = (address: string): string => `
 ---
 apiVersion: v1
 kind: Pod

@@ -1,6 +1,6 @@
 import type { Lesson } from '../lesson.ts';
-import { runs } from '../lesson-state.ts';
-import { webServers } from './web.ts';
+import { allPods, commandLine, probesPort80, requiresVariable, runsImage } from '../checks.ts';
+import { nginxDeployment } from './web.ts';
 
 const topic = 'pods';
 
@@ -8,19 +8,24 @@ export const pods: readonly Lesson[] = [
   {
     id: 'bad-image',
     topic,
-    title: { en: 'An image that nobody has', ko: '아무 데도 없는 이미지' },
-    task: {
-      en: 'The Deployment `shop` has never run. Get it to run.',
-      ko: '`shop` 디플로이먼트가 한 번도 실행되지 않았습니다. 실행되게 하세요.',
+    title: { en: 'ImagePullBackOff', ko: 'ImagePullBackOff' },
+    concept: {
+      en: 'The kubelet pulls an image from its registry before it starts the container. If the name or tag does not exist, the pod stays Pending.',
+      ko: 'kubelet은 컨테이너를 시작하기 전에 레지스트리에서 이미지를 받습니다. 이름이나 태그가 없으면 파드는 Pending 상태로 남습니다.',
     },
-    setup: webServers('shop', { image: 'nginx:1.2O' }),
+    docs: 'concepts/containers/images',
+    task: {
+      en: 'The Deployment `shop` should run nginx, but its pod has never started. Fix it.',
+      ko: '`shop` 디플로이먼트는 nginx를 실행해야 하는데 파드가 한 번도 시작되지 않았습니다. 고치세요.',
+    },
+    setup: nginxDeployment('shop', { image: 'nginx:1.2O' }),
     hints: [
       {
-        en: '`kubectl get pods` has a word for it. `kubectl describe pods` says at its end what was tried.',
+        en: '`kubectl get pods` shows the status. The events in `kubectl describe pods` show the image that was requested.',
         ko: '`kubectl get pods`에 상태가 나오고, `kubectl describe pods`의 끝에 무엇을 시도했는지 나옵니다.',
       },
       {
-        en: 'Read the tag letter by letter: its end is the letter O.',
+        en: 'Read the tag carefully: it ends with the letter O, not with a zero.',
         ko: '태그를 한 글자씩 읽어 보세요. 끝이 숫자 0이 아니라 알파벳 O입니다.',
       },
       {
@@ -28,18 +33,23 @@ export const pods: readonly Lesson[] = [
         ko: '`kubectl set image deployment/shop nginx=nginx:1.28`',
       },
     ],
-    check: (seen) => runs(seen, 'shop'),
-    after: {
-      en: '`ErrImagePull` and `ImagePullBackOff` mean the same: the registry did not give this image, and the node tries again, later each time.',
+    check: (state) => allPods(state, 'shop', (pod) => runsImage(pod, 'nginx')),
+    summary: {
+      en: '`ErrImagePull` means that a pull failed. `ImagePullBackOff` means that the kubelet is waiting, longer each time, before it retries.',
       ko: '`ErrImagePull`과 `ImagePullBackOff`는 같은 뜻입니다. 레지스트리가 이미지를 주지 않았고, 노드가 간격을 늘려 가며 다시 시도합니다.',
     },
   },
   {
     id: 'wrong-command',
     topic,
-    title: { en: 'A command with a slip', ko: '잘못 적은 명령' },
+    title: { en: 'StartError: a wrong command', ko: 'StartError: 잘못된 명령' },
+    concept: {
+      en: 'The `command` field of a container replaces the entrypoint of its image. Its first element must be an executable in the image.',
+      ko: '컨테이너의 `command` 필드는 이미지의 엔트리포인트를 대신합니다. 첫 요소는 이미지에 있는 실행 파일이어야 합니다.',
+    },
+    docs: 'tasks/inject-data-application/define-command-argument-container',
     task: {
-      en: 'The Deployment `clock` should print the time every minute. Its container does not even start.',
+      en: 'The Deployment `clock` should print the date every minute, but its container fails to start. Fix it.',
       ko: '`clock` 디플로이먼트는 매분 시각을 출력해야 하는데 컨테이너가 시작조차 되지 않습니다. 고치세요.',
     },
     setup: `
@@ -59,39 +69,49 @@ spec:
 `,
     hints: [
       {
-        en: 'A container that never started has no log. `kubectl describe pods` has the words of the runtime.',
+        en: "A container that never started has no logs. `kubectl describe pods` shows the container runtime's error.",
         ko: '시작하지 못한 컨테이너에는 로그가 없습니다. 런타임이 한 말은 `kubectl describe pods`에 있습니다.',
       },
       { en: 'The shell is called `sh`.', ko: '셸의 이름은 `sh`입니다.' },
       {
-        en: '`kubectl edit deployment clock`, and mend the first word of `command`.',
+        en: 'Run `kubectl edit deployment clock`, and fix the first element of `command`.',
         ko: '`kubectl edit deployment clock`에서 `command`의 첫 단어를 고치세요.',
       },
     ],
-    check: (seen) => runs(seen, 'clock'),
-    after: {
-      en: '`command` replaces what the image would run; if its first word is no program of the image, nothing starts.',
+    check: (state) =>
+      allPods(
+        state,
+        'clock',
+        (pod) => /\bdate\b/.test(commandLine(pod)) && /\b(?:while|until|for|watch)\b/.test(commandLine(pod)),
+      ),
+    summary: {
+      en: 'If the executable in `command` is not in the image, the container fails before it can log anything.',
       ko: '`command`는 이미지가 실행할 명령을 대신하며, 첫 단어가 이미지에 있는 프로그램이 아니면 아무것도 시작되지 않습니다.',
     },
   },
   {
     id: 'missing-config',
     topic,
-    title: { en: 'Settings that are not there', ko: '없는 설정' },
-    task: {
-      en: 'The Deployment `prices` waits for something. Find out what, and let it run.',
-      ko: '`prices` 디플로이먼트가 무언가를 기다립니다. 무엇인지 찾아 실행되게 하세요.',
+    title: { en: 'CreateContainerConfigError', ko: 'CreateContainerConfigError' },
+    concept: {
+      en: 'The kubelet builds the environment of a container before it starts it. Every ConfigMap, Secret and key that the container refers to must exist.',
+      ko: 'kubelet은 컨테이너를 시작하기 전에 환경 변수를 구성합니다. 컨테이너가 참조하는 컨피그맵, 시크릿, 키가 모두 있어야 합니다.',
     },
-    setup: webServers('prices', {
+    docs: 'concepts/configuration/configmap',
+    task: {
+      en: 'The pod of the Deployment `prices` does not start. Find out what it is missing, and provide it.',
+      ko: '`prices` 디플로이먼트의 파드가 시작되지 않습니다. 무엇이 없는지 찾아 제공하세요.',
+    },
+    setup: nginxDeployment('prices', {
       container: 'env: [{ name: CURRENCY, valueFrom: { configMapKeyRef: { name: price-list, key: currency } } }]',
     }),
     hints: [
       {
-        en: '`kubectl get pods` says `CreateContainerConfigError`; `kubectl describe pods` names what is missing.',
+        en: '`kubectl get pods` shows `CreateContainerConfigError`, and `kubectl describe pods` names the missing object.',
         ko: '`kubectl get pods`에는 `CreateContainerConfigError`가, `kubectl describe pods`에는 빠진 것의 이름이 나옵니다.',
       },
       {
-        en: 'The container wants the key `currency` of the ConfigMap `price-list`.',
+        en: 'The container needs the key `currency` of the ConfigMap `price-list`.',
         ko: '컨테이너는 `price-list` 컨피그맵의 `currency` 키를 원합니다.',
       },
       {
@@ -99,18 +119,23 @@ spec:
         ko: '`kubectl create configmap price-list --from-literal=currency=KRW`',
       },
     ],
-    check: (seen) => runs(seen, 'prices'),
-    after: {
-      en: 'A pod waits for its ConfigMaps and Secrets as long as it takes, and starts by itself when they are there.',
+    check: (state) => allPods(state, 'prices', (pod) => requiresVariable(pod, 'CURRENCY')),
+    summary: {
+      en: 'A pod waits indefinitely for its ConfigMaps and Secrets, and starts on its own when they exist.',
       ko: '파드는 컨피그맵과 시크릿이 생길 때까지 기다렸다가 스스로 시작합니다.',
     },
   },
   {
     id: 'small-memory',
     topic,
-    title: { en: 'Too little memory', ko: '모자란 메모리' },
+    title: { en: 'OOMKilled: memory limits', ko: 'OOMKilled: 메모리 한도' },
+    concept: {
+      en: 'A memory limit is the most memory that a container may use. If it exceeds the limit, the kernel kills it.',
+      ko: '메모리 한도는 컨테이너가 쓸 수 있는 최대 메모리입니다. 한도를 넘으면 커널이 컨테이너를 강제로 종료합니다.',
+    },
+    docs: 'concepts/configuration/manage-resources-containers',
     task: {
-      en: 'The database `db` ends again and again. Nobody has changed its program. Let it run.',
+      en: 'The PostgreSQL container of the Deployment `db` keeps restarting, although its image has not changed. Make it run.',
       ko: '`db` 데이터베이스가 계속 종료됩니다. 프로그램은 아무도 바꾸지 않았습니다. 실행되게 하세요.',
     },
     setup: `
@@ -130,11 +155,11 @@ spec:
 `,
     hints: [
       {
-        en: '`kubectl describe pods` has the `Last State` of the container, with a reason and an exit code.',
+        en: '`kubectl describe pods` shows the `Last State` of the container, with a reason and an exit code.',
         ko: '`kubectl describe pods`의 `Last State`에 종료 이유와 종료 코드가 나옵니다.',
       },
       {
-        en: '`OOMKilled` and 137: it needed more memory than its limit, and was killed. The limit is 16Mi.',
+        en: '`OOMKilled` and exit code 137 mean that it exceeded its memory limit, which is 16Mi.',
         ko: '`OOMKilled`와 137은 한도보다 많은 메모리를 쓰려다 강제로 종료되었다는 뜻입니다. 한도는 16Mi입니다.',
       },
       {
@@ -142,38 +167,43 @@ spec:
         ko: '`kubectl set resources deployment db --limits=memory=256Mi`',
       },
     ],
-    check: (seen) => runs(seen, 'db'),
-    after: {
-      en: 'Whoever needs more processor than the limit becomes slower; whoever needs more memory is killed.',
+    check: (state) => allPods(state, 'db', (pod) => runsImage(pod, 'postgres')),
+    summary: {
+      en: 'A container that exceeds its CPU limit is throttled. One that exceeds its memory limit is killed.',
       ko: 'CPU 한도를 넘으면 느려지지만, 메모리 한도를 넘으면 강제로 종료됩니다.',
     },
   },
   {
     id: 'lying-probe',
     topic,
-    title: { en: 'A probe that lies', ko: '거짓말하는 프로브' },
-    task: {
-      en: 'The program of the Deployment `search` works, and yet its pod is never ready. Let it become ready.',
-      ko: '`search` 디플로이먼트의 프로그램은 잘 돌아가는데 파드가 준비되지 않습니다. 준비되게 하세요.',
+    title: { en: 'Fix a readiness probe', ko: '준비성 프로브 고치기' },
+    concept: {
+      en: 'A pod can be Running without being Ready. This happens when its readiness probe fails, even if the probe itself is what is wrong.',
+      ko: '파드는 Running이어도 Ready가 아닐 수 있습니다. 준비성 프로브가 실패하면 그렇게 되며, 프로브 자체가 잘못된 경우도 마찬가지입니다.',
     },
-    setup: webServers('search', { container: 'readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 2 }' }),
+    docs: 'tasks/configure-pod-container/configure-liveness-readiness-startup-probes',
+    task: {
+      en: 'The application in the Deployment `search` works, but its pod never becomes Ready. Fix its readiness probe.',
+      ko: '`search` 디플로이먼트의 애플리케이션은 동작하는데 파드가 Ready가 되지 않습니다. 준비성 프로브를 고치세요.',
+    },
+    setup: nginxDeployment('search', { container: 'readinessProbe: { httpGet: { port: 8080 }, periodSeconds: 2 }' }),
     hints: [
       {
-        en: '`kubectl describe pods`: the events at the end say which question fails.',
+        en: 'The events in `kubectl describe pods` show which probe fails.',
         ko: '`kubectl describe pods` 끝의 이벤트에 어떤 확인이 실패하는지 나옵니다.',
       },
       {
-        en: 'It asks at port 8080. `kubectl logs deployment/search` shows a program that runs: nginx answers at port 80.',
+        en: 'The probe uses port 8080. `kubectl logs deployment/search` shows that nginx listens on port 80.',
         ko: '프로브는 8080번 포트에 묻습니다. `kubectl logs deployment/search`를 보면 프로그램은 돌아갑니다. nginx는 80번에서 응답합니다.',
       },
       {
-        en: '`kubectl edit deployment search`, and give `readinessProbe` the port 80.',
+        en: 'Run `kubectl edit deployment search`, and set the port of `readinessProbe` to 80.',
         ko: '`kubectl edit deployment search`에서 `readinessProbe`의 포트를 80으로 바꾸세요.',
       },
     ],
-    check: (seen) => runs(seen, 'search'),
-    after: {
-      en: 'A failing readiness probe ends nothing: the pod runs on, and no Service leads to it.',
+    check: (state) => allPods(state, 'search', probesPort80),
+    summary: {
+      en: 'A failing readiness probe does not restart the container. It only removes the pod from the endpoints of its Services.',
       ko: '준비성 프로브가 실패해도 파드는 계속 실행되지만, 어떤 서비스도 그 파드로 연결되지 않습니다.',
     },
   },

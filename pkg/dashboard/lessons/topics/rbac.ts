@@ -1,50 +1,63 @@
 import type { Lesson } from '../lesson.ts';
-import { ownWorkloads, runs } from '../lesson-state.ts';
-import { webServers } from './web.ts';
+import { isReady, lessonWorkloads } from '../lesson-state.ts';
+import { nginxDeployment } from './web.ts';
 
-const topic = 'rights';
+const topic = 'rbac';
 
-export const rights: readonly Lesson[] = [
+export const rbac: readonly Lesson[] = [
   {
     id: 'missing-role',
     topic,
-    title: { en: 'A robot without rights', ko: '권한 없는 로봇' },
+    title: { en: 'RBAC: Roles and RoleBindings', ko: 'RBAC: 롤과 롤바인딩' },
+    concept: {
+      en: 'With role-based access control, a Role lists allowed actions. A RoleBinding grants it to a user or a ServiceAccount.',
+      ko: '역할 기반 접근 제어에서 롤은 허용할 동작을 나열합니다. 롤바인딩은 그 롤을 사용자나 서비스어카운트에 부여합니다.',
+    },
+    docs: 'reference/access-authn-authz/rbac',
     task: {
-      en: 'Programs that run as the ServiceAccount `robot` may not list the pods of this namespace. Allow it.',
-      ko: '`robot` 서비스 어카운트로 실행되는 프로그램은 이 네임스페이스의 파드 목록을 볼 수 없습니다. 허용하세요.',
+      en: 'The ServiceAccount `robot` cannot list the pods in this namespace. Allow that, but do not allow it to delete pods.',
+      ko: '`robot` 서비스어카운트는 이 네임스페이스의 파드 목록을 볼 수 없습니다. 목록 조회는 허용하되 파드 삭제는 허용하지 마세요.',
     },
     setup: `
 apiVersion: v1
 kind: ServiceAccount
 metadata: { name: robot }
 `,
-    look: 'kubectl auth can-i list pods --as=system:serviceaccount:{namespace}:robot',
+    queries: [
+      'kubectl auth can-i list pods --as=system:serviceaccount:{namespace}:robot',
+      'kubectl auth can-i delete pods --as=system:serviceaccount:{namespace}:robot',
+    ],
     hints: [
       {
-        en: '`kubectl auth can-i list pods --as=system:serviceaccount:lesson-missing-role:robot` asks in its name.',
+        en: '`kubectl auth can-i list pods --as=system:serviceaccount:lesson-missing-role:robot` checks its permission.',
         ko: '`kubectl auth can-i list pods --as=system:serviceaccount:lesson-missing-role:robot`으로 그 이름으로 물어볼 수 있습니다.',
       },
       {
-        en: 'A role says what is allowed: `kubectl create role reader --verb=list --resource=pods`',
+        en: 'A Role lists the permissions: `kubectl create role reader --verb=list --resource=pods`',
         ko: '롤은 무엇을 허용하는지 정합니다: `kubectl create role reader --verb=list --resource=pods`',
       },
       {
-        en: 'A binding says to whom: `kubectl create rolebinding robot-reads --role=reader --serviceaccount=lesson-missing-role:robot`',
+        en: 'A RoleBinding grants them: `kubectl create rolebinding robot-reads --role=reader --serviceaccount=lesson-missing-role:robot`',
         ko: '롤바인딩은 누구에게인지 정합니다: `kubectl create rolebinding robot-reads --role=reader --serviceaccount=lesson-missing-role:robot`',
       },
     ],
-    check: ({ said }) => said.trim() === 'yes',
-    after: {
-      en: 'Everything is forbidden until a role allows it and a binding gives that role to somebody; no rule takes a right away.',
+    check: (state) => state.outputs[0]?.trim() === 'yes' && state.outputs[1]?.startsWith('no') === true,
+    summary: {
+      en: 'RBAC denies everything that no binding grants. There are no deny rules.',
       ko: '롤이 허용하고 바인딩이 그 롤을 누군가에게 주기 전에는 모두 금지이며, 권한을 빼앗는 규칙은 없습니다.',
     },
   },
   {
     id: 'finalizer',
     topic,
-    title: { en: 'A pod that will not go', ko: '사라지지 않는 파드' },
+    title: { en: 'Terminating: finalizers', ko: 'Terminating: 파이널라이저' },
+    concept: {
+      en: 'A finalizer is an entry in the metadata of an object that delays its deletion. The object stays Terminating until a controller has cleaned up and removed the entry.',
+      ko: '파이널라이저는 오브젝트의 삭제를 늦추는 메타데이터 항목입니다. 컨트롤러가 정리를 마치고 항목을 지울 때까지 오브젝트는 Terminating 상태로 남습니다.',
+    },
+    docs: 'concepts/overview/working-with-objects/finalizers',
     task: {
-      en: 'The pod `old` has to go, and the Deployment `web` has to stay. Deleting alone is not enough.',
+      en: 'Remove the pod `old`, and keep the Deployment `web`. Deleting the pod is not enough.',
       ko: '`old` 파드는 없애고 `web` 디플로이먼트는 남겨야 합니다. 삭제 명령만으로는 되지 않습니다.',
     },
     setup: `
@@ -52,14 +65,14 @@ apiVersion: v1
 kind: Pod
 metadata: { name: old, finalizers: [lesson/archive] }
 spec: { containers: [{ name: nginx, image: nginx }] }
-${webServers('web')}`,
+${nginxDeployment('web')}`,
     hints: [
       {
-        en: '`kubectl delete pod old --wait=false`, then `kubectl get pod old -o yaml`: look at `metadata`.',
+        en: 'Run `kubectl delete pod old --wait=false`. Then look at `metadata` in `kubectl get pod old -o yaml`.',
         ko: '`kubectl delete pod old --wait=false` 다음 `kubectl get pod old -o yaml`에서 `metadata`를 보세요.',
       },
       {
-        en: 'The finalizer `lesson/archive` holds it until some program has done its work and takes it away. That program is gone.',
+        en: 'The finalizer `lesson/archive` blocks the deletion. The controller that should remove it no longer exists.',
         ko: '`lesson/archive` 파이널라이저가 붙잡고 있습니다. 어떤 프로그램이 할 일을 마치고 떼어야 하는데 그 프로그램이 없습니다.',
       },
       {
@@ -67,9 +80,9 @@ ${webServers('web')}`,
         ko: `\`kubectl patch pod old --type=merge -p '{"metadata":{"finalizers":null}}'\``,
       },
     ],
-    check: (seen) => runs(seen, 'web') && !ownWorkloads(seen).some(({ name }) => name === 'old'),
-    after: {
-      en: 'Deleting is a request; an object goes when its last finalizer is gone, and taking one away by hand skips the work that it stood for.',
+    check: (state) => isReady(state, 'web') && !lessonWorkloads(state).some(({ name }) => name === 'old'),
+    summary: {
+      en: 'An object is deleted when its last finalizer is gone. Removing a finalizer by hand skips the cleanup that it protects.',
       ko: '삭제는 요청일 뿐이고 객체는 마지막 파이널라이저가 없어져야 사라집니다. 직접 떼면 그 파이널라이저가 보장하던 작업은 건너뜁니다.',
     },
   },

@@ -1,24 +1,29 @@
 import type { Lesson } from '../lesson.ts';
-import { runs } from '../lesson-state.ts';
-import { visitorOf } from './client-pod.ts';
-import { serviceOf, webServers } from './web.ts';
+import { clientReaches, routesToWorkload } from '../checks.ts';
+import { clientPod } from './client-pod.ts';
+import { serviceManifest, nginxDeployment } from './web.ts';
 
 const topic = 'services';
 
-/** In each, a pod `visitor` asks for a page and gets no answer. */
+/** In each of these lessons, the requests of the pod `visitor` fail. */
 export const services: readonly Lesson[] = [
   {
     id: 'wrong-selector',
     topic,
-    title: { en: 'A Service that finds nobody', ko: '아무도 찾지 못하는 서비스' },
+    title: { en: 'Service selectors', ko: '서비스 셀렉터' },
+    concept: {
+      en: 'A Service finds its pods through its selector. If the selector matches no pods, the Service has no endpoints and refuses connections.',
+      ko: '서비스는 셀렉터로 파드를 찾습니다. 일치하는 파드가 없으면 엔드포인트가 없어 연결이 거부됩니다.',
+    },
+    docs: 'tasks/debug/debug-application/debug-service',
     task: {
-      en: 'The pod `visitor` gets no answer from `http://cart`, though the Deployment `cart` runs. Let it get one.',
+      en: 'The Deployment `cart` is running, but the pod `visitor` gets no response from `http://cart`. Fix it.',
       ko: '`cart` 디플로이먼트는 실행 중인데 `visitor` 파드는 `http://cart`에서 응답을 받지 못합니다. 응답을 받게 하세요.',
     },
-    setup: webServers('cart', { replicas: 2 }) + serviceOf('cart', 'card') + visitorOf('http://cart'),
+    setup: nginxDeployment('cart', { replicas: 2 }) + serviceManifest('cart', 'card') + clientPod('http://cart'),
     hints: [
       {
-        en: '`kubectl describe service cart`: it has no `Endpoints`.',
+        en: '`kubectl describe service cart` shows no `Endpoints`.',
         ko: '`kubectl describe service cart`를 보면 `Endpoints`가 비어 있습니다.',
       },
       {
@@ -27,64 +32,74 @@ export const services: readonly Lesson[] = [
       },
       { en: '`kubectl set selector service cart app=cart`', ko: '`kubectl set selector service cart app=cart`' },
     ],
-    check: (seen) => runs(seen, 'visitor') && runs(seen, 'cart'),
-    after: {
-      en: 'A Service knows no Deployment: it knows labels, and a slip in one of them is no error to anybody.',
+    check: (state) => clientReaches(state, 'cart') && routesToWorkload(state, 'cart'),
+    summary: {
+      en: 'A Service selects labels, not a Deployment. A typo in a selector is valid, so it causes no error.',
       ko: '서비스는 디플로이먼트를 모르고 레이블만 보며, 레이블이 한 글자 틀려도 아무도 오류로 여기지 않습니다.',
     },
   },
   {
     id: 'no-endpoints',
     topic,
-    title: { en: 'A Service without pods', ko: '파드 없는 서비스' },
+    title: { en: 'A Service without endpoints', ko: '엔드포인트 없는 서비스' },
+    concept: {
+      en: 'The endpoints of a Service are the addresses of its ready pods. Kubernetes lists them in EndpointSlices.',
+      ko: '서비스의 엔드포인트는 준비된 파드의 주소입니다. 쿠버네티스는 이를 엔드포인트슬라이스에 기록합니다.',
+    },
+    docs: 'concepts/services-networking/endpoint-slices',
     task: {
-      en: 'Since last night the pod `visitor` gets no answer from `http://pay`. The selector of the Service is right. Let it get one.',
+      en: 'The pod `visitor` gets no response from `http://pay`, although the selector of the Service is correct. Fix it.',
       ko: '어젯밤부터 `visitor` 파드가 `http://pay`에서 응답을 받지 못합니다. 서비스의 셀렉터는 맞습니다. 응답을 받게 하세요.',
     },
-    setup: webServers('pay', { replicas: 0 }) + serviceOf('pay', 'pay') + visitorOf('http://pay'),
+    setup: nginxDeployment('pay', { replicas: 0 }) + serviceManifest('pay', 'pay') + clientPod('http://pay'),
     hints: [
       {
-        en: '`kubectl get endpointslices` shows that `pay` leads to nobody. Who should be there?',
+        en: '`kubectl get endpointslices` shows that `pay` has no endpoints. Which pods should be there?',
         ko: '`kubectl get endpointslices`를 보면 `pay`가 연결되는 곳이 없습니다. 누가 있어야 할까요?',
       },
       {
-        en: '`kubectl get deployments`: it has 0 pods, and should have 0.',
+        en: '`kubectl get deployments` shows that the Deployment is scaled to 0 replicas.',
         ko: '`kubectl get deployments`를 보면 파드가 0개이고, 0개여야 한다고 되어 있습니다.',
       },
       { en: '`kubectl scale deployment pay --replicas=2`', ko: '`kubectl scale deployment pay --replicas=2`' },
     ],
-    check: (seen) => runs(seen, 'visitor'),
-    after: {
-      en: 'When a Service does not answer, look at its endpoints first: none means selector or pods, some mean port or program.',
+    check: (state) => clientReaches(state, 'pay'),
+    summary: {
+      en: 'When a Service does not respond, check its endpoints first. If there are none, check the selector and the pods. Otherwise, check the port.',
       ko: '서비스가 응답하지 않으면 엔드포인트부터 보세요. 없으면 셀렉터나 파드, 있으면 포트나 프로그램의 문제입니다.',
     },
   },
   {
     id: 'wrong-port',
     topic,
-    title: { en: 'The wrong door', ko: '잘못된 문' },
+    title: { en: 'port and targetPort', ko: 'port와 targetPort' },
+    concept: {
+      en: 'Clients connect to the `port` of a Service. The Service forwards each connection to the `targetPort` of a pod.',
+      ko: '클라이언트는 서비스의 `port`로 연결합니다. 서비스는 그 연결을 파드의 `targetPort`로 전달합니다.',
+    },
+    docs: 'concepts/services-networking/service',
     task: {
-      en: 'The Service `blog` leads to two pods that are ready, and the pod `visitor` still gets no answer from `http://blog`. Let it get one.',
+      en: 'The Service `blog` has two ready endpoints, but the pod `visitor` gets no response from `http://blog`. Fix it.',
       ko: '`blog` 서비스는 준비된 파드 두 개로 연결되는데도 `visitor` 파드가 `http://blog`에서 응답을 받지 못합니다. 응답을 받게 하세요.',
     },
-    setup: webServers('blog', { replicas: 2 }) + serviceOf('blog', 'blog', 8080) + visitorOf('http://blog'),
+    setup: nginxDeployment('blog', { replicas: 2 }) + serviceManifest('blog', 'blog', 8080) + clientPod('http://blog'),
     hints: [
       {
-        en: '`kubectl describe service blog` has two ports: `Port` is its own, `TargetPort` that of the pods.',
+        en: '`kubectl describe service blog` shows both its `Port` and its `TargetPort`.',
         ko: '`kubectl describe service blog`에는 포트가 둘입니다. `Port`는 서비스의 것, `TargetPort`는 파드의 것입니다.',
       },
       {
-        en: 'Ask the program itself: `kubectl exec deployment/blog -- curl -s localhost:80`, then the same with 8080.',
+        en: 'Test the container directly: `kubectl exec deployment/blog -- curl -s localhost:80`. Then try port 8080.',
         ko: '프로그램에 직접 물어보세요: `kubectl exec deployment/blog -- curl -s localhost:80`, 그다음 8080으로도.',
       },
       {
-        en: '`kubectl edit service blog`, and make `targetPort` 80.',
+        en: 'Run `kubectl edit service blog`, and set `targetPort` to 80.',
         ko: '`kubectl edit service blog`에서 `targetPort`를 80으로 바꾸세요.',
       },
     ],
-    check: (seen) => runs(seen, 'visitor') && runs(seen, 'blog'),
-    after: {
-      en: '`port` is where callers knock, `targetPort` where the program listens; nobody checks that it does.',
+    check: (state) => clientReaches(state, 'blog') && routesToWorkload(state, 'blog'),
+    summary: {
+      en: '`targetPort` must be the port on which the container listens. Kubernetes does not verify this.',
       ko: '`port`는 부르는 쪽이 쓰는 포트, `targetPort`는 프로그램이 듣는 포트이며, 실제로 듣는지는 아무도 확인하지 않습니다.',
     },
   },

@@ -1,16 +1,16 @@
-interface Shape {
+interface DeploymentOptions {
   readonly replicas?: number;
   readonly image?: string;
-  /** More lines of the pod's spec, as YAML in one line each: `nodeSelector: { disk: ssd }`. */
+  /** Additional fields of the pod spec, in YAML: `nodeSelector: { disk: ssd }`. */
   readonly pod?: string;
-  /** More lines of the container. */
+  /** Additional fields of the container. */
   readonly container?: string;
 }
 
-/** A Deployment of web servers, which most lessons begin with. Its pods have the label `app`. */
-export const webServers = (
+/** The Deployment that most lessons start with. Its pods have the label `app`. */
+export const nginxDeployment = (
   name: string,
-  { replicas = 1, image = 'nginx:1.28', pod = '', container = '' }: Shape = {},
+  { replicas = 1, image = 'nginx:1.28', pod = '', container = '' }: DeploymentOptions = {},
 ): string => `
 ---
 apiVersion: apps/v1
@@ -29,8 +29,8 @@ spec:
           ${container}
 `;
 
-/** A Service at port 80. */
-export const serviceOf = (name: string, app: string, targetPort = 80): string => `
+/** A Service on port 80. */
+export const serviceManifest = (name: string, app: string, targetPort = 80): string => `
 ---
 apiVersion: v1
 kind: Service

@@ -1,132 +1,132 @@
-import { beginLesson, hasArrived, resumeLesson, type Begun } from '../../lessons/start-lesson.ts';
-import { findOwnWork, leaveLesson } from '../../lessons/clean-up-lesson.ts';
+import { startLesson, isSetupObserved, resumeLesson, type StartedLesson } from '../../lessons/start-lesson.ts';
+import { findUserChanges, cleanUpLesson } from '../../lessons/clean-up-lesson.ts';
 import { LessonError } from '../../lessons/lesson-error.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { lookAt } from '../../lessons/lesson-state.ts';
 import { watchedResources } from '../../../recording/history/watched-resources.ts';
+import { queryArguments } from '../../lessons/lesson-state.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 
 type State =
-  | { readonly kind: 'unknown' | 'absent' | 'beginning' | 'leaving' }
-  | { readonly kind: 'begun'; readonly begun: Begun }
-  /** Somebody's own work would go, too. `then`: what was asked for. */
+  | { readonly kind: 'unknown' | 'absent' | 'starting' | 'cleaning' }
+  | { readonly kind: 'started'; readonly started: StartedLesson }
+  /** The action would delete the user's changes, and is waiting for confirmation. */
   | {
-      readonly kind: 'asked';
-      readonly begun: Begun;
-      readonly work: readonly string[];
-      readonly then: 'leave' | 'begin';
+      readonly kind: 'confirming';
+      readonly started: StartedLesson;
+      readonly changes: readonly string[];
+      readonly action: 'cleanUp' | 'start';
     };
 
 const watchedKinds = new Set(watchedResources.map(({ kind }) => kind));
 
-/** What the page does not follow is asked for so often, while the lesson is open. */
-const lookEveryMs = 2000;
+/** The polling interval of an open lesson's queries. */
+const queryIntervalMs = 2000;
 
-/** One lesson on the way from its beginning to its last sentence. */
+/** The state machine of one lesson in the sidebar. */
 export class Attempt {
   state: State = { kind: 'unknown' };
   isSolved = false;
-  /** How many hints are shown. */
+  /** The number of revealed hints. */
   hints = 0;
   problem: Text | undefined;
   readonly lesson: Lesson;
   readonly #page: Store;
   readonly #kubectl: Kubectl;
   readonly #onSolved: () => void;
-  #hasArrived = false;
-  #said = '';
-  #lookedAt = 0;
+  #isSetupObserved = false;
+  #outputs: readonly string[] = [];
+  #queriedAt = 0;
 
   constructor(lesson: Lesson, store: Store, kubectl: Kubectl, onSolved: () => void) {
     this.lesson = lesson;
     this.#page = store;
     this.#kubectl = kubectl;
     this.#onSolved = onSolved;
-    void this.#work(() => this.#find());
+    void this.#transition(() => this.#find());
   }
 
-  get begun(): Begun | undefined {
-    return 'begun' in this.state ? this.state.begun : undefined;
+  get started(): StartedLesson | undefined {
+    return 'started' in this.state ? this.state.started : undefined;
   }
 
-  /** Begins the lesson, or begins it anew. */
-  begin(): Promise<void> {
-    return this.#afterAsking('begin', async () => {
-      this.#change({ kind: 'beginning' });
-      const begun = await beginLesson(this.lesson, this.#kubectl);
+  /** Starts or restarts the lesson. */
+  start(): Promise<void> {
+    return this.#confirmThen('start', async () => {
+      this.#setState({ kind: 'starting' });
+      const started = await startLesson(this.lesson, this.#kubectl);
       this.isSolved = false;
       this.hints = 0;
-      this.#hasArrived = false;
-      this.#said = '';
-      return { kind: 'begun', begun };
+      this.#isSetupObserved = false;
+      this.#outputs = [];
+      return { kind: 'started', started };
     });
   }
 
-  /** Removes what the lesson made. */
-  leave(): Promise<void> {
-    return this.#afterAsking('leave', async () => {
-      this.#change({ kind: 'leaving' });
-      await leaveLesson(this.lesson, this.#kubectl);
+  cleanUp(): Promise<void> {
+    return this.#confirmThen('cleanUp', async () => {
+      this.#setState({ kind: 'cleaning' });
+      await cleanUpLesson(this.lesson, this.#kubectl);
       return { kind: 'absent' };
     });
   }
 
-  /** The answer `no` to the question whether somebody's own work may go. */
-  keep(): void {
-    if (this.state.kind === 'asked') this.#change({ kind: 'begun', begun: this.state.begun });
+  /** Declines the confirmation. */
+  cancel(): void {
+    if (this.state.kind === 'confirming') this.#setState({ kind: 'started', started: this.state.started });
   }
 
-  /** Called with each new picture: whether the cluster is now as the task wants it. */
+  /** Evaluates the lesson's check. It is called on every render. */
   check(): void {
     const { state, lesson } = this;
-    if (this.isSolved || state.kind !== 'begun') return;
+    if (this.isSolved || state.kind !== 'started') return;
     const { isNow, model } = this.#page.snapshot();
-    this.#hasArrived ||= hasArrived(state.begun, this.#page.history.changes, watchedKinds);
-    if (!isNow || !this.#hasArrived) return;
-    void this.#look(state.begun);
-    if (!lesson.check({ ...state.begun, model, said: this.#said })) return;
+    this.#isSetupObserved ||= isSetupObserved(state.started, this.#page.history.changes, watchedKinds);
+    if (!isNow || !this.#isSetupObserved) return;
+    void this.#runQueries(state.started);
+    if (!lesson.check({ ...state.started, model, outputs: this.#outputs })) return;
     this.isSolved = true;
     this.#onSolved();
     this.#page.redraw();
   }
 
-  async #look(begun: Begun): Promise<void> {
-    const { look } = this.lesson;
-    if (look === undefined || Date.now() - this.#lookedAt < lookEveryMs) return;
-    this.#lookedAt = Date.now();
-    this.#said = (await this.#kubectl(lookAt(look, begun))).out;
+  async #runQueries(started: StartedLesson): Promise<void> {
+    const { queries } = this.lesson;
+    if (queries === undefined || Date.now() - this.#queriedAt < queryIntervalMs) return;
+    this.#queriedAt = Date.now();
+    const results = await Promise.all(queryArguments(queries, started).map((args) => this.#kubectl(args)));
+    this.#outputs = results.map(({ out }) => out);
   }
 
-  /** The second time that somebody asks for the same is the answer to the question. */
-  async #afterAsking(then: 'leave' | 'begin', act: () => Promise<State>): Promise<void> {
-    const { state, begun } = this;
-    if (begun === undefined || (state.kind === 'asked' && state.then === then)) return this.#work(act);
-    await this.#work(async () => {
-      const work = await findOwnWork(this.lesson, this.#kubectl);
-      if (work.length > 0) return { kind: 'asked', begun, work, then };
+  /** Asks before deleting the user's changes. Requesting the same action again confirms it. */
+  async #confirmThen(action: 'cleanUp' | 'start', act: () => Promise<State>): Promise<void> {
+    const { state, started } = this;
+    if (started === undefined || (state.kind === 'confirming' && state.action === action)) return this.#transition(act);
+    await this.#transition(async () => {
+      const changes = await findUserChanges(this.lesson, this.#kubectl);
+      if (changes.length > 0) return { kind: 'confirming', started, changes, action };
       return act();
     });
   }
 
-  /** What is there, whoever began it. */
+  /** Reads the lesson's state from the cluster, where another tab may have started it. */
   async #find(): Promise<State> {
-    const begun = await resumeLesson(this.lesson, this.#kubectl);
-    return begun === undefined ? { kind: 'absent' } : { kind: 'begun', begun };
+    const started = await resumeLesson(this.lesson, this.#kubectl);
+    return started === undefined ? { kind: 'absent' } : { kind: 'started', started };
   }
 
-  async #work(act: () => Promise<State>): Promise<void> {
+  async #transition(act: () => Promise<State>): Promise<void> {
     this.problem = undefined;
     try {
-      this.#change(await act());
+      this.#setState(await act());
     } catch (err) {
       this.problem = err instanceof LessonError ? err.text : untranslated((err as Error).message);
-      this.#change(await this.#find().catch(() => ({ kind: 'absent' }) as const));
+      this.#setState(await this.#find().catch(() => ({ kind: 'absent' }) as const));
     }
   }
 
-  #change(state: State): void {
+  #setState(state: State): void {
     this.state = state;
     this.#page.redraw();
   }

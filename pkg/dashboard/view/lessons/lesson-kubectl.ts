@@ -5,10 +5,10 @@ import { loadKubectl } from '../terminal/load-kubectl.ts';
 
 const clock = new SystemClock();
 
-/** The terminal's kubectl, for what a lesson itself does: with the same rights, and in the lesson's namespace. */
-export const pageKubectl =
+/** Returns the kubectl for a lesson's setup and checks. It has the user's permissions. */
+export const lessonKubectl =
   (transport: BrowserTransport, namespace: string): Kubectl =>
-  async (words, input = '') => {
+  async (args, input = '') => {
     const { runKubectl } = await loadKubectl();
     const [out, err]: [string[], string[]] = [[], []];
     const terminal = {
@@ -19,6 +19,6 @@ export const pageKubectl =
       out: (text: string) => void out.push(text),
       err: (text: string) => void err.push(text),
     };
-    const code = await runKubectl(words, terminal, new AbortController().signal);
+    const code = await runKubectl(args, terminal, new AbortController().signal);
     return { code, out: out.join(''), err: err.join('') };
   };

@@ -1,44 +1,46 @@
 import type { Text } from '../../../diagnosis/model/language.ts';
 
-export const lessonWords = {
+export const lessonLabels = {
   all: { en: 'All lessons', ko: '전체 실습' },
-  begin: { en: 'Begin', ko: '시작' },
-  beginAnew: { en: 'Begin anew', ko: '처음부터' },
-  beginning: { en: 'Preparing the lesson …', ko: '실습을 준비하는 중 …' },
-  leave: { en: 'Leave and clean up', ko: '마치고 정리' },
-  leaving: { en: 'Removing what the lesson made …', ko: '실습이 만든 것을 지우는 중 …' },
-  remove: { en: 'Remove it', ko: '지우기' },
-  keep: { en: 'Keep it', ko: '그대로 두기' },
-  hint: { en: 'A hint', ko: '힌트' },
+  start: { en: 'Start', ko: '시작' },
+  restart: { en: 'Restart', ko: '처음부터' },
+  starting: { en: 'Preparing the lesson …', ko: '실습을 준비하는 중 …' },
+  learnMore: { en: 'Kubernetes documentation', ko: '쿠버네티스 문서' },
+  task: { en: 'Task', ko: '과제' },
+  cleanUp: { en: 'End and clean up', ko: '마치고 정리' },
+  cleaning: { en: 'Cleaning up …', ko: '실습이 만든 것을 지우는 중 …' },
+  remove: { en: 'Delete', ko: '지우기' },
+  cancel: { en: 'Cancel', ko: '취소' },
+  hint: { en: 'Show a hint', ko: '힌트' },
   nextHint: { en: 'Next hint', ko: '다음 힌트' },
   solved: { en: 'Solved', ko: '해결됨' },
   next: { en: 'Next:', ko: '다음:' },
   watching: {
-    en: 'The page notices by itself when it is done.',
-    ko: '다 되면 페이지가 스스로 알아차립니다.',
+    en: 'Your solution is checked automatically.',
+    ko: '풀이는 자동으로 확인됩니다.',
   },
   ownTerminal: {
-    en: ' In a terminal of your own, type first: `kubectl config set-context --current --namespace={namespace}`',
+    en: ' In your own terminal, first run: `kubectl config set-context --current --namespace={namespace}`',
     ko: ' 직접 쓰는 터미널에서는 먼저 입력하세요: `kubectl config set-context --current --namespace={namespace}`',
   },
   past: {
-    en: 'You look at the past. The lesson goes on now.',
-    ko: '과거를 보고 있습니다. 실습은 지금 시점에서 진행됩니다.',
+    en: 'You are viewing the past. Select Live to continue the lesson.',
+    ko: '과거를 보고 있습니다. 실습을 계속하려면 실시간을 선택하세요.',
   },
-  onMachine: {
-    en: 'In a shell on the node, `coxswain shell {name}`, type first:',
-    ko: '먼저 머신의 셸(`coxswain shell {name}`)에서 입력하세요:',
+  onNode: {
+    en: 'Open a shell on the node with `coxswain shell {name}`, and run:',
+    ko: '먼저 노드의 셸(`coxswain shell {name}`)에서 입력하세요:',
   },
-  noMachines: {
-    en: 'Only in a cluster of `coxswain create` with one control plane: these need a shell on its nodes.',
-    ko: '컨트롤 플레인이 하나인 `coxswain create` 클러스터에서만 할 수 있습니다. 머신의 셸이 필요합니다.',
+  noNodeShells: {
+    en: 'These lessons need a shell on a node. Use a cluster from `coxswain create` with one control plane node.',
+    ko: '컨트롤 플레인이 하나인 `coxswain create` 클러스터에서만 할 수 있습니다. 노드의 셸이 필요합니다.',
   },
   changesNode: {
-    en: 'This lesson changes one node of the cluster, and sets it back when you leave.',
+    en: 'This lesson changes one node, and restores it when you clean up.',
     ko: '이 실습은 클러스터의 노드 하나를 바꾸고, 마칠 때 되돌립니다.',
   },
   noCluster: {
-    en: 'A recording has no cluster to practise on.',
+    en: 'Lessons are not available for a recording.',
     ko: '녹화에는 실습할 클러스터가 없습니다.',
   },
 } as const satisfies Readonly<Record<string, Text>>;

@@ -4,10 +4,10 @@ import { CloseButton } from '../close-button.tsx';
 import type { Store } from '../store.ts';
 import { labels } from '../labels.ts';
 import { lessonText } from './lesson-text.tsx';
-import { lessonWords } from './lesson-labels.ts';
+import { lessonLabels } from './lesson-labels.ts';
 import type { SolvedLessons } from './solved-lessons.ts';
 
-/** All lessons by topic, with those that were solved. */
+/** Lists the lessons by topic, and marks the solved ones. */
 export function LessonList({ store, solved }: { readonly store: Store; readonly solved: SolvedLessons }) {
   const lessons = lessonsOn(store.snapshot().model);
   const count = lessons.filter(({ id }) => solved.has(id)).length;
@@ -24,7 +24,7 @@ export function LessonList({ store, solved }: { readonly store: Store; readonly 
         <div key={topic}>
           <h3>{store.t(topics[topic])}</h3>
           {lessons.every((lesson) => lesson.topic !== topic) && (
-            <small>{lessonText(store.t(lessonWords.noMachines))}</small>
+            <small>{lessonText(store.t(lessonLabels.noNodeShells))}</small>
           )}
           <ul>
             {lessons
@@ -33,7 +33,7 @@ export function LessonList({ store, solved }: { readonly store: Store; readonly 
                 <li key={id} class={solved.has(id) ? 'solved' : ''}>
                   <button onClick={() => store.update({ lesson: id })}>
                     {store.t(title)}
-                    {solved.has(id) && <small>{store.t(lessonWords.solved)}</small>}
+                    {solved.has(id) && <small>{store.t(lessonLabels.solved)}</small>}
                   </button>
                 </li>
               ))}

@@ -6,24 +6,33 @@ import { CloseButton } from '../close-button.tsx';
 import type { Store } from '../store.ts';
 import type { Attempt } from './attempt.ts';
 import { lessonText } from './lesson-text.tsx';
-import { lessonWords } from './lesson-labels.ts';
+import { lessonLabels } from './lesson-labels.ts';
 
-interface Part {
+interface AttemptProps {
   readonly store: Store;
   readonly attempt: Attempt;
 }
 
-function OnMachine({ store, name, script }: { readonly store: Store; readonly name: string; readonly script: string }) {
+function NodeScript({
+  store,
+  name,
+  script,
+}: {
+  readonly store: Store;
+  readonly name: string;
+  readonly script: string;
+}) {
   return (
-    <div class="on-machine">
-      <small>{lessonText(store.t(lessonWords.onMachine).replace('{name}', name))}</small>
+    <div class="on-node">
+      <small>{lessonText(store.t(lessonLabels.onNode).replace('{name}', name))}</small>
       <pre tabIndex={0}>{script}</pre>
     </div>
   );
 }
 
-function Hints({ store, attempt }: Part) {
-  const { lesson, hints, begun } = attempt;
+function Hints({ store, attempt }: AttemptProps) {
+  const { lesson, hints, started } = attempt;
+  const onCommand = lesson.onNode ? undefined : (typed: string): void => store.update({ terminal: true, typed });
   const more = (): void => {
     attempt.hints += 1;
     store.redraw();
@@ -32,100 +41,104 @@ function Hints({ store, attempt }: Part) {
     <>
       <ol class="hints" aria-live="polite">
         {lesson.hints.slice(0, hints).map((hint) => (
-          <li key={hint.en}>{lessonText(withNode(store.t(hint), begun?.node ?? '…'))}</li>
+          <li key={hint.en}>{lessonText(withNode(store.t(hint), started?.node ?? '…'), onCommand)}</li>
         ))}
       </ol>
       {hints < lesson.hints.length && !attempt.isSolved && (
         <button class="plain" onClick={more}>
-          {store.t(hints === 0 ? lessonWords.hint : lessonWords.nextHint)}
+          {store.t(hints === 0 ? lessonLabels.hint : lessonLabels.nextHint)}
         </button>
       )}
     </>
   );
 }
 
-/** The sentence worth keeping, and the way on. */
-function Solved({ store, attempt }: Part) {
+/** Shows the lesson's summary and a button for the next lesson. */
+function Solved({ store, attempt }: AttemptProps) {
   const lessons = lessonsOn(store.snapshot().model);
   const next = lessons[lessons.indexOf(attempt.lesson) + 1];
   return (
     <div class="won">
-      <b>{store.t(lessonWords.solved)}</b>
-      <p>{lessonText(store.t(attempt.lesson.after))}</p>
+      <b>{store.t(lessonLabels.solved)}</b>
+      <p>{lessonText(store.t(attempt.lesson.summary))}</p>
       {next && (
         <button class="primary" onClick={() => store.update({ lesson: next.id })}>
-          {store.t(lessonWords.next)} {store.t(next.title)}
+          {store.t(lessonLabels.next)} {store.t(next.title)}
         </button>
       )}
     </div>
   );
 }
 
-/** Somebody's own work stands in the lesson's namespace. */
-function Question({ store, attempt, work }: Part & { readonly work: readonly string[] }) {
-  const list = work.map((name) => `\`${name}\``).join(', ');
+/** Asks before deleting objects that the user created or changed. */
+function DeleteConfirmation({ store, attempt, changes }: AttemptProps & { readonly changes: readonly string[] }) {
+  const list = changes.map((name) => `\`${name}\``).join(', ');
   const question: Text = {
-    en: `This also removes what you made or changed: ${list}.`,
+    en: `This also deletes the objects that you created or changed: ${list}.`,
     ko: `직접 만들거나 바꾼 것도 지워집니다: ${list}.`,
   };
-  const keep = useRef<HTMLButtonElement>(null);
-  useEffect(() => keep.current?.focus(), []);
+  const cancelButton = useRef<HTMLButtonElement>(null);
+  useEffect(() => cancelButton.current?.focus(), []);
   const again = (): void => {
-    if (attempt.state.kind === 'asked') void attempt[attempt.state.then]();
+    if (attempt.state.kind === 'confirming') void attempt[attempt.state.action]();
   };
   return (
     <div class="asks" role="alert">
       <p>{lessonText(store.t(question))}</p>
       <button class="primary" onClick={again}>
-        {store.t(lessonWords.remove)}
+        {store.t(lessonLabels.remove)}
       </button>
-      <button ref={keep} class="plain" onClick={() => attempt.keep()}>
-        {store.t(lessonWords.keep)}
+      <button ref={cancelButton} class="plain" onClick={() => attempt.cancel()}>
+        {store.t(lessonLabels.cancel)}
       </button>
     </div>
   );
 }
 
-function Doors({ store, attempt }: Part) {
+function LessonActions({ store, attempt }: AttemptProps) {
   const { kind } = attempt.state;
-  if (attempt.state.kind === 'asked') return <Question store={store} attempt={attempt} work={attempt.state.work} />;
-  if (kind === 'beginning' || kind === 'leaving') return <p role="status">{store.t(lessonWords[kind])}</p>;
-  // What one types next belongs into the terminal.
-  const begin = (): void =>
-    void attempt.begin().then(() => {
-      if (attempt.state.kind === 'begun') store.update({ view: 'overview', terminal: true, typed: '' });
+  if (attempt.state.kind === 'confirming')
+    return <DeleteConfirmation store={store} attempt={attempt} changes={attempt.state.changes} />;
+  if (kind === 'starting' || kind === 'cleaning') return <p role="status">{store.t(lessonLabels[kind])}</p>;
+  // Open and focus the terminal for the first command.
+  const start = (): void =>
+    void attempt.start().then(() => {
+      if (attempt.state.kind === 'started') store.update({ view: 'overview', terminal: true, typed: '' });
     });
-  if (kind !== 'begun')
+  if (kind !== 'started')
     return (
-      <button class="primary" disabled={kind === 'unknown'} onClick={begin}>
-        {store.t(lessonWords.begin)}
+      <button class="primary" disabled={kind === 'unknown'} onClick={start}>
+        {store.t(lessonLabels.start)}
       </button>
     );
   return (
     <div class="try">
-      <button class="plain" onClick={begin}>
-        {store.t(lessonWords.beginAnew)}
+      <button class="plain" onClick={start}>
+        {store.t(lessonLabels.restart)}
       </button>
-      <button class="plain" onClick={() => void attempt.leave()}>
-        {store.t(lessonWords.leave)}
+      <button class="plain" onClick={() => void attempt.cleanUp()}>
+        {store.t(lessonLabels.cleanUp)}
       </button>
     </div>
   );
 }
 
-/** One lesson: its task, its hints, and what is worth keeping once the task is done. */
-export function LessonTask({ store, attempt }: Part) {
-  const { lesson, begun, isSolved, problem } = attempt;
+/** Shows one lesson: its concept, task, hints and summary. */
+export function LessonTask({ store, attempt }: AttemptProps) {
+  const { lesson, started, isSolved, problem } = attempt;
   const lessons = lessonsOn(store.snapshot().model);
-  const namespace = begun?.namespace ?? 'default';
-  // The terminal works where the lesson takes place.
+  const namespace = started?.namespace ?? '';
+  // While the lesson is open, the terminal and the views use its namespace.
   useEffect(() => {
-    store.update({ namespace });
-    return () => store.update({ namespace: 'default' });
+    if (namespace === '') return undefined;
+    const previous = { namespace: store.state.namespace, scope: store.state.scope };
+    store.update({ namespace, scope: namespace });
+    // After a reload, the URL has already restored the lesson's scope.
+    return () => store.update(previous.scope === namespace ? { ...previous, scope: '' } : previous);
   }, [namespace]);
   useEffect(() => attempt.check());
   const heading = useRef<HTMLHeadingElement>(null);
-  // A button that has done its work goes, and would take the focus with it.
+  // Keep the focus in the lesson when the focused button is removed.
   useEffect(() => {
     if (document.activeElement === document.body) heading.current?.focus();
   }, [attempt.state.kind, attempt.hints]);
@@ -133,7 +146,7 @@ export function LessonTask({ store, attempt }: Part) {
     <section class="lesson">
       <div class="no">
         <button class="plain" onClick={() => store.update({ lesson: '' })}>
-          {store.t(lessonWords.all)}
+          {store.t(lessonLabels.all)}
         </button>
         {lessons.indexOf(lesson) + 1} / {lessons.length}
         <CloseButton store={store} close={() => store.update({ lesson: undefined })} />
@@ -141,17 +154,26 @@ export function LessonTask({ store, attempt }: Part) {
       <h2 ref={heading} tabIndex={-1}>
         {store.t(lesson.title)}
       </h2>
-      <p class="task">{lessonText(withNode(store.t(lesson.task), begun?.node ?? '…'))}</p>
-      {begun && lesson.onMachine && <OnMachine store={store} {...lesson.onMachine} />}
-      {!begun && lesson.node && <small>{store.t(lessonWords.changesNode)}</small>}
-      {begun && <Hints store={store} attempt={attempt} />}
+      <p class="concept">
+        {lessonText(store.t(lesson.concept))}{' '}
+        <a href={`https://kubernetes.io/docs/${lesson.docs}/`} target="_blank" rel="noreferrer">
+          {store.t(lessonLabels.learnMore)}
+        </a>
+      </p>
+      <h3>{store.t(lessonLabels.task)}</h3>
+      <p class="task">{lessonText(withNode(store.t(lesson.task), started?.node ?? '…'))}</p>
+      {started && lesson.onNode && <NodeScript store={store} {...lesson.onNode} />}
+      {!started && lesson.node && <small>{store.t(lessonLabels.changesNode)}</small>}
+      {started && <Hints store={store} attempt={attempt} />}
       <div aria-live="polite">{isSolved && <Solved store={store} attempt={attempt} />}</div>
-      {begun && !isSolved && <small>{store.t(store.snapshot().isNow ? lessonWords.watching : lessonWords.past)}</small>}
-      {begun && !isSolved && store.source.tools === undefined && (
-        <small>{lessonText(store.t(lessonWords.ownTerminal).replace('{namespace}', namespace))}</small>
+      {started && !isSolved && (
+        <small>{store.t(store.snapshot().isNow ? lessonLabels.watching : lessonLabels.past)}</small>
+      )}
+      {started && !isSolved && store.source.tools === undefined && (
+        <small>{lessonText(store.t(lessonLabels.ownTerminal).replace('{namespace}', namespace))}</small>
       )}
       {problem && <p role="alert">{lessonText(store.t(problem))}</p>}
-      <Doors store={store} attempt={attempt} />
+      <LessonActions store={store} attempt={attempt} />
     </section>
   );
 }

@@ -1,7 +1,7 @@
-/** An array of lessons' ids, in the order in which they were solved. */
+/** Holds a JSON array of lesson IDs. */
 const storeKey = 'coxswain-lessons-solved';
 
-/** The lessons that were solved in this browser. One that keeps nothing has them until the page is closed. */
+/** The lessons that were solved in this browser. If it blocks storage, they are kept in memory. */
 export class SolvedLessons {
   readonly #ids: Set<string>;
 
@@ -14,12 +14,12 @@ export class SolvedLessons {
   }
 
   add(id: string): void {
-    // Another tab may have solved some meanwhile.
+    // Merge the lessons that other tabs have solved.
     for (const known of [...readIds(), id]) this.#ids.add(known);
     try {
       localStorage.setItem(storeKey, JSON.stringify([...this.#ids]));
     } catch {
-      // The browser keeps nothing for this page.
+      // The browser blocks storage for this site.
     }
   }
 }

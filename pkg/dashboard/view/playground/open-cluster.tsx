@@ -1,15 +1,15 @@
 import { openWorker } from '../../source/playground/open-worker.ts';
 import { trustedScript } from '../../source/playground/trusted-script.ts';
 import { WorkerTransport } from '../../source/playground/worker-transport.ts';
-import { preloadEverything } from '../preload.ts';
 import type { Store } from '../store.ts';
 import { linkedCluster } from './shared-link.ts';
 import { ClusterMenu } from './cluster-menu.tsx';
+import { Welcome } from './welcome.tsx';
 
 /** The service worker downloads the whole site. Delay it, so that it does not slow down the first command. */
 const serviceWorkerDelayMs = 5000;
 
-/** Starts the playground's cluster, and returns its transport and its menu. */
+/** Starts the playground's cluster, and returns its transport, menu and first screen. */
 export function openCluster(workerFile: string) {
   const script = new URL(workerFile, document.baseURI);
   script.hash = linkedCluster() ?? '';
@@ -20,16 +20,13 @@ export function openCluster(workerFile: string) {
     void navigator.serviceWorker?.register(address).catch(() => undefined);
   };
   worker.call('ready', undefined).then(
-    () => {
-      // The terminal is open, so load kubectl before the user has typed a command.
-      preloadEverything().catch(() => undefined);
-      setTimeout(cacheForOfflineUse, serviceWorkerDelayMs);
-    },
+    () => setTimeout(cacheForOfflineUse, serviceWorkerDelayMs),
     // The cluster menu shows the error.
     () => undefined,
   );
   return {
     transport: new WorkerTransport(worker),
+    welcome: Welcome,
     tools: ({ store }: { readonly store: Store }) => <ClusterMenu store={store} worker={worker} />,
   };
 }

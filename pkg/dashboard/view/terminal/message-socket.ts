@@ -1,10 +1,10 @@
 import type { MessageSocket } from '../../../kubectl/terminal.ts';
 import type { BrowserTransport } from '../../source/browser-transport.ts';
 
-/** A browser hides why a server refused a WebSocket, and the page has no better words. */
-const refused = 'the server refused the connection: the container may not run, or you may not do this';
+/** Browsers do not reveal why a WebSocket handshake failed. */
+const refused = 'unable to upgrade connection: the container is not running, or you lack permission';
 
-/** Opens a stream of messages both ways, as `exec` and `attach` need it. */
+/** Opens the bidirectional stream of an `exec` or `attach` request. */
 export function openMessageSocket(
   transport: BrowserTransport,
   path: string,
@@ -15,21 +15,21 @@ export function openMessageSocket(
   const socket = transport.openSocket(path, protocol);
   if (socket.send === undefined) {
     socket.close();
-    return Promise.reject(new Error('commands in containers do not work here'));
+    return Promise.reject(new Error('this connection does not support exec and attach'));
   }
   const send = socket.send.bind(socket);
   socket.binaryType = 'arraybuffer';
-  const waiting: Uint8Array[] = [];
+  const queue: Uint8Array[] = [];
   let wake = (): void => undefined;
   let isClosed = false;
   socket.onmessage = ({ data }) => {
-    waiting.push(new Uint8Array(data as ArrayBuffer));
+    queue.push(new Uint8Array(data as ArrayBuffer));
     wake();
   };
   signal.addEventListener('abort', () => socket.close(), { once: true });
   async function* messages(): AsyncGenerator<Uint8Array> {
     for (;;) {
-      const next = waiting.shift();
+      const next = queue.shift();
       if (next !== undefined) yield next;
       else if (isClosed) return;
       else
