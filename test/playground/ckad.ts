@@ -12,7 +12,10 @@ const exercisesOf = (markdown: string): readonly Exercise[] =>
   markdown
     .split(/^### /m)
     .slice(1)
-    .map((section) => ({ title: section.slice(0, section.indexOf('\n')).trim(), steps: stepsOf(section) }));
+    .map((section) => ({
+      title: section.slice(0, section.indexOf('\n')).trim(),
+      steps: stepsOf(section.replace(/\[PUT .*\]/, '<IP>')),
+    }));
 
 /** Chapters a to g of the CKAD exercises. The later chapters are mostly about Helm and Podman. */
 export const ckad: Suite = {
@@ -122,7 +125,7 @@ export const ckad: Suite = {
     {
       title: /^Get service's ClusterIP/,
       setup: `kubectl run busybox --image=busybox --restart=Never -- true; kubectl delete pod busybox --now`,
-      replace: [[/\[PUT.*\]/, '$NGINX_SERVICE_HOST']],
+      replace: [['<IP>', '$NGINX_SERVICE_HOST']],
       output: /(Welcome to nginx[^]*){4}/,
     },
     {

@@ -48,8 +48,10 @@ class ExerciseRun {
 
   async #send(command: string): Promise<TypedResult> {
     const isWatching = runsUntilInterrupted.test(command);
-    const result = await this.#terminal.type(command.replaceAll('\n', '\r'), isWatching ? watchingMs : undefined);
-    if (result.status !== undefined || /(?:[#$] |pressing enter\.\n)$/.test(result.output)) return result;
+    let result = await this.#terminal.type(command.replaceAll('\n', '\r'), isWatching ? watchingMs : undefined);
+    // An attached shell printed its prompt before kubectl connected.
+    if (!isWatching && result.output.endsWith('pressing enter.\n')) result = await this.#terminal.type('');
+    if (result.status !== undefined || /[#$] $/.test(result.output)) return result;
     for (let tries = 0; tries < 3 && !this.#terminal.session.isAtPrompt; tries++) await this.#terminal.interrupt();
     return { output: result.output, status: isWatching && !errorOutput.test(result.output) ? 0 : 130 };
   }
@@ -57,6 +59,7 @@ class ExerciseRun {
   async #type(written: string): Promise<void> {
     const { replace = [], errors, inBackground } = this.#adaptation;
     const command = replace.reduce((text, [from, to]) => text.replace(from, () => to), written);
+    if (command === '') return;
     if (inBackground === true && runsInBackground.test(command)) return this.#startInBackground(command);
     let { output, status } = await this.#send(command);
     // The exercises reuse names, and offer alternatives that create the same object. A reader deletes the leftover.

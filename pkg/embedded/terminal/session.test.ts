@@ -173,8 +173,10 @@ describe('kubectl', () => {
   });
 
   test('a closed pipe ends a watch', async () => {
-    expect(await terminal.run('for name in a b; do sleep 2; k create cm $name >/dev/null; done & k get cm -w -o name | head -1')).toMatch(
-      /^configmap/,
-    );
+    expect(
+      await terminal.run(
+        'for name in a b; do sleep 2; k create cm $name >/dev/null; done & k get cm -w -o name | head -1',
+      ),
+    ).toMatch(/^configmap/);
   });
 });

@@ -16,7 +16,7 @@ function findFirefox(): string {
   return found;
 }
 
-/** A new Firefox asks Mozilla's servers for many things. */
+/** Disables the requests that a new Firefox profile sends to Mozilla's servers. */
 const quiet = {
   'app.normandy.enabled': false,
   'app.update.disabledForTesting': true,
@@ -30,14 +30,14 @@ const quiet = {
   'toolkit.telemetry.server': 'data:,',
 };
 
-/** One page of a real Firefox, by the protocol that all browsers are to have: https://w3c.github.io/webdriver-bidi/ */
+/** A page in Firefox, driven through WebDriver BiDi: https://w3c.github.io/webdriver-bidi/ */
 export interface FirefoxPage {
   open(address: string): Promise<void>;
-  /** Of a JavaScript expression that gives a text, a number or a boolean. */
+  /** Evaluates an expression whose value is a string, number or boolean. */
   valueOf(expression: string): Promise<unknown>;
-  /** As from a keyboard, with Enter at the end. */
+  /** Types a line and presses Enter. */
   type(line: string): Promise<void>;
-  /** What the page's scripts have complained of. */
+  /** The errors that the page's scripts have logged. */
   readonly browserErrors: readonly string[];
   close(): Promise<void>;
 }
@@ -63,7 +63,7 @@ export async function openFirefox(): Promise<FirefoxPage> {
     address = /WebDriver BiDi listening on (ws:\S+)/.exec(line)?.[1] ?? '';
     if (address !== '') break;
   }
-  // It goes on writing, and would wait for a reader.
+  // Drain stderr, or Firefox blocks when the pipe is full.
   program.stderr.resume();
   const socket = new WebSocket(`${address}/session`);
   await once(socket, 'open');

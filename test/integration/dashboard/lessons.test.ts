@@ -7,6 +7,7 @@ import { type ControlPlane, startControlPlane } from '../../../pkg/embedded/cont
 import { KubeconfigBackend } from '../../../pkg/dashboard/server/kubeconfig-backend.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveDashboard, type Served } from './serve.ts';
+import { runCommand } from './terminal.ts';
 
 let folder = '';
 let plane: ControlPlane;
@@ -32,44 +33,41 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** The last test sees what all of them have done. */
+/** No test may cause a browser error. */
 afterAll(() => expect(browserErrors).toEqual([]));
 
 const drawer = () => page.locator('#side .lesson');
 
-test('a lesson from the list to its last sentence, by the keyboard alone', async () => {
+test('completes a lesson with the keyboard alone', async () => {
   await page.getByRole('button', { name: 'Lessons' }).press('Enter');
-  await drawer().getByRole('button', { name: 'More pods' }).press('Enter');
-  await drawer().getByRole('button', { name: 'Begin', disabled: false }).press('Enter');
-  const line = page.getByRole('textbox', { name: 'Terminal' });
-  await line.waitFor();
-  await page.locator('#term').getByText('lesson-scale').waitFor();
-  await drawer().getByRole('button', { name: 'A hint' }).press('Enter');
+  await drawer().getByRole('button', { name: 'Scale a Deployment' }).press('Enter');
+  await drawer().getByRole('button', { name: 'Start', exact: true, disabled: false }).press('Enter');
+  await page.locator('#term .xterm-rows').getByText('(lesson-scale)').waitFor();
+  await drawer().getByRole('button', { name: 'Show a hint' }).press('Enter');
   expect(await drawer().getByRole('listitem').textContent()).toMatch(/kubectl get deployment web/);
   expect(await drawer().getByText('Solved').count()).toBe(0);
-  await line.fill('kubectl scale deployment web --replicas=4');
-  await line.press('Enter');
-  await drawer().getByText('You say how many pods there should be').waitFor();
+  await runCommand(page, 'kubectl scale deployment web --replicas=4', /scaled/);
+  await drawer().getByText('You declare the number of replicas').waitFor();
 });
 
-test('what was solved is kept, and the lesson goes on after a reload', async () => {
+test('remembers solved lessons, and resumes a lesson after a reload', async () => {
   await page.reload();
-  await drawer().getByRole('button', { name: 'Begin anew' }).waitFor();
+  await drawer().getByRole('button', { name: 'Restart' }).waitFor();
   await drawer().getByRole('button', { name: 'All lessons' }).click();
   expect(await drawer().getByRole('listitem').filter({ hasText: 'Solved' }).allTextContents()).toEqual([
-    'More podsSolved',
+    'Scale a DeploymentSolved',
   ]);
 });
 
-test('leaving asks before it removes what somebody changed', async () => {
-  await drawer().getByRole('button', { name: 'More pods' }).click();
-  await drawer().getByRole('button', { name: 'Leave and clean up' }).click();
+test("asks before the cleanup deletes the user's changes", async () => {
+  await drawer().getByRole('button', { name: 'Scale a Deployment' }).click();
+  await drawer().getByRole('button', { name: 'End and clean up' }).click();
   const question = drawer().getByRole('alert');
   expect(await question.textContent()).toMatch(/deployment\/web/);
-  await question.getByRole('button', { name: 'Keep it' }).click();
-  await drawer().getByRole('button', { name: 'Leave and clean up' }).click();
-  await question.getByRole('button', { name: 'Remove it' }).click();
-  await drawer().getByRole('button', { name: 'Begin', exact: true }).waitFor({ timeout: 60_000 });
+  await question.getByRole('button', { name: 'Cancel' }).click();
+  await drawer().getByRole('button', { name: 'End and clean up' }).click();
+  await question.getByRole('button', { name: 'Delete' }).click();
+  await drawer().getByRole('button', { name: 'Start', exact: true }).waitFor({ timeout: 60_000 });
   const { body } = await plane
     .transport('kubernetes-admin', 'system:masters')
     .send({ method: 'GET', path: '/api/v1/namespaces', headers: {}, signal: AbortSignal.timeout(10_000) });

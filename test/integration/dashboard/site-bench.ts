@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import type { Browser } from 'playwright-core';
 import { openBrowser } from './browser.ts';
 import { serveSite } from './site-server.ts';
+import { runCommand } from './terminal.ts';
 
 /**
- * npx tsx test/integration/dashboard/site-bench.ts   What a new visitor of `make site` loads, and how long they wait: for the page, for the answer
- * to a command that was typed at once, and for three running pods. Medians of BENCH_ROUNDS (5), each in a new browser;
- * everything on this machine. Processor time is that of all the browser's processes, and says more on a busy machine.
+ * Measures a first visit to the playground: the download size, and the time until the first paint, the first command's
+ * output and three running pods. It reports medians of BENCH_ROUNDS (5) rounds, each in a new browser.
+ *
+ *   npx tsx test/integration/dashboard/site-bench.ts
  */
 interface Snapshot {
   readonly name: string;
@@ -33,7 +35,7 @@ async function processorMs(browser: Browser): Promise<number> {
   return (await processesOf(browser)).reduce((sum, { cpuTime }) => sum + cpuTime * 1000, 0);
 }
 
-/** Of the processes that show pages; what they share with others counts in part. */
+/** Returns the proportional set size of the renderer processes. */
 async function memoryMegabytes(browser: Browser): Promise<number> {
   const kilobytes = (await processesOf(browser))
     .filter(({ type }) => type === pages)
@@ -55,11 +57,9 @@ async function visit(): Promise<Visit> {
     });
     const line = page.getByRole('textbox', { name: 'Terminal' });
     const type = async (command: string, answer: string): Promise<void> => {
-      await line.fill(command);
-      await line.press('Enter');
-      await page.getByText(answer).waitFor();
+      await runCommand(page, command, new RegExp(answer));
     };
-    await line.waitFor();
+    await line.waitFor({ state: 'attached' });
     const paint = await moment(
       'first paint',
       await page.evaluate("performance.getEntriesByName('first-contentful-paint')[0].startTime"),

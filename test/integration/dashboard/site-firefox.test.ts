@@ -21,40 +21,40 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Waits until an expression on the page gives a text of this shape, and returns that. */
-async function until(expression: string, shape: RegExp): Promise<string> {
+/** Waits until an expression's value matches a pattern, and returns it. */
+async function until(expression: string, pattern: RegExp): Promise<string> {
   const deadlineMs = Date.now() + 60_000;
   for (;;) {
     const text = String(await page.valueOf(expression));
-    if (shape.test(text)) return text;
-    if (Date.now() > deadlineMs) throw new Error(`${expression} never gave ${String(shape)}: ${text}`);
+    if (pattern.test(text)) return text;
+    if (Date.now() > deadlineMs) throw new Error(`${expression} never gave ${String(pattern)}: ${text}`);
     await new Promise((resolve) => setTimeout(resolve, 100));
   }
 }
 
-/** The terminal's last answer. */
-const answer = (shape: RegExp): Promise<string> =>
-  until("[...document.querySelectorAll('#term pre')].at(-1)?.textContent ?? ''", shape);
+/** Waits until the output of the last command matches. */
+const output = (pattern: RegExp): Promise<string> =>
+  until("[...document.querySelectorAll('#term pre')].at(-1)?.textContent ?? ''", pattern);
 
-test('in Firefox, from nothing to three running pods and into one of them by typing', async () => {
+test('Firefox: creates a Deployment, opens a shell in a pod and forwards a port', async () => {
   await page.open(served.address);
-  await until("document.activeElement?.id ?? ''", /^line$/);
+  await until("document.activeElement?.ariaLabel ?? ''", /^Terminal$/);
   await page.type('kubectl create deployment web --image=nginx --replicas=3');
-  await answer(/web created/);
+  await output(/web created/);
   await page.type('kubectl rollout status deployment/web');
-  await answer(/successfully rolled out/);
+  await output(/successfully rolled out/);
   await page.type('kubectl get pods');
-  expect(await answer(/web-/)).toMatch(/(web-\S+ +1\/1 +Running[^]*){3}/);
+  expect(await output(/web-/)).toMatch(/(web-\S+ +1\/1 +Running[^]*){3}/);
   await page.type('kubectl exec -it deploy/web -- sh');
-  await until("document.querySelector('#term label')?.textContent ?? ''", /^\/ # $/);
+  await output(/^\/ # $/);
   await page.type('hostname');
-  await answer(/\/ # hostname\nweb-/);
+  await output(/\/ # hostname\nweb-/);
   await page.type('exit');
-  await answer(/# exit\n$/);
+  await output(/# exit\n$/);
   await page.type('kubectl port-forward deploy/web 8080:80');
-  await answer(/Handling connection for 8080/);
+  await output(/Handling connection for 8080/);
   await until(
-    "document.querySelector('.browser iframe')?.contentDocument?.body?.textContent ?? ''",
+    "document.querySelector('.web-preview iframe')?.contentDocument?.body?.textContent ?? ''",
     /Welcome to nginx!/,
   );
   expect(page.browserErrors).toEqual([]);

@@ -9,12 +9,12 @@ const types: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': '
 
 export interface ServedSite {
   readonly address: string;
-  /** What was sent, by name, in compressed bytes. */
+  /** The gzipped size of each file that was sent. */
   readonly sent: ReadonlyMap<string, number>;
   readonly stop: () => Promise<void>;
 }
 
-/** A plain server of static files, as many hosts are one: it knows nothing of the page, and has it in a folder of a folder. */
+/** A generic static file server that serves the playground from a nested path, as many hosts do. */
 export async function serveSite(folder: string): Promise<ServedSite> {
   const sent = new Map<string, number>();
   const packed = new Map<string, Buffer>();

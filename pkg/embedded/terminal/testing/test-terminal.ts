@@ -69,7 +69,7 @@ export class TestTerminal {
   /** Whether the terminal's own shell, or a shell in a container, shows a prompt. */
   get #isWaiting(): boolean {
     const { isAtPrompt, tty } = this.session;
-    return isAtPrompt || (tty.isReading && /(?:[#$>] |pressing enter\.\n)$/.test(this.#output));
+    return isAtPrompt || (tty.isReading && /[#$>] $/.test(this.#output));
   }
 
   /** Sends keys, and waits for the next prompt or until the timeout has passed in virtual time. */

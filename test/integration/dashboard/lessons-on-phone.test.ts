@@ -5,6 +5,7 @@ import type { Browser } from 'playwright-core';
 import { writeSite } from '../../../deploy/build/write-site.ts';
 import { browserErrorsOf, openBrowser } from './browser.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
+import { runCommand } from './terminal.ts';
 
 let folder = '';
 let served: ServedSite;
@@ -26,14 +27,13 @@ test("a Service is mended on a phone, in Korean, on the browser's own cluster", 
   const page = await phone.newPage();
   const browserErrors = browserErrorsOf(page);
   await page.goto(served.address);
-  await page.getByRole('button', { name: '실습' }).tap();
+  await page.getByRole('button', { name: '실습', exact: true }).tap();
   const drawer = page.locator('#side .lesson');
-  await drawer.getByRole('button', { name: '아무도 찾지 못하는 서비스' }).tap();
+  await drawer.getByRole('button', { name: '서비스 셀렉터' }).tap();
   await drawer.getByRole('button', { name: '시작', disabled: false }).tap();
   await drawer.getByRole('button', { name: '힌트' }).tap();
-  const line = page.getByRole('textbox', { name: '터미널' });
-  await line.fill('kubectl set selector service cart app=cart');
-  await line.press('Enter');
+  await page.locator('#term .xterm-rows').getByText('(lesson-wrong-selector)').waitFor();
+  await runCommand(page, 'kubectl set selector service cart app=cart', /updated/);
   await drawer.getByText('서비스는 디플로이먼트를 모르고').waitFor();
   // Nothing is wider than the phone.
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);

@@ -1,0 +1,19 @@
+import type { Page } from 'playwright-core';
+
+/** Types a line into the visible shell and presses Enter. */
+export async function enterLine(page: Page, line: string): Promise<void> {
+  await page.locator('#term .screen:not([hidden]) textarea').focus();
+  await page.keyboard.insertText(line);
+  await page.keyboard.press('Enter');
+}
+
+/** Waits until the output of the visible shell's last command matches. */
+export const waitForOutput = (page: Page, pattern: RegExp): Promise<void> =>
+  page.locator('#term .screen:not([hidden]) [role=log] pre').last().filter({ hasText: pattern }).waitFor();
+
+/** Waits for the prompt, runs a command, and waits for its output. */
+export async function runCommand(page: Page, command: string, pattern: RegExp): Promise<void> {
+  await page.locator('#term .screens[data-busy=false] textarea').first().waitFor({ state: 'attached' });
+  await enterLine(page, command);
+  await waitForOutput(page, pattern);
+}
