@@ -87,6 +87,8 @@ export const reference: Suite = {
         ['POD_NAME', 'my-pod'],
       ],
     },
+    // `source` succeeds even if the substituted command fails.
+    { title: /^source .*zsh/, output: /compdef/ },
     { title: /use-context my-cluster-name/, setup: 'kubectl config set-context my-cluster-name' },
     { title: /unset users.foo/, setup: 'kubectl config set-credentials foo --token=x' },
     // The reference has switched to contexts of clusters that do not exist.
