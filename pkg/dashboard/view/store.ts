@@ -83,11 +83,7 @@ export interface Source {
   readonly recording?: RecordingTitle;
   /** Extra controls for the header. */
   readonly tools?: FunctionComponent<{ readonly store: Store }>;
-<<<<<<< Updated upstream
   /** Shown instead of the table while the cluster has no workloads. */
-=======
-  /** Shown in place of an empty list of workloads. */
->>>>>>> Stashed changes
   readonly welcome?: FunctionComponent<{ readonly store: Store }>;
   readonly identity?: () => Identity | undefined;
   /** Loads another namespace, for a user who cannot list across namespaces. */

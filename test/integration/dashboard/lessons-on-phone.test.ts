@@ -22,7 +22,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-test("a Service is mended on a phone, in Korean, on the browser's own cluster", async () => {
+test('completes a playground lesson on a phone, in Korean', async () => {
   const phone = await browser.newContext({ viewport: { width: 390, height: 844 }, locale: 'ko', hasTouch: true });
   const page = await phone.newPage();
   const browserErrors = browserErrorsOf(page);
@@ -34,8 +34,8 @@ test("a Service is mended on a phone, in Korean, on the browser's own cluster", 
   await drawer.getByRole('button', { name: '힌트' }).tap();
   await page.locator('#term .xterm-rows').getByText('(lesson-wrong-selector)').waitFor();
   await runCommand(page, 'kubectl set selector service cart app=cart', /updated/);
-  await drawer.getByText('서비스는 디플로이먼트를 모르고').waitFor();
-  // Nothing is wider than the phone.
+  await drawer.locator('.won').waitFor();
+  // The page must not scroll horizontally.
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
   expect(browserErrors).toEqual([]);
 });
