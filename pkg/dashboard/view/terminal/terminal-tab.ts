@@ -5,7 +5,7 @@ import type { Workstation } from '../../../embedded/terminal/workstation.ts';
 import { formatTime } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import type { Store } from '../store.ts';
-import { xtermDocument } from './xterm-document.ts';
+import { withConstructedStyles } from './constructed-styles.ts';
 
 /** The terminal is dark in both themes. The background matches `#term`, and all colors have AA contrast on it. */
 const theme = {
@@ -45,7 +45,6 @@ export class TerminalTab {
       fontSize,
       lineHeight: 1.2,
       scrollback: 5000,
-      documentOverride: xtermDocument,
     });
     const fit = new FitAddon();
     this.#xterm = xterm;
@@ -62,7 +61,7 @@ export class TerminalTab {
     this.element.className = 'screen';
     parent.append(this.element);
     xterm.loadAddon(fit);
-    xterm.open(this.element);
+    withConstructedStyles(() => xterm.open(this.element));
     this.element.append(this.#transcript);
     xterm.textarea?.setAttribute('aria-label', store.t(labels.terminal));
     xterm.onData((data) => this.session.tty.receive(data));

@@ -9,12 +9,16 @@ function styleElement(): HTMLElement {
   });
 }
 
-/** The document for xterm.js, which would otherwise insert `<style>` elements that the policy blocks. */
-export const xtermDocument = new Proxy(document, {
-  get: (target, name) => {
-    if (name === 'createElement')
-      return (tag: string) => (tag === 'style' ? styleElement() : target.createElement(tag));
-    const value: unknown = Reflect.get(target, name);
-    return typeof value === 'function' ? (value.bind(target) as unknown) : value;
-  },
-});
+/**
+ * Runs `action` with constructed style sheets in place of the `<style>` elements that it creates.
+ * The `documentOverride` option of xterm.js is not enough, because its scrollbar ignores it.
+ */
+export function withConstructedStyles(action: () => void): void {
+  const create = document.createElement.bind(document);
+  Object.assign(document, { createElement: (tag: string) => (tag === 'style' ? styleElement() : create(tag)) });
+  try {
+    action();
+  } finally {
+    Reflect.deleteProperty(document, 'createElement');
+  }
+}
