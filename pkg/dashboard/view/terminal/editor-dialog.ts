@@ -9,8 +9,14 @@ const labels = {
   keys: { en: 'Ctrl+S saves, Esc cancels, Tab indents.', ko: 'Ctrl+S 저장, Esc 취소, Tab 들여쓰기' },
 } as const satisfies Readonly<Record<string, Text>>;
 
-const element = <Tag extends keyof HTMLElementTagNameMap>(tag: Tag, properties: Partial<HTMLElementTagNameMap[Tag]>) =>
-  Object.assign(document.createElement(tag), properties);
+function element<Tag extends keyof HTMLElementTagNameMap>(
+  tag: Tag,
+  properties: Partial<HTMLElementTagNameMap[Tag]>,
+): HTMLElementTagNameMap[Tag] {
+  const created = document.createElement(tag);
+  Object.assign(created, properties);
+  return created;
+}
 
 /** Tab inserts two spaces and Enter keeps the indentation, as YAML needs. Shift+Tab still moves the focus. */
 function indent(event: KeyboardEvent, area: HTMLTextAreaElement): void {
