@@ -23,8 +23,11 @@ function sourceAddress() {
   return GITHUB_SHA === undefined ? '' : `${GITHUB_SERVER_URL}/${GITHUB_REPOSITORY}/blob/${GITHUB_SHA}`;
 }
 
-/** The dashboard runs kube-proxy's rule renderer, which needs a synchronous hash that browsers lack. */
-export const pageAlias = { 'node:crypto': './pkg/dashboard/routing/browser-crypto.ts' };
+/** Replacements for the Node.js modules that kube-proxy's rule renderer and the terminal's shell import. */
+export const pageAlias = {
+  'node:crypto': './pkg/dashboard/routing/browser-crypto.ts',
+  'node:events': './pkg/embedded/browser/shims/events.ts',
+};
 
 export async function buildPage() {
   rmSync('dist/page', { recursive: true, force: true });
