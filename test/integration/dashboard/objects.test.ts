@@ -214,8 +214,7 @@ test('the drawer of a pod names its status, links to its owner, and types comman
     .click();
   await page.locator('.drawer').getByRole('button', { name: 'Deployment/cart' }).click();
   await page.getByRole('button', { name: 'Delete', exact: true }).click();
-  await page.waitForFunction(`[...document.querySelectorAll('#term, #term input')]
-    .some((element) => (element.value ?? element.textContent).includes('kubectl delete deployments.apps/cart -n shop'))`);
+  await page.locator('#term .xterm-rows').getByText('kubectl delete deployments.apps/cart -n shop').waitFor();
   expect(await kubectl('get deployment cart -n shop -o name')).toContain('cart');
   await link(page, 'pay').click();
   await page.locator('.drawer h2', { hasText: 'pay' }).waitFor();
