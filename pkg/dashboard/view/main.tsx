@@ -32,8 +32,9 @@ const token = takeToken();
 
 store.update(readUrlState(location.hash));
 
-// Preload the other views after the first paint.
-addEventListener('load', () => setTimeout(() => void preloadViews().catch(() => undefined), 1000));
+// Preload the other views after the first paint. In the playground, the service worker does that later.
+if (document.documentElement.dataset['worker'] === undefined)
+  addEventListener('load', () => setTimeout(() => void preloadViews().catch(() => undefined), 1000));
 
 const recording = linkedRecording();
 // The playground's HTML names the worker that runs its cluster. Otherwise the cluster is the server of this page.

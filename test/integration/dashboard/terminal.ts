@@ -1,10 +1,12 @@
 import type { Page } from 'playwright-core';
 
-/** Types a line into the visible shell and presses Enter. */
-export async function enterLine(page: Page, line: string): Promise<void> {
+/** Types into the visible shell, and presses Enter after each line. */
+export async function enterLine(page: Page, text: string): Promise<void> {
   await page.locator('#term .screen:not([hidden]) textarea').focus();
-  await page.keyboard.insertText(line);
-  await page.keyboard.press('Enter');
+  for (const line of text.split('\n')) {
+    await page.keyboard.insertText(line);
+    await page.keyboard.press('Enter');
+  }
 }
 
 /** Waits until the output of the visible shell's last command matches. */
