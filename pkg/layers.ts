@@ -293,8 +293,9 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
     layer: 3,
     uses: ['pkg/base', 'pkg/generated', 'pkg/cri/client', ...Object.keys(kubelet)],
   },
+  // crictl is a client tool. It reuses the log reader and the streaming client of the components.
   'pkg/cri/ctl': {
-    layer: 3,
+    layer: 5,
     uses: [
       'pkg/base',
       'pkg/generated',

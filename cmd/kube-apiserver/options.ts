@@ -19,7 +19,8 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'tls-cert-file',
     type: 'string',
-    description: 'PEM file with the serving certificate, followed by its intermediates. Defaults to the certificate in --cert-dir.',
+    description:
+      'PEM file with the serving certificate, followed by its intermediates. Defaults to the certificate in --cert-dir.',
   },
   { name: 'tls-private-key-file', type: 'string', description: 'PEM file with the key of the serving certificate.' },
   {
@@ -169,7 +170,8 @@ export const optionRows: readonly OptionRow[] = [
   {
     name: 'kubelet-certificate-authority',
     type: 'string',
-    description: 'PEM file with the CA certificate used to verify kubelets. If unset, kubelet certificates are not verified.',
+    description:
+      'PEM file with the CA certificate used to verify kubelets. If unset, kubelet certificates are not verified.',
   },
   {
     name: 'kubelet-preferred-address-types',

@@ -312,7 +312,11 @@ const serving: readonly OptionRow[] = [
     type: 'string',
     description: 'PEM file with the client certificate for aggregated servers.',
   },
-  { name: 'proxy-client-key-file', type: 'string', description: 'PEM file with the private key for --proxy-client-cert-file.' },
+  {
+    name: 'proxy-client-key-file',
+    type: 'string',
+    description: 'PEM file with the private key for --proxy-client-cert-file.',
+  },
 ];
 
 /** Flags of authentication, authorization, encryption, audit and serving. */

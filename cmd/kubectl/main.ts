@@ -9,7 +9,7 @@ import { complete } from '../../pkg/kubectl/complete.ts';
 import { runKubectl } from '../../pkg/kubectl/run.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
-import { processTerminal, type Streams } from '../../pkg/kubectl/host/process-terminal.ts';
+import { processTerminal, type ProcessStreams } from '../../pkg/kubectl/host/process-terminal.ts';
 
 export async function main(argv: readonly string[]): Promise<void> {
   // All requests listen to one signal, and a drain evicts all pods concurrently. Node.js would warn of a leak.
@@ -20,7 +20,11 @@ export async function main(argv: readonly string[]): Promise<void> {
 }
 
 /** Runs one command with the files and environment of this process, and returns its exit code. */
-export async function runInProcess(argv: readonly string[], streams: Streams, signal: AbortSignal): Promise<number> {
+export async function runInProcess(
+  argv: readonly string[],
+  streams: ProcessStreams,
+  signal: AbortSignal,
+): Promise<number> {
   const clock = new SystemClock();
   try {
     const { connection, rest } = splitConnectionFlags(argv);
@@ -53,7 +57,7 @@ export async function runInProcess(argv: readonly string[], streams: Streams, si
 }
 
 /** Upstream reads aliases and default flags from this file. */
-function warnOfPreferences({ stderr }: Streams): void {
+function warnOfPreferences({ stderr }: ProcessStreams): void {
   const { KUBERC: named = '', KUBECTL_KUBERC: enabled } = process.env;
   const file = named === '' ? path.join(homedir(), '.kube/kuberc') : named;
   if (named !== 'off' && enabled !== 'false' && existsSync(file))

@@ -418,7 +418,10 @@ describe('the file', () => {
     await expect(read({ '/c/main': 'kind: Pod' })).rejects.toMatchObject({ code: 'invalid' });
     await expect(
       read({ '/c/main': main('- {name: ImagePolicyWebhook, configuration: {imagePolicy: {}}}') }),
-    ).rejects.toMatchObject({ code: 'notBuilt', message: expect.stringContaining('ImagePolicyWebhook is not supported') });
+    ).rejects.toMatchObject({
+      code: 'notBuilt',
+      message: expect.stringContaining('ImagePolicyWebhook is not supported'),
+    });
     await expect(read({ '/c/main': main('- {name: LimitRanger, configuration: {a: 1}}') })).rejects.toMatchObject({
       code: 'notBuilt',
     });

@@ -12,5 +12,8 @@ export const requestsByLevel = published(
   new Counter(`${prefix}level_total`, 'Number of requests by audit policy level.', ['level']),
 );
 export const requestsRejected = published(
-  new Counter(`${prefix}requests_rejected_total`, 'Number of requests rejected because of an error in the audit backend.'),
+  new Counter(
+    `${prefix}requests_rejected_total`,
+    'Number of requests rejected because of an error in the audit backend.',
+  ),
 );

@@ -4,7 +4,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { connectVerified } from '../../pki/verify-peer.ts';
 
-export interface RequestOptions {
+export interface SendOptions {
   readonly method?: 'GET' | 'POST';
   readonly body?: string;
   /** Client credentials and server verification options. */
@@ -22,7 +22,7 @@ export interface HttpResponse {
  * Sends a request over a new HTTP or HTTPS connection to a server that may not be running yet. Callers poll ten times a
  * second, so TLS is set up only once the port is open. Rejects if the response is not complete in time.
  */
-export async function sendRequest(address: string, requestOptions: RequestOptions): Promise<HttpResponse> {
+export async function sendRequest(address: string, requestOptions: SendOptions): Promise<HttpResponse> {
   const signal = AbortSignal.timeout(requestOptions.timeoutMs);
   const url = new URL(address);
   const host = url.hostname.replace(/^\[|\]$/g, '');
@@ -50,7 +50,7 @@ function dial(host: string, port: number, signal: AbortSignal): Promise<Socket> 
 function send(
   url: URL,
   host: string,
-  { method = 'GET', body, tls }: RequestOptions,
+  { method = 'GET', body, tls }: SendOptions,
   { socket, signal }: { readonly socket: Socket; readonly signal: AbortSignal },
 ): Promise<HttpResponse> {
   // Pass the host for certificate verification, because the socket does not know it.

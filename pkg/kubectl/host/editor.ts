@@ -21,7 +21,7 @@ export async function editText(text: string, suffix: string): Promise<string> {
   }
 }
 
-export async function keepText(text: string, suffix: string): Promise<string> {
+export async function saveEditedCopy(text: string, suffix: string): Promise<string> {
   const file = path.join(mkdtempSync(path.join(tmpdir(), 'kubectl-edit-')), `edit${suffix}`);
   writeFileSync(file, text, { mode: 0o600 });
   return file;

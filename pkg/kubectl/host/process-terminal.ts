@@ -11,10 +11,10 @@ import { Failure } from '../failure.ts';
 import { kubeconfigObject, kubeconfigText } from '../kubeconfig/kubeconfig.ts';
 import type { ExtendedTerminal } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
-import { editText, keepText } from './editor.ts';
+import { editText, saveEditedCopy } from './editor.ts';
 import type { KubeconfigFiles } from './kubeconfig-files.ts';
 
-export interface Streams {
+export interface ProcessStreams {
   readonly stdin: Readable & { readonly isTTY?: boolean };
   readonly stdout: Writable & { readonly columns?: number };
   readonly stderr: Writable;
@@ -75,7 +75,7 @@ export function processTerminal(
     readonly context?: string | undefined;
   },
   files: KubeconfigFiles,
-  { stdin, stdout, stderr }: Streams = process,
+  { stdin, stdout, stderr }: ProcessStreams = process,
 ): ExtendedTerminal {
   const readBytes = (path: string): Promise<Uint8Array> =>
     path === '-' ? buffer(stdin) : /^https?:\/\//.test(path) ? download(path) : readFile(path);
@@ -107,7 +107,7 @@ export function processTerminal(
     directory: process.cwd(),
     listDirectory: async (path) => (isDirectory(path) ? readdirSync(path).sort(compareUtf8) : undefined),
     edit: editText,
-    keepText,
+    keepText: saveEditedCopy,
     kubeconfig: {
       file: files.name,
       isExplicit: files.isExplicit,

@@ -212,7 +212,10 @@ export const authSteps: readonly ScenarioStep[] = [
   }),
   step('compaction 30', {
     formats: simple,
-    differs: { because: 'only root may compact, as in 3.6.9; earlier versions allowed any user', ours: /user name is empty/ },
+    differs: {
+      because: 'only root may compact, as in 3.6.9; earlier versions allowed any user',
+      ours: /user name is empty/,
+    },
   }),
   step(`endpoint hashkv ${admin}`, {
     formats: simple,
