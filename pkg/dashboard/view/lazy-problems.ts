@@ -1,6 +1,6 @@
 import type { Model } from '../../diagnosis/model/model.ts';
 import type { DiagnosisOptions, Problem } from '../../diagnosis/problems.ts';
-import type { Store } from './store.ts';
+import type { Connection } from '../source/connection.ts';
 
 let find: (model: Model, options: DiagnosisOptions) => readonly Problem[] = () => [];
 
@@ -19,7 +19,6 @@ export const findProblemsIfLoaded = (model: Model, options: DiagnosisOptions): r
 export const diagnosisPeriodMs = 5000;
 
 /** Tells the rules the time, and which parts of the cluster the user cannot see. */
-export function diagnosisOptions({ source }: Pick<Store, 'source'>, now: number): DiagnosisOptions {
-  const { forbidden, namespace } = source.connection();
+export function diagnosisOptions({ forbidden, namespace }: Connection, now: number): DiagnosisOptions {
   return { now, unlisted: forbidden, isPartial: namespace !== undefined };
 }

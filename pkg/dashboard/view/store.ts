@@ -205,8 +205,8 @@ export class Store {
     if (this.#cached?.key !== key) {
       const model = modelOf(this.history.stateAfter(count), this.#cached?.model);
       const workloads = model.workloads.filter(({ namespace }) => this.isInScope(namespace));
-      const problems = findProblemsIfLoaded(model, diagnosisOptions(this, time)).filter(({ workload }) =>
-        this.isInScope(partsOf(workload).namespace),
+      const problems = findProblemsIfLoaded(model, diagnosisOptions(this.source.connection(), time)).filter(
+        ({ workload }) => this.isInScope(partsOf(workload).namespace),
       );
       this.#cached = { key, model, workloads, problems };
     }

@@ -20,7 +20,9 @@ const whenIdle = (work: () => void): unknown =>
 export function useProblemIntervals({ history, source }: Store): readonly ProblemInterval[] {
   const walk = useMemo(
     () =>
-      new ProblemIntervals(history, (model, { now }) => findProblemsIfLoaded(model, diagnosisOptions({ source }, now))),
+      new ProblemIntervals(history, (model, { now }) =>
+        findProblemsIfLoaded(model, diagnosisOptions(source.connection(), now)),
+      ),
     [history],
   );
   const [times, show] = useState<readonly ProblemInterval[]>([]);
