@@ -117,8 +117,8 @@ const refused: readonly AcceptedFlag[] = [
   ['enable-v2', 'bool', 'false', 'the v2 store is not supported'],
   ['experimental-enable-v2v3', 'string', '', 'the v2 store is not supported'],
   ['proxy', 'string', 'off', 'proxy mode is not supported'],
-  ['auto-tls', 'bool', 'false', 'give --cert-file and --key-file'],
-  ['peer-auto-tls', 'bool', 'false', 'give --peer-cert-file and --peer-key-file'],
+  ['auto-tls', 'bool', 'false', 'use --cert-file and --key-file'],
+  ['peer-auto-tls', 'bool', 'false', 'use --peer-cert-file and --peer-key-file'],
   ['peer-client-cert-file', 'string', '', '--peer-cert-file is used for both server and client'],
   ['peer-client-key-file', 'string', '', '--peer-key-file is used for both server and client'],
   [

@@ -44,7 +44,7 @@ describe('flags', () => {
       '--max-wals is ignored: the WAL is kept back to the oldest snapshot',
       '--experimental-enable-lease-checkpoint is ignored: leases longer than five minutes are always checkpointed',
     ]);
-    expect(() => configOf(['--auto-tls'])).toThrow('--auto-tls=true is not supported: give --cert-file and --key-file');
+    expect(() => configOf(['--auto-tls'])).toThrow('--auto-tls=true is not supported: use --cert-file and --key-file');
     expect(() => configOf(['--enable-v2'])).toThrow('--enable-v2=true is not supported: the v2 store is not supported');
   });
   test.each([

@@ -39,17 +39,17 @@ function requested(reply: (response: ServerResponse) => void, request: string): 
 const get = 'GET / HTTP/1.1\r\nhost: a\r\n\r\n';
 
 it.each<[string, boolean, (response: ServerResponse) => void, string]>([
-  ['an answer that is given and not taken', true, (response) => response.end(long), get],
-  ['a long answer of which a part is written', true, (response) => endInChunks(response, long), get],
-  ['a body that does not go on', true, () => undefined, 'POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nhalf'],
-  ['a watch with nothing to tell', false, (response) => response.write('event'), get],
+  ['a complete response that is not read', true, (response) => response.end(long), get],
+  ['a partially written large response', true, (response) => endInChunks(response, long), get],
+  ['a stalled request body', true, () => undefined, 'POST / HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\nhalf'],
+  ['a watch without events', false, (response) => response.write('event'), get],
   [
-    'a watch whose client may ask for more',
+    'a watch whose client may send more requests',
     false,
     (response) => response.write('event'),
     'POST / HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n',
   ],
-  ['a handler that is still at work', false, () => undefined, get],
+  ['a handler that is still running', false, () => undefined, get],
 ])('after a minute without progress: %s', async (_, ends, reply, request) => {
   const { socket, stop } = await requested(reply, request);
   // Node emits this for a socket that has been idle for `server.timeout`.

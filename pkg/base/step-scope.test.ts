@@ -54,7 +54,7 @@ test('without a subscriber, no step is described and the listeners are removed',
   expect(workListener.onResponse).toBeDefined();
   notes.wanted = false;
   const describe = (): never => {
-    throw new Error('nobody looks');
+    throw new Error('no subscriber');
   };
   expect(await traceWork(notes, clock, async () => 5, describe)).toBe(5);
   stopTracing();

@@ -41,10 +41,10 @@ test('passes files, links and sparse files, and its output passes unchanged', as
 test.each<[string, readonly Buffer[], string]>([
   ['an absolute path', [entry('/etc/x')], 'escapes the target'],
   ['a path with ..', [entry('a/../../x')], 'escapes the target'],
-  ['a hard link that leads out', [link('h', '../x', '1')], 'escapes the target'],
-  ['a sparse name that leads out', [entry('x', '0', { 'GNU.sparse.name': '../x' })], 'escapes the target'],
+  ['a hard link that escapes the directory', [link('h', '../x', '1')], 'escapes the target'],
+  ['a sparse name that escapes the directory', [entry('x', '0', { 'GNU.sparse.name': '../x' })], 'escapes the target'],
   ['a file behind a link', [link('l', 'a'), entry('./l//x')], 'under a symbolic link'],
-  ['a directory in the place of a link', [link('l', '/etc'), entry('l/', '5')], 'under a symbolic link'],
+  ['a directory that replaces a link', [link('l', '/etc'), entry('l/', '5')], 'under a symbolic link'],
   ['a hard link to a file behind a link', [link('l', '/etc'), link('h', 'l/x', '1')], 'under a symbolic link'],
   ['a file behind a hard link to a link', [link('l', '/etc'), link('h', 'l', '1'), entry('h/x')], 'under a symbolic'],
   ['a link where the rules forbid one', [link('plain', '/etc')], 'is a link or device'],

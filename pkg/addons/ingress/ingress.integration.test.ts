@@ -239,7 +239,7 @@ async function served(path: string, wanted: string, host?: string): Promise<void
       if (round % 4 === 3)
         ingress({ name: `more-${round}`, spec: { rules: [rule(`more-${round}.example.com`, row('/', 'api'))] } });
       const before = requested;
-      await rig.until('some answers', () => requested >= before + 12);
+      await rig.until('some responses', () => requested >= before + 12);
     }
     changing = false;
     await Promise.all(clients);

@@ -158,7 +158,7 @@ const hello = (client: Client, text: string): Promise<string> =>
       ] as const) {
         const client = dial(port, `${name}.example.com`, access);
         const wanted = `${name}: hello you`;
-        await rig.until(`${name} answers`, async () => (await hello(client, 'you')) === wanted);
+        await rig.until(`${name} responds`, async () => (await hello(client, 'you')) === wanted);
         const chat = client.makeBidiStreamRequest('/greeter/Chat', asBytes, asText);
         for (const text of ['a', 'b']) {
           const echo = new Promise((resolve, reject) => chat.once('data', resolve).once('error', reject));
@@ -177,7 +177,7 @@ const hello = (client: Client, text: string): Promise<string> =>
     rig.setEndpoints('shop', 'greeter', [current.port]);
     route('greeter', 'greeter', { 'nginx.ingress.kubernetes.io/backend-protocol': 'GRPC' });
     const client = dial(rig.http, 'greeter.example.com', credentials.createInsecure());
-    await rig.until('it answers', async () => (await hello(client, 'you')) === 'first: hello you');
+    await rig.until('the server responds', async () => (await hello(client, 'you')) === 'first: hello you');
     const responses: string[] = [];
     let changing = true;
     const callers = Array.from({ length: 4 }, async () => {

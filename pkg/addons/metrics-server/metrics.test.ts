@@ -64,7 +64,7 @@ describe('usage between two samples', () => {
     ['a new container, from its start', undefined, point(11_000, 2.5, 6_000), 0.5],
     ['a container that restarted in between, from its new start', point(0, 10), point(11_000, 2.5, 6_000), 0.5],
     [
-      'a container of two seconds, whose start is most of its use: unknown',
+      'a two-second-old container, whose usage is mostly startup: unknown',
       undefined,
       point(8_000, 1, 6_000),
       undefined,

@@ -94,11 +94,11 @@ describe.each([false, true])('with policies: %s', (hasPolicies) => {
     changes: hasPolicies
       ? {}
       : {
-          'a network of their own': ({ directory }) => {
+          'the CNI configuration by adding a network': ({ directory }) => {
             mkdirSync(path.join(directory, 'net.d'), { recursive: true });
             writeFileSync(path.join(directory, 'net.d/87-podman.conflist'), '{}');
           },
-          'rules and addresses of their own': ({ kernel }) => {
+          'the kernel state by adding rules and addresses': ({ kernel }) => {
             kernel.tables.run(
               'iptables-nft',
               ['-t', 'filter', '-I', 'FORWARD', '-s', '10.8.0.0/24', '-j', 'ACCEPT'],

@@ -180,7 +180,7 @@ describe('updates', () => {
   test.each([
     ['Initial', mode('Initial'), 2, 2],
     ['one replica', mode('Recreate'), 1, 1],
-    ['one replica that may go', mode('Recreate', { minReplicas: 1 }), 1, 0],
+    ['one replica that may be evicted', mode('Recreate', { minReplicas: 1 }), 1, 0],
     [
       'a requirement that is not met',
       mode('Recreate', {

@@ -175,7 +175,7 @@ export class FakeApiServer {
       const fault = this.#faults.find(({ left, matches }) => left > 0 && matches(request.method ?? '', url.pathname));
       if (fault !== undefined) {
         fault.left--;
-        throw new FakeStatusError(fault.status, fault.reason, `${fault.reason} as asked`);
+        throw new FakeStatusError(fault.status, fault.reason, `injected ${fault.reason}`);
       }
       const body = await readBody(request.body);
       const discovery = this.documents.get(url.pathname) ?? this.#discovery(url.pathname);

@@ -49,7 +49,7 @@ test('calls that time out together send one ping, and keep a connection that res
   await clock.advanceAsync(1_100);
   for (const outcome of await outcomes)
     expect(outcome).toMatchObject({ status: 'rejected', reason: { code: 'timeout', ambiguous: true } });
-  await until(new SystemClock(), 'the server was asked', () => pings > 0);
+  await until(new SystemClock(), 'the server received a ping', () => pings > 0);
   expect(await call('/x/answer')).toEqual(Buffer.from([7]));
   await clock.advanceAsync(10_000);
   expect(await call('/x/answer')).toEqual(Buffer.from([7]));

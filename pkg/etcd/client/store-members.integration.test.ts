@@ -5,7 +5,7 @@ import { StoreMembers } from './store-members.ts';
 const isOurs = (process.env['COXSWAIN_TEST_ETCD'] ?? '').includes('coxswain');
 
 (etcdAvailable ? test : test.skip)(
-  'any etcd tells its status; its log only if it is ours',
+  'any etcd reports its status, and only ours reports its log',
   async () => {
     const cluster = await EtcdCluster.start(1);
     const members = new StoreMembers({ endpoints: cluster.endpoints, clock: new SystemClock() });

@@ -280,7 +280,7 @@ describe('PeerLink', () => {
     await until('connected', () => pair.link.connected);
     pair.remove();
     pair.link.send([heartbeat]);
-    await until('we are told', () => pair.notifications > 0);
+    await until('the link is notified', () => pair.notifications > 0);
     expect(pair.received).toEqual([]);
   });
 });

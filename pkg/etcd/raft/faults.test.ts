@@ -108,14 +108,14 @@ const faults: readonly Fault[] = [
     seen: safety,
   },
   {
-    name: 'a read is answered without a round of heartbeats',
+    name: 'a read is served without a round of heartbeats',
     install: () => {
       jest.spyOn(RaftCore.prototype, 'holdsLease', 'get').mockReturnValue(true);
     },
     seen: /stale read/,
   },
   {
-    name: 'a read is answered before the leader has committed in its term',
+    name: 'a read is served before the leader has committed in its term',
     install: () => {
       jest.spyOn(RaftCore.prototype, 'committedInTerm', 'get').mockReturnValue(true);
     },

@@ -80,7 +80,7 @@ it('serves a client that fills the window before it has received the settings', 
 
 it.each([
   ['a client that does not begin its TLS handshake is disconnected', 32_000, { options: () => ({}) }],
-  ['a client that says nothing is disconnected', 10_000, undefined],
+  ['a client that sends nothing is disconnected', 10_000, undefined],
 ])('%s', async (_, limitMs, tls) => {
   const port = new ClientPort({
     address: { host: '127.0.0.1', port: 0 },

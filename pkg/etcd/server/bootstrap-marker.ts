@@ -88,11 +88,11 @@ export function assertLogMatchesMarker(
   if (identity !== undefined)
     throw new WalError(
       'wrongMember',
-      `${walDirectory} is the log of member ${identity.memberId.toString(16)}, but ${file} shows that this data directory belongs to member ${started.memberId.toString(16)}, whose log was in ${started.walDirectory}: give the --wal-dir and the --data-dir of one member`,
+      `${walDirectory} is the log of member ${identity.memberId.toString(16)}, but ${file} shows that this data directory belongs to member ${started.memberId.toString(16)}, whose log was in ${started.walDirectory}: set --wal-dir and --data-dir to the directories of the same member`,
     );
   throw new WalError(
     'corrupt',
-    `${walDirectory} has no log, but ${file} shows that this member has run, with its log in ${started.walDirectory}: mount that disk, or give the --wal-dir that it had. ` +
+    `${walDirectory} has no log, but ${file} shows that this member has run, with its log in ${started.walDirectory}: mount that disk, or set --wal-dir to its previous value. ` +
       'If the log is lost, remove the member from the cluster (etcdctl member remove), add it again, and start it with --initial-cluster-state=existing and an empty --data-dir; the last member of a cluster is restored from a snapshot',
   );
 }

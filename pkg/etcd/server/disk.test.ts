@@ -122,7 +122,7 @@ test("does not start over when a member's log is gone or replaced by another's",
   await expect(openAt(elsewhere)).rejects.toThrow(`has no log, but ${path.join(data, 'member', 'begun')} shows`);
   const other = path.join(directory, 'other');
   await (await Wal.create({ directory: other, identity: { clusterId: 5n, memberId: 2n }, files })).close();
-  await expect(openAt(other, 2n)).rejects.toThrow('give the --wal-dir and the --data-dir of one member');
+  await expect(openAt(other, 2n)).rejects.toThrow('set --wal-dir and --data-dir to the directories of the same member');
   // The log was moved to another directory.
   await (await openAt(path.join(unmounted, 'wal'))).wal.close();
 });

@@ -65,7 +65,7 @@ async function openLog(
     if (!snapshots.isEmpty)
       throw new WalError(
         'corrupt',
-        `${dataDirectory} contains snapshots but ${directory} contains no log: give the --wal-dir that this member had, or restore it from the others`,
+        `${dataDirectory} contains snapshots but ${directory} contains no log: set --wal-dir to its previous value, or restore it from the others`,
       );
     if (!options.mayBootstrap) throw new WalError('corrupt', `${dataDirectory} contains no data of a member`);
     const wal = await Wal.create(walOptions);

@@ -47,7 +47,7 @@ export function identifyInCluster(
     throw new JoinError(
       'mismatch',
       `error validating peerURLs: member count is unequal: --initial-cluster has ${configured.length} (${describe(configured)}), the cluster has ${remote.members.length} (${describe(remote.members)}); ` +
-        'add this member with "member add" first, and give --initial-cluster as that command prints it',
+        'add this member with "member add" first, and set --initial-cluster to the value that it prints',
     );
   }
   for (const member of remote.members) {

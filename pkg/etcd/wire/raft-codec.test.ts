@@ -43,7 +43,7 @@ describe('messages', () => {
         ],
       }),
     ],
-    ['a refusal', message({ type: 'appendResponse', reject: true, rejectHint: 12 })],
+    ['a rejection', message({ type: 'appendResponse', reject: true, rejectHint: 12 })],
     ['a read', message({ type: 'heartbeat', context: 'lease:12' })],
     [
       'a snapshot',
@@ -145,10 +145,10 @@ describe('configuration changes', () => {
 
   test.each<[string, ConfChange | ConfChangeSet, bigint, Buffer]>([
     ['a single one', single, 5n, Buffer.from('{"id":1}')],
-    ['a single one of type and id 0', { kind: 'addVoter', member: 0n }, 0n, none],
+    ['a single change with type and ID 0', { kind: 'addVoter', member: 0n }, 0n, none],
     ['a set', set, 0n, Buffer.from('[{}]')],
-    ['a set of one', { changes: [single], transition: 'auto' }, 0n, none],
-    ['an explicit set of none', { changes: [], transition: 'explicit' }, 0n, none],
+    ['a set of one change', { changes: [single], transition: 'auto' }, 0n, none],
+    ['an explicit empty set', { changes: [], transition: 'explicit' }, 0n, none],
     ['leaving the joint configuration', leaveJoint, 0n, none],
     ['leaving, with a context', leaveJoint, 0n, Buffer.from('x')],
   ])('%s round-trips through the log', (_, change, id, context) => {

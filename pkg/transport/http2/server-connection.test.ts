@@ -114,7 +114,7 @@ it.each<[string, number | undefined, Buffer[]]>([
     ],
   ],
   [
-    'empty headers without end',
+    'endless empty header frames',
     codes.calm,
     [frame(types.headers, 0, 1), ...Array.from({ length: 70_000 }, () => frame(types.continuation, 0, 1))],
   ],
@@ -309,7 +309,7 @@ it('6.9: disconnects a client that exceeds the window of its stream', async () =
 it.each([
   ['cancels them', frame(types.resetStream, 0, 0, Buffer.from([0, 0, 0, 8]))],
   ['grants them more than a window', frame(types.windowUpdate, 0, 0, Buffer.from([0x7f, 255, 255, 255]))],
-  ['continues them with headers that are no trailers', frame(types.headers, 4, 0, request)],
+  ['continues them with headers that are not trailers', frame(types.headers, 4, 0, request)],
 ])('rejects requests beyond four times the limit within a second when the client %s', async (_, ending) => {
   const other = new TestServer({ streamsMax: 10 });
   let started = 0;

@@ -121,7 +121,7 @@ for (const tools of [tools34, tools35])
             });
             const observed = await eventually(async () => {
               const { stdout } = await etcdctl(server, ['get', '--prefix', 'e/', '--print-value-only']);
-              if (!stdout.toString().includes('me')) throw new Error('nobody leads yet');
+              if (!stdout.toString().includes('me')) throw new Error('no leader yet');
               return stdout.toString();
             });
             await knows;

@@ -63,7 +63,7 @@ describe('members that are paused and resumed', () => {
     for (const member of cluster.members)
       if (String((await query<StatusResponse>(member, 'Maintenance', 'Status', {})).header?.member_id) === id)
         return member;
-    throw new Error(`nobody is ${id}`);
+    throw new Error(`no member has the ID ${id}`);
   }
   function losses(): number {
     return cluster.members.reduce((sum, member) => sum + cluster.log(member).split('lost peer').length - 1, 0);
@@ -111,7 +111,7 @@ describe('members that are paused and resumed', () => {
     signal([leader], 'SIGSTOP');
     const after = await eventually(async () => {
       const { leader: id, raftTerm: term } = await query<StatusResponse>(other, 'Maintenance', 'Status', {});
-      if (id === undefined || id === before.leader || id === '0') throw new Error('nobody leads');
+      if (id === undefined || id === before.leader || id === '0') throw new Error('no new leader');
       return { leader: String(id), term: String(term) };
     });
     signal([leader], 'SIGCONT');

@@ -88,7 +88,7 @@ const app = (name: string, namespace = apps): object => ({ name, namespace, port
       }));
       await rig.until('both listeners have the route', () => it.attached('modified').join() === '1,1');
       await rig.until(
-        'the new listener answers',
+        'the new listener responds',
         async () => (await it.send('modified', '/', { host: 'data.test' }).catch(String)) === 'v1',
       );
       expect(it.status('modified').conditions?.map((row) => row.observedGeneration)).toEqual([2, 2]);

@@ -38,7 +38,7 @@ describe('a histogram', () => {
   test.each([
     ['an unknown bucket', { bucketWeights: { 5000: 1 }, totalWeight: 1 }, 'bucket 5000 has the weight 1'],
     ['a negative weight', { bucketWeights: { 1: -1 }, totalWeight: 1 }, 'bucket 1 has the weight -1'],
-    ['a total that is no number', { totalWeight: 'x' as never }, 'its total weight is x'],
+    ['a total that is not a number', { totalWeight: 'x' as never }, 'its total weight is x'],
   ])('rejects a checkpoint with %s, and stays unchanged', (_, checkpoint, message) => {
     const histogram = new DecayingHistogram(cpuScale);
     histogram.add(1, 1, startMs);

@@ -54,7 +54,7 @@ describe('a pod', () => {
       {},
       { scaleUp: true, change: 0.25 },
     ],
-    ['nearly right for half a day', podWith('190m', { startTime: timeAgo(721) }), {}, undefined],
+    ['close to the target for half a day', podWith('190m', { startTime: timeAgo(721) }), {}, undefined],
     ['out of memory a minute after its start', podWith('160m', killed(60)), {}, { scaleUp: true, change: 0.25 }],
     ['out of memory after twenty minutes', podWith('160m', killed(1200)), {}, undefined],
     [
@@ -89,9 +89,9 @@ test.each([
   ['a node that is full for now', ['PodResizePending', 'Deferred', 4], 'waiting'],
   ['a node that stays full', ['PodResizePending', 'Deferred', 6], 'failed'],
   ['a node that is too small', ['PodResizePending', 'Infeasible', 0], 'failed'],
-  ['a change under way', ['PodResizeInProgress', '', 50], 'waiting'],
-  ['a change that hangs', ['PodResizeInProgress', '', 61], 'failed'],
-  ['a change that failed', ['PodResizeInProgress', 'Error', 0], 'failed'],
+  ['a resize in progress', ['PodResizeInProgress', '', 50], 'waiting'],
+  ['a resize that is stuck', ['PodResizeInProgress', '', 61], 'failed'],
+  ['a resize that failed', ['PodResizeInProgress', 'Error', 0], 'failed'],
 ] as const)('a resize: %s', (_, row, expected) => {
   const conditions =
     row === undefined ? [] : [{ type: row[0], status: 'True', reason: row[1], lastTransitionTime: timeAgo(row[2]) }];
