@@ -1,8 +1,6 @@
-import type { JsonObject } from '../base/json.ts';
-import type { ApiRequest } from '../embedded/faults/fault-types.ts';
 import type { Finding } from './report/finding.ts';
 import { plural } from './report/format.ts';
-import { describeRequest, type Write } from './run/activity.ts';
+import { describeRequest, missingRule, type Write } from './run/activity.ts';
 import type { RunResult } from './run/run.ts';
 import type { Manifest } from './setup/manifests.ts';
 import type { Step } from './setup/steps.ts';
@@ -10,15 +8,6 @@ import type { CapturedObject } from './state/capture.ts';
 
 /** A problem of a run without faults. */
 export type Problem = Pick<Finding, 'kind' | 'summary' | 'details' | 'rule'> & { readonly step: number };
-
-export function missingRule({ verb, path, group, resource, subresource }: ApiRequest): JsonObject {
-  if (resource === '') return { nonResourceURLs: [path], verbs: [verb] };
-  return {
-    apiGroups: [group],
-    resources: [subresource === '' ? resource : `${resource}/${subresource}`],
-    verbs: [verb],
-  };
-}
 
 export function deniedRequests({ activity }: RunResult): readonly Problem[] {
   return [...activity.denied.values()].map(({ step, request, message }) => ({
@@ -95,9 +84,8 @@ export function leftovers(steps: readonly Step[], { states, activity }: RunResul
     if (!isAbandoned(object)) return [];
     const writes = activity.writes.filter((write) => write.uid === uid && write.step > 0 && write.step <= step);
     const added = finalizers.filter((one) => writes.some(({ addedFinalizers }) => addedFinalizers.includes(one)));
-    // Operators keep volumes on purpose, as StatefulSets do.
-    const isKept = object.kind === 'PersistentVolumeClaim' || ownerReferences.some((owner) => uids.has(owner.uid));
-    if (!isKept && writes.some(({ effect }) => effect === 'create')) return [`${id} was left behind`];
+    const hasOwner = ownerReferences.some((owner) => uids.has(owner.uid));
+    if (!hasOwner && writes.some(({ effect }) => effect === 'create')) return [`${id} was left behind`];
     return added.map((finalizer) => `finalizer ${finalizer} was left behind on ${id}`);
   });
 }

@@ -1,3 +1,4 @@
+import type { JsonObject } from '../../base/json.ts';
 import type { ApiRequest, RequestResult, StoredWrite } from '../../embedded/faults/fault-types.ts';
 import type { Manifest } from '../setup/manifests.ts';
 import { isHeartbeat } from '../state/capture.ts';
@@ -31,6 +32,16 @@ const distinctMax = 200;
 
 export const describeRequest = ({ verb, path, resource, subresource, name }: ApiRequest): string =>
   `${verb} ${resource === '' ? path : [resource, name, subresource].filter(Boolean).join('/')}`;
+
+/** Returns the RBAC rule that would allow a request. */
+export function missingRule({ verb, path, group, resource, subresource }: ApiRequest): JsonObject {
+  if (resource === '') return { nonResourceURLs: [path], verbs: [verb] };
+  return {
+    apiGroups: [group],
+    resources: [subresource === '' ? resource : `${resource}/${subresource}`],
+    verbs: [verb],
+  };
+}
 
 /** Observes one run: all changes in the cluster, and the operator's requests. */
 export class Activity {

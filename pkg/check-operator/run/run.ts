@@ -7,7 +7,7 @@ import { kubectl } from '../setup/kubectl.ts';
 import type { State } from '../state/capture.ts';
 import type { Difference, Expectation } from '../state/expectation.ts';
 import type { Naming } from '../state/naming.ts';
-import { type Activity, describeRequest, type Write } from './activity.ts';
+import { type Activity, describeRequest, missingRule, type Write } from './activity.ts';
 import { withLogTail } from './operator-process.ts';
 import { type Scenario, Session } from './session.ts';
 
@@ -187,7 +187,7 @@ class Run {
     const denied = [...session.activity.denied].map(([key, { request }]) => ({
       object: '',
       key,
-      message: `RBAC denied "${describeRequest(request)}", which the operator needs only after a fault`,
+      message: `RBAC denied "${describeRequest(request)}"; missing rule: ${JSON.stringify(missingRule(request))}`,
     }));
     this.differences = looping
       ? [{ object: looping.id, key: 'loop', message: `${looping.id} is written in a loop` }]
