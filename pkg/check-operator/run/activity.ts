@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiRequest, RequestResult, StoredWrite } from '../../embedded/faults/fault-types.ts';
+import { adminUser } from '../setup/kubectl.ts';
 import type { Manifest } from '../setup/manifests.ts';
 import { isHeartbeat } from '../state/capture.ts';
 import { changedPaths, flatten, formatValues, type IgnoreRules, objectId } from '../state/fields.ts';
@@ -57,6 +58,8 @@ export class Activity {
   readonly noOps = new Map<string, Repeated>();
   /** The resources that changed, by step. */
   readonly changed = new Map<number, Set<string>>();
+  /** The resources that the steps have written. */
+  readonly applied = new Set<string>();
   /** The Leases that the operator holds. */
   readonly leases = new Map<string, Manifest>();
   acceptsStale = false;
@@ -124,8 +127,9 @@ export class Activity {
     });
   }
 
-  #noteChange({ resource }: ApiRequest): void {
+  #noteChange({ user, resource }: ApiRequest): void {
     this.version++;
+    if (user === adminUser) this.applied.add(resource);
     this.changed.set(this.step, (this.changed.get(this.step) ?? new Set<string>()).add(resource));
   }
 

@@ -198,11 +198,17 @@ class Run {
     const session = this.#session;
     const before = session.capture().objects;
     await session.stopOperator();
-    const catchUp = session.controlPlane.faults.serveStale({ user: this.#scenario.installation.user, revision });
+    const { faults } = session.controlPlane;
+    const { user } = this.#scenario.installation;
+    const catchUp = faults.serveStale({ user, revision });
     await session.restartOperator();
     this.triggered = true;
     await session.settle({ quietMs: 5_000, minQuietMs: 1_000, limitMs: 8_000, done: () => this.#isStarted(baseline) });
+    // Watches catch up independently. The worst case is that the operator's own resource is the last.
+    const releases = [...session.activity.applied].map((resource) => faults.holdWatches({ user, resource }));
     catchUp();
+    await session.settle({ quietMs: 700, limitMs: 4_000 });
+    for (const release of releases) release();
     await this.#settleAndCompare(step, baseline, true);
     // The comparison cannot see that an object which is new in this step was created twice.
     const after = session.capture().objects;

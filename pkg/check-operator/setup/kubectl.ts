@@ -5,6 +5,8 @@ import type { JsonObject } from '../../base/json.ts';
 import type { CoreControlPlane } from '../../embedded/core-types.ts';
 import { runKubectl } from '../../kubectl/run.ts';
 
+export const adminUser = 'kubernetes-admin';
+
 export interface KubectlResult {
   readonly ok: boolean;
   readonly stdout: string;
@@ -19,7 +21,7 @@ export async function kubectl(
 ): Promise<KubectlResult> {
   let [stdout, stderr] = ['', ''];
   const terminal = {
-    transport: controlPlane.transport('kubernetes-admin', 'system:masters'),
+    transport: controlPlane.transport(adminUser, 'system:masters'),
     clock: new SystemClock(),
     namespace: 'default',
     directory: process.cwd(),
