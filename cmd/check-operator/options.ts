@@ -1,7 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { type CommandOptions, OptionError, type Options } from '../../pkg/base/options.ts';
-import type { CheckOptions } from '../../pkg/check-operator/check-options.ts';
-import { allFaults, defaultFaults } from '../../pkg/check-operator/plans.ts';
+import { allFaults, type CheckOptions, defaultFaults } from '../../pkg/check-operator/check-options.ts';
 
 export const checkOperatorOptions: CommandOptions = {
   name: 'coxswain check-operator',

@@ -1,4 +1,7 @@
-import type { FaultKind } from './plans.ts';
+export const defaultFaults = ['crash', 'lose', 'refuse', 'down', 'lag', 'relist', 'stale'] as const;
+/** `skip` is optional, because an operator that never saw a state may rightly end up elsewhere. */
+export const allFaults = [...defaultFaults, 'skip'] as const;
+type FaultKind = (typeof allFaults)[number];
 
 export interface CheckOptions {
   /** The operator's command line. */

@@ -1,12 +1,6 @@
-import type { Write } from './run/activity.ts';
-import type { RunResult } from './run/run.ts';
+import type { Activity, Write } from './run/activity.ts';
 import type { Step } from './setup/steps.ts';
 import type { Naming } from './state/naming.ts';
-
-export const defaultFaults = ['crash', 'lose', 'refuse', 'down', 'lag', 'relist', 'stale'] as const;
-/** `skip` is optional, because an operator that never saw a state may rightly end up elsewhere. */
-export const allFaults = [...defaultFaults, 'skip'] as const;
-export type FaultKind = (typeof allFaults)[number];
 
 export type Fault =
   /** Hits the `occurrence`th write with this key, counted from 1 within the step. */
@@ -37,10 +31,16 @@ export function writeKey({ verb, resource, subresource, id }: Write, naming: Nam
   return `${verb} ${resource}/${name}${subresource === '' ? '' : `/${subresource}`}`;
 }
 
+interface ReferenceRun {
+  readonly activity: Activity;
+  /** The resources that the operator watched. */
+  readonly watched: readonly string[];
+}
+
 type StepPlan = readonly [suffix: string, fault: Fault, description: string];
 
 /** Targets the writes that all reference runs made in a step. */
-function writePlans(step: number, references: readonly RunResult[], naming: Naming): readonly StepPlan[] {
+function writePlans(step: number, references: readonly ReferenceRun[], naming: Naming): readonly StepPlan[] {
   const [first = [], ...others] = references.map(({ activity }) =>
     activity.writes.filter((write) => write.step === step).map((write) => writeKey(write, naming)),
   );
@@ -62,7 +62,7 @@ function writePlans(step: number, references: readonly RunResult[], naming: Nami
   });
 }
 
-function stepPlans(step: number, steps: readonly Step[], { activity, watched }: RunResult): readonly StepPlan[] {
+function stepPlans(step: number, steps: readonly Step[], { activity, watched }: ReferenceRun): readonly StepPlan[] {
   const next = steps[step + 1];
   const lagging = watched.filter((resource) => activity.changed.get(step)?.has(resource));
   const stale = (from: number, during: boolean): StepPlan => {
@@ -93,7 +93,7 @@ function stepPlans(step: number, steps: readonly Step[], { activity, watched }: 
 /** Returns all plans that apply to the operator's behavior in the reference runs. */
 export function buildPlans(
   steps: readonly Step[],
-  references: readonly [RunResult, ...RunResult[]],
+  references: readonly [ReferenceRun, ...ReferenceRun[]],
   naming: Naming,
 ): readonly Plan[] {
   return steps.flatMap(({ name }, step) =>
