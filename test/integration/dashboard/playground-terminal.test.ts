@@ -44,7 +44,7 @@ test('the first screen runs a command with one click, and the download does not 
   await button('Run this command').click();
   await waitForOutput(page, /web created/);
   // The goal is 1 MB, which the playground does not meet yet.
-  expect([...served.sent.values()].reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(1_220_000);
+  expect([...served.sent.values()].reduce((sum, bytes) => sum + bytes, 0)).toBeLessThanOrEqual(1_130_000);
 });
 
 test('Kubernetes Basics: a proxy in a second shell, variables and a node port', async () => {

@@ -46,7 +46,7 @@ test('creates a Deployment with three running pods', async () => {
   expect(workerBytes).toBeLessThan(680_000);
   await runCommand(page, 'kubectl rollout status deployment/web', /successfully rolled out/);
   await runCommand(page, 'kubectl get pods', threePods);
-  await page.getByText('3 of 3 ready').waitFor();
+  await page.getByText('3/3').first().waitFor();
 });
 
 test('loads the field documentation only for kubectl explain', async () => {
