@@ -75,7 +75,7 @@ export const nodeLessons: readonly Lesson[] = [
     onNode: {
       name: 'm-k8s',
       script: `openssl req -new -newkey rsa:2048 -nodes -keyout old.key -subj "/O=kubeadm:cluster-admins/CN=kubernetes-admin" -out old.csr
-openssl x509 -req -in old.csr -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -set_serial 7 -days -1 -out old.crt
+openssl x509 -req -in old.csr -CA /etc/kubernetes/pki/ca.crt -CAkey /etc/kubernetes/pki/ca.key -set_serial 7 -not_before 20200101000000Z -not_after 20210101000000Z -out old.crt
 kubectl --kubeconfig=/etc/kubernetes/admin.conf config set-credentials kubernetes-admin --client-certificate=old.crt --client-key=old.key --embed-certs
 rm old.key old.csr old.crt`,
     },
