@@ -289,7 +289,7 @@ describe.each(engines)('%s', (name, start) => {
       state: 'SANDBOX_READY',
       ips: [],
     });
-    await until('it has printed', () => Promise.resolve(logText(log).includes('192.168.1.50')));
+    await until('it has printed', () => Promise.resolve(existsSync(log) && logText(log).includes('192.168.1.50')));
     expect(logText(log)).toMatch(/^cri\n/);
   });
 
