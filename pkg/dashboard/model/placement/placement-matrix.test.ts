@@ -61,6 +61,12 @@ test("prefers the scheduler's result, which may include other filters", () => {
   ]);
 });
 
+test('does not show a filter as passed if the scheduler stopped before it', () => {
+  const refusals = { 'cp-1': { TaintToleration: ['node(s) had untolerated taint(s)'] } };
+  const { rows } = placementMatrix(pod, model, { message: '', refusals, scores: {} });
+  expect(rows[0]?.cells.at(-1)?.en).toBe('only 2 CPU free');
+});
+
 test('groups many nodes that fail for the same reasons', () => {
   const large = clusterOf(
     Array.from({ length: 500 }, (_, place) => node(`n-${place}`, {}, place < 3 ? { disk: 'ssd' } : {})),

@@ -87,7 +87,10 @@ export function placementMatrix(pod: Pod, model: Model, verdict: Verdict | undef
     const computed = isKnown(filter) ? failureReason(filter, node, pod, model) : undefined;
     if (verdict === undefined) return computed;
     const reasons = verdict.refusals[node.name]?.[filter];
-    return reasons && (computed ?? reasonText(reasons.join('; ')));
+    if (reasons !== undefined) return computed ?? reasonText(reasons.join('; '));
+    // The scheduler stops at the first filter that fails, so it has no result for the later ones.
+    const firstFailed = columns.findIndex((name) => verdict.refusals[node.name]?.[name] !== undefined);
+    return firstFailed >= 0 && columns.indexOf(filter) > firstFailed ? computed : undefined;
   };
   const rows = model.nodes.map((node) => ({
     nodes: [node.name],
