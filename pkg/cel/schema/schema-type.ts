@@ -1,3 +1,4 @@
+import { spend } from '../../base/work.ts';
 import { type CelType, type ObjectField, boolType, doubleType, intType, objectType } from '../types.ts';
 import { escapeFieldName } from './field-names.ts';
 import type { CelSchema } from './cel-schema.ts';
@@ -112,13 +113,16 @@ function objectSchemaType(schema: CelSchema, typeName: string): SchemaType | und
     return { type: { kind: 'map', key: { kind: 'string' }, value: value.type, maxSize }, minSerializedSize: 2 };
   }
   const fields = new Map<string, ObjectField>();
+  const required = new Set(schema.required);
   let minSerializedSize = 2;
   for (const [property, propertySchema] of Object.entries(schema.properties ?? {})) {
+    // Each level that has rules builds the types of all levels below it again.
+    spend(4);
     const name = escapeFieldName(property);
     const field = schemaTypeOf(propertySchema, isEmbedded(propertySchema), `${typeName}.${name ?? property}`);
     if (field === undefined) continue;
     if (name !== undefined) fields.set(name, name === property ? { type: field.type } : { type: field.type, property });
-    if (schema.required?.includes(property) === true && propertySchema.default === undefined) {
+    if (required.has(property) && propertySchema.default === undefined) {
       minSerializedSize += property.length + field.minSerializedSize + 4;
     }
   }
