@@ -68,7 +68,7 @@ test(
 test(
   'the lesson guide works',
   async () => {
-    expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 3 passed/);
+    expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 4 passed/);
   },
   timeoutMs,
 );

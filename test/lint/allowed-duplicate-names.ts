@@ -24,6 +24,6 @@ export const allowedDuplicateNames: readonly AllowedNames[] = [
   },
   {
     why: 'still to be renamed or merged',
-    names: 'sameJson Step:3 Zone zoneOf',
+    names: 'sameJson Step Zone zoneOf',
   },
 ];

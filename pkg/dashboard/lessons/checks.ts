@@ -5,10 +5,10 @@ import { isReady, lessonPods, type LessonState, podsOf } from './lesson-state.ts
 const containersOf = ({ pod }: PodView): readonly Container[] => pod.spec.containers;
 const commandOf = ({ command = [], args = [] }: Container): string => [...command, ...args].join(' ');
 
-export const commandLine = (pod: PodView): string => containersOf(pod).map(commandOf).join('\n');
+export const containerCommandLine = (pod: PodView): string => containersOf(pod).map(commandOf).join('\n');
 
 /** Reports whether a workload has at least `count` pods, and all of them are ready and pass a test. */
-export const allPods = (state: LessonState, name: string, test: (pod: PodView) => boolean, count = 1): boolean =>
+export const everyPod = (state: LessonState, name: string, test: (pod: PodView) => boolean, count = 1): boolean =>
   isReady(state, name, count) && podsOf(state, name).every(test);
 
 /** Reports whether a pod runs the server of a Docker Official Image, and not another command in its place. */
@@ -69,7 +69,7 @@ export function readsFromConfigMap(pod: PodView, list: string, key: string, valu
 
 /** Reports whether the lesson's client pod is unchanged and gets responses from a Service. */
 export const clientReaches = (state: LessonState, service: string): boolean =>
-  allPods(state, 'visitor', (pod) =>
+  everyPod(state, 'visitor', (pod) =>
     containersOf(pod).some(({ readinessProbe }) => readinessProbe?.exec?.command?.includes(`http://${service}`)),
   );
 

@@ -27,7 +27,8 @@ beforeAll(async () => {
 afterAll(() => fixture.cluster.plane.stop());
 
 test('every lesson has a correct and a wrong solution', () => {
-  for (const table of [solutions, wrongSolutions]) expect(Object.keys(table)).toEqual(lessons.map(({ id }) => id));
+  for (const table of [solutions, wrongSolutions])
+    expect(Object.keys(table).sort()).toEqual(lessons.map(({ id }) => id).sort());
 });
 
 const lineOf = (step: Step): string => (typeof step === 'string' ? step : step.line);

@@ -7,7 +7,11 @@ import { watchSteps } from '../source/steps-feed.ts';
 import type { Source, Store } from './store.ts';
 
 /** Makes a cluster the store's source. */
-export function connect(store: Store, transport: BrowserTransport, extras: Pick<Source, 'tools' | 'welcome'> = {}): void {
+export function connect(
+  store: Store,
+  transport: BrowserTransport,
+  extras: Pick<Source, 'tools' | 'welcome'> = {},
+): void {
   let identity: Identity | undefined;
   const defaultNamespace = readIdentity(transport).then((result) => {
     identity = result;

@@ -1,5 +1,5 @@
 import { textCharsMax } from './limits.ts';
-import { CommandError } from './process.ts';
+import { CommandError } from './command-error.ts';
 
 /** The files of a volume or image, keyed by path without the leading slash. A directory's key is `NAME/`. */
 export type Volume = Map<string, string>;

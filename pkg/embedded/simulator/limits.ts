@@ -1,6 +1,6 @@
 /** Simulated containers run in the control plane's process, so a runaway script must not exhaust it. */
 
-import { CommandError } from './process.ts';
+import { CommandError } from './command-error.ts';
 
 /** A command exceeded a limit of the simulator. */
 export class LimitError extends CommandError {}

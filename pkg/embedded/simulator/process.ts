@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
+import { CommandError } from './command-error.ts';
 import type { Files } from './files.ts';
 import type { PodNetwork } from './network.ts';
 import type { HttpHandler } from './http.ts';
@@ -74,15 +75,6 @@ export class Exit extends Error {
   constructor(code: number) {
     super(`exit ${code}`);
     this.code = code;
-  }
-}
-
-/** A command failed. The message is printed after the command's name. */
-export class CommandError extends Error {
-  readonly exitCode: number;
-  constructor(message: string, exitCode = 1) {
-    super(message);
-    this.exitCode = exitCode;
   }
 }
 

@@ -2,7 +2,7 @@ import type { Transport } from '../../client/transport.ts';
 import type { Status } from '../../generated/types/meta-v1.ts';
 import type { SimulatedRequest, SimulatedResponse } from '../simulator/http.ts';
 import { assertWithinLimit } from '../simulator/limits.ts';
-import { CommandError } from '../simulator/process.ts';
+import { CommandError } from '../simulator/command-error.ts';
 
 export type Request = Omit<SimulatedRequest, 'from'>;
 

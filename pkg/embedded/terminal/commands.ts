@@ -4,11 +4,23 @@ import { getopt } from '../simulator/commands/options.ts';
 import { resolvePath } from '../simulator/files.ts';
 import { allCommands } from '../simulator/images/image-commands.ts';
 import { assertWithinLimit } from '../simulator/limits.ts';
-import { CommandError, type Executable, noInput, type Process, spawn } from '../simulator/process.ts';
+import type { PodNetwork } from '../simulator/network.ts';
+import { CommandError } from '../simulator/command-error.ts';
+import { type Executable, noInput, type Process, spawn } from '../simulator/process.ts';
 import { runShell } from '../simulator/shell/shell.ts';
+import type { TerminalHost } from './host.ts';
 import { kubectl } from './kubectl.ts';
 import { clearScreen } from './line-editor.ts';
-import type { Workstation } from './workstation.ts';
+import type { LocalPorts } from './local-ports.ts';
+
+/** The parts of the workstation that its commands use. */
+interface CommandContext {
+  readonly host: TerminalHost;
+  readonly ports: LocalPorts;
+  readonly kubectlNames: Set<string>;
+  readonly history: readonly string[];
+  networkOf(process: Process): PodNetwork;
+}
 
 const helpText = `This is a bash-like shell that runs in your browser.
 
@@ -60,7 +72,7 @@ const minikube: Executable = async (process) => {
 };
 
 /** Returns the commands of the terminal: those of a simulated container, plus kubectl and interactive tools. */
-export function terminalCommands(workstation: Workstation): Readonly<Record<string, Executable>> {
+export function terminalCommands(workstation: CommandContext): Readonly<Record<string, Executable>> {
   const edit: Executable = async ({ argv, cwd, system: { files, killed } }) => {
     const [name, ...others] = getopt(argv, '').operands;
     if (name === undefined || others.length > 0) throw new CommandError(`usage: ${argv[0] ?? ''} FILE`, 2);

@@ -2,7 +2,7 @@ import type { Transport } from '../../client/transport.ts';
 import type { Node, Pod, Service, ServicePort } from '../../generated/types/core-v1.ts';
 import type { SimulatedResponse } from '../simulator/http.ts';
 import { NetworkError, type PodNetwork } from '../simulator/network.ts';
-import { CommandError } from '../simulator/process.ts';
+import { CommandError } from '../simulator/command-error.ts';
 import { assertNotApiError, ProxyError, type Request, sendThroughProxy, sendToApi } from './api-proxy.ts';
 import type { TerminalHost } from './host.ts';
 import type { LocalPorts } from './local-ports.ts';

@@ -1,8 +1,9 @@
 import { Failure } from '../../kubectl/failure.ts';
-import { splitLines } from '../simulator/commands/input.ts';
+import { linesOfText } from '../simulator/commands/input.ts';
 import { type Files, mountedFiles } from '../simulator/files.ts';
 import type { PodNetwork } from '../simulator/network.ts';
-import { CommandError, type Process, type System } from '../simulator/process.ts';
+import { CommandError } from '../simulator/command-error.ts';
+import type { Process, System } from '../simulator/process.ts';
 import { terminalCommands } from './commands.ts';
 import { HomeDirectory } from './home-directory.ts';
 import type { TerminalHost } from './host.ts';
@@ -57,7 +58,7 @@ export class Workstation {
   }
 
   get history(): readonly string[] {
-    return splitLines(this.files.read(historyPath) ?? '').map((line) => line.replaceAll(newlineSymbol, '\n'));
+    return linesOfText(this.files.read(historyPath) ?? '').map((line) => line.replaceAll(newlineSymbol, '\n'));
   }
 
   addToHistory(command: string): void {

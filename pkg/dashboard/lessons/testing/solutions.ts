@@ -1,6 +1,9 @@
 /** A command line, optionally with standard input. */
 export type Step = string | { readonly line: string; readonly input: string };
 
+/** Alternative sequences of steps, by lesson ID. */
+type Solutions = Readonly<Record<string, readonly (readonly Step[])[]>>;
+
 const patch = (what: string, change: object, type = 'strategic'): string =>
   `kubectl patch ${what} --type=${type} -p '${JSON.stringify(change)}'`;
 
@@ -40,7 +43,7 @@ const fileSource = { 'kubernetes.io/config.source': 'file' };
  * Correct solutions, by lesson ID. `{node}` is the lesson's node. For lessons that are solved on a node, the steps
  * reproduce the effects in the API.
  */
-export const solutions: Readonly<Record<string, readonly (readonly Step[])[]>> = {
+export const solutions: Solutions = {
   'first-pod': [['kubectl run web --image=nginx'], ['kubectl create deployment web --image=nginx:1.29']],
   deployment: [['kubectl create deployment web --image=nginx']],
   scale: [['kubectl scale deployment web --replicas=4'], [patch('deployment web', { spec: { replicas: 4 } })]],
@@ -168,7 +171,7 @@ const red = [
 ];
 
 /** Attempts that look plausible, or that hide the symptom, but do not do what the task says. */
-export const wrongSolutions: Readonly<Record<string, readonly (readonly Step[])[]>> = {
+export const wrongSolutions: Solutions = {
   'first-pod': [
     ['kubectl run a --image=ngnix', 'kubectl run b --image=my-nginx', 'kubectl run c --image=nginx -- sleep 1d'],
   ],

@@ -1,7 +1,7 @@
 import type { PersistentVolumeClaim } from '../../../generated/types/core-v1.ts';
 import type { Lesson } from '../lesson.ts';
 import {
-  allPods,
+  everyPod,
   clientReaches,
   isDrained,
   mountsClaim,
@@ -74,7 +74,7 @@ spec: { containers: [{ name: nginx, image: nginx }] }
       lessonWorkloads(state).some(
         ({ kind, name }) =>
           ['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet'].includes(kind) &&
-          allPods(state, name, (pod) => runsImage(pod, 'nginx')),
+          everyPod(state, name, (pod) => runsImage(pod, 'nginx')),
       ),
     summary: {
       en: 'A Deployment maintains the requested number of pods. A pod without a controller is never replaced.',
@@ -162,7 +162,7 @@ spec: { containers: [{ name: nginx, image: nginx }] }
         ko: '`kubectl set image deployment/web nginx=nginx:1.29`, 그다음 `kubectl rollout status deployment/web`',
       },
     ],
-    check: (state) => allPods(state, 'web', (pod) => runsImage(pod, 'nginx', /^1\.29\b/), 3),
+    check: (state) => everyPod(state, 'web', (pod) => runsImage(pod, 'nginx', /^1\.29\b/), 3),
     summary: {
       en: 'A rolling update replaces a few pods at a time, and continues only while the new pods become ready.',
       ko: '롤아웃은 파드를 조금씩 교체하며, 새 파드가 준비되어야 다음으로 넘어갑니다.',
@@ -246,7 +246,7 @@ spec: { selector: { live: "yes" }, ports: [{ port: 80 }] }
       },
     ],
     queries: ['kubectl get configmaps -o json --show-managed-fields'],
-    check: (state) => allPods(state, 'web', (pod) => readsFromConfigMap(pod, state.outputs[0] ?? '', 'COLOR', 'blue')),
+    check: (state) => everyPod(state, 'web', (pod) => readsFromConfigMap(pod, state.outputs[0] ?? '', 'COLOR', 'blue')),
     summary: {
       en: 'With external configuration, one image runs everywhere. Environment variables are read only when a container starts.',
       ko: '설정이 밖에 있으면 같은 이미지를 어디서나 쓸 수 있으며, 환경 변수는 컨테이너가 시작할 때만 읽힙니다.',
@@ -276,7 +276,7 @@ spec: { selector: { live: "yes" }, ports: [{ port: 80 }] }
         ko: '`kubectl edit deployment web`에서 `image` 아래 같은 열에 적으세요: `readinessProbe: { httpGet: { port: 80 } }`',
       },
     ],
-    check: (state) => allPods(state, 'web', probesPort80),
+    check: (state) => everyPod(state, 'web', probesPort80),
     summary: {
       en: 'A readiness probe controls whether a pod receives traffic. A liveness probe controls whether its container is restarted.',
       ko: '준비성 프로브는 요청을 받을 파드를 정하고, 활성 프로브는 다시 시작할 컨테이너를 정합니다.',
@@ -323,7 +323,7 @@ ${nginxDeployment('notes', {
       },
     ],
     check: (state) =>
-      allPods(state, 'notes', mountsClaim) &&
+      everyPod(state, 'notes', mountsClaim) &&
       lessonObjects<PersistentVolumeClaim>(state, 'persistentvolumeclaims').some(
         ({ metadata, spec }) => metadata.name === 'data' && spec?.volumeName === 'lesson-volume',
       ),

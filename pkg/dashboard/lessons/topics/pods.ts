@@ -1,5 +1,5 @@
 import type { Lesson } from '../lesson.ts';
-import { allPods, commandLine, probesPort80, requiresVariable, runsImage } from '../checks.ts';
+import { everyPod, containerCommandLine, probesPort80, requiresVariable, runsImage } from '../checks.ts';
 import { nginxDeployment } from './web.ts';
 
 const topic = 'pods';
@@ -33,7 +33,7 @@ export const pods: readonly Lesson[] = [
         ko: '`kubectl set image deployment/shop nginx=nginx:1.28`',
       },
     ],
-    check: (state) => allPods(state, 'shop', (pod) => runsImage(pod, 'nginx')),
+    check: (state) => everyPod(state, 'shop', (pod) => runsImage(pod, 'nginx')),
     summary: {
       en: '`ErrImagePull` means that a pull failed. `ImagePullBackOff` means that the kubelet is waiting, longer each time, before it retries.',
       ko: '`ErrImagePull`과 `ImagePullBackOff`는 같은 뜻입니다. 레지스트리가 이미지를 주지 않았고, 노드가 간격을 늘려 가며 다시 시도합니다.',
@@ -79,10 +79,11 @@ spec:
       },
     ],
     check: (state) =>
-      allPods(
+      everyPod(
         state,
         'clock',
-        (pod) => /\bdate\b/.test(commandLine(pod)) && /\b(?:while|until|for|watch)\b/.test(commandLine(pod)),
+        (pod) =>
+          /\bdate\b/.test(containerCommandLine(pod)) && /\b(?:while|until|for|watch)\b/.test(containerCommandLine(pod)),
       ),
     summary: {
       en: 'If the executable in `command` is not in the image, the container fails before it can log anything.',
@@ -119,7 +120,7 @@ spec:
         ko: '`kubectl create configmap price-list --from-literal=currency=KRW`',
       },
     ],
-    check: (state) => allPods(state, 'prices', (pod) => requiresVariable(pod, 'CURRENCY')),
+    check: (state) => everyPod(state, 'prices', (pod) => requiresVariable(pod, 'CURRENCY')),
     summary: {
       en: 'A pod waits indefinitely for its ConfigMaps and Secrets, and starts on its own when they exist.',
       ko: '파드는 컨피그맵과 시크릿이 생길 때까지 기다렸다가 스스로 시작합니다.',
@@ -167,7 +168,7 @@ spec:
         ko: '`kubectl set resources deployment db --limits=memory=256Mi`',
       },
     ],
-    check: (state) => allPods(state, 'db', (pod) => runsImage(pod, 'postgres')),
+    check: (state) => everyPod(state, 'db', (pod) => runsImage(pod, 'postgres')),
     summary: {
       en: 'A container that exceeds its CPU limit is throttled. One that exceeds its memory limit is killed.',
       ko: 'CPU 한도를 넘으면 느려지지만, 메모리 한도를 넘으면 강제로 종료됩니다.',
@@ -201,7 +202,7 @@ spec:
         ko: '`kubectl edit deployment search`에서 `readinessProbe`의 포트를 80으로 바꾸세요.',
       },
     ],
-    check: (state) => allPods(state, 'search', probesPort80),
+    check: (state) => everyPod(state, 'search', probesPort80),
     summary: {
       en: 'A failing readiness probe does not restart the container. It only removes the pod from the endpoints of its Services.',
       ko: '준비성 프로브가 실패해도 파드는 계속 실행되지만, 어떤 서비스도 그 파드로 연결되지 않습니다.',

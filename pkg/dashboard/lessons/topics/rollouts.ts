@@ -1,6 +1,6 @@
 import type { CronJob, Job } from '../../../generated/types/batch-v1.ts';
 import type { Lesson } from '../lesson.ts';
-import { allPods, runsImage } from '../checks.ts';
+import { everyPod, runsImage } from '../checks.ts';
 import { lessonObjects, type LessonState } from '../lesson-state.ts';
 import { nginxDeployment } from './web.ts';
 
@@ -33,7 +33,7 @@ export const rollouts: readonly Lesson[] = [
       },
       { en: '`kubectl rollout undo deployment/web`', ko: '`kubectl rollout undo deployment/web`' },
     ],
-    check: (state) => allPods(state, 'web', (pod) => runsImage(pod, 'nginx'), 3),
+    check: (state) => everyPod(state, 'web', (pod) => runsImage(pod, 'nginx'), 3),
     summary: {
       en: 'A failed rollout leaves most old pods running. Roll back first, and debug afterwards.',
       ko: '실패한 롤아웃은 옛 파드를 대부분 그대로 둡니다. 먼저 되돌리고 원인은 나중에 찾아도 늦지 않습니다.',
@@ -181,7 +181,7 @@ spec:
       },
     ],
     check: (state) =>
-      /True/.test(state.outputs[0] ?? '') && allPods(state, 'busy', ({ requestedCpu }) => requestedCpu > 0),
+      /True/.test(state.outputs[0] ?? '') && everyPod(state, 'busy', ({ requestedCpu }) => requestedCpu > 0),
     summary: {
       en: 'Utilization is usage divided by requests. A container without requests has no utilization.',
       ko: '오토스케일러는 사용량을 요청량과 비교하므로, 요청량이 없는 컨테이너에는 퍼센트도 없습니다.',

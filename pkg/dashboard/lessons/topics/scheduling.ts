@@ -1,5 +1,5 @@
 import type { Lesson } from '../lesson.ts';
-import { allPods, isCordoned, isDrained, mountsClaim, selectsLessonNode } from '../checks.ts';
+import { everyPod, isCordoned, isDrained, mountsClaim, selectsLessonNode } from '../checks.ts';
 import { isReady } from '../lesson-state.ts';
 import { nginxDeployment } from './web.ts';
 
@@ -38,7 +38,7 @@ export const scheduling: readonly Lesson[] = [
         ko: '`kubectl set resources deployment report --requests=cpu=100m`',
       },
     ],
-    check: (state) => allPods(state, 'report', ({ requestedCpu }) => requestedCpu < 500),
+    check: (state) => everyPod(state, 'report', ({ requestedCpu }) => requestedCpu < 500),
     summary: {
       en: 'The scheduler counts requests, not usage. A node can be full and idle at the same time.',
       ko: '스케줄러는 실제 사용량이 아니라 요청량을 셉니다. 그래서 꽉 찬 노드가 놀고 있을 수도 있습니다.',
@@ -70,7 +70,7 @@ export const scheduling: readonly Lesson[] = [
       },
       { en: '`kubectl taint node {node} lesson-`', ko: '`kubectl taint node {node} lesson-`' },
     ],
-    check: (state) => allPods(state, 'video', (pod) => selectsLessonNode(state, pod)),
+    check: (state) => everyPod(state, 'video', (pod) => selectsLessonNode(state, pod)),
     summary: {
       en: 'A toleration allows a pod on a tainted node, but does not attract it. Use a node selector or affinity for that.',
       ko: '테인트는 톨러레이션이 없는 파드를 막습니다. 톨러레이션은 들어갈 수 있게 할 뿐, 그 노드로 이끌지는 않습니다.',
@@ -101,7 +101,7 @@ export const scheduling: readonly Lesson[] = [
         ko: '`SchedulingDisabled`는 수리하려고 노드를 닫아 두었다는 뜻입니다. `kubectl uncordon {node}`으로 엽니다.',
       },
     ],
-    check: (state) => allPods(state, 'cache', (pod) => selectsLessonNode(state, pod)) && !isCordoned(state),
+    check: (state) => everyPod(state, 'cache', (pod) => selectsLessonNode(state, pod)) && !isCordoned(state),
     summary: {
       en: 'A cordoned or drained node stays unschedulable, even after a reboot, until you uncordon it.',
       ko: 'cordon이나 drain을 한 노드는 다시 시작해도 누군가 열 때까지 닫혀 있습니다.',
@@ -182,7 +182,7 @@ ${nginxDeployment('photos', {
         ko: '`vi volume.yaml`로 매니페스트를 작성해 적용하세요. apiVersion은 `v1`, kind는 `PersistentVolume`, 이름은 자유롭게, `spec`은 이렇습니다: `{ storageClassName: lesson-quick, capacity: { storage: 1Gi }, accessModes: [ReadWriteOnce], hostPath: { path: /tmp/photos } }`',
       },
     ],
-    check: (state) => allPods(state, 'photos', mountsClaim),
+    check: (state) => everyPod(state, 'photos', mountsClaim),
     summary: {
       en: 'A StorageClass names the provisioner that creates volumes. Without one, an administrator must create a matching volume.',
       ko: '스토리지 클래스는 볼륨을 누가 만드는지를 정합니다. 만들어 줄 곳이 없으면 클레임은 사람이 알맞은 볼륨을 만들 때까지 기다립니다.',

@@ -4,7 +4,11 @@ function styleElement(): HTMLElement {
   const element = document.createElement('template');
   document.adoptedStyleSheets = [...document.adoptedStyleSheets, sheet];
   return Object.defineProperties(element, {
-    textContent: { set: (css: string) => sheet.replaceSync(css) },
+    textContent: {
+      set(css: string) {
+        sheet.replaceSync(css);
+      },
+    },
     remove: { value: () => (document.adoptedStyleSheets = document.adoptedStyleSheets.filter((one) => one !== sheet)) },
   });
 }

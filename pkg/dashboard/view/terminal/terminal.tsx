@@ -3,8 +3,9 @@ import { labels } from '../labels.ts';
 import { lazyView } from '../lazy-view.tsx';
 import type { Store } from '../store.ts';
 import { provideBuffer } from './load-kubectl.ts';
+import type { TerminalPanel as Panel } from './terminal-panel.tsx';
 
-export async function loadTerminalPanel(): Promise<typeof import('./terminal-panel.tsx').TerminalPanel> {
+export async function loadTerminalPanel(): Promise<typeof Panel> {
   const [{ TerminalPanel }] = await Promise.all([import('./terminal-panel.tsx'), provideBuffer()]);
   return TerminalPanel;
 }

@@ -1,5 +1,6 @@
 import { FileError, resolvePath, walk } from '../files.ts';
-import { CommandError, type Executable, type Process } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable, Process } from '../process.ts';
 import { getopt } from './options.ts';
 import { globRegExp } from './patterns.ts';
 import { test } from './test.ts';

@@ -1,4 +1,4 @@
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 
 const escapes: Readonly<Record<string, string>> = { a: '\x07', e: '\x1b', n: '\n', r: '\r', t: '\t', '\\': '\\' };
 

@@ -1,5 +1,6 @@
 import { resolvePath, walk } from '../files.ts';
-import { CommandError, type Executable, type Process } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable, Process } from '../process.ts';
 import { forEachLine } from './input.ts';
 import { type Options, getopt } from './options.ts';
 import { compileRegExp, escapeRegExp, translateRegExp } from './patterns.ts';

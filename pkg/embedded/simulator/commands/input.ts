@@ -6,7 +6,7 @@ import { lineReader, readAll } from '../shell/pipe.ts';
 /** The memory that a reader of /dev/zero allocates per step. */
 const zeroBytes = 64 * 1024 * 1024;
 
-export const splitLines = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
+export const linesOfText = (text: string): string[] => (text === '' ? [] : text.replace(/\n$/, '').split('\n'));
 export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
 
 /** Reads a file, or standard input for `-`. If it cannot be read, reports that and returns undefined. */
@@ -51,7 +51,7 @@ export async function forEachFile(
 export async function forEachLine(process: Process, name: string, visit: (line: string) => boolean): Promise<boolean> {
   if (name !== '-') {
     const text = await readFile(process, name);
-    splitLines(text ?? '').every(visit);
+    linesOfText(text ?? '').every(visit);
     return text !== undefined;
   }
   const reader = lineReader(process.input);

@@ -2,7 +2,8 @@ import { sleep } from '../../../base/clock.ts';
 import { resolvePath } from '../files.ts';
 import type { SimulatedRequest, SimulatedResponse } from '../http.ts';
 import { NetworkError } from '../network.ts';
-import { CommandError, type Executable, type Process } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable, Process } from '../process.ts';
 import { readFile } from './input.ts';
 import { type Options, getopt } from './options.ts';
 

@@ -1,4 +1,4 @@
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 
 /** Parsed arguments. An option is identified by the first of its names. */
 export interface Options {

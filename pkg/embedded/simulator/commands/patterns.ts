@@ -1,4 +1,4 @@
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 
 const characterClasses: Readonly<Record<string, string>> = {
   alnum: 'A-Za-z0-9',

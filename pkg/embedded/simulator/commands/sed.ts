@@ -1,8 +1,9 @@
 import { resolvePath } from '../files.ts';
 import { assertWithinLimit } from '../limits.ts';
-import { CommandError, type Executable } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable } from '../process.ts';
 import { unescape } from './format.ts';
-import { forEachFile, forEachLine, splitLines } from './input.ts';
+import { forEachFile, forEachLine, linesOfText } from './input.ts';
 import { getopt } from './options.ts';
 import { compileRegExp, escapeRegExp, translateRegExp } from './patterns.ts';
 
@@ -159,7 +160,7 @@ export const sed: Executable = async (process) => {
   if (has('i'))
     return forEachFile(process, files, (text, name) => {
       let edited = '';
-      editAll(splitLines(text), (line) => void (edited = assertWithinLimit(edited + line)));
+      editAll(linesOfText(text), (line) => void (edited = assertWithinLimit(edited + line)));
       process.system.files.write(resolvePath(process.cwd, name), edited);
     });
   if (files.length === 0 && !parser.needsLastLine) {
@@ -169,6 +170,6 @@ export const sed: Executable = async (process) => {
   }
   const texts: string[] = [];
   const status = await forEachFile(process, files, (text) => texts.push(text));
-  editAll(texts.flatMap(splitLines), process.out);
+  editAll(texts.flatMap(linesOfText), process.out);
   return status;
 };

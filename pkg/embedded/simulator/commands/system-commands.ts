@@ -1,17 +1,10 @@
 import { sleep as sleepFor } from '../../../base/clock.ts';
 import { linkSignal } from '../../../base/signals.ts';
-import {
-  CommandError,
-  type Executable,
-  findExecutable,
-  noInput,
-  type Process,
-  runUntilSignaled,
-  spawn,
-} from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import { type Executable, findExecutable, noInput, type Process, runUntilSignaled, spawn } from '../process.ts';
 import { readAll } from '../shell/pipe.ts';
 import { unescape } from './format.ts';
-import { splitLines } from './input.ts';
+import { linesOfText } from './input.ts';
 import { type Options, getopt, parseServerOptions } from './options.ts';
 
 const unitSeconds: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
@@ -108,7 +101,7 @@ const splitArguments = (text: string): string[] =>
 /** Groups the input of xargs into the arguments of each command. */
 function argumentBatches(text: string, { has, value, number }: Options): readonly (readonly string[])[] {
   const delimiter = has('0') ? '\0' : value('d');
-  const lines = splitLines(text).filter((line) => line.trim() !== '');
+  const lines = linesOfText(text).filter((line) => line.trim() !== '');
   const delimited = delimiter === undefined ? undefined : text.split(unescape(delimiter)).filter(Boolean);
   if (has('I')) return (delimited ?? lines.map((line) => line.trimStart())).map((item) => [item]);
   const groups = has('L') ? lines.map(splitArguments) : (delimited ?? splitArguments(text)).map((item) => [item]);
@@ -145,7 +138,7 @@ const which: Executable = ({ argv, out, system }) => {
 };
 
 function userName({ system: { files, uid } }: Process): string | undefined {
-  const accounts = splitLines(files.read('/etc/passwd') ?? '').map((line) => line.split(':'));
+  const accounts = linesOfText(files.read('/etc/passwd') ?? '').map((line) => line.split(':'));
   return accounts.find(([, , id]) => id === String(uid))?.[0] ?? (uid === 0 ? 'root' : undefined);
 }
 

@@ -1,5 +1,6 @@
 import { type FileEntry, FileError, type Files, resolvePath, walk } from '../files.ts';
-import { CommandError, type Process } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Process } from '../process.ts';
 import { readFile } from './input.ts';
 import { getopt } from './options.ts';
 

@@ -1,5 +1,6 @@
 import { resolvePath } from '../files.ts';
-import { CommandError, type Executable, type Process } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable, Process } from '../process.ts';
 import { compileRegExp, globRegExp, translateRegExp } from './patterns.ts';
 
 function integer(text: string): number {

@@ -1,11 +1,12 @@
 import { sleep } from '../../../base/clock.ts';
 import { resolvePath } from '../files.ts';
 import { LimitError } from '../limits.ts';
-import { CommandError, type Executable } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable } from '../process.ts';
 import { readAll } from '../shell/pipe.ts';
 import { sprintf, unescape } from './format.ts';
 import { grep } from './grep.ts';
-import { forEachFile, forEachLine, joinLines, splitLines } from './input.ts';
+import { forEachFile, forEachLine, joinLines, linesOfText } from './input.ts';
 import { getopt } from './options.ts';
 import { expandCharacterClasses } from './patterns.ts';
 import { sed } from './sed.ts';
@@ -43,7 +44,7 @@ const cat: Executable = async (process) => {
   }
   let count = 0;
   const numbered = (line: string): string => `${String(++count).padStart(6)}\t${line}`;
-  return forEachFile(process, operands, (text) => out(has('n') ? joinLines(splitLines(text).map(numbered)) : text));
+  return forEachFile(process, operands, (text) => out(has('n') ? joinLines(linesOfText(text).map(numbered)) : text));
 };
 
 /** Rewrites the traditional `-5` to `-n5`. */
@@ -75,7 +76,7 @@ const tail: Executable = async (process) => {
   const offsets = new Map(has('F') ? operands.map((name) => [name, 0]) : []);
   const status = await forEachFile(process, operands, (text, name) => {
     if (name !== '-') offsets.set(name, text.length);
-    const lines = splitLines(text);
+    const lines = linesOfText(text);
     process.out(has('c') ? text.slice(start(text.length)) : joinLines(lines.slice(start(lines.length))));
   });
   if (!has('f', 'F') || offsets.size === 0) return status;
@@ -129,7 +130,7 @@ const sort: Executable = async (process) => {
   const compareKeys = (a: string, b: string): number => comparators.reduce((order, next) => order || next(a, b), 0);
   const texts: string[] = [];
   const status = await forEachFile(process, operands, (text) => texts.push(text));
-  const lines = texts.flatMap(splitLines).sort((a, b) => compareKeys(a, b) || compareText(a, b) * (has('r') ? -1 : 1));
+  const lines = texts.flatMap(linesOfText).sort((a, b) => compareKeys(a, b) || compareText(a, b) * (has('r') ? -1 : 1));
   const isRepeated = (line: string, index: number): boolean =>
     index > 0 && compareKeys(line, lines[index - 1] ?? '') === 0;
   process.out(joinLines(has('u') ? lines.filter((line, index) => !isRepeated(line, index)) : lines));
@@ -140,7 +141,7 @@ const uniq: Executable = (process) => {
   const { has, operands } = getopt(process.argv, 'c|count d|repeated u|unique');
   return forEachFile(process, operands, (text) => {
     const groups: { readonly line: string; count: number }[] = [];
-    for (const line of splitLines(text)) {
+    for (const line of linesOfText(text)) {
       const last = groups.at(-1);
       if (last?.line === line) last.count++;
       else groups.push({ line, count: 1 });
@@ -239,7 +240,7 @@ const column: Executable = (process) => {
   const { has, value, operands } = getopt(process.argv, 't|table s|separator:');
   if (!has('t')) throw new CommandError('only column -t is supported', 2);
   return forEachFile(process, operands, (text) => {
-    const rows = splitLines(text).map((line) => line.trim().split(value('s') ?? /\s+/));
+    const rows = linesOfText(text).map((line) => line.trim().split(value('s') ?? /\s+/));
     const widths: number[] = [];
     for (const row of rows) row.forEach((cell, index) => (widths[index] = Math.max(widths[index] ?? 0, cell.length)));
     const align = (row: readonly string[]): string => row.map((cell, at) => cell.padEnd(widths[at] ?? 0)).join('  ');

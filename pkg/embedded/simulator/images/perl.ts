@@ -1,4 +1,5 @@
-import { CommandError, type Executable } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import type { Executable } from '../process.ts';
 
 const digitsMax = 10_000;
 const guardDigits = 10;

@@ -1,4 +1,4 @@
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 
 /** The shell variables that an expression can read and assign. */
 export interface Variables {

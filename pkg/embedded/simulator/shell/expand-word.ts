@@ -1,7 +1,7 @@
 import { globRegExp } from '../commands/patterns.ts';
 import { type Files, resolvePath } from '../files.ts';
 import { assertWithinLimit } from '../limits.ts';
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 import { evaluateArithmetic, type Variables } from './arithmetic.ts';
 import type { Command, Modifier, Word, WordPart } from './syntax.ts';
 

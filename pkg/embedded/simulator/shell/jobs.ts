@@ -1,5 +1,5 @@
 import { linkSignal } from '../../../base/signals.ts';
-import { CommandError } from '../process.ts';
+import { CommandError } from '../command-error.ts';
 import { type Job, type ShellState, subshell } from './shell-state.ts';
 
 /** 128 + SIGTERM. */

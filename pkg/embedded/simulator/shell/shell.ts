@@ -1,5 +1,6 @@
 import { resolvePath } from '../files.ts';
-import { CommandError, Exit, type Process, runInterruptible } from '../process.ts';
+import { CommandError } from '../command-error.ts';
+import { Exit, type Process, runInterruptible } from '../process.ts';
 import { applyShellOptions } from './builtins.ts';
 import { InteractiveShell } from './interactive-shell.ts';
 import { parseScript } from './parse.ts';

@@ -1,5 +1,5 @@
 import { assertWithinLimit, LimitError } from '../../simulator/limits.ts';
-import { CommandError } from '../../simulator/process.ts';
+import { CommandError } from '../../simulator/command-error.ts';
 import { deletePaths, valueFunctions } from './functions.ts';
 import type { Definition, Filter } from './parse.ts';
 import {

@@ -1,6 +1,7 @@
 import { forEachFile } from '../../simulator/commands/input.ts';
 import { getopt } from '../../simulator/commands/options.ts';
-import { CommandError, type Process } from '../../simulator/process.ts';
+import { CommandError } from '../../simulator/command-error.ts';
+import type { Process } from '../../simulator/process.ts';
 import { runFilter } from './evaluate.ts';
 import { prelude } from './functions.ts';
 import { parseFilter } from './parse.ts';

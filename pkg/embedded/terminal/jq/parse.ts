@@ -1,4 +1,4 @@
-import { CommandError } from '../../simulator/process.ts';
+import { CommandError } from '../../simulator/command-error.ts';
 import type { Value } from './values.ts';
 
 export type Filter =

@@ -1,10 +1,11 @@
-import { CommandError, type Process } from '../../process.ts';
+import { CommandError } from '../../command-error.ts';
+import type { Process } from '../../process.ts';
 import { unescape } from '../format.ts';
 import { forEachLine, readFile } from '../input.ts';
 import { getopt } from '../options.ts';
 import { type Expression, ExpressionParser, format } from './expressions.ts';
 import { Runtime } from './runtime.ts';
-import { InputText, isTrue, toNumber, toText } from './values.ts';
+import { InputText, isTrue, toNumber, awkText } from './values.ts';
 
 type Jump = 'break' | 'continue' | 'next' | 'exit';
 /** Runs a statement. It returns a jump if control does not pass to the following statement. */
@@ -156,7 +157,7 @@ class ProgramParser extends ExpressionParser {
     const { runtime } = this;
     return () => {
       const values = args.length === 0 ? [runtime.field(0)] : args.map(({ get }) => get());
-      runtime.out(values.map(toText).join(toText(runtime.get('OFS'))) + toText(runtime.get('ORS')));
+      runtime.out(values.map(awkText).join(awkText(runtime.get('OFS'))) + awkText(runtime.get('ORS')));
       return undefined;
     };
   }

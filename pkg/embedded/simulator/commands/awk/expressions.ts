@@ -1,15 +1,15 @@
 import { assertWithinLimit } from '../../limits.ts';
-import { CommandError } from '../../process.ts';
+import { CommandError } from '../../command-error.ts';
 import { sprintf, unescape } from '../format.ts';
 import { compileRegExp, translateRegExp } from '../patterns.ts';
 import type { Runtime } from './runtime.ts';
-import { compare, InputText, isTrue, toNumber, toText, uninitialized, type Value } from './values.ts';
+import { compareAwkValues, InputText, isTrue, toNumber, awkText, uninitialized, type AwkValue } from './values.ts';
 
 /** A compiled expression. */
 export interface Expression {
-  readonly get: () => Value;
+  readonly get: () => AwkValue;
   /** Present if the expression can be assigned to. */
-  readonly set?: (value: Value) => void;
+  readonly set?: (value: AwkValue) => void;
   /** Present for a regular expression literal. */
   readonly regExp?: RegExp;
   /** Present for a plain variable, which may name an array. */
@@ -33,7 +33,7 @@ const arithmetic: Readonly<Record<string, (left: number, right: number) => numbe
   '^': (left, right) => left ** right,
 };
 
-const calculate = (operator: string, left: Value, right: Value): number =>
+const calculate = (operator: string, left: AwkValue, right: AwkValue): number =>
   arithmetic[operator]?.(toNumber(left), toNumber(right)) ?? 0;
 
 /** The signs of `compare` for which each operator is true. */
@@ -47,7 +47,8 @@ const comparisons: Readonly<Record<string, readonly number[]>> = {
 };
 
 const unsupportedWords = /^(?:getline|function|return|do|RS|ARGV|ARGC)$/;
-const regExpOf = ({ regExp, get }: Expression): RegExp => regExp ?? compileRegExp(translateRegExp(toText(get()), true));
+const regExpOf = ({ regExp, get }: Expression): RegExp =>
+  regExp ?? compileRegExp(translateRegExp(awkText(get()), true));
 
 /** A recursive-descent parser that compiles awk expressions into closures over a Runtime. */
 export class ExpressionParser {
@@ -113,7 +114,7 @@ export class ExpressionParser {
 
   protected subscript(): () => string {
     const keys = this.bracketed(']');
-    return () => keys.map(({ get }) => toText(get())).join('\x1c');
+    return () => keys.map(({ get }) => awkText(get())).join('\x1c');
   }
 
   protected expression(): Expression {
@@ -136,7 +137,7 @@ export class ExpressionParser {
     };
   }
 
-  #setter({ set }: Expression): (value: Value) => void {
+  #setter({ set }: Expression): (value: AwkValue) => void {
     if (set === undefined) throw this.unexpected();
     return set;
   }
@@ -156,19 +157,20 @@ export class ExpressionParser {
     if (operator === undefined) return left;
     if (operator === 'in') {
       const array = this.runtime.array(this.next());
-      return { get: () => Number(array.has(toText(left.get()))) };
+      return { get: () => Number(array.has(awkText(left.get()))) };
     }
     const right = this.#concatenation();
     const signs = comparisons[operator];
-    if (signs !== undefined) return { get: () => Number(signs.includes(Math.sign(compare(left.get(), right.get())))) };
-    return { get: () => Number(regExpOf(right).test(toText(left.get())) === (operator === '~')) };
+    if (signs !== undefined)
+      return { get: () => Number(signs.includes(Math.sign(compareAwkValues(left.get(), right.get())))) };
+    return { get: () => Number(regExpOf(right).test(awkText(left.get())) === (operator === '~')) };
   }
 
   #concatenation(): Expression {
     const left = this.#binary(['+', '-']);
     if (!/^["\w.$(]/.test(this.peek()) || ['in', 'else'].includes(this.peek())) return left;
     const right = this.#concatenation();
-    return { get: () => assertWithinLimit(toText(left.get()) + toText(right.get())) };
+    return { get: () => assertWithinLimit(awkText(left.get()) + awkText(right.get())) };
   }
 
   #binary(operators: readonly string[]): Expression {
@@ -217,7 +219,7 @@ export class ExpressionParser {
     if (literal !== undefined) {
       this.#rest = this.#rest.slice(literal.length);
       const regExp = compileRegExp(translateRegExp(source ?? '', true));
-      return { regExp, get: () => Number(regExp.test(toText(runtime.field(0)))) };
+      return { regExp, get: () => Number(regExp.test(awkText(runtime.field(0)))) };
     }
     const token = this.next();
     if (/^[A-Za-z_]/.test(token)) return this.#identifier(token);
@@ -225,7 +227,7 @@ export class ExpressionParser {
       const index = this.#primary();
       return {
         get: () => runtime.field(toNumber(index.get())),
-        set: (value) => runtime.setField(toNumber(index.get()), toText(value)),
+        set: (value) => runtime.setField(toNumber(index.get()), awkText(value)),
       };
     }
     if (token === '(') {
@@ -251,9 +253,9 @@ export class ExpressionParser {
 
   #call(name: string, args: readonly Expression[]): Expression {
     const { runtime } = this;
-    const record = { get: () => runtime.field(0), set: (value: Value) => runtime.setField(0, toText(value)) };
+    const record = { get: () => runtime.field(0), set: (value: AwkValue) => runtime.setField(0, awkText(value)) };
     const arg = (index: number): Expression => args[index] ?? record;
-    const text = (index: number): string => toText(arg(index).get());
+    const text = (index: number): string => awkText(arg(index).get());
     const number = (index: number): number => toNumber(arg(index).get());
     const substitute = (flags: string): number => {
       let count = 0;
@@ -264,7 +266,7 @@ export class ExpressionParser {
       if (count > 0) this.#setter(arg(2))(assertWithinLimit(replaced));
       return count;
     };
-    const functions: Readonly<Record<string, () => Value>> = {
+    const functions: Readonly<Record<string, () => AwkValue>> = {
       gsub: () => substitute('g'),
       index: () => text(0).indexOf(text(1)) + 1,
       int: () => Math.trunc(number(0)),
@@ -299,6 +301,6 @@ export class ExpressionParser {
 export function format(args: readonly Expression[]): string {
   const [template = '', ...values] = args
     .map(({ get }) => get())
-    .map((value) => (typeof value === 'number' ? String(value) : toText(value)));
+    .map((value) => (typeof value === 'number' ? String(value) : awkText(value)));
   return sprintf(template, values);
 }

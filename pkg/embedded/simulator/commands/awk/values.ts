@@ -6,27 +6,27 @@ export class InputText {
   }
 }
 
-export type Value = string | number | InputText;
+export type AwkValue = string | number | InputText;
 
 /** The value of an unset variable: both the empty string and zero. */
 export const uninitialized = new InputText('');
 
 const numeric = /^\s*[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?\s*$/i;
 
-export function toText(value: Value): string {
+export function awkText(value: AwkValue): string {
   if (typeof value !== 'number') return typeof value === 'string' ? value : value.text;
   return String(Number.isInteger(value) ? value : Number(value.toPrecision(6)));
 }
 
-export const toNumber = (value: Value): number =>
-  typeof value === 'number' ? value : Number.parseFloat(toText(value)) || 0;
+export const toNumber = (value: AwkValue): number =>
+  typeof value === 'number' ? value : Number.parseFloat(awkText(value)) || 0;
 
-const isNumeric = (value: Value): boolean =>
+const isNumeric = (value: AwkValue): boolean =>
   typeof value === 'number' || value === uninitialized || (value instanceof InputText && numeric.test(value.text));
 
-export const isTrue = (value: Value): boolean => (isNumeric(value) ? toNumber(value) !== 0 : toText(value) !== '');
+export const isTrue = (value: AwkValue): boolean => (isNumeric(value) ? toNumber(value) !== 0 : awkText(value) !== '');
 
-export function compare(left: Value, right: Value): number {
+export function compareAwkValues(left: AwkValue, right: AwkValue): number {
   if (isNumeric(left) && isNumeric(right)) return toNumber(left) - toNumber(right);
-  return Number(toText(left) > toText(right)) - Number(toText(left) < toText(right));
+  return Number(awkText(left) > awkText(right)) - Number(awkText(left) < awkText(right));
 }
