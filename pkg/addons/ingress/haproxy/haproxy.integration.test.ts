@@ -227,7 +227,7 @@ describe('Proxy', () => {
     await proxy.apply(model(), () => [server(1)]);
     const before = config();
     running.rejectsConfig = true;
-    const rejected = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('did not take its configuration');
+    const rejected = expect(proxy.apply(model('/x'), () => [])).rejects.toThrow('rejected its configuration');
     await advanceSeconds(clock, 1);
     await rejected;
     expect(config()).toBe(before);
