@@ -23,7 +23,7 @@ test('a worker is reset and joins again', async () => {
     '--timeout=60s',
   ]);
   expect(wrong.code).not.toBe(0);
-  expect(wrong.stderr).toContain('which is none of those given');
+  expect(wrong.stderr).toContain('matches none of the given hashes');
   const joined = await worker.exec([...command, '--node-name=w2-k8s']);
   expect(joined.stderr).toBe('');
   await readyNode('w2-k8s');
