@@ -219,7 +219,7 @@ describe('deployment and replicaset controllers', () => {
       rig.server.failNext(3, 403, 'Forbidden', (method, path) => method === 'POST' && path.endsWith('/pods'));
       rig.server.seed(deployments, web(1, 'nginx:1'));
       await rig.until('failure shown', () =>
-        condition(rig, 'ReplicaFailure').startsWith('True FailedCreate Forbidden'),
+        condition(rig, 'ReplicaFailure').startsWith('True FailedCreate injected Forbidden'),
       );
       await rolledOut(rig, 1);
       await rig.until('failure gone', () => condition(rig, 'ReplicaFailure') === '  ');

@@ -165,7 +165,11 @@ test('falls back to one namespace if pods cannot be listed across namespaces', a
   server.initial = server.current;
   server.statusOf = ({ pathname }) => (pathname.includes('/namespaces/shop/') || pathname === '/version' ? 200 : 403);
   await run(1000);
-  expect(cluster.connection).toMatchObject({ namespace: 'shop', forbidden: new Set(['nodes']), isCompacted: false });
+  expect(cluster.connection).toMatchObject({
+    namespace: 'shop',
+    forbidden: new Set(['nodes', 'namespaces', 'ingressclasses.networking.k8s.io']),
+    isCompacted: false,
+  });
   expect(podsNow()).toEqual(['web@1']);
   expect(server.sockets.filter(({ url }) => !url.pathname.includes('/namespaces/shop/'))).toEqual([]);
 });

@@ -99,7 +99,7 @@ function start(world: World, faultyRun: FaultyRun, volume: object): Started {
       Promise.resolve({
         metadata: { name, ownerReferences: [{ uid: 'u' }] },
         // The ephemeral claim is named after its pod.
-        spec: { volumeName: name === 'db-v' ? 'folder' : name },
+        spec: { volumeName: name === 'db-v' ? 'directory' : name },
         status: { phase: 'Bound' },
       }),
     volume: async (name: string) => Promise.resolve(claims(world)[name]),
@@ -166,7 +166,7 @@ const writable: readonly (readonly [string, Partial<Volume>])[] = [
   ['emptyDir', { emptyDir: {} }],
   ['emptyDir in memory', { emptyDir: { medium: 'Memory' } }],
   ['emptyDir in huge pages', { emptyDir: { medium: 'HugePages' } }],
-  ['claim on a local directory', { persistentVolumeClaim: { claimName: 'folder' } }],
+  ['claim on a local directory', { persistentVolumeClaim: { claimName: 'directory' } }],
   ['claim on a mounted local directory', { persistentVolumeClaim: { claimName: 'bound' } }],
   ['claim of a driver', { persistentVolumeClaim: { claimName: 'driver' } }],
   ['ephemeral claim', { ephemeral: {} }],
