@@ -19,7 +19,7 @@ const wanted: Readonly<Record<PackageGroup, string>> = {
   bullseye: `nginx-light ${nginx} libpcre3 libssl1.1`,
 };
 
-/** Of a package's dependencies, only shared libraries are needed, because no maintainer script runs. */
+/** Only shared library dependencies are needed, because no maintainer script runs. */
 const isLibrary = (name: string): boolean =>
   /^lib|^zlib/.test(name) && !/-(dev|common|base|config|runtime)$/.test(name);
 

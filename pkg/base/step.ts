@@ -36,7 +36,7 @@ export interface Step {
   readonly parts?: readonly { readonly name: string; readonly tookMs: number; readonly says?: string }[];
 }
 
-/** Who made a write to storage, and when. It never contains object contents. */
+/** The author and time of a storage write. It never contains object contents. */
 export interface WriteRecord {
   readonly revision: number;
   /** Fractional milliseconds since the Unix epoch. */

@@ -42,7 +42,7 @@ export class CelUint {
 /** A point in time, in nanoseconds since 1970-01-01T00:00:00Z. */
 export class CelTimestamp {
   readonly nanos: bigint;
-  /** Of the time zone in which it is shown. */
+  /** The offset of the time zone in which it is shown. */
   readonly offsetMinutes: number;
 
   constructor(nanos: bigint, offsetMinutes = 0) {

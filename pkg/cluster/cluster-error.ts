@@ -15,7 +15,7 @@ export class ClusterError extends Error {
   /** The former class name, kept because callers may compare with it. Prefer `instanceof ClusterError`. */
   override readonly name = 'MachineError';
   readonly code: ClusterErrorCode;
-  /** What the user can do about the error. */
+  /** The suggested fix. */
   readonly fix: string;
   constructor(code: ClusterErrorCode, message: string, fix: string, options?: ErrorOptions) {
     super(message, options);

@@ -26,7 +26,7 @@ export interface Command {
   readonly flags: FlagTable;
   /** The names of required flags. */
   readonly required?: readonly string[];
-  /** What to complete for positional arguments. */
+  /** The completion source for positional arguments. */
   readonly names?: CompletionTarget;
   /** Whether the command modifies the cluster. A read-only terminal rejects such commands. */
   readonly writes?: boolean;

@@ -142,7 +142,7 @@ export class TreeToJson {
     if (depth >= limits.depthMax) throw tooDeep(limits);
     for (const { key, value } of map.items) {
       if (isScalar(key) && key.value === '<<' && (key.tag?.endsWith(':merge') ?? key.type === 'PLAIN')) {
-        // Of several maps the first one wins. All of them replace the keys that precede the merge key.
+        // If several maps have a key, the first one wins. All of them replace the keys that precede the merge key.
         for (const source of isSeq(value) ? value.items.toReversed() : [value])
           yield* this.#merge(source, members, depth);
         continue;

@@ -9,7 +9,7 @@ export interface Incoming {
   /** Absent for an upgrade. */
   readonly response?: HttpResponse;
   readonly upgrade?: { readonly socket: Duplex; readonly head: Buffer };
-  /** Of the connection, not verified yet. */
+  /** The connection's client certificate, not yet verified. */
   readonly certificate?: X509Certificate;
   /** Passed to an authenticator supplied by the embedding process; see `RequestCredentials`. */
   readonly caller?: object;

@@ -14,7 +14,7 @@ export interface FaultPlan {
 
 /**
  * One run of a component with injected faults. Once it is killed, none of its writes take effect or complete. File
- * access under `folder` is intercepted automatically while `live` runs. Other side effects, such as requests and
+ * access under `directory` is intercepted automatically while `live` runs. Other side effects, such as requests and
  * commands, must call `write` or `read` first.
  */
 export class FaultyRun {

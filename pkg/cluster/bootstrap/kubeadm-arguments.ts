@@ -6,7 +6,7 @@ import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { apiPort, joinToken, podNetworkCidr } from '../topology.ts';
 
-/** What `kubeadm init` and `kubeadm join` need to know about a new cluster. */
+/** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */
 export interface KubeadmSettings extends ComponentSettings {
   /**
    * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.

@@ -1,4 +1,4 @@
-/** What each driver can do. This is the only place that rejects a feature because of the driver. */
+/** The features of each driver. This is the only place that rejects a feature because of the driver. */
 import { OptionError } from '../../base/option-error.ts';
 
 export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
@@ -16,14 +16,14 @@ const namespaceFeatures = [
 export type DriverFeature = (typeof containerFeatures | typeof namespaceFeatures)[number];
 
 interface DriverTraits {
-  /** What a node is. */
+  /** Describes the driver's nodes. */
   readonly nodeKind: string;
   readonly features: readonly DriverFeature[];
   /** Nodes, disks and images are all in the state directory. Other drivers keep them in Docker or a hypervisor. */
   readonly isSelfContained: boolean;
   /** The API server is published at a port of 127.0.0.1. */
   readonly publishesApi: boolean;
-  /** What to do instead of a missing feature, if there is a better way than to change the driver. */
+  /** Alternatives to missing features, where one is better than changing the driver. */
   readonly alternatives?: Readonly<Partial<Record<DriverFeature, string>>>;
 }
 

@@ -1,12 +1,12 @@
 /** The result of checking one requirement of a driver. `coxswain doctor` prints these. */
 export interface HostCheck {
-  /** What was checked, such as "user namespaces". */
+  /** The name of the check, such as "user namespaces". */
   readonly name: string;
   /** `failed`: the driver cannot start a cluster. `warning`: it can, but a feature is missing. */
   readonly status: 'ok' | 'warning' | 'failed';
-  /** What was found, in one line. */
+  /** The result, in one line. */
   readonly detail: string;
-  /** What the user or an administrator can do about a warning or a failure. */
+  /** The suggested fix for a warning or a failure. */
   readonly fix?: string;
 }
 

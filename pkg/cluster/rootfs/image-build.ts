@@ -13,7 +13,7 @@ import { libraryDirectory } from './rootfs-files.ts';
 /** Increase this when a change to the code alters the pause, busybox, nginx or base image. Caches then rebuild them. */
 const recipeVersion = 1;
 
-/** What the builders of the built-in images share. */
+/** The state that the builders of the built-in images share. */
 export interface ImageBuildContext {
   readonly cache: string;
   readonly deployDirectory: string;

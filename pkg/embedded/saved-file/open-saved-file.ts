@@ -4,7 +4,7 @@ import { detectFormat, formats, headBytes, type DetectedFormat, type SavedFormat
 import { readNodeFile, type NodeFile } from './node-file.ts';
 import { SavedFileError, unreadable } from './saved-file-error.ts';
 
-/** What `openSavedFile` returns for each format. For the tar formats, that includes the validated manifest. */
+/** The result of `openSavedFile` for each format. For the tar formats, it includes the validated manifest. */
 type OpenedFiles = { readonly cluster: ClusterFile; readonly node: NodeFile } & {
   readonly [F in Exclude<SavedFormat, 'cluster' | 'node'>]: { readonly format: F; readonly file: string };
 };

@@ -1,5 +1,5 @@
 # One document per kind: an object that is accepted with what its defaults add, and changes that are refused. `defaults` and
-# `errors` are what the code says: UPDATE=1 writes them anew, and the difference is to be read like code.
+# `errors` holds the expected messages. UPDATE=1 rewrites them; review the diff like code.
 ---
 kind: v1/ConfigMap
 object:

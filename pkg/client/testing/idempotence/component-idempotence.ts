@@ -19,7 +19,7 @@ export interface Trial {
   readonly recreated?: readonly Resource[];
   /** User changes that the component must preserve. */
   readonly keeps?: Readonly<Record<string, Step>>;
-  /** What kubelets, drivers and other actors do once the component is idle. */
+  /** Simulates kubelets, drivers and other actors once the component is idle. */
   readonly others?: Step;
   /** The duration of the final run. Defaults to 30. */
   readonly seconds?: number;

@@ -21,7 +21,7 @@ export type Component = (client: ApiClient, deps: ClientDependencies, signal: Ab
 export interface Run {
   readonly component: Component;
   readonly seconds: number;
-  /** What kubelets, drivers and other actors do whenever the component is idle. */
+  /** Simulates kubelets, drivers and other actors whenever the component is idle. */
   readonly others: (cluster: MemoryCluster) => void;
   readonly failedWrite?: FailedWrite;
 }

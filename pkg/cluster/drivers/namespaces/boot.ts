@@ -45,7 +45,7 @@ function cgroupLinks(layout: CgroupLayout): readonly string[] {
 }
 
 interface Boot {
-  /** What is booting, for error messages. */
+  /** The name of the node or sandbox, for error messages. */
   readonly subject: string;
   /** The unshare process, whose child becomes PID 1. */
   readonly launcher: number;
