@@ -8,7 +8,7 @@ function prepare(installed: readonly string[], environment: (checkout: string) =
   const checkout = realpathSync(mkdtempSync(path.join(tmpdir(), 'coxswain-prepare-')));
   const inCheckout = (file: string): string => path.join(checkout, file);
   try {
-    for (const directory of ['deploy/package', ...installed.map((name) => `node_modules/${name}`)])
+    for (const directory of ['deploy/build', 'deploy/package', ...installed.map((name) => `node_modules/${name}`)])
       mkdirSync(inCheckout(directory), { recursive: true });
     copyFileSync(path.join(__dirname, 'prepare.mjs'), inCheckout('deploy/build/prepare.mjs'));
     writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 6))");
