@@ -218,7 +218,7 @@ test('the drawer of a pod names its status, links to its owner, and types comman
   expect(await kubectl('get deployment cart -n shop -o name')).toContain('cart');
   await link(page, 'pay').click();
   await page.locator('.drawer h2', { hasText: 'pay' }).waitFor();
-  expect(await page.getByRole('button', { name: 'Shell' }).getAttribute('title')).toMatch(
+  expect(await page.getByRole('button', { name: 'Shell', exact: true }).getAttribute('title')).toMatch(
     /^kubectl exec -it pods\/pay-\S+ -n shop -c nginx -- sh$/,
   );
 });
