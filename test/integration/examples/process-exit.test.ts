@@ -69,7 +69,7 @@ async function runJest(file: string, onText: (text: string, interrupt: () => voi
 
 const filesLeft = (): readonly string[] => [
   ...readdirSync(temporary),
-  ...readdirSync(library).filter((name) => !/^(?:load\.cjs|library\.(?:cjs|cache|br))$/.test(name)),
+  ...readdirSync(library).filter((name) => !/^(?:load\.cjs|library\.(?:cjs|cjs\.map|cache|br))$/.test(name)),
 ];
 
 test.each(Object.entries(bodies))('a test that %s leaves no process or file behind', async (name, body) => {
