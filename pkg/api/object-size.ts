@@ -3,7 +3,7 @@ export const objectLimits = {
   /** Fields and list items, at all depths. A CustomResourceDefinition of 1.5 MB has 30,000 to 120,000. */
   valuesMax: 150_000,
   /** Fields of one map. */
-  fieldsMax: 50_000,
+  fieldsMax: 30_000,
   /** Characters of all keys and strings. Patches and defaults can make an object larger than any body. */
   textMax: 4 * 1024 * 1024,
   /** The sum of the depths of all values, which is the indentation of YAML and of pretty-printed JSON. */

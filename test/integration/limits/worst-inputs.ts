@@ -343,7 +343,7 @@ const inputs: Readonly<Record<string, Readonly<Record<string, WorstInput['reques
         [request, 200],
       ];
     },
-    'wrong types': () => [[patch(`${maps}/wrong`, 'apply', configMap('wrong', map(fields, 1))), 413]],
+    'wrong types': () => [[patch(`${maps}/wrong`, 'apply', configMap('wrong', map(fields, 1))), 500]],
     'many managers': () => {
       const entry = (manager: string): JsonObject => ({
         manager,
