@@ -1,0 +1,46 @@
+import { parseOptions } from '../../pkg/base/options.ts';
+import type { ApiClient } from '../../pkg/client/api-client.ts';
+import { podDisruptionBudgets } from '../../pkg/client/resources.ts';
+import type { ControllerFactory } from '../../pkg/controller/contracts.ts';
+import { controllers, type ControllerOptions } from '../../pkg/controller/registry.ts';
+import { withRig } from '../../pkg/controller/testing/rig.ts';
+import { controllerOptions } from './config.ts';
+import { optionRows } from './options.ts';
+
+const optionsOf = (...flags: readonly string[]): ControllerOptions =>
+  controllerOptions(parseOptions({ name: 'test', version: '1', description: '', rows: optionRows }, flags), {
+    server: '',
+  });
+
+test('--concurrent-disruption-syncs defaults to 5, and must be positive', () => {
+  expect(optionsOf().disruptionWorkers).toBe(5);
+  expect(() => optionsOf('--concurrent-disruption-syncs=0')).toThrow('must be greater than 0, but got 0');
+});
+
+test('--concurrent-disruption-syncs is the number of budgets that are synced at once', async () => {
+  const entry = controllers.find(({ name }) => name === 'disruption-controller');
+  const create = entry?.make(optionsOf('--concurrent-disruption-syncs=2')) as ControllerFactory;
+  let [writing, most] = [0, 0];
+  let release = (): void => undefined;
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const held: ControllerFactory = (context) => {
+    const update = async (...args: Parameters<ApiClient['update']>): Promise<unknown> => {
+      most = Math.max(most, ++writing);
+      await released;
+      return context.client.update(...args).finally(() => writing--);
+    };
+    return create({ ...context, client: { update } as ApiClient });
+  };
+  await withRig([held], async (rig) => {
+    const type = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget' } as const;
+    const names = ['a', 'b', 'c', 'd'];
+    for (const name of names)
+      rig.server.seed(podDisruptionBudgets, { ...type, metadata: { name, namespace: 'ns' }, spec: {} });
+    await rig.until('two writes wait', () => writing >= 2);
+    release();
+    await rig.until('all budgets have a status', () =>
+      rig.server.all(podDisruptionBudgets).every(({ status }) => status?.conditions !== undefined),
+    );
+    expect(most).toBe(2);
+  });
+});
