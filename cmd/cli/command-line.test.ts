@@ -100,7 +100,7 @@ test.each([
 
 test('a feature gate without effect is reported', () => {
   expect(checkComponents(specOf('--feature-gates=DRADeviceTaintRules=true --arg=scheduler:v=4'))).toEqual([]);
-  expect(checkComponents(specOf('--feature-gates=MemoryQoS=true'))).toEqual([expect.stringContaining('no effect')]);
+  expect(checkComponents(specOf('--feature-gates=QOSReserved=true'))).toEqual([expect.stringContaining('no effect')]);
 });
 
 test.each([

@@ -1,6 +1,8 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
+import type { Features } from '../../pkg/api/features/features.ts';
+import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { adoptWhenAvailable, versionRecorder } from '../../pkg/apiserver/downgrade/stored-version.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from './feature-options.ts';
@@ -77,7 +79,7 @@ async function etcdTls(options: Options): Promise<Pick<ApiServerConfig['etcd'], 
   };
 }
 
-async function readConfig(options: Options, nowMs: number): Promise<ApiServerConfig> {
+async function readConfig(options: Options, features: Features, nowMs: number): Promise<ApiServerConfig> {
   const files = {
     signingKeyFile: options.optional('service-account-signing-key-file'),
     keySetUri: options.optional('service-account-jwks-uri'),
@@ -140,7 +142,7 @@ async function readConfig(options: Options, nowMs: number): Promise<ApiServerCon
       unreachable: options.int('default-unreachable-toleration-seconds'),
     },
     enabledVersions: enabledVersions(options),
-    features: featureSettings(options).features,
+    features,
   };
 }
 
@@ -175,10 +177,13 @@ export async function main(argv: readonly string[]): Promise<void> {
   const logger = createLogger('kube-apiserver', options.int('v') >= 4 ? 'debug' : 'info');
   await runMain(logger, async (signal) => {
     const clock = new SystemClock();
-    const config = await readConfig(options, clock.nowMs());
-    for (const warning of [...checkAccepted(acceptedFlags, options), ...featureSettings(options).warnings])
+    const { features, warnings } = featureSettings(options);
+    const metricsFormat = await loadMetricsFormat(features);
+    const config = await readConfig(options, features, clock.nowMs());
+    for (const warning of [...checkAccepted(acceptedFlags, options), ...warnings])
       logger.warn({ warning }, 'flag has no effect');
-    for (const warning of securityWarnings(options)) logger.warn({ warning }, 'flag was overridden or ignored');
+    for (const warning of securityWarnings(options, features.version))
+      logger.warn({ warning }, 'flag was overridden or ignored');
     const random = new SystemRandom();
     // Storage is closed last, after all services have stopped.
     const end = new AbortController();
@@ -188,7 +193,7 @@ export async function main(argv: readonly string[]): Promise<void> {
       { clock, logger, signal: end.signal },
     );
     const members = new StoreMembers({ ...config.etcd, clock });
-    const version = { ...config, features: featureSettings(options).features, behaviors: behaviorsWith(keyPairErrors) };
+    const version = { ...config, features, behaviors: behaviorsWith(keyPairErrors) };
     try {
       const server = await buildHttpsServer(config, {
         storage,
@@ -196,7 +201,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         clock,
         logger,
         random,
-        registry: createRegistry(...featureMetrics(version.features)),
+        registry: createRegistry(featureMetrics(features), metricsFormat),
         memoryPressure: processMemoryPressure(logger),
         outgoing: nodeOutgoing(),
         readText,
@@ -209,7 +214,7 @@ export async function main(argv: readonly string[]): Promise<void> {
         run: (ended) => collectWhenIdle({ clock, againMs: idleCollectMs }, { signal: ended }),
       };
       await adoptWhenAvailable(storage, version, { clock, logger }, signal);
-      const recorder = versionRecorder(storage, version.features, { clock, logger });
+      const recorder = versionRecorder(storage, features, { clock, logger });
       await runServices([memory, recorder, ...server.services], signal);
     } finally {
       end.abort(new Error('the server has stopped'));

@@ -1,3 +1,4 @@
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { readFeatures } from '../../pkg/api/features/read-features.ts';
 import { optionRows } from './options.ts';
@@ -56,7 +57,7 @@ test.each([
   ['storagemigration.k8s.io/v1', '1.37', '1.36'],
 ])('enabling %s works in %s and causes a warning in %s', (name, served, unserved) => {
   const warnings = (version: string): readonly string[] =>
-    securityWarnings(given('--anonymous-auth=false', `--runtime-config=${name}=true`, `--emulated-version=${version}`));
+    securityWarnings(given('--anonymous-auth=false', `--runtime-config=${name}=true`), version as KubernetesVersion);
   expect(warnings(served)).toEqual([]);
   expect(warnings(unserved)).toEqual([expect.stringContaining(`does not have that API in Kubernetes ${unserved}`)]);
 });
@@ -108,13 +109,13 @@ test.each([
   [['--authorization-config=f'], true, 0],
 ])('with %j anonymous requests are served: %j', (flags, served, warnings) => {
   expect(authenticationConfig(given(...flags)).anonymous).toBe(served);
-  expect(securityWarnings(given(...flags))).toHaveLength(warnings);
+  expect(securityWarnings(given(...flags), '1.36')).toHaveLength(warnings);
 });
 
 test("the audit log has upstream's defaults, and needs a policy", () => {
   expect(auditConfig(given())).toBeUndefined();
   expect(auditConfig(given('--audit-log-path=l'))).toBeUndefined();
-  expect(securityWarnings(given('--anonymous-auth=false', '--audit-log-path=l'))).toEqual([
+  expect(securityWarnings(given('--anonymous-auth=false', '--audit-log-path=l'), '1.36')).toEqual([
     expect.stringContaining('no events will be recorded'),
   ]);
   expect(

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { featureSettings } from './feature-options.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { rowsIn } from '../../pkg/generated/versioned-schema.ts';
 import { kinds } from '../../pkg/generated/schema.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
@@ -118,7 +118,7 @@ function allowsEverybody(options: Options): boolean {
 }
 
 /** Returns warnings for flags that are overridden or have no effect. */
-export function securityWarnings(options: Options): readonly string[] {
+export function securityWarnings(options: Options, version: KubernetesVersion): readonly string[] {
   return [
     ...(options.bool('anonymous-auth') && allowsEverybody(options)
       ? [
@@ -130,12 +130,11 @@ export function securityWarnings(options: Options): readonly string[] {
           .filter((name) => options.optional(name) !== undefined)
           .map((name) => `--${name} has no effect without --audit-policy-file: no events will be recorded`)
       : []),
-    ...unservedVersionWarnings(options),
+    ...unservedVersionWarnings(options, version),
   ];
 }
 
-function unservedVersionWarnings(options: Options): readonly string[] {
-  const { version } = featureSettings(options).features;
+function unservedVersionWarnings(options: Options, version: KubernetesVersion): readonly string[] {
   const served = new Set(rowsIn(kinds, version).map((row) => `${row.group}/${row.version}`));
   return [...enabledVersions(options)]
     .filter((name) => name.includes('/') && !served.has(name) && options.map('runtime-config').has(name))

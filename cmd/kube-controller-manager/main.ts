@@ -1,4 +1,6 @@
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
+import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
+import { createRegistry } from '../../pkg/base/metrics.ts';
 import { defaultGitVersion, gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
@@ -45,8 +47,9 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
     ...clientConfig(options, process.env),
     userAgent: `${table.name}/${gitVersionOf(features.version)} (coxswain)`,
   };
+  const registry = createRegistry(featureMetrics(features), await loadMetricsFormat(features));
   const services = [
-    ...(await healthService(table.name, options, deps, featureMetrics(features))),
+    ...(await healthService(table.name, options, deps, registry)),
     managerService(options, config, selected, deps),
   ];
   await runServices(services, signal);

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
-import type { Instrument } from '../../pkg/base/instruments.ts';
 import { HealthServer, type HealthServerOptions } from '../../pkg/base/health-server.ts';
 import type { Runnable } from '../../pkg/base/lifecycle.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
+import type { Registry } from '../../pkg/base/registry.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';
@@ -43,7 +43,7 @@ export async function healthService(
   name: string,
   options: Options,
   deps: ClientDependencies,
-  metrics: readonly Instrument[] = [],
+  registry: Registry = createRegistry(),
 ): Promise<readonly Runnable[]> {
   const port = options.int('secure-port');
   if (port === 0) return [];
@@ -58,8 +58,5 @@ export async function healthService(
   const access = delegatedAccess(options, deps);
   const admission: HealthServerOptions['admission'] = (request) => access.refusal(request);
   const address = options.string('bind-address');
-  return [
-    access,
-    new HealthServer({ address, port, tls, admission, checks: {}, registry: createRegistry(...metrics) }),
-  ];
+  return [access, new HealthServer({ address, port, tls, admission, checks: {}, registry })];
 }

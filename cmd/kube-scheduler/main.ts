@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
+import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
@@ -48,6 +49,7 @@ function answerWhy(scheduler: Scheduler, request: IncomingMessage, response: Ser
 
 async function run(options: Options, signal: AbortSignal): Promise<void> {
   const gates = featureSettings(options);
+  const metricsFormat = await loadMetricsFormat(gates.features);
   const file = options.optional('config');
   const config: SchedulerConfig = file === undefined ? {} : readSchedulerConfig(file, gates.features);
   const { leaderElection = {} } = config;
@@ -76,7 +78,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     tls: await servingCertificate(options, deps.clock.nowMs()),
     admission: (request) => access.refusal(request),
     checks: {},
-    registry: createRegistry(...featureMetrics(gates.features)),
+    registry: createRegistry(featureMetrics(gates.features), metricsFormat),
     moreMetrics: { resources },
     extra: (request, response) => answerWhy(scheduler, request, response),
   });

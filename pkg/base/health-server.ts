@@ -10,7 +10,7 @@ import { HealthMetrics } from './health-metrics.ts';
 import { httpDate } from './http-date.ts';
 import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
 import type { Runnable } from './lifecycle.ts';
-import type { Registry } from './registry.ts';
+import type { MetricsPage, Registry } from './registry.ts';
 import { aborted } from './signals.ts';
 
 /**
@@ -91,20 +91,23 @@ export class HealthServer implements Runnable {
     // URL would resolve /openapi/../metrics to /metrics, although it was authorized as a path under /openapi.
     if (url.pathname !== request.url?.split('?', 1)[0]) notFound(response);
     else if (page === 'metrics' && this.#options.registry !== undefined) {
-      const text = await this.#metrics(check, this.#options.registry);
-      if (text === undefined) notFound(response);
+      const found = await this.#metrics(check ?? '', this.#options.registry, request.headers.accept);
+      if (found === undefined) notFound(response);
       else {
-        response.setHeader('content-type', this.#options.registry.contentType);
-        endInChunks(response, Buffer.from(text));
+        response.setHeader('content-type', found.contentType);
+        endInChunks(response, found.body);
       }
     } else if (page === 'healthz' || page === 'livez' || page === 'readyz') {
       await this.#serveHealth(page, check, url.searchParams.has('verbose'), response);
     } else if (this.#options.extra?.(request, response) !== true) notFound(response);
   }
   /** Renders /metrics, /metrics/slis or one of `moreMetrics`. */
-  #metrics(page = '', registry: Registry): Promise<string> | undefined {
-    if (page === '') return registry.metrics();
-    return page === 'slis' ? this.#counts.page() : this.#options.moreMetrics?.[page]?.metrics();
+  async #metrics(page: string, main: Registry, accept: string | undefined): Promise<MetricsPage | undefined> {
+    const { contentType } = main;
+    if (page === 'slis') return { contentType, body: Buffer.from(await this.#counts.page()) };
+    const registry = page === '' ? main : this.#options.moreMetrics?.[page];
+    if (registry === undefined) return undefined;
+    return (await registry.negotiate(accept)) ?? { contentType, body: Buffer.from(await registry.metrics()) };
   }
   async #serveHealth(
     page: string,

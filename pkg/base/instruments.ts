@@ -1,5 +1,6 @@
 import type { Clock } from './clock.ts';
 import { copyString } from './copy-string.ts';
+import type { NativeBuckets } from './native-buckets.ts';
 
 /**
  * A Prometheus metric, rendered by a `Registry`. Names and labels match upstream, because dashboards and alerts depend
@@ -11,6 +12,17 @@ export interface Instrument {
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** Rows of the text format; `suffix` follows the name. */
   rows(): readonly InstrumentRow[] | Promise<readonly InstrumentRow[]>;
+  /** The series of a histogram, for the protobuf format. */
+  histograms?(): readonly HistogramReading[];
+}
+
+export interface HistogramReading {
+  readonly labels: Readonly<Record<string, string>>;
+  /** The cumulative counts of the finite bounds. */
+  readonly buckets: readonly { readonly bound: number; readonly count: number }[];
+  readonly count: number;
+  readonly sum: number;
+  readonly native: NativeBuckets | undefined;
 }
 
 export interface InstrumentRow {
@@ -64,11 +76,16 @@ export function instruments(): readonly Instrument[] {
 export const seriesMax = 10_000;
 const labelLengthMax = 512;
 
+interface Labeled<T> {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly cell: T;
+}
+
 /** Series, keyed by label values. */
 class Cells<T> {
   readonly #names: readonly string[];
   readonly #make: () => T;
-  readonly #cells = new Map<string, { readonly labels: Readonly<Record<string, string>>; readonly cell: T }>();
+  readonly #cells = new Map<string, Labeled<T>>();
   constructor(names: readonly string[], make: () => T) {
     this.#names = names;
     this.#make = make;
@@ -93,8 +110,12 @@ class Cells<T> {
     this.#cells.clear();
   }
 
+  all(): readonly Labeled<T>[] {
+    return [...this.#cells.values()];
+  }
+
   rows(of: (cell: T, labels: Readonly<Record<string, string>>) => readonly InstrumentRow[]): readonly InstrumentRow[] {
-    return [...this.#cells.values()].flatMap(({ cell, labels }) => of(cell, labels));
+    return this.all().flatMap(({ cell, labels }) => of(cell, labels));
   }
 }
 
@@ -150,7 +171,9 @@ export class HistogramSeries {
   /** Observations per bucket, not cumulative. */
   readonly counts: number[];
   sum = 0;
-  constructor(bounds: readonly number[]) {
+  native: NativeBuckets | undefined;
+  constructor(bounds: readonly number[], native?: NativeBuckets) {
+    this.native = native;
     this.#bounds = bounds;
     this.counts = bounds.map(() => 0);
   }
@@ -159,6 +182,7 @@ export class HistogramSeries {
     while (value > (this.#bounds[bucket] as number)) bucket++;
     (this.counts[bucket] as number)++;
     this.sum += value;
+    this.native?.observe(value);
   }
   get count(): number {
     return this.counts.reduce((sum, count) => sum + count, 0);
@@ -171,11 +195,28 @@ export class Histogram implements Instrument {
   readonly type = 'histogram';
   readonly #bounds: readonly number[];
   readonly #cells: Cells<HistogramSeries>;
+  #makeNative: (() => NativeBuckets) | undefined;
   constructor(name: string, help: string, labels: readonly string[] = [], bounds: readonly number[] = requestSeconds) {
     this.name = name;
     this.help = help;
     this.#bounds = [...bounds, Infinity];
-    this.#cells = new Cells(labels, () => new HistogramSeries(this.#bounds));
+    this.#cells = new Cells(labels, () => new HistogramSeries(this.#bounds, this.#makeNative?.()));
+  }
+
+  /** Makes this a native histogram too. Has no effect after the first observation, which its buckets would lack. */
+  addNativeBuckets(make: () => NativeBuckets): void {
+    if (this.#cells.all().some(({ cell }) => cell.count > 0)) return;
+    this.#makeNative = make;
+    for (const { cell } of this.#cells.all()) cell.native = make();
+  }
+  histograms(): readonly HistogramReading[] {
+    return this.#cells.all().map(({ labels, cell: { counts, count, sum, native } }) => {
+      let below = 0;
+      const buckets = this.#bounds
+        .slice(0, -1)
+        .map((bound, index) => ({ bound, count: (below += counts[index] ?? 0) }));
+      return { labels, buckets, count, sum, native };
+    });
   }
 
   observeMs(ms: number, labels: readonly string[] = []): void {

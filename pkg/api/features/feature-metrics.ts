@@ -16,6 +16,7 @@ const stageLabels: Readonly<Partial<Record<GateState, string>>> = {
   betaOff: 'BETA',
   deprecated: 'DEPRECATED',
   deprecatedOff: 'DEPRECATED',
+  lockedOff: 'DEPRECATED',
 };
 
 /** Returns the metrics that report a component's version and feature gates. */

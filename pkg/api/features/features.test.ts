@@ -56,6 +56,7 @@ describe('--feature-gates', () => {
     ['1.36', 'HPAGeneration', true, 'unrecognized feature gate: HPAGeneration'],
     ['1.37', 'SidecarContainers', true, 'unrecognized feature gate: SidecarContainers'],
     ['1.37', 'ClusterTrustBundle', false, 'feature is locked to true'],
+    ['1.37', 'DeclarativeValidationTakeover', true, 'feature is locked to false'],
     ['1.37', 'HostnameOverride', false, 'feature is locked to true'],
   ] as const)('%s rejects %s=%s', (version, name, value, message) => {
     expect(() => read(version, name, value)).toThrow(message);

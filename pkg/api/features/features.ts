@@ -6,8 +6,8 @@ import {
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 
-/** The stage and the default of a gate. `ga` gates are locked. */
-export type GateState = 'alpha' | 'betaOff' | 'beta' | 'ga' | 'deprecated' | 'deprecatedOff' | 'removed';
+/** The stage and the default of a gate. `ga` and `lockedOff` gates are locked. */
+export type GateState = 'alpha' | 'betaOff' | 'beta' | 'ga' | 'deprecated' | 'deprecatedOff' | 'lockedOff' | 'removed';
 
 /** The state of a gate from each version on. The gate does not exist before its first entry. */
 export type GateHistory = Readonly<Partial<Record<KubernetesVersion, GateState>>>;
@@ -21,9 +21,13 @@ export const switchableGates = {
   ExcludeAdmissionWebhookVirtualResources: { '1.37': 'beta' },
   HPAGeneration: { '1.37': 'beta' },
   HPAScaleToZero: { '1.36': 'alpha', '1.37': 'beta' },
+  HugepageAwareEviction: { '1.37': 'beta' },
+  KubeProxyIPVS: { '1.37': 'deprecated' },
   KubeletInUserNamespace: { '1.36': 'alpha', '1.37': 'beta' },
   ManifestBasedAdmissionControlConfig: { '1.36': 'alpha', '1.37': 'beta' },
   MaxUnavailableStatefulSet: { '1.36': 'betaOff', '1.37': 'beta' },
+  MemoryQoS: { '1.36': 'alpha', '1.37': 'beta' },
+  NativeHistograms: { '1.36': 'alpha', '1.37': 'beta' },
   NodeControllerLeaseCircuitBreaker: { '1.37': 'beta' },
   PersistentVolumeClaimUnusedSinceTime: { '1.36': 'alpha', '1.37': 'beta' },
   PodCertificateRequest: { '1.36': 'betaOff', '1.37': 'ga' },

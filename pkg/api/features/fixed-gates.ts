@@ -21,10 +21,6 @@ const rows: readonly { readonly history: GateHistory; readonly names: string }[]
     names: 'DRAWorkloadResourceClaims GenericWorkload PodAndContainerStatsFromCRI PodLevelResourceManagers',
   },
   {
-    history: { '1.36': 'alpha', '1.37': 'beta' },
-    names: 'MemoryQoS NativeHistograms',
-  },
-  {
     history: { '1.36': 'alpha', '1.37': 'removed' },
     names: 'GangScheduling WorkloadAwarePreemption',
   },
@@ -115,9 +111,13 @@ const rows: readonly { readonly history: GateHistory; readonly names: string }[]
     history: { '1.36': 'deprecatedOff' },
     names: `
       AllowDNSOnlyNodeCSR AllowInsecureKubeletCertificateSigningRequests AllowOverwriteTerminationGracePeriodSeconds
-      ChangeContainerStatusOnKubeletRestart DeclarativeValidationTakeover GitRepoVolumeDriver KMSv1
+      ChangeContainerStatusOnKubeletRestart GitRepoVolumeDriver KMSv1
       KubeletRegistrationGetOnExistsOnly SeparateCacheWatchRPC WindowsHostNetwork
     `,
+  },
+  {
+    history: { '1.36': 'deprecatedOff', '1.37': 'lockedOff' },
+    names: 'DeclarativeValidationTakeover',
   },
   {
     history: { '1.37': 'alpha' },
@@ -138,12 +138,8 @@ const rows: readonly { readonly history: GateHistory; readonly names: string }[]
   {
     history: { '1.37': 'beta' },
     names: `
-      EtcdRangeStream HPAOptimizedSelectorStore HugepageAwareEviction NFTablesNetlink WebhookRoundTripLoadBalancing
+      EtcdRangeStream HPAOptimizedSelectorStore NFTablesNetlink WebhookRoundTripLoadBalancing
     `,
-  },
-  {
-    history: { '1.37': 'deprecated' },
-    names: 'KubeProxyIPVS',
   },
 ];
 

@@ -36,7 +36,8 @@ export function readFeatures(
     const state = gateStateIn((isSwitchable(name) ? switchableGates[name] : fixedGates.get(name)) ?? {}, version);
     if (state === undefined) throw invalid(`unrecognized feature gate: ${name}`);
     if (isOnByDefault(state) === value) continue;
-    if (state === 'ga') throw invalid(`cannot set feature gate ${name} to ${text}, feature is locked to true`);
+    if (state === 'ga' || state === 'lockedOff')
+      throw invalid(`cannot set feature gate ${name} to ${text}, feature is locked to ${!value}`);
     if (isSwitchable(name)) overrides[name] = value;
     else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);
   }

@@ -1,9 +1,10 @@
+import { parseAccept } from '../../base/accept-header.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import { withoutTrailingSlashes } from '../../api/text.ts';
 import type { GroupRow, SubresourceRow } from '../../generated/schema-types.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { mediaTypes, negotiate, parseAccept, type Representation } from '../responses/negotiate.ts';
+import { mediaTypes, negotiate, type Representation } from '../responses/negotiate.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { methodNotAllowed, unknownResource } from '../contracts/api-error.ts';
 import type { ResourceTable, ServedResource } from '../resources/served-resource.ts';

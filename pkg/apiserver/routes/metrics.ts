@@ -6,6 +6,9 @@ export const metricsType = 'text/plain; version=0.0.4; charset=utf-8; escaping=u
 export function metricsEndpoint(registry: Registry): RouteHandler {
   return {
     path: '/metrics',
-    answer: async () => ({ kind: 'bytes', status: 200, contentType: metricsType, body: await registry.metrics() }),
+    answer: async ({ headers }) => {
+      const page = await registry.negotiate(headers['accept'] as string | undefined);
+      return { kind: 'bytes', status: 200, ...(page ?? { contentType: metricsType, body: await registry.metrics() }) };
+    },
   };
 }

@@ -3,7 +3,7 @@ import { must } from '../../base/assert.ts';
 import { httpDateAfter } from '../../base/http-date.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { parseAccept } from '../responses/negotiate.ts';
+import { parseAccept } from '../../base/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';

@@ -197,6 +197,14 @@ function promised(durations: Histogram): Instrument {
     name: 'apiserver_request_sli_duration_seconds',
     help: durations.help,
     type: durations.type,
+    histograms: () =>
+      durations
+        .histograms()
+        .flatMap(({ labels: { dry_run: dryRun, ...labels }, buckets, ...rest }) =>
+          dryRun === ''
+            ? [{ ...rest, labels, buckets: buckets.filter(({ bound }) => bound >= promisedSecondsMin) }]
+            : [],
+        ),
     rows: () =>
       durations
         .rows()
