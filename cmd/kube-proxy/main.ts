@@ -3,6 +3,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { availableParallelism, hostname, networkInterfaces } from 'node:os';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import type { IpFamily } from '../../pkg/api/addresses.ts';
+import { readEmulatedVersion } from '../../pkg/api/features/emulated-version.ts';
+import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
+import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { acceptedRows, checkAccepted } from '../../pkg/base/accepted-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
@@ -22,6 +25,7 @@ import { runSystemCommand } from '../../pkg/iptables/iptables.ts';
 import { healthReport } from '../../pkg/proxy/health-report.ts';
 import { applyKernelValues, kernelValues, withKernelsOwn } from '../../pkg/proxy/kernel-settings.ts';
 import { Proxy } from '../../pkg/proxy/proxy.ts';
+import { proxyFeatures } from '../../pkg/proxy/proxy-features.ts';
 import { serviceKeyOf } from '../../pkg/proxy/service-ports.ts';
 import { parseConfiguration, proxySettings } from '../../pkg/proxy/settings.ts';
 import { acceptedFlags, optionRows, withFlags } from './options.ts';
@@ -53,7 +57,12 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   const { settings: read, warnings } = readSettings(options);
   const settings = withKernelsOwn(read);
   const logger = createLogger('kube-proxy', settings.verbosity >= 4 ? 'debug' : 'info');
-  for (const warning of [...warnings, ...checkAccepted(acceptedFlags, options)])
+  const { features, warnings: gateWarnings } = proxyFeatures(
+    new Map([...settings.featureGates, ...options.map('feature-gates')]),
+    settings.mode,
+    readEmulatedVersion(options.list('emulated-version')),
+  );
+  for (const warning of [...warnings, ...gateWarnings, ...checkAccepted(acceptedFlags, options)])
     logger.warn({ warning }, 'configuration');
   if (options.bool('cleanup')) {
     await removeAllRules(settings, options.string('iptables-backend'));
@@ -62,6 +71,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   }
   if (settings.kubeconfig === '')
     throw new OptionError('--kubeconfig is required (or clientConnection.kubeconfig in --config)');
+  const registry = createRegistry(featureMetrics(features), await loadMetricsFormat(features));
   const clock = new SystemClock();
   const deps = { clock, random: new SystemRandom(), logger };
   const client = connectClient({ ...loadKubeconfig(settings.kubeconfig), userAgent: 'kube-proxy' }, deps);
@@ -75,11 +85,10 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
     { indexes: { service: (slice) => [serviceKeyOf(slice)] } },
     deps,
   );
-  const registry = createRegistry();
   const { families, writerOf, backend } = await ruleWriters(settings, options.string('iptables-backend'));
   const proxyOf = (family: IpFamily): Proxy =>
     new Proxy(
-      { nodeName, family, settings },
+      { nodeName, family, settings, features },
       {
         services: serviceInformer,
         slices: sliceInformer,

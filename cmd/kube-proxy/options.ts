@@ -1,5 +1,6 @@
 import type { AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
+import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */
@@ -125,7 +126,6 @@ export const acceptedFlags: AcceptedFlags = {
     ['bind-address-hard-fail', 'bool', 'false', 'the process always exits when a port cannot be bound'],
     ['boot-id-file', 'string', '/proc/sys/kernel/random/boot_id', notNeeded],
     ['config-sync-period', 'duration', '15m0s', 'the cache is updated by watches'],
-    ['feature-gates', 'string', '', 'feature gates keep their defaults'],
     ['kube-api-burst', 'int', '10', notNeeded],
     ['kube-api-qps', 'float', '5', notNeeded],
     ['kube-api-content-type', 'string', 'application/vnd.kubernetes.protobuf', 'the client always uses JSON'],
@@ -154,6 +154,16 @@ export const optionRows: readonly OptionRow[] = [
   ...fieldFlags.map(
     ([name, type, , description]): OptionRow => ({ name, type, description, ...(name === 'v' && { short: 'v' }) }),
   ),
+  {
+    name: 'feature-gates',
+    type: 'map',
+    description: 'Feature gates, as NAME=true|false. A gate that kube-proxy does not check causes a warning.',
+  },
+  {
+    name: 'emulated-version',
+    type: 'list',
+    description: `Coxswain only: Kubernetes version to run as, ${kubernetesVersions.join(' or ')}. Defaults to ${defaultKubernetesVersion}.`,
+  },
   {
     name: 'iptables-backend',
     type: 'string',

@@ -1,3 +1,4 @@
+import { defaultFeatures, type Features } from '../api/features/features.ts';
 import type { ServicePortModel } from './service-model.ts';
 
 /** Matches the original destination and the reply source in a line of `conntrack -L`. */
@@ -6,16 +7,22 @@ const tuple = /\bdst=(\S+) sport=\d+ dport=(\d+).*? src=(\S+) dst=\S+ sport=(\d+
 /**
  * Returns the `conntrack` arguments that delete stale UDP flows: those to backends that no longer serve, and those that
  * started while the Service had no backend. Otherwise the kernel keeps routing them the old way for as long as the
- * client sends. `listing` is the output of `conntrack -L -p udp`.
+ * client sends. `listing` is the output of `conntrack -L -p udp`. Before 1.37, a Service without backends keeps its
+ * flows.
  */
-export function staleFlows(listing: string, ports: readonly ServicePortModel[]): readonly (readonly string[])[] {
+export function staleFlows(
+  listing: string,
+  ports: readonly ServicePortModel[],
+  features: Features = defaultFeatures,
+): readonly (readonly string[])[] {
   const serving = new Map<string, ReadonlySet<string>>();
   for (const port of ports) {
-    if (port.protocol !== 'UDP' || port.serving.length === 0) continue;
+    if (port.protocol !== 'UDP' || (port.serving.length === 0 && !features.atLeast('1.37'))) continue;
     const backends = new Set(port.serving);
     for (const ip of [port.clusterIp, ...port.externalIps, ...port.loadBalancerIps])
       serving.set(`${ip}:${port.port}`, backends);
-    if (port.nodePort !== 0) serving.set(`:${port.nodePort}`, backends);
+    // A node port matches any address, so without backends it would match all unrelated flows to that port.
+    if (port.nodePort !== 0 && backends.size > 0) serving.set(`:${port.nodePort}`, backends);
   }
   const commands = new Map<string, readonly string[]>();
   for (const line of listing.split('\n')) {

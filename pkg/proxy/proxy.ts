@@ -7,6 +7,7 @@ import type { StepRecorder } from '../base/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
 import { ipFamily, type IpFamily } from '../api/addresses.ts';
+import type { Features } from '../api/features/features.ts';
 import type { Node, Service } from '../generated/types/core-v1.ts';
 import type { EndpointSlice } from '../generated/types/discovery-v1.ts';
 import type { CommandRunner } from '../iptables/iptables.ts';
@@ -43,6 +44,7 @@ export interface ProxyOptions {
   /** One proxy handles one address family. */
   readonly family: IpFamily;
   readonly settings: ProxySettings;
+  readonly features?: Features;
 }
 
 const triggerAnnotation = 'endpoints.kubernetes.io/last-change-trigger-time';
@@ -282,7 +284,7 @@ export class Proxy implements Runnable {
   async #dropStaleFlows({ came }: PortChanges): Promise<void> {
     if (!came.some(({ protocol }) => protocol === 'UDP')) return;
     const listing = await this.#conntrack(['-L', '-p', 'udp']);
-    for (const command of staleFlows(listing, this.#ports.all)) await this.#conntrack(command);
+    for (const command of staleFlows(listing, this.#ports.all, this.#config.features)) await this.#conntrack(command);
   }
 
   async #conntrack(command: readonly string[]): Promise<string> {

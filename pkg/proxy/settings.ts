@@ -17,6 +17,7 @@ export interface ProxySettings {
   readonly healthzBindAddress: string;
   readonly metricsBindAddress: string;
   readonly mode: string;
+  readonly featureGates: ReadonlyMap<string, string>;
   readonly clusterCidrs: readonly string[];
   readonly detectLocal: DetectLocal;
   readonly nodePortAddresses: readonly string[];
@@ -179,6 +180,7 @@ export function proxySettings(source: JsonObject): {
     healthzBindAddress: fields.listener('healthzBindAddress', { address: '0.0.0.0', port: 10_256 }),
     metricsBindAddress: fields.listener('metricsBindAddress', { address: '127.0.0.1', port: 10_249 }),
     mode,
+    featureGates: new Map(Object.entries(source['featureGates'] ?? {}).map(([name, isOn]) => [name, String(isOn)])),
     clusterCidrs: fields
       .text('clusterCIDR')
       .split(',')

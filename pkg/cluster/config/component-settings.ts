@@ -28,8 +28,11 @@ export interface ComponentSettings {
   readonly extraArgs?: readonly ComponentArg[] | undefined;
 }
 
-/** The components that take feature gates. etcd and kube-proxy have none. */
+/** The components that take all feature gates. etcd has none. */
 const withGates: readonly ComponentName[] = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'];
+
+/** kube-proxy gets only its own gates, because a flag makes its DaemonSet roll out again. */
+const proxyGates: readonly string[] = ['KubeProxyIPVS', 'NativeHistograms'];
 
 /** API versions that a gate needs. Without them, components would wait forever for a resource that is not served. */
 const versionsOfGates: Readonly<Record<string, string>> = {
@@ -47,12 +50,15 @@ export function argsOf(
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
   const gates = Object.entries(featureGates);
   const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? (versionsOfGates[name] ?? []) : [])))];
+  const own = gates.filter(
+    ([name]) => withGates.includes(component) || (component === 'kube-proxy' && proxyGates.includes(name)),
+  );
   return [
     ...(component === 'kube-apiserver'
       ? versions.map((api) => ({ name: 'runtime-config', value: `${api}=true` }))
       : []),
-    ...(gates.length > 0 && withGates.includes(component)
-      ? [{ name: 'feature-gates', value: gates.map(([name, isOn]) => `${name}=${isOn}`).join(',') }]
+    ...(own.length > 0
+      ? [{ name: 'feature-gates', value: own.map(([name, isOn]) => `${name}=${isOn}`).join(',') }]
       : []),
     ...extraArgs
       .filter((arg) => arg.component === component && (arg.node === undefined || arg.node === node))

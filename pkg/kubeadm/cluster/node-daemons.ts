@@ -1,5 +1,8 @@
 import { stringify } from 'yaml';
+import { emulatedVersionFlags } from '../../base/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
+import type { DaemonSet } from '../../generated/types/apps-v1.ts';
+import { versionOf } from '../config/cluster-version.ts';
 import { overDefaults } from '../config/defaults.ts';
 import { commonEndpoint, type ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { controlPlaneImage } from '../plan/images.ts';
@@ -105,13 +108,31 @@ function daemon(row: NodeDaemon): readonly JsonObject[] {
   ];
 }
 
-/** A DaemonSet that tolerates every taint. */
-export function kubeProxyObjects(node: ControlPlaneNode, given: JsonObject = {}): readonly JsonObject[] {
+const kubeProxyCommand = [
+  'coxswain',
+  'kube-proxy',
+  '--config=/var/lib/kube-proxy/config.conf',
+  '--hostname-override=$(NODE_NAME)',
+];
+
+/** Returns the flags that were added to the command of a kube-proxy DaemonSet. */
+export function addedProxyFlags(daemonSet: DaemonSet | undefined): readonly string[] {
+  return (daemonSet?.spec?.template.spec?.containers[0]?.command ?? []).filter(
+    (word) => word.startsWith('--') && !kubeProxyCommand.includes(word) && !word.startsWith('--emulated-version='),
+  );
+}
+
+/** A DaemonSet that tolerates every taint. `flags` are added to its command. */
+export function kubeProxyObjects(
+  node: ControlPlaneNode,
+  given: JsonObject = {},
+  flags: readonly string[] = [],
+): readonly JsonObject[] {
   return daemon({
     name: 'kube-proxy',
     image: controlPlaneImage(node.cluster),
     labels: { 'k8s-app': 'kube-proxy' },
-    command: ['coxswain', 'kube-proxy', '--config=/var/lib/kube-proxy/config.conf', '--hostname-override=$(NODE_NAME)'],
+    command: [...kubeProxyCommand, ...emulatedVersionFlags(versionOf(node.cluster)), ...flags],
     config: {
       'config.conf': stringify(kubeProxyConfiguration(node, given), { compat: 'yaml-1.1' }),
       'kubeconfig.conf': podKubeconfig(node),

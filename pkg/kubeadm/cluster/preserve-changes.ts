@@ -66,10 +66,11 @@ export function kubeProxyAddon(
   given: JsonObject,
   patches: Patches,
   printLine: (line: string) => void,
+  flags: readonly string[] = [],
 ): readonly JsonObject[] {
   if (patches.has('kubeproxydaemonset') && !isAtLeast(versionOf(node.cluster), '1.37'))
     throw new KubeadmError('bad-input', 'the patch target kubeproxydaemonset needs Kubernetes 1.37 or later');
-  return kubeProxyObjects(node, given).map((object) =>
+  return kubeProxyObjects(node, given, flags).map((object) =>
     object['kind'] === 'DaemonSet' ? patches.apply('kubeproxydaemonset', object, printLine) : object,
   );
 }

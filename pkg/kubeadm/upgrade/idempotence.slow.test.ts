@@ -19,6 +19,7 @@ import { ClusterSession, parseCluster } from '../cluster/session.ts';
 import { defaultTimeouts } from '../config/defaults.ts';
 import { clusterText } from '../config/print.ts';
 import { manifestFile } from '../control-plane/static-pods.ts';
+import { kubeProxyObjects } from '../cluster/node-daemons.ts';
 import { runPhases } from '../phases/phase.ts';
 import { createCertificate } from '../../pki/certificates.ts';
 import { leafLifetime, readCa, writePair } from '../pki/certificates.ts';
@@ -212,6 +213,20 @@ test('add-ons are upgraded only after every control plane node', async () => {
   expect(Object.keys(simulated.objects())).toEqual(
     expect.arrayContaining(Object.keys(before).filter((key) => !key.endsWith('-m2'))),
   );
+  simulated.end();
+});
+
+test("an upgrade changes kube-proxy's version, and keeps the flags that were added to it", async () => {
+  const simulated = await initializedNode();
+  const context = await contextOf(simulated, new FaultyRun(simulated.folder));
+  const command = (): unknown =>
+    simulated.server.get(daemonSets, kubeSystem('kube-proxy'))?.spec?.template.spec?.containers[0]?.command?.slice(4);
+  await context.session.apply(kubeProxyObjects(context.node, {}, ['--proxy-mode=nftables']));
+  const node = { ...context.node, cluster: { ...context.node.cluster, kubernetesVersion: 'v1.37.0' } };
+  await runPhases(upgradeApplyPhases, { ...context, node }, { only: ['addon/kube-proxy'] });
+  expect(command()).toEqual(['--emulated-version=1.37', '--proxy-mode=nftables']);
+  await runPhases(upgradeApplyPhases, context, { only: ['addon/kube-proxy'] });
+  expect(command()).toEqual(['--proxy-mode=nftables']);
   simulated.end();
 });
 

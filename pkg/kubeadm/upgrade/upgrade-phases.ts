@@ -5,6 +5,7 @@ import { configMaps, daemonSets, deployments, nodes, pods } from '../../client/r
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { bootstrapRbac, kubeadmConfigObjects, kubeletConfigObjects } from '../cluster/cluster-objects.ts';
+import { addedProxyFlags } from '../cluster/node-daemons.ts';
 import { dnsAddon, isClass, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
@@ -159,7 +160,10 @@ const addon: UpgradePhase = {
         if (node.cluster.proxy.disabled === true || !(await mayUpgradeAddOns(context))) return;
         if (!(await isInstalled('kube-proxy', context))) return;
         const present = readYaml(await session.configMap('kube-proxy', 'config.conf')) as JsonObject;
-        await session.apply(kubeProxyAddon(node, present, patches, printLine));
+        const running = await session.find(daemonSets, { namespace: 'kube-system', name: 'kube-proxy' });
+        // A patch adds its flags again.
+        const flags = patches.has('kubeproxydaemonset') ? [] : addedProxyFlags(running);
+        await session.apply(kubeProxyAddon(node, present, patches, printLine, flags));
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { Service } from '../../generated/types/core-v1.ts';
 import type { Endpoint, EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { isServiceChain, serviceChains } from './chain-names.ts';
+import { Features } from '../../api/features/features.ts';
 import { staleFlows } from '../conntrack.ts';
 import { nothingApplied, ruleDelta } from './delta.ts';
 import type { RenderOptions } from '../render-options.ts';
@@ -308,6 +309,12 @@ describe('conntrack', () => {
     ]);
     // No other backend can serve the flow.
     expect(staleFlows(listing, udp([]))).toEqual([]);
+  });
+
+  test('from 1.37 on, deletes the flows of a Service without backends, except at its node port', () => {
+    const listing = [flow('10.96.0.7', '172.16.1.2'), flow('192.0.2.1', '192.0.2.1')].join('\n');
+    const ports = udp([]).map((port) => ({ ...port, nodePort: 53 }));
+    expect(staleFlows(listing, ports, new Features('1.37'))).toEqual([deleted('172.16.1.2')]);
   });
 
   test('keeps a flow to a terminating backend only while it is serving', () => {

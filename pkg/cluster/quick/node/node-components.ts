@@ -77,6 +77,8 @@ export function startNode(
       client('kube-proxy'),
       `--hostname-override=${name}`,
       `--cluster-cidr=${podNetworkCidr}`,
+      '--proxy-mode=iptables',
+      ...emulatedVersionFlags(kubernetesVersion),
       ...extra('kube-proxy'),
     ]),
   ];
