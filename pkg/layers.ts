@@ -109,7 +109,7 @@ const kubelet: Readonly<Record<string, PackageRule>> = {
     'pkg/pki',
   ),
   'pkg/kubelet/volumes': kubeletPart(
-    'certificates images observed cluster plugins pod contracts',
+    'certificates images observed cluster plugins pod contracts host',
     'pkg/client',
     'pkg/cri/client',
   ),
@@ -359,7 +359,9 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
       'pkg/apiserver/contracts',
       'pkg/apiserver/outgoing',
       'pkg/addons/metrics-server',
-      ...['cluster', 'contracts', 'images', 'pod', 'probes', 'runtime', 'volumes'].map((name) => `pkg/kubelet/${name}`),
+      ...['certificates', 'cluster', 'contracts', 'images', 'pod', 'probes', 'runtime', 'volumes'].map(
+        (name) => `pkg/kubelet/${name}`,
+      ),
     ],
   },
   'pkg/embedded/saved-file': { layer: 2, uses: ['pkg/base'] },

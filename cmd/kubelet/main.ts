@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import path from 'node:path';
+import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
 import { SystemClock, type Clock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
@@ -171,11 +172,23 @@ function thisHost(options: Options, config: KubeletSettings, nodeName: string, l
   };
 }
 
+async function seLinuxLabels({ features }: KubeletSettings): Promise<KubeletDeps['seLinux']> {
+  if (!existsSync('/sys/fs/selinux/enforce')) return undefined;
+  const { readSeLinuxHost } = await import('../../pkg/kubelet/host/selinux.ts');
+  const { SeLinuxLabels } = await import('../../pkg/kubelet/volumes/selinux-labels.ts');
+  const host = await readSeLinuxHost();
+  return host && new SeLinuxLabels(host, features);
+}
+
 async function run(options: Options, logger: Logger, signal: AbortSignal): Promise<void> {
   const config = settings(options, logger);
   for (const { field, why } of fieldsWithoutEffect(config.source))
     logger.warn({ field, why }, 'ignoring unsupported kubelet configuration field');
+  // The headers can hold credentials.
+  const { staticPodURLHeader: _, ...shown } = config.source;
+  if (config.features.atLeast('1.37')) logger.info({ config: JSON.stringify(shown) }, 'Effective KubeletConfiguration');
   if (config.protectKernelDefaults) assertKernelFlags((flag) => readFileSync(`/proc/sys/${flag}`, 'utf8'));
+  const metricsFormat = await loadMetricsFormat(config.features);
   const clock = new SystemClock();
   const random = new SystemRandom();
   const rootDir = options.string('root-dir');
@@ -199,6 +212,8 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   const kubelet = new Kubelet({
     ...thisHost(options, config, node.name, logger),
     settings: config,
+    metricsFormat,
+    seLinux: await seLinuxLabels(config),
     identity: node,
     addresses,
     rootDir,

@@ -10,7 +10,7 @@ import type { ClaimUsage } from './volumes/volume-usage.ts';
 
 /** The metrics of /metrics, with upstream's names if they exist there. */
 export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly ClaimUsage[]>): Registry {
-  const registry = createRegistry();
+  const registry = createRegistry([], kubelet.deps.metricsFormat);
   const one = (labels: Reading['labels']) => (): readonly Reading[] => [{ labels, value: 1 }];
   const containers = (): readonly string[] =>
     kubelet.parts.cache
@@ -57,6 +57,20 @@ export function kubeletMetrics(kubelet: Kubelet, claims: () => Promise<readonly 
     ),
     ...volumeGauges(claims),
   );
+  const { cgroups } = kubelet.parts;
+  if (kubelet.deps.settings.memoryQos !== undefined)
+    registry.register(
+      gauge(
+        'kubelet_memory_qos_node_memory_min_bytes',
+        'Memory of Guaranteed pods that is protected with memory.min, in bytes.',
+        () => cgroups.protection.memoryMinBytes,
+      ),
+      gauge(
+        'kubelet_memory_qos_node_memory_low_bytes',
+        'Memory of Burstable pods that is protected with memory.low, in bytes.',
+        () => cgroups.protection.memoryLowBytes,
+      ),
+    );
   const { podCertificates } = kubelet.parts.certificates;
   if (podCertificates !== undefined)
     registry.register(

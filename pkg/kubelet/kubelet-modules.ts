@@ -28,7 +28,8 @@ import { PodAllocations } from './placement/pod-allocations.ts';
 import { PodPlacement } from './placement/pod-placement.ts';
 import { PluginRegistry } from './plugins/plugin-registry.ts';
 import { parseResolvConf } from './pod/dns.ts';
-import { milliCpu, type ResourceRules } from './pod/resources.ts';
+import { containerMemoryQos } from './pod/memory-qos.ts';
+import { cpuSharesMin, memoryBytes, milliCpu, type ResourceRules } from './pod/resources.ts';
 import { runningContainers } from './pod/runtime-state.ts';
 import { swapShareBytes } from './pod/swap.ts';
 import { Prober } from './probes/prober.ts';
@@ -119,6 +120,15 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
   assertUsableCgroups(tree, settings);
   assertUsableSwap(hostInfo, settings);
   const { allocatable } = nodeResources(settings, hostInfo);
+  const hasV2 = tree.version === 2 && settings.cgroupsPerQos;
+  const memoryQos = settings.memoryQos && {
+    ...settings.memoryQos,
+    allocatableBytes: memoryBytes(allocatable),
+    wholePages: (bytes: number) =>
+      tree.kept({ cpuShares: cpuSharesMin, cpuQuotaUs: 0, memoryBytes: bytes }).memoryBytes,
+  };
+  if (!hasV2 && (memoryQos?.isTiered === true || memoryQos?.throttlingFactor !== undefined))
+    logger.warn({}, 'memoryThrottlingFactor and memoryReservationPolicy have no effect without cgroup v2');
   const cgroups = new PodCgroups(
     tree,
     {
@@ -127,6 +137,8 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
       cpuQuota: settings.cpuCfsQuota,
       pidsLimit: settings.podPidsLimit,
       swap: settings.limitedSwap,
+      memoryQos: hasV2 ? memoryQos : undefined,
+      resetsProtection: hasV2 && (memoryQos !== undefined || settings.features.atLeast('1.37')),
     },
     clock,
   );
@@ -256,6 +268,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     mounter,
     clock,
     logger: deps.logger,
+    seLinux: deps.seLinux,
     onChange: (inUse) => agent.volumesChanged(inUse),
     isReported: (name) => agent.reportsInUse(name),
     events,
@@ -272,6 +285,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
   });
   const volumes = new PodVolumes({
     ...deps,
+    features: deps.settings.features,
     certificates,
     objects,
     images: imageVolumes,
@@ -328,7 +342,9 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
   const { cri, clock, settings, hostInfo, rootDir, cgroups: tree } = deps;
   const { cgroups, cache, stopping, prober, devices } = below;
   const swap = { memoryBytes: hostInfo.memoryBytes, swapBytes: swapForPodsBytes(deps) };
+  const { memoryQos } = cgroups;
   const rules: ResourceRules = {
+    memoryQos: memoryQos && ((pod, container, amounts) => containerMemoryQos(pod, container, amounts, memoryQos)),
     memoryCapacityBytes: hostInfo.memoryBytes,
     cpuQuota: settings.cpuCfsQuota,
     oomGroup: tree.version === 2 && !settings.singleProcessOomKill,

@@ -7,6 +7,7 @@ import { HealthServer } from '../base/health-server.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
+import type { Registry } from '../base/registry.ts';
 import type { Kubelet } from './kubelet.ts';
 import { signedPair } from './node/serving-rotation.ts';
 import type { RuntimeContainer } from './pod/runtime-state.ts';
@@ -84,8 +85,13 @@ async function servingPair(kubelet: Kubelet, { certDir, clock }: ServerPaths): P
 function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: HealthMetrics): ServerView {
   const { workers, cache, prober } = kubelet.parts;
   const rates = new CpuRates();
-  let metrics: Promise<{ metrics(): Promise<string> }> | undefined;
+  let metrics: Promise<Registry> | undefined;
   const usage = new KubeletUsage(kubelet, clock, kubelet.deps.settings.volumeStatsMs);
+  // Loaded on demand: many nodes are never scraped.
+  const registry = (): Promise<Registry> =>
+    (metrics ??= import('./kubelet-metrics.ts').then(({ kubeletMetrics }) =>
+      kubeletMetrics(kubelet, async () => usage.claims()),
+    ));
   const containers = (): readonly RuntimeContainer[] => cache.all().flatMap((state) => state.containers);
   const startedMs = (): ReadonlyMap<string, number> =>
     new Map(containers().map(({ id, startedAtNs }) => [id, startedAtNs / 1e6]));
@@ -100,14 +106,10 @@ function serverView(kubelet: Kubelet, { clock, logger }: ServerPaths, counts: He
       counts.record('healthz', 'pleg', problem === undefined);
       return problem;
     },
+    checksMethods: kubelet.deps.settings.features.atLeast('1.37'),
+    negotiateMetrics: async (accept) => (await registry()).negotiate(accept),
     metrics: {
-      '': async () => {
-        // Loaded on demand: many nodes are never scraped.
-        metrics ??= import('./kubelet-metrics.ts').then(({ kubeletMetrics }) =>
-          kubeletMetrics(kubelet, async () => usage.claims()),
-        );
-        return (await metrics).metrics();
-      },
+      '': async () => (await registry()).metrics(),
       resource: async () => {
         try {
           return resourceMetrics(await usage.resources(), startedMs());

@@ -264,7 +264,7 @@ export class KubeletUsage {
 
   async #node(): Promise<NodeUsage> {
     const { hostInfo, rootDir, identity, cgroups, usage, settings } = this.#kubelet.deps;
-    const hugePages = settings.features.atLeast('1.37') ? hostInfo.hugePages : undefined;
+    const hugePages = settings.features.enabled('HugepageAwareEviction') ? hostInfo.hugePages : undefined;
     const { capacityBytes, availableBytes, inodes, freeInodes } = usage.diskUse(rootDir);
     const { cpuNs, memoryBytes: usageBytes, ...memory } = await cgroups.usage('/');
     const nowMs = this.#clock.nowMs();

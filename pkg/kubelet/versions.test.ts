@@ -5,6 +5,7 @@ import path from 'node:path';
 import { decodeMessage } from '../api/codec/codec.ts';
 import { Features } from '../api/features/features.ts';
 import { SystemClock } from '../base/clock.ts';
+import { events, nodes } from '../client/resources.ts';
 import { until } from '../client/testing/until.ts';
 import type { GetPodResponse, ListPodsResponse, WatchPodsEvent } from '../generated/grpc/kubelet.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
@@ -15,6 +16,7 @@ import { runHook } from './runtime/hooks.ts';
 import { fieldsWithoutEffect } from './settings/config-fields.ts';
 import { settingsFrom } from './settings/config.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
+import { prepareHostPath } from './volumes/host-path.ts';
 
 const system = new SystemClock();
 
@@ -28,9 +30,18 @@ test('feature gates default by version, and gates of other components cause a wa
   expect(() => settingsFrom({ featureGates: { PodCertificateRequest: false } }, '1.37')).toThrow('locked to true');
 });
 
-test('1.37 has no default memoryThrottlingFactor, and rejects one', () => {
-  expect(settingsFrom({}, '1.37').source).not.toHaveProperty('memoryThrottlingFactor');
-  expect(() => settingsFrom({ memoryThrottlingFactor: 0.8 }, '1.37')).toThrow('memory throttling is not supported');
+test.each([
+  ['1.36', __filename, `failed: ${__filename} is not a directory`],
+  ['1.37', __filename, `failed: ${__filename} is not a directory, it's a File`],
+  [
+    '1.37',
+    `${__dirname}/no`,
+    `failed, ${__dirname}/no is not a directory, unable to determine its type: path "${__dirname}/no" does not exist`,
+  ],
+] as const)('the hostPath error of %s, case %#', async (version, file, message) => {
+  await expect(prepareHostPath({ path: file, type: 'Directory' }, new Features(version))).rejects.toMatchObject({
+    message: `hostPath type check ${message}`,
+  });
 });
 
 test('the node info follows the version', () => {
@@ -81,6 +92,51 @@ describe('a running kubelet', () => {
     rig.run('web', { securityContext: { sysctls: [{ name: 'net.ipv4.tcp_notsent_lowat', value: '16384' }] } });
     await rig.until('the pod is not pending', () => rig.pod('web')?.status?.phase !== 'Pending');
     expect(rig.pod('web')?.status?.phase).toBe(phase);
+  });
+
+  test.each([
+    ['1.36', '67108864Ki', false],
+    ['1.37', '68719476736', true],
+  ] as const)('of %s reports the disk as %s, and node events with the UID: %s', async (version, disk, hasUid) => {
+    rig.version = version;
+    await rig.start();
+    await rig.until('the node has an event', () => rig.events.includes('Starting: Starting kubelet.'));
+    const node = rig.server.get(nodes, 'w1');
+    expect(node?.status?.capacity?.['ephemeral-storage']).toBe(disk);
+    expect(rig.server.all(events)[0]?.involvedObject.uid).toBe(hasUid ? node?.metadata.uid : 'w1');
+  });
+
+  test.each([
+    ['1.36', undefined],
+    ['1.37', 'no pod sandbox exists'],
+  ] as const)('of %s explains a missing sandbox with: %s', async (version, message) => {
+    rig.version = version;
+    await rig.start();
+    rig.run('web', { volumes: [{ name: 'v', configMap: { name: 'missing', items: [] } }] });
+    const condition = () =>
+      rig.pod('web')?.status?.conditions?.find(({ type }) => type === 'PodReadyToStartContainers');
+    await rig.until('the pod has a status', () => condition() !== undefined);
+    expect(condition()?.message).toBe(message);
+  });
+
+  test.each([
+    ['1.36', true],
+    ['1.37', false],
+  ] as const)('of %s reports a missing pull secret before a pull has failed: %s', async (version, isEarly) => {
+    rig.version = version;
+    await rig.start();
+    const isReported = (): boolean => rig.events.some((event) => event.startsWith('FailedToRetrieveImagePullSecret'));
+    const spec = {
+      imagePullSecrets: [{ name: 'missing' }],
+      containers: [{ name: 'c', image: 'busybox:1', imagePullPolicy: 'Always' }],
+    } as const;
+    rig.run('web', spec);
+    await rig.until('the container has started', () => rig.events.some((event) => event.startsWith('Started')));
+    expect(isReported()).toBe(isEarly);
+    rig.runtime.fails = (call) => call === 'pullImage';
+    rig.run('other', spec);
+    await rig.until('the pull has failed', () => rig.events.includes('Failed: Error: ErrImagePull'));
+    await rig.until('the Secret is reported', isReported);
   });
 
   test('of 1.37 serves the Pods API', async () => {

@@ -126,6 +126,8 @@ export interface Mount {
   readonly host_path: string;
   readonly readonly?: boolean;
   readonly propagation?: MountPropagation;
+  /** Gives all files below host_path the container's SELinux label. */
+  readonly selinux_relabel?: boolean;
   /** Mounts this image instead of host_path. Older runtimes ignore this field. */
   readonly image?: ImageSpec;
   readonly image_sub_path?: string;

@@ -84,6 +84,14 @@ test.each([
   expect(readFileSync(path.join(root, 'memory/kubepods', file), 'utf8')).toBe('0');
 });
 
+test('writes the files of Memory QoS', async () => {
+  const cgroups = tree(['memory', 'cgroup2', 'rw']);
+  mkdirSync(path.join(root, 'memory/kubepods'));
+  await cgroups.set('/kubepods', { memoryMinBytes: 0, memoryLowBytes: 4096, memoryHighBytes: 0 });
+  const read = (name: string): string => readFileSync(path.join(root, `memory/kubepods/memory.${name}`), 'utf8');
+  expect(['min', 'low', 'high'].map(read)).toEqual(['0', '4096', 'max']);
+});
+
 test('re-enables swap that a previous kubelet disabled', async () => {
   const cgroups = tree(['memory', 'cgroup2', 'rw']);
   mkdirSync(path.join(root, 'memory/kubepods'));

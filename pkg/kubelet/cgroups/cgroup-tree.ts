@@ -16,6 +16,12 @@ export interface CgroupLimits {
   readonly cpuPeriodUs?: number;
   /** 0: no limit. */
   readonly memoryBytes?: number;
+  /** Memory that is never reclaimed; v2 only. */
+  readonly memoryMinBytes?: number;
+  /** Memory that is reclaimed last; v2 only. */
+  readonly memoryLowBytes?: number;
+  /** The usage at which processes are throttled, or 0 for none; v2 only. */
+  readonly memoryHighBytes?: number;
   readonly pidsMax?: number;
   /** Disables swap for the cgroup and its future children. `false` re-enables it, which requires v2. */
   readonly noSwap?: boolean;
@@ -389,6 +395,9 @@ function filesV2(limits: CgroupLimits): readonly (readonly [string, string, stri
     ]);
   if (limits.memoryBytes !== undefined)
     files.push(['', 'memory.max', limits.memoryBytes === 0 ? 'max' : String(limits.memoryBytes)]);
+  if (limits.memoryMinBytes !== undefined) files.push(['', 'memory.min', String(limits.memoryMinBytes)]);
+  if (limits.memoryLowBytes !== undefined) files.push(['', 'memory.low', String(limits.memoryLowBytes)]);
+  if (limits.memoryHighBytes !== undefined) files.push(['', 'memory.high', String(limits.memoryHighBytes || 'max')]);
   if (limits.pidsMax !== undefined) files.push(['', 'pids.max', String(limits.pidsMax)]);
   if (limits.noSwap !== undefined) files.push(['', 'memory.swap.max', limits.noSwap ? '0' : 'max']);
   return files;

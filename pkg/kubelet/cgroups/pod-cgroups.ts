@@ -3,6 +3,7 @@ import type { Clock } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { cgroupWork } from '../contracts/instruments.ts';
 import { podUid } from '../contracts/labels.ts';
+import { type MemoryProtection, memoryProtection, type MemoryQosRules, podMemoryHighBytes } from '../pod/memory-qos.ts';
 import { cpuPeriodUs, cpuQuotaUs, cpuShares, cpuSharesMin, podResources } from '../pod/resources.ts';
 import type { CgroupTree, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
@@ -63,6 +64,14 @@ export class PodCgroups {
   readonly #swap: boolean;
   #limitsSwap = false;
   readonly #burstableMilli = new Map<string, number>();
+  /** Undefined if Memory QoS is not enforced. */
+  readonly memoryQos: MemoryQosRules | undefined;
+  readonly #resetsProtection: boolean;
+  /** The Memory QoS settings that were written, by pod UID. */
+  readonly #protections = new Map<string, MemoryProtection>();
+  readonly #highBytes = new Map<string, number>();
+  /** Serializes the writes of the totals, so that the last one wins. */
+  #protecting: Promise<void> = Promise.resolve();
   constructor(
     tree: Cgroups,
     options: {
@@ -73,6 +82,9 @@ export class PodCgroups {
       readonly pidsLimit: number;
       /** Whether containers can have swap. */
       readonly swap: boolean;
+      readonly memoryQos?: MemoryQosRules | undefined;
+      /** Whether to remove the memory protection that an earlier kubelet may have set. */
+      readonly resetsProtection?: boolean;
     },
     clock: Clock,
   ) {
@@ -83,6 +95,8 @@ export class PodCgroups {
     this.#cpuQuota = options.cpuQuota;
     this.#pidsLimit = options.pidsLimit;
     this.#swap = options.swap;
+    this.memoryQos = options.memoryQos;
+    this.#resetsProtection = options.resetsProtection ?? false;
   }
 
   /** Creates the top-level QoS cgroups. `driver` replaces the initial cgroup driver from now on. */
@@ -96,6 +110,41 @@ export class PodCgroups {
     this.#limitsSwap = this.#tree.limitsSwap('/kubepods');
     await this.#tree.ensure('/kubepods/burstable', { cpuShares: cpuSharesMin });
     await this.#tree.ensure('/kubepods/besteffort', { cpuShares: cpuSharesMin });
+    if (this.#resetsProtection) await this.#protectParents();
+  }
+
+  /** The memory protection of all pods together. */
+  get protection(): MemoryProtection {
+    const sum = (name: keyof MemoryProtection): number =>
+      [...this.#protections.values()].reduce((bytes, each) => bytes + each[name], 0);
+    return { memoryMinBytes: sum('memoryMinBytes'), memoryLowBytes: sum('memoryLowBytes') };
+  }
+
+  /** The kernel protects a cgroup's memory only as far as all its ancestors are protected. */
+  #protectParents(): Promise<void> {
+    const write = async (): Promise<void> => {
+      const { memoryMinBytes, memoryLowBytes } = this.protection;
+      await this.#tree.ensure('/kubepods', { memoryMinBytes: memoryMinBytes + memoryLowBytes, memoryLowBytes });
+      await this.#tree.ensure('/kubepods/burstable', { memoryLowBytes });
+    };
+    return (this.#protecting = this.#protecting.then(write, write));
+  }
+
+  async #protect(pod: Pod): Promise<void> {
+    const wanted = memoryProtection(pod, podResources(pod).memoryBytes);
+    const written = this.#protections.get(podUid(pod));
+    if (wanted.memoryMinBytes === written?.memoryMinBytes && wanted.memoryLowBytes === written.memoryLowBytes) return;
+    await this.#tree.ensure(this.#name(pod), wanted);
+    this.#protections.set(podUid(pod), wanted);
+    await this.#protectParents();
+  }
+
+  /** Sets the usage at which a pod with pod-level resources is throttled. Call it when its limit is in effect. */
+  async throttle(pod: Pod): Promise<void> {
+    const memoryHighBytes = this.memoryQos && podMemoryHighBytes(pod, this.memoryQos);
+    if (memoryHighBytes === undefined || memoryHighBytes === this.#highBytes.get(podUid(pod))) return;
+    await this.#tree.ensure(this.#name(pod), { memoryHighBytes });
+    this.#highBytes.set(podUid(pod), memoryHighBytes);
   }
 
   /** Whether the kernel can limit the swap of containers; false before the start. */
@@ -134,7 +183,9 @@ export class PodCgroups {
     if (!this.#tree.exists(name)) {
       const limits = { ...this.limits(pod), cpuPeriodUs, ...(this.#pidsLimit > 0 ? { pidsMax: this.#pidsLimit } : {}) };
       await this.#timed('create', () => this.#tree.ensure(name, limits));
+      await this.throttle(pod);
     }
+    if (this.memoryQos?.isTiered === true) await this.#protect(pod);
     if (qosClass(pod) === 'Burstable') await this.#setBurstable(podUid(pod), podResources(pod).cpuMilli);
     return this.#tree.kernelName(name);
   }
@@ -201,8 +252,11 @@ export class PodCgroups {
     let gone = true;
     for (const qos of Object.keys(parents) as QosClass[])
       gone = (await this.#timed('destroy', () => this.#tree.remove(podCgroupName(qos, uid)))) && gone;
-    if (gone) await this.#setBurstable(uid, undefined);
-    return gone;
+    if (!gone) return false;
+    await this.#setBurstable(uid, undefined);
+    this.#highBytes.delete(uid);
+    if (this.#protections.delete(uid)) await this.#protectParents();
+    return true;
   }
 
   /** Returns the uids of pods that have a cgroup. */

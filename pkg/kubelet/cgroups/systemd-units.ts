@@ -34,7 +34,11 @@ export function limitProperties(limits: CgroupLimits, version: 1 | 2): readonly 
   if (memoryBytes !== undefined)
     properties.push([version === 2 ? 'MemoryMax' : 'MemoryLimit', 't', amount(memoryBytes)]);
   if (pidsMax !== undefined) properties.push(['TasksMax', 't', amount(pidsMax)]);
-  if (noSwap !== undefined && version === 2) properties.push(['MemorySwapMax', 't', noSwap ? '0' : unlimited]);
+  if (version === 1) return properties;
+  if (noSwap !== undefined) properties.push(['MemorySwapMax', 't', noSwap ? '0' : unlimited]);
+  if (limits.memoryMinBytes !== undefined) properties.push(['MemoryMin', 't', String(limits.memoryMinBytes)]);
+  if (limits.memoryLowBytes !== undefined) properties.push(['MemoryLow', 't', String(limits.memoryLowBytes)]);
+  if (limits.memoryHighBytes !== undefined) properties.push(['MemoryHigh', 't', amount(limits.memoryHighBytes)]);
   return properties;
 }
 

@@ -30,6 +30,8 @@ export interface EventSink {
 /** Records events about pods and containers with upstream's reasons and messages. */
 export class PodEvents {
   #sink: EventSink | undefined;
+  /** The Node's UID, once it is known. Until then, and before 1.37, events have the node's name in its place. */
+  nodeUid: string | undefined;
   readonly #clock: Clock;
   readonly #lastSent = new Map<string, number>();
   constructor(clock: Clock) {
@@ -74,7 +76,7 @@ export class PodEvents {
     this.container(pod, container, type, reason, message);
   }
   node(name: string, type: 'Normal' | 'Warning', reason: string, message: string): void {
-    this.#sink?.record({ apiVersion: 'v1', kind: 'Node', name, uid: name }, { type, reason, message });
+    this.#sink?.record({ apiVersion: 'v1', kind: 'Node', name, uid: this.nodeUid ?? name }, { type, reason, message });
   }
 }
 

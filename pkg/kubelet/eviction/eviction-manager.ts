@@ -28,7 +28,7 @@ export interface EvictionManagerDeps {
   readonly logger: Logger;
   readonly events: PodEvents;
   readonly nodeName: string;
-  readonly settings: Pick<KubeletSettings, 'evictionGraceSecondsMax' | 'localStorageLimits'>;
+  readonly settings: Pick<KubeletSettings, 'evictionGraceSecondsMax' | 'localStorageLimits' | 'features'>;
   readonly pressures: PressureWatch;
   readonly meter: PodMeter;
   /** The pods that have running containers. */
@@ -168,13 +168,14 @@ export class EvictionManager implements Runnable {
 
   async #evictOverLimits(): Promise<readonly string[]> {
     const { pods, meter, logger, pressures } = this.#deps;
+    const { features } = this.#deps.settings;
     const evicted: string[] = [];
-    for (const pod of pods().filter((each) => hasStorageLimits(each) && !isCriticalPod(each))) {
+    for (const pod of pods().filter((each) => hasStorageLimits(each, features) && !isCriticalPod(each))) {
       try {
         const use = await meter.storage(pod);
         const containers = containerBytes(use);
         const ofContainers = pressures.supplies.hasImageDisk ? bytesOf(use.logs) : containers;
-        const exceeded = exceededStorage(pod, { volumes: bytesOf(use.volumes), containers, ofContainers });
+        const exceeded = exceededStorage(pod, { volumes: bytesOf(use.volumes), containers, ofContainers }, features);
         if (exceeded === undefined) continue;
         // This is caused by the pod and is not a disruption, so a Job counts it as a failure.
         const ending = { message: exceeded.message, isDisruption: false, graceSecondsMax: hardGraceSeconds };

@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import type { AuthConfig } from '../../cri/client/messages.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { Pod, Secret } from '../../generated/types/core-v1.ts';
@@ -47,6 +48,23 @@ export async function podPullCredentials(
     image,
     found.filter((secret) => secret !== undefined),
   );
+}
+
+/** Returns a pod's source of credentials. From 1.37 on, missing Secrets are reported only if a pull fails. */
+export function podPullSecrets(
+  pod: Pod,
+  objects: Pick<ClusterObjects, 'secret'>,
+  events: Pick<PodEvents, 'containerWaits'>,
+  features: Features,
+): { readonly pullSecrets: (image: string) => Promise<readonly PullCredential[]>; readonly onPullFailure: () => void } {
+  let report: (() => void) | undefined;
+  const deferred: typeof events = {
+    containerWaits: (...event) => void (report = () => events.containerWaits(...event)),
+  };
+  return {
+    pullSecrets: (image) => podPullCredentials(pod, image, objects, features.atLeast('1.37') ? deferred : events),
+    onPullFailure: () => report?.(),
+  };
 }
 
 /** A Secret of another type is ignored, whatever keys it has. */

@@ -180,6 +180,7 @@ export class NodeAgent implements Runnable {
     const { clock, logger, identity, events, hostInfo, mounter } = this.#deps;
     this.#node = await registerNode(client, identity, () => this.status(), { clock, logger, signal });
     logger.info({ node: identity.name }, 'registered node');
+    if (this.#deps.settings.features?.atLeast('1.37') === true) events.nodeUid ??= this.#node.metadata.uid;
     events.node(identity.name, 'Normal', 'Starting', 'Starting kubelet.');
     this.#notify(nodeChanges(undefined, this.status()));
     this.#reportSchedulable(this.#node);

@@ -1,8 +1,10 @@
+import type { Features } from '../../api/features/features.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import type { Threshold } from './thresholds.ts';
 
 /** The settings that affect the Node object. */
 export interface NodeSettings {
+  readonly features?: Features;
   readonly port: number;
   /** Defaults to true. */
   readonly cgroupsPerQos?: boolean;

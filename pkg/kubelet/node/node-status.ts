@@ -36,7 +36,7 @@ export function nodeResources(
   const hugeBytes = huge.reduce((sum, [, bytes]) => sum + bytes, 0);
   const capacity = {
     cpu: hostInfo.cpuMilli % 1000 === 0 ? String(hostInfo.cpuMilli / 1000) : quantityOfMilli(hostInfo.cpuMilli),
-    'ephemeral-storage': kib(hostInfo.diskBytes),
+    'ephemeral-storage': (settings.features?.atLeast('1.37') === true ? quantityOfInteger : kib)(hostInfo.diskBytes),
     'hugepages-1Gi': '0',
     'hugepages-2Mi': '0',
     ...Object.fromEntries(

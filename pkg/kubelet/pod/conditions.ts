@@ -29,6 +29,8 @@ export interface ConditionInputs {
   /** The current resize conditions. */
   readonly resize: readonly PodCondition[];
   readonly sandboxReady: boolean;
+  /** The message for a sandbox that is not ready. */
+  readonly sandboxProblem?: string | undefined;
   /** The disruption message, if the pod has failed because of node pressure or shutdown. */
   readonly disruption?: string | undefined;
   readonly nowMs: number;
@@ -68,9 +70,12 @@ export function podConditions(inputs: ConditionInputs): readonly PodCondition[] 
   const initialized = initializedCondition(inputs);
   const containers = containersReady(inputs);
   const ready = podReady(inputs, containers);
+  const hasSandbox = inputs.sandboxReady && phase !== 'Succeeded' && phase !== 'Failed';
+  const message = hasSandbox ? undefined : inputs.sandboxProblem;
   const sandbox = {
     type: 'PodReadyToStartContainers',
-    status: inputs.sandboxReady && phase !== 'Succeeded' && phase !== 'Failed' ? 'True' : 'False',
+    status: hasSandbox ? 'True' : 'False',
+    ...(message !== undefined && { reason: 'PodSandboxNotReady', message }),
   } as const;
   const verdicts: readonly Verdict[] = [
     sandbox,

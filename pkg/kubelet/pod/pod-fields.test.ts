@@ -49,11 +49,9 @@ const notNamed: Readonly<Record<string, readonly string[]>> = {
     'Container.readinessProbe',
     'EphemeralContainerCommon.readinessProbe',
   ],
-  'the runtime, which gets all options': ['SELinuxOptions.role'],
   'API server': ['PodSpec.automountServiceAccountToken'],
   controllers: ['EphemeralVolumeSource.volumeClaimTemplate', 'Toleration.tolerationSeconds'],
   'nobody on Linux': ['PodSecurityContext.windowsOptions', 'SecurityContext.windowsOptions'],
-  'nobody, since volumes are never mounted with an SELinux label': ['PodSecurityContext.seLinuxChangePolicy'],
   'nobody: a pod that names a claim does not start': ['PodResourceClaim.resourceClaimTemplateName'],
   'no component: the pod waits with an event': [...refusedVolumes.map((kind) => `VolumeSource.${kind}`)],
 };

@@ -154,6 +154,8 @@ export interface ResourceRules {
    * runtimes apply the memory limit to memory and swap combined.
    */
   readonly swapBytes?: (pod: Pod, container: Container) => number | undefined;
+  /** Returns the container's Memory QoS settings by cgroup file. Absent if Memory QoS is not enforced. */
+  readonly memoryQos?: ((pod: Pod, container: Container, amounts: ContainerAmounts) => object) | undefined;
 }
 
 /** Returns the resource name for a huge page size, such as hugepages-2Mi. */
@@ -185,6 +187,7 @@ export function containerResources(
   const unified = {
     ...(rules.oomGroup ? { 'memory.oom.group': '1' } : {}),
     ...(swapBytes === undefined ? {} : { 'memory.swap.max': String(swapBytes) }),
+    ...rules.memoryQos?.(pod, container, amounts),
   };
   return {
     cpu_period: cpuPeriodUs,

@@ -1,3 +1,4 @@
+import { isAtLeast, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type {
   Container,
   ContainerState,
@@ -46,6 +47,12 @@ export interface StatusInputs {
   readonly terminated: boolean;
   /** Set if the kubelet terminated or rejected the pod (deadline, admission, eviction, shutdown). */
   readonly verdict?: PodTermination;
+  readonly version?: KubernetesVersion;
+}
+
+function sandboxProblem({ state, version }: StatusInputs): string | undefined {
+  if (version === undefined || !isAtLeast(version, '1.37')) return undefined;
+  return state.sandboxes.length === 0 ? 'no pod sandbox exists' : 'pod sandbox is not ready';
 }
 
 /** Computes the complete status of one pod. Pure. */
@@ -73,6 +80,7 @@ export function podStatus(inputs: StatusInputs): PodStatus {
     previous: previous?.conditions ?? [],
     resize: inputs.resizeConditions ?? [],
     sandboxReady: readySandbox(state) !== undefined,
+    sandboxProblem: sandboxProblem(inputs),
     disruption: verdict?.isDisruption === true ? (verdict.disruption ?? verdict.message) : undefined,
     nowMs,
   });

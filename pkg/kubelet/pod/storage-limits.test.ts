@@ -1,3 +1,4 @@
+import { Features } from '../../api/features/features.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { exceededStorage, hasStorageLimits } from './storage-limits.ts';
 
@@ -17,6 +18,15 @@ function pod(spec: Partial<Pod['spec']>): Pod {
 const use = (volumes: Record<string, number>, containers: Record<string, number> = {}) => ({
   volumes: new Map(Object.entries(volumes)),
   containers: new Map(Object.entries(containers)),
+});
+
+test("a sidecar's own limit is enforced from 1.37 on", () => {
+  const initContainers = [{ ...limited('sidecar', '1Mi'), restartPolicy: 'Always' }] as const;
+  const both = pod({ initContainers, containers: [limited('c', '1Gi')] });
+  const used = use({}, { sidecar: 2 ** 21 });
+  expect(exceededStorage(both, used)).toBeUndefined();
+  expect(exceededStorage(both, used, new Features('1.37'))?.message).toContain('Container sidecar exceeded');
+  expect(hasStorageLimits(pod({ initContainers }), new Features('1.37'))).toBe(true);
 });
 
 test('sizeLimit is checked for disk volumes; the kernel enforces it for memory volumes', () => {

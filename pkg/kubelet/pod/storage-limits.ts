@@ -1,6 +1,8 @@
+import { defaultFeatures, type Features } from '../../api/features/features.ts';
+import { isSidecar } from '../../api/pod.ts';
 import { compareQuantities, isZeroQuantity } from '../../api/quantity.ts';
 import { podLimits } from '../../api/resources.ts';
-import type { Pod } from '../../generated/types/core-v1.ts';
+import type { Container, Pod } from '../../generated/types/core-v1.ts';
 
 const resource = 'ephemeral-storage';
 
@@ -26,10 +28,17 @@ export function diskVolumes(pod: Pod): readonly { readonly name: string; readonl
     .map(({ name, emptyDir }) => ({ name, limit: emptyDir?.sizeLimit as string | undefined }));
 }
 
-export function hasStorageLimits(pod: Pod): boolean {
+/** Before 1.37, the limit of a sidecar only counts toward the pod's. */
+function limitedContainers({ spec }: Pod, features: Features): readonly Container[] {
+  return features.atLeast('1.37')
+    ? [...spec.containers, ...(spec.initContainers ?? []).filter(isSidecar)]
+    : spec.containers;
+}
+
+export function hasStorageLimits(pod: Pod, features: Features = defaultFeatures): boolean {
   return (
     diskVolumes(pod).some(({ limit }) => isSet(limit)) ||
-    pod.spec.containers.some(({ resources }) => isSet(resources?.limits?.[resource]))
+    limitedContainers(pod, features).some(({ resources }) => isSet(resources?.limits?.[resource]))
   );
 }
 
@@ -44,6 +53,7 @@ export interface ExceededLimit {
 export function exceededStorage(
   pod: Pod,
   { volumes, containers, ofContainers = containers }: LimitedStorage,
+  features: Features = defaultFeatures,
 ): ExceededLimit | undefined {
   const over = (bytes: number, limit: string | undefined): boolean =>
     isSet(limit) && compareQuantities(String(bytes), limit) > 0;
@@ -61,7 +71,7 @@ export function exceededStorage(
       signal: 'ephemeralpodfs.limit',
       message: `Pod ephemeral local storage usage exceeds the total limit of containers ${limit ?? ''}. `,
     };
-  const container = pod.spec.containers.find(({ name, resources }) =>
+  const container = limitedContainers(pod, features).find(({ name, resources }) =>
     over(ofContainers.get(name) ?? 0, resources?.limits?.[resource]),
   );
   return container === undefined

@@ -5,10 +5,12 @@ import type { Random } from '../../base/random.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { ContainerConfig, Mount, MountPropagation } from '../../cri/client/messages.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
+import { podUid } from '../contracts/labels.ts';
 import { expandSubPath } from '../pod/expand.ts';
 import type { ImageMounts } from '../volumes/image-volumes.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import { isLive } from '../volumes/pod-volumes.ts';
+import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 import { bindSubPath } from '../volumes/sub-path.ts';
 
 export const messagePathDefault = '/dev/termination-log';
@@ -36,6 +38,7 @@ export interface MountInputs {
   readonly hostsFile: string;
   readonly mounter: Mounter;
   readonly random: Random;
+  readonly seLinux?: Pick<SeLinuxLabels, 'needsRelabel'> | undefined;
 }
 
 /** Whether the volume is read-only: its files are managed by the kubelet, or its source says so. */
@@ -78,8 +81,9 @@ export function blockDevices({
 
 /** Returns all mounts of one container: its volumes, /etc/hosts, and the file for its termination message. */
 export async function containerMounts(inputs: MountInputs): Promise<readonly Mount[]> {
-  const { pod, container, podDir } = inputs;
+  const { pod, container, podDir, seLinux } = inputs;
   const mounts: Mount[] = [];
+  const relabel = seLinux && { selinux_relabel: true };
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     const volume = inputs.volumes.get(mount.name);
     if (volume === undefined)
@@ -119,13 +123,14 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
       readonly: mount.readOnly === true || isReadOnly(pod, mount.name),
       propagation: propagations[mount.mountPropagation ?? 'None'] ?? 'PROPAGATION_PRIVATE',
       ...(inputs.images.has(mount.name) && unmapped),
+      ...(seLinux?.needsRelabel(podUid(pod), volume) === true && relabel),
     });
   }
   if (
     !mounts.some((mount) => mount.container_path === '/etc/hosts') &&
     (pod.spec.hostNetwork !== true || (pod.spec.hostAliases ?? []).length > 0)
   ) {
-    mounts.push({ container_path: '/etc/hosts', host_path: inputs.hostsFile });
+    mounts.push({ container_path: '/etc/hosts', host_path: inputs.hostsFile, ...relabel });
   }
   const messagePath = container.terminationMessagePath ?? messagePathDefault;
   if (messagePath !== '') {
@@ -134,7 +139,7 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
     await mkdir(directory, { recursive: true, mode: 0o750 });
     await writeFile(file, '');
     await chmod(file, 0o666);
-    mounts.push({ container_path: messagePath, host_path: file });
+    mounts.push({ container_path: messagePath, host_path: file, ...relabel });
   }
   return mounts;
 }

@@ -22,6 +22,7 @@ import { inUserNamespace } from '../pod/sandbox-config.ts';
 import { containerSecurity, type SecurityRules, shareTargetProcesses } from '../pod/security.ts';
 import type { ImageMounts, ImageVolumes } from '../volumes/image-volumes.ts';
 import type { Mounter } from '../volumes/mounts.ts';
+import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 import { containerConfig } from './container-config.ts';
 import { blockDevices, containerMounts } from './container-mounts.ts';
 import type { ContainerKiller } from './container-killer.ts';
@@ -45,6 +46,7 @@ export interface CreateContainerDeps extends Pick<HookDeps, 'version'> {
   readonly imageVolumes: ImageVolumes;
   readonly objects: ClusterObjects;
   readonly mounter: Mounter;
+  readonly seLinux?: SeLinuxLabels | undefined;
   readonly gate: StartGate;
   readonly rules: ResourceRules;
   readonly allocations: PodAllocations;
@@ -63,6 +65,8 @@ export interface ContainerInputs {
   readonly volumes: ReadonlyMap<string, string>;
   readonly facts: (podIps: readonly string[]) => NodeFacts;
   readonly pullSecrets: (image: string) => Promise<readonly PullCredential[]>;
+  /** Called when an image cannot be pulled. */
+  readonly onPullFailure?: () => void;
   /** Aborts when the pod must terminate, which stops waiting for image pulls and hooks. */
   readonly signal: AbortSignal;
 }
@@ -89,6 +93,7 @@ export async function createContainer(
   const notify = (err: unknown): never => {
     if (err instanceof ImageError)
       events.containerWaits(pod, container.name, 'Warning', 'Failed', `Error: ${err.code}`);
+    if (err instanceof ImageError && err.code === 'ErrImagePull') inputs.onPullFailure?.();
     throw err;
   };
   const mountedImages = await imageMounts(deps, inputs, container, config).catch(notify);
@@ -114,6 +119,7 @@ export async function createContainer(
       hostsFile: await writeHosts(deps, inputs, ips),
       mounter: deps.mounter,
       random: deps.random,
+      seLinux: deps.seLinux,
     });
     const resources = {
       ...containerResources(pod, container, deps.rules),

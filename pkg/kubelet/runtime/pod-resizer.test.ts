@@ -53,6 +53,7 @@ async function resize(
     },
     cgroups: {
       limits: limitsOf,
+      throttle: async () => undefined,
       read: async () => limitsOf(before),
       usage: async () => ({ ...noUsage, memoryBytes: podUsage, workingSetBytes: podUsage }),
       set: async (_, limits) => {

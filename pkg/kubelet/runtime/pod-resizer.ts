@@ -9,7 +9,7 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 
 export interface PodResizerDeps {
   readonly cri: Pick<ContainerRuntime, 'updateContainerResources' | 'listContainerStats'>;
-  readonly cgroups: Pick<PodCgroups, 'limits' | 'read' | 'set' | 'usage'>;
+  readonly cgroups: Pick<PodCgroups, 'limits' | 'read' | 'set' | 'usage' | 'throttle'>;
   readonly cache: Pick<RuntimeCache, 'inspectAgain'>;
   readonly rules: ResourceRules;
 }
@@ -64,7 +64,7 @@ export class PodResizer {
       wanted.cpuQuotaUs === present.cpuQuotaUs &&
       wanted.memoryBytes === present.memoryBytes
     )
-      return;
+      return cgroups.throttle(pod);
     await this.#assertCapacity(pod, resizes, wanted, present);
     const reached = new Map<string, ContainerAmounts>(resizes.map(({ id, from }) => [id, from]));
     const update = async (part: Part): Promise<void> => {
@@ -85,6 +85,7 @@ export class PodResizer {
       }
     };
     await this.#around(pod, wanted, present, ['memoryBytes'], async () => update('memory'));
+    await cgroups.throttle(pod);
     await this.#around(pod, wanted, present, ['cpuQuotaUs', 'cpuShares'], async () => update('cpu'));
   }
 

@@ -211,7 +211,7 @@ export class KubeletServer implements Runnable {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const [, page = '', ...rest] = url.pathname.split('/').map(decodeURIComponent);
     const send = (shown: StatusResponse): void => sendStatusResponse(response, shown);
-    const known = await statusEndpoint(this.#view, [page, ...rest]);
+    const known = await statusEndpoint(this.#view, [page, ...rest], request);
     if (known !== undefined) return send(known);
     switch (page) {
       case 'runningpods':

@@ -14,6 +14,9 @@ test('readOnlyPort serves only health, pods and usage, without authentication', 
         '': async () => Promise.resolve('up 1\n'),
         resource: async () => Promise.reject(new Error('no usage')),
       },
+      negotiateMetrics: async (accept) =>
+        accept === 'a/b' ? { contentType: accept, body: Buffer.from('other') } : undefined,
+      checksMethods: true,
       summary: async () => Promise.resolve({ node: { nodeName: 'w1' } }),
       health: () => problem,
     },
@@ -30,6 +33,8 @@ test('readOnlyPort serves only health, pods and usage, without authentication', 
     expect(await request('/pods')).toContain('"name":"web"');
     expect(await request('/stats/summary')).toBe('200 {"node":{"nodeName":"w1"}}');
     expect(await request('/metrics')).toBe('200 up 1\n');
+    expect(await request('/metrics', { headers: { accept: 'a/b' } })).toBe('200 other');
+    expect(await request('/pods', { method: 'DELETE' })).toMatch(/^405/);
     expect(await request('/metrics/resource')).toBe('500 no usage\n');
     for (const page of ['/configz', '/logs/', '/runningpods/', '/containerLogs/default/web/web', '/metrics/toString'])
       expect(await request(page)).toMatch(/^404/);

@@ -37,7 +37,7 @@ export class ReadOnlyServer implements Runnable {
     let page: StatusResponse;
     try {
       const { pathname } = new URL(request.url ?? '/', 'http://kubelet');
-      page = (await statusEndpoint(this.#view, pathname.split('/').slice(1))) ?? notFound;
+      page = (await statusEndpoint(this.#view, pathname.split('/').slice(1), request)) ?? notFound;
     } catch (err) {
       page = { ...notFound, status: 500, body: `${errorMessage(err)}\n` };
     }

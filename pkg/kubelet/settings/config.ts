@@ -10,6 +10,8 @@ import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import { withDefaults } from './config-defaults.ts';
 import { unsupportedFieldError } from './config-fields.ts';
 import { kubeletFeatures } from './kubelet-features.ts';
+import { memoryQosSettings } from './memory-qos-settings.ts';
+import type { MemoryQos } from '../pod/memory-qos.ts';
 import type { VerificationRules } from '../images/pull-records.ts';
 import { invalidField, KubeletError } from '../contracts/kubelet-error.ts';
 import { parseThresholds, type Threshold } from '../node/thresholds.ts';
@@ -101,6 +103,8 @@ export interface KubeletSettings {
   /** False: the kubelet creates no cgroups, and enforces no limits. */
   readonly cgroupsPerQos: boolean;
   readonly features: Features;
+  /** Undefined if the feature gate is disabled. Needs cgroup v2. */
+  readonly memoryQos: MemoryQos | undefined;
   /** Whether the kubelet fails to start on a host with swap. */
   readonly failSwapOn: boolean;
   /** Whether containers can use swap. */
@@ -131,21 +135,22 @@ export function settingsFrom(
     if (rejection !== undefined) throw invalidField(name, rejection);
   }
   const features = kubeletFeatures(new Reader(fields).map('featureGates'), version);
-  const complete = features.atLeast('1.37') ? withoutMemoryThrottling(fields) : withDefaults(fields);
+  const complete = features.atLeast('1.37') ? withoutDefaultThrottling(fields) : withDefaults(fields);
+  const read = new Reader(complete);
+  const factor = read.at('memoryThrottlingFactor') as number | undefined;
   return {
-    ...build(new Reader(complete)),
+    ...build(read),
+    memoryQos: memoryQosSettings(factor, read.text('memoryReservationPolicy'), features),
     features,
     source: { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', ...complete },
   };
 }
 
 /** From 1.37 on, MemoryQoS is on by default, and throttles containers only if the factor is set. It has no default. */
-function withoutMemoryThrottling(fields: JsonObject): JsonObject {
-  const read = new Reader(fields);
-  if (read.at('memoryThrottlingFactor') !== undefined && read.at('featureGates', 'MemoryQoS') !== false)
-    throw invalidField('memoryThrottlingFactor', 'memory throttling is not supported by this kubelet; leave it unset');
+function withoutDefaultThrottling(fields: JsonObject): JsonObject {
   const { memoryThrottlingFactor: _, ...complete } = withDefaults(fields);
-  return complete;
+  const given = new Reader(fields).at('memoryThrottlingFactor');
+  return given === undefined ? complete : { ...complete, memoryThrottlingFactor: given };
 }
 
 type Shape = 'string' | 'number' | 'boolean' | 'list' | 'object' | { readonly [field: string]: Shape };
@@ -435,7 +440,7 @@ function serverSettings(
   };
 }
 
-function build(read: Reader): Omit<KubeletSettings, 'source' | 'features'> {
+function build(read: Reader): Omit<KubeletSettings, 'source' | 'features' | 'memoryQos'> {
   const taints = read.at('registerWithTaints');
   const runtime = read.text('containerRuntimeEndpoint');
   if (![runtime, ''].includes(read.text('imageServiceEndpoint')))

@@ -8,10 +8,14 @@ import { invalidField } from '../contracts/kubelet-error.ts';
 const gates: readonly GateName[] = [
   'ClusterTrustBundle',
   'ClusterTrustBundleProjection',
+  'HugepageAwareEviction',
   'KubeletInUserNamespace',
+  'MemoryQoS',
+  'NativeHistograms',
   'PodCertificateRequest',
   'PodLevelResourcesFixKubeletQOSClass',
   'PodsAPI',
+  'SELinuxMount',
 ];
 
 export const isKubeletGate = (name: string): boolean => gates.some((gate) => gate === name);

@@ -23,6 +23,7 @@ import type { SystemCgroupNames } from '../host/system-cgroups.ts';
 import type { LogicalCpu } from '../pinning/cpu.ts';
 import type { IdRange } from '../runtime/id-ranges.ts';
 import type { Mounter } from '../volumes/mounts.ts';
+import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 import { MemoryCgroups } from './memory-cgroups.ts';
 import { MemoryRuntime } from './memory-runtime.ts';
 import { faultyClock, faultyRuntime, faultyTransport } from './faulty-dependencies.ts';
@@ -57,6 +58,8 @@ export class KubeletRig {
   readonly cgroups = new MemoryCgroups();
   /** The systemd slices, if systemd manages the node. */
   slices: SliceUnits | undefined;
+  /** Set for a node with SELinux. */
+  seLinux: SeLinuxLabels | undefined;
   /** Additional kubelet configuration; read when a kubelet starts. */
   settings: JsonObject = {};
   /** Read when a kubelet starts. */
@@ -197,6 +200,7 @@ export class KubeletRig {
       },
       mounter: nothingMounted,
       appArmor: false,
+      seLinux: this.seLinux,
       connect: async () => Promise.resolve(client),
       podDefaults,
     });

@@ -1,6 +1,7 @@
 import { mkdir, stat } from 'node:fs/promises';
 import path from 'node:path';
 import { isDirectoryVolume } from '../../api/claim-directories.ts';
+import type { Features } from '../../api/features/features.ts';
 import { matchesNodeSelector, type NamedNode } from '../../api/selectors/node-affinity.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type {
@@ -22,6 +23,7 @@ import type { LocalSizes } from './local-sizes.ts';
 import type { Mounter } from './mounts.ts';
 import { ownVolume } from './ownership.ts';
 import { isSetUpForAny, markSetUp } from './ready-markers.ts';
+import type { SeLinuxLabels } from './selinux-labels.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
@@ -31,6 +33,9 @@ export interface ClaimVolumesDeps {
   readonly mounter: Mounter;
   readonly csi: CsiVolumes;
   readonly sizes: LocalSizes;
+  readonly features?: Features;
+  /** Undefined if the node has no SELinux. */
+  readonly seLinux?: SeLinuxLabels | undefined;
   /** This node, with its current labels. */
   readonly node: () => NamedNode;
 }
@@ -76,14 +81,16 @@ export class ClaimVolumes {
       throw new NodeAffinityError(
         `MountVolume.NodeAffinity check failed for volume "${name}" : no matching NodeSelectorTerms`,
       );
+    const seLinuxLabel = this.#deps.seLinux?.mountLabel(pod, use.name, volume);
     await this.#singles.take(pod, volume);
     if (hostPath !== undefined) {
       if (mountOptions.length > 0)
         throw new KubeletError('volume', 'Mount options are not supported for this volume type');
-      return prepareHostPath(hostPath);
+      return prepareHostPath(hostPath, this.#deps.features);
     }
     if (local !== undefined) {
       const found = await this.#local(pod, volume, local, use);
+      if (!use.readOnly) this.#deps.seLinux?.relabel(podUid(pod), found);
       const hasFileSystem = volumeMode === 'Filesystem' && (await stat(local.path)).isBlockDevice();
       // Directories of the built-in storage class are managed by their provisioner.
       if (!use.readOnly && !isDirectoryVolume(volume))
@@ -93,7 +100,7 @@ export class ClaimVolumes {
     if (nfs !== undefined)
       return this.nfs(pod, use.name, { ...nfs, readOnly: nfs.readOnly || use.readOnly }, mountOptions);
     const source = persistentSource(volume, claim, use.readOnly);
-    if (source !== undefined) return this.#deps.csi.setUp(pod, source, use.isSetUp);
+    if (source !== undefined) return this.#deps.csi.setUp(pod, { ...source, seLinuxLabel }, use.isSetUp);
     throw new KubeletError(
       'unsupported',
       `persistent volume "${name}" is of kind ${kindOf(volume)}, which this kubelet does not support`,

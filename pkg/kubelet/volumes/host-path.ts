@@ -1,5 +1,6 @@
 import type { Stats } from 'node:fs';
 import { mkdir, open, stat } from 'node:fs/promises';
+import { defaultFeatures, type Features } from '../../api/features/features.ts';
 import { isNotFound } from '../../base/errors.ts';
 import type { HostPathVolumeSource } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -15,18 +16,30 @@ const checks: Readonly<Record<string, { readonly fits: (found: Stats) => boolean
 };
 
 /** Checks that the path has the requested type; creates it if the type allows that. */
-export async function prepareHostPath(source: HostPathVolumeSource): Promise<string> {
+export async function prepareHostPath(
+  source: HostPathVolumeSource,
+  features: Features = defaultFeatures,
+): Promise<string> {
   const type = source.type ?? '';
   const check = checks[type];
   if (type === '') return source.path;
   if (check === undefined) throw new KubeletError('volume', `hostPath type check failed: unknown type ${type}`);
   if (type === 'DirectoryOrCreate' || type === 'FileOrCreate') await create(source.path, type);
-  try {
-    if (check.fits(await stat(source.path))) return source.path;
-  } catch (err) {
-    if (!isNotFound(err)) throw err;
-  }
-  throw new KubeletError('volume', `hostPath type check failed: ${source.path} is not ${check.what}`);
+  const found = await stat(source.path).catch((err: unknown) => {
+    if (isNotFound(err)) return undefined;
+    throw err;
+  });
+  if (found !== undefined && check.fits(found)) return source.path;
+  const problem = `${source.path} is not ${check.what}`;
+  if (!features.atLeast('1.37')) throw new KubeletError('volume', `hostPath type check failed: ${problem}`);
+  const [actual] = Object.entries(checks).find(([, { fits }]) => found !== undefined && fits(found)) ?? [];
+  if (actual !== undefined)
+    throw new KubeletError('volume', `hostPath type check failed: ${problem}, it's a ${actual}`);
+  const cause =
+    found === undefined
+      ? `path "${source.path}" does not exist`
+      : 'only recognise file, directory, socket, block device and character device';
+  throw new KubeletError('volume', `hostPath type check failed, ${problem}, unable to determine its type: ${cause}`);
 }
 
 async function create(target: string, type: 'DirectoryOrCreate' | 'FileOrCreate'): Promise<void> {

@@ -101,6 +101,7 @@ export class PodVolumes {
           )
           .catch(async (err: unknown) => this.#reuseWritten(pod, volume, err));
         if (isTheirs(volume)) await markSetUp(directory, plugin, volume.name);
+        if (isLive(volume) || volume.emptyDir !== undefined) this.#deps.seLinux?.relabel(uid, found);
         ready.set(volume.name, found);
       },
     );
@@ -174,7 +175,7 @@ export class PodVolumes {
     facts: NodeFacts,
     { ageMs, isAgain }: { readonly ageMs: number; readonly isAgain: boolean },
   ): Promise<string> {
-    if (volume.hostPath !== undefined) return prepareHostPath(volume.hostPath);
+    if (volume.hostPath !== undefined) return prepareHostPath(volume.hostPath, this.#deps.features);
     if (volume.emptyDir !== undefined) return this.#emptyDir(pod, volume, facts, isAgain);
     if (volume.configMap !== undefined) {
       const mode = volume.configMap.defaultMode ?? modeDefault;
@@ -372,6 +373,7 @@ export class PodVolumes {
     await removeTree(directory);
     this.#ready.delete(uid);
     this.#deps.sizes.forget(uid);
+    this.#deps.seLinux?.forget(uid);
     this.#deps.onRemoved(uid);
   }
 

@@ -3,6 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
+import type { MetricsFormat } from '../../base/registry.ts';
 import type { StepRecorder } from '../../base/step.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
@@ -21,11 +22,14 @@ import type { IdRange } from '../runtime/id-ranges.ts';
 import type { ShutdownWatch } from '../shutdown/shutdown-manager.ts';
 import type { HostImages } from '../images/host-images.ts';
 import type { Mounter } from '../volumes/mounts.ts';
+import type { SeLinuxLabels } from '../volumes/selinux-labels.ts';
 
 export interface KubeletDeps {
   /** If unset, the dashboard does not show the steps of this kubelet. */
   readonly steps?: StepRecorder;
   readonly settings: KubeletSettings;
+  /** Set if /metrics has native histograms. */
+  readonly metricsFormat?: MetricsFormat | undefined;
   readonly hostInfo: HostInfo;
   readonly usage: HostUsage;
   /** Returns the online CPUs. */
@@ -59,6 +63,8 @@ export interface KubeletDeps {
   readonly shutdowns: ShutdownWatch;
   /** Whether the kernel can enforce AppArmor profiles. */
   readonly appArmor: boolean;
+  /** Undefined if the node has no SELinux. */
+  readonly seLinux?: SeLinuxLabels | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;

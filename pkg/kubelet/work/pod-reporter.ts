@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import { rejectedStatus } from '../pod/admission.ts';
@@ -35,6 +36,7 @@ export interface PodProgress {
 }
 
 export interface PodReporterDeps {
+  readonly settings: { readonly features: Features };
   readonly clock: Clock;
   readonly runtime: Pick<PodRuntime, 'waiting'>;
   readonly allocations: PodAllocations;
@@ -98,6 +100,7 @@ export class PodReporter {
               ready: (id) => prober.ready(id),
               started: (id) => prober.started(id),
               hostIps: node.hostIps(),
+              version: this.#deps.settings.features.version,
               nowMs: clock.nowMs(),
               terminated: record.stage === 'terminated',
               ...(record.verdict === undefined ? {} : { verdict: record.verdict }),

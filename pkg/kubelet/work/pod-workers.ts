@@ -8,7 +8,7 @@ import { isPodTerminal } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ApiPods } from '../cluster/api-pods.ts';
 import type { WatchedKind } from '../cluster/watched-objects.ts';
-import { podPullCredentials } from '../images/pull-secrets.ts';
+import { podPullSecrets } from '../images/pull-secrets.ts';
 import { admissionRejections, podWork } from '../contracts/instruments.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
@@ -340,7 +340,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         volumes: ready,
         facts: node.facts,
         podDir: volumes.podDir(uid),
-        pullSecrets: async (image) => podPullCredentials(pod, image, this.#deps.objects, events),
+        ...podPullSecrets(pod, this.#deps.objects, events, this.#deps.settings.features),
         restartCount: (name) => this.#reporter.knownRestarts(record, name),
         signal: record.ending.signal,
       },

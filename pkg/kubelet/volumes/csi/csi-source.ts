@@ -32,6 +32,8 @@ export interface CsiSource {
   readonly publishSecret?: SecretReference | undefined;
   readonly expandSecret?: SecretReference | undefined;
   readonly claim?: PersistentVolumeClaim;
+  /** The label for the mount option `context`, or '' for none. Undefined if the volume cannot have that option. */
+  readonly seLinuxLabel?: string | undefined;
 }
 
 export function persistentSource(
@@ -114,6 +116,7 @@ export function volumeCapability(
 ): VolumeCapability {
   const [mode = 'ReadWriteOnce'] = source.accessModes;
   const names = capabilities.has('SINGLE_NODE_MULTI_WRITER') ? exactAccessModes : accessModes;
+  const label = source.seLinuxLabel ?? '';
   const group = capabilities.has('VOLUME_MOUNT_GROUP') && fsGroup !== undefined ? String(fsGroup) : undefined;
   return {
     access_mode: { mode: names[mode] },
@@ -122,7 +125,8 @@ export function volumeCapability(
       : {
           mount: {
             fs_type: source.fsType,
-            mount_flags: source.mountFlags,
+            // The quotes protect the comma between categories.
+            mount_flags: label === '' ? source.mountFlags : [...source.mountFlags, `context="${label}"`],
             ...(group === undefined ? {} : { volume_mount_group: group }),
           },
         }),

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readdir, readlink, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { Features } from '../../../api/features/features.ts';
 import { type Clock, SystemClock, VirtualClock } from '../../../base/clock.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { NodePublishVolumeRequest, NodeServiceCapability_RPC_Type } from '../../../generated/grpc/csi.ts';
@@ -9,6 +10,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../../gene
 import type { CSIDriver, VolumeAttachment } from '../../../generated/types/storage-v1.ts';
 import { CriError } from '../../../cri/client/cri-error.ts';
 import { ClusterObjects } from '../../cluster/cluster-objects.ts';
+import { SeLinuxLabels } from '../selinux-labels.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import { CsiDrivers } from './csi-drivers.ts';
 import { type CsiSource, inlineSource, persistentSource } from './csi-source.ts';
@@ -442,4 +444,38 @@ test('an attachable volume is mounted only after the Node lists it as in use', a
     [0, 0],
     ['stage', 'publish'],
   ]);
+});
+
+describe('on a node with SELinux', () => {
+  const host = { fileContext: '', hasLabels: async () => Promise.resolve(true) };
+  const labeled = (seLinuxLabel: string): CsiSource => ({ ...source({ mountOptions: ['noatime'] }), seLinuxLabel });
+  const flags = (): unknown => published.at(-1)?.volume_capability?.mount?.mount_flags;
+  async function started(): Promise<readonly [CsiVolumes, SeLinuxLabels]> {
+    const seLinux = new SeLinuxLabels(host, new Features('1.37'));
+    const csi = volumes(undefined, undefined, { seLinux });
+    await csi.start();
+    return [csi, seLinux];
+  }
+
+  test('a volume is mounted with one label at a time, also across a restart', async () => {
+    known = { seLinuxMount: true };
+    const [csi, seLinux] = await started();
+    const target = await csi.setUp(pod('a'), labeled('s0:c1,c2'));
+    expect([flags(), seLinux.needsRelabel('a', target)]).toEqual([['noatime', 'context="s0:c1,c2"'], false]);
+    const [restarted, labels] = await started();
+    await expect(restarted.setUp(pod('b'), labeled(''))).rejects.toThrow(
+      'conflicting SELinux labels of volume v: "s0:c1,c2" and ""',
+    );
+    await restarted.tearDown('a');
+    labels.forget('a');
+    const other = await restarted.setUp(pod('b'), labeled(''));
+    expect([flags(), labels.needsRelabel('b', other)]).toEqual([['noatime'], true]);
+  });
+
+  test('the runtime relabels the volume of a driver without seLinuxMount', async () => {
+    const [csi, seLinux] = await started();
+    await csi.setUp(pod('a'), labeled('s0:c1,c2'));
+    const target = await csi.setUp(pod('b'), labeled('s0:c3,c4'));
+    expect([flags(), seLinux.needsRelabel('b', target)]).toEqual([['noatime'], true]);
+  });
 });

@@ -17,6 +17,7 @@ import { driverDeviceRecord, linkDevice, unlinkDevice } from '../device-links.ts
 import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { secretContents } from '../payload.ts';
+import type { SeLinuxLabels } from '../selinux-labels.ts';
 import { KeyedMutex } from '../../contracts/keyed-mutex.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
@@ -52,6 +53,8 @@ export interface CsiVolumesDeps {
   /** Whether the API server has this entry of `inUse()`. If absent, nothing detaches volumes. */
   readonly isReported?: (name: string) => boolean;
   readonly logger?: Pick<Logger, 'warn'>;
+  /** Undefined if the node has no SELinux. */
+  readonly seLinux?: SeLinuxLabels | undefined;
   readonly events: Pick<PodEvents, 'pod'>;
   /** Fails a pod whose volume cannot be attached to this node, so that its controller replaces it. */
   readonly reject: (pod: Pod, rejection: PodRejection) => void;
@@ -78,8 +81,11 @@ export class CsiVolumes {
     for (const uid of await podUids(rootDir))
       for (const { record, file } of await readVolumes(rootDir, uid)) {
         if (record === undefined) logger?.warn({ file }, 'skipping CSI volume with a corrupt record');
-        else if (record.volumeLifecycleMode === 'Persistent')
-          this.#use(uid, uniqueName(record.driverName, record.volumeHandle));
+        else if (record.volumeLifecycleMode === 'Persistent') {
+          const name = uniqueName(record.driverName, record.volumeHandle);
+          this.#use(uid, name);
+          this.#deps.seLinux?.restore(uid, name, record.seLinuxMountContext ?? '');
+        }
       }
     this.#deps.onChange(this.inUse());
   }
@@ -101,6 +107,25 @@ export class CsiVolumes {
    * fully set up for this pod, so ownership is not applied again while it is still mounted.
    */
   async setUp(pod: Pod, source: CsiSource, isSetUp = false): Promise<string> {
+    const { seLinux } = this.#deps;
+    const labeled = await this.#withLabel(pod, source);
+    const target = await this.#mount(pod, labeled, isSetUp);
+    if (!source.isBlock && !source.readOnly && (labeled.seLinuxLabel ?? '') === '')
+      await seLinux?.relabelIfSupported(podUid(pod), target);
+    return target;
+  }
+
+  /** Keeps the SELinux label only if the driver supports mounting with it. */
+  async #withLabel(pod: Pod, source: CsiSource): Promise<CsiSource> {
+    const { seLinux, objects } = this.#deps;
+    const { driver, handle, name, seLinuxLabel } = source;
+    if (seLinux === undefined || seLinuxLabel === undefined) return source;
+    const isSupported = (await objects.csiDriver(driver, objectFreshMs))?.spec.seLinuxMount === true;
+    const label = isSupported ? seLinux.take(podUid(pod), { key: uniqueName(driver, handle), name }, seLinuxLabel) : '';
+    return { ...source, seLinuxLabel: label };
+  }
+
+  async #mount(pod: Pod, source: CsiSource, isSetUp: boolean): Promise<string> {
     const { drivers, objects, mounter, rootDir } = this.#deps;
     const directory = this.#directoryOf(podUid(pod), source);
     const target = source.isBlock ? blockTarget(rootDir, source.name, podUid(pod)) : path.join(directory, 'mount');
@@ -254,6 +279,7 @@ export class CsiVolumes {
 
   /** Written before mounting, so that the volume can be unmounted if the kubelet exits in between. */
   async #record(source: CsiSource, file: string): Promise<void> {
+    const seLinuxMountContext = source.seLinuxLabel ?? '';
     const record: VolumeRecord = {
       specVolID: source.name,
       volumeHandle: source.handle,
@@ -261,6 +287,7 @@ export class CsiVolumes {
       nodeName: this.#deps.nodeName,
       attachmentID: this.#attachmentName(source),
       volumeLifecycleMode: source.isInline ? 'Ephemeral' : 'Persistent',
+      ...(seLinuxMountContext !== '' && { seLinuxMountContext }),
     };
     await mkdir(path.dirname(file), { recursive: true, mode: 0o750 });
     await replaceFile(file, JSON.stringify(record));

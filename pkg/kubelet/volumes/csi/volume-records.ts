@@ -15,6 +15,7 @@ export interface VolumeRecord {
   readonly nodeName: string;
   readonly attachmentID: string;
   readonly volumeLifecycleMode: 'Persistent' | 'Ephemeral';
+  readonly seLinuxMountContext?: string;
 }
 
 /** A CSI volume in a pod's directory. */
