@@ -1,3 +1,4 @@
+import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type {
   Container,
   ContainerPort,
@@ -74,10 +75,13 @@ function probeLine(lines: Lines, title: string, probe: Probe | undefined): void 
     successThreshold = 0,
     failureThreshold = 0,
   } = probe;
+  const thresholds = isAtLeast(lines.version, '1.37')
+    ? `successThreshold=${successThreshold} failureThreshold=${failureThreshold}`
+    : `#success=${successThreshold} #failure=${failureThreshold}`;
   lines.add(
     2,
     title,
-    `${probeTarget(probe)} delay=${initialDelaySeconds}s timeout=${timeoutSeconds}s period=${periodSeconds}s #success=${successThreshold} #failure=${failureThreshold}`,
+    `${probeTarget(probe)} delay=${initialDelaySeconds}s timeout=${timeoutSeconds}s period=${periodSeconds}s ${thresholds}`,
   );
 }
 

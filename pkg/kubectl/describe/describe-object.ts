@@ -17,7 +17,7 @@ import { ingressClass } from './ingress-class.ts';
 import { ingress } from './ingress.ts';
 import { job } from './job.ts';
 import { limitRange } from './limit-range.ts';
-import { Lines } from './lines.ts';
+import { linesFor } from './lines-for.ts';
 import { namespace } from './namespace.ts';
 import { networkPolicy } from './network-policy.ts';
 import { node } from './node.ts';
@@ -99,7 +99,7 @@ export async function describeObject(
   withEvents: boolean,
 ): Promise<string> {
   const describer = describers[`${kind.group}/${kind.kind}`] ?? genericDescriber;
-  const lines = new Lines();
+  const lines = await linesFor(server, object);
   await describer.describe(lines, object, { server, nowMs });
   const events = withEvents && describer.hasEvents ? await allEventsOf(server, object) : undefined;
   if (events !== undefined) eventLines(lines, events, nowMs);

@@ -1,3 +1,4 @@
+import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { alignColumns, describeLayout } from '../output/align-columns.ts';
 import { escapeTerminal } from '../output/escape-terminal.ts';
 
@@ -6,6 +7,11 @@ type Cell = string | number | bigint | boolean | undefined;
 /** Builds the output of `describe`: lines of cells, indented by two spaces per level and aligned at the end. */
 export class Lines {
   #text = '';
+  /** The version of kubectl whose output this follows. */
+  readonly version: KubernetesVersion;
+  constructor(version: KubernetesVersion = defaultKubernetesVersion) {
+    this.version = version;
+  }
 
   get text(): string {
     return alignColumns(this.rawText, describeLayout);

@@ -3,7 +3,7 @@ import type { Call, Command } from '../../command.ts';
 import { alignColumns, describeLayout } from '../../output/align-columns.ts';
 import { changeCause } from '../../changes/change-cause.ts';
 import { podTemplateLines } from '../../describe/pod-template.ts';
-import { Lines } from '../../describe/lines.ts';
+import { linesFor } from '../../describe/lines-for.ts';
 import { Failure } from '../../failure.ts';
 import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
 import { int, text } from '../../flags/flag.ts';
@@ -11,9 +11,9 @@ import { labelOf } from '../../server/kind.ts';
 import { forEachRollout } from './rollout-objects.ts';
 import { type Revision, revisionsOf } from './revisions.ts';
 
-function templateText({ template, cause }: Revision): string {
+async function templateText({ server }: Call, { template, cause }: Revision): Promise<string> {
   const annotations = { ...template.metadata?.annotations, ...(cause !== undefined && { [changeCause]: cause }) };
-  const lines = new Lines();
+  const lines = await linesFor(server, template);
   podTemplateLines(lines, { ...template, metadata: { ...template.metadata, annotations } });
   return lines.rawText;
 }
@@ -42,7 +42,7 @@ async function run(call: Call): Promise<undefined> {
       return;
     }
     const heading = number === 0 ? '' : `with revision #${number}`;
-    const body = wanted === undefined ? listText(revisions) : templateText(wanted);
+    const body = wanted === undefined ? listText(revisions) : await templateText(call, wanted);
     terminal.out(`${labelOf(found.kind)}/${found.name} ${heading}\n${body}\n`);
   });
   return undefined;

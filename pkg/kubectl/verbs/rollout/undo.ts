@@ -4,7 +4,7 @@ import { lastApplied } from '../../changes/last-applied.ts';
 import { lateResultPrinter } from '../../changes/result-printer.ts';
 import { type Patch, patchObject } from '../../changes/write-requests.ts';
 import type { Call, Command } from '../../command.ts';
-import { Lines } from '../../describe/lines.ts';
+import { linesFor } from '../../describe/lines-for.ts';
 import { podTemplateLines } from '../../describe/pod-template.ts';
 import { Failure, StatusError } from '../../failure.ts';
 import { fileFlags, printFlags } from '../../flags/flag-sets.ts';
@@ -71,7 +71,7 @@ async function undoOne(call: Call, found: FoundObject): Promise<string> {
   };
   const revision = chosen(await revisionsOf(call, found), number, found);
   if (dryRunOf(call) === 'client') {
-    const lines = new Lines();
+    const lines = await linesFor(call.server, revision.template);
     podTemplateLines(lines, revision.template);
     return kind === 'Deployment' ? lines.rawText : `will roll back to ${lines.rawText}`;
   }
