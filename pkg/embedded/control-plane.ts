@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { Registry } from '../base/registry.ts';
+import { loadMetricsFormat } from '../api/features/metrics-format.ts';
 import { behaviorsWith } from '../api/kinds/behaviors.ts';
 import type { ApiServerConfig } from '../apiserver/config.ts';
 import { buildListener } from '../apiserver/https-server.ts';
@@ -19,7 +20,7 @@ import { fakeNodeOutgoing } from './fake-nodes/fake-node-outgoing.ts';
 import { processIdentity, tokenKeyOf, type Identity } from './identity.ts';
 import type { CoreControlPlane, CoreOptions } from './core-types.ts';
 import { joinStreams } from './simulated-streams.ts';
-import { startCore, type ControlPlaneSettings } from './core.ts';
+import { selectedFeatures, startCore, type ControlPlaneSettings } from './core.ts';
 import { UnrefClock } from './unref-clock.ts';
 
 export type { Snapshot } from './core-types.ts';
@@ -98,6 +99,12 @@ export async function startControlPlane(
   };
   const defaults = serverConfig(identity.serving, access);
   const local = extensions.apiserver?.(defaults) ?? defaults;
+  const features = local.features ?? selectedFeatures(options);
+  const metricsFormat = await loadMetricsFormat(features);
+  const sources =
+    features.atLeast('1.37') && options.containers !== undefined
+      ? await import('../kubelet/certificates/certificate-sources.ts')
+      : undefined;
   const socket = await listenAt(local.bindAddress, wantedPort);
   const { port } = socket.address() as AddressInfo;
   if (!keepsProcess) socket.unref();
@@ -112,9 +119,9 @@ export async function startControlPlane(
       memoryPressure: extensions.memoryPressure,
       random,
       readText,
-      registry: new Registry(),
+      registry: new Registry(metricsFormat),
       outgoing: access === undefined ? fakeNodeOutgoing(network, exec) : network,
-      simulator: new SimulatedCluster(joinStreams),
+      simulator: new SimulatedCluster(joinStreams, sources?.CertificateSources),
       behaviors: behaviorsWith(keyPairErrors),
       controllerOptions: {
         rootCaPem: authority,

@@ -65,7 +65,7 @@ function simulatorFor({ containers }: CoreOptions, { simulator }: CoreDependenci
   return simulator;
 }
 
-function selectedFeatures({ kubernetesVersion, from }: CoreOptions): Features {
+export function selectedFeatures({ kubernetesVersion, from }: CoreOptions): Features {
   const saved = from === undefined ? defaultKubernetesVersion : versionOfSnapshot(from);
   return featuresOfVersion(parseKubernetesVersion('kubernetesVersion', kubernetesVersion) ?? saved);
 }

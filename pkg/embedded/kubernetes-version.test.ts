@@ -1,9 +1,14 @@
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { get } from 'node:https';
 import { featuresOfVersion } from '../api/features/features-of-version.ts';
 import { versionOfSnapshot } from '../apiserver/storage/data-version.ts';
 import { SystemClock } from '../base/clock.ts';
 import { DowngradeError } from '../base/downgrade-error.ts';
 import { ApiClient } from '../client/api-client.ts';
 import { checkDowngrade } from '../client/check-downgrade.ts';
+import { CredentialFiles } from '../client/credentials.ts';
+import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { nodes } from '../client/resources.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from './control-plane.ts';
 import { fakeNode } from './fake-nodes/fake-node.ts';
@@ -128,4 +133,19 @@ test.each([
 
 test('a control plane takes the version of its initial state', async () => {
   expect((await start({ from: lossy })).kubernetesVersion).toBe('1.37');
+});
+
+test('/metrics is served as protobuf on request from 1.37 on', async () => {
+  const accept = 'application/vnd.google.protobuf;proto=io.prometheus.client.MetricFamily;encoding=delimited';
+  const typeOf = async ({ url, kubeconfig }: ControlPlane): Promise<string | undefined> => {
+    const tls = new CredentialFiles(parseKubeconfig(kubeconfig, { file: 'test' }), new SystemClock()).tls();
+    const [reply] = (await once(get(`${url}/metrics`, { ...tls, agent: false, headers: { accept } }), 'response')) as [
+      IncomingMessage,
+    ];
+    return reply.resume().headers['content-type']?.split(';')[0];
+  };
+  expect([await typeOf(await start({})), await typeOf(newer)]).toEqual([
+    'text/plain',
+    'application/vnd.google.protobuf',
+  ]);
 });

@@ -52,27 +52,24 @@ test.each(['coxswain.io/fake', 'coxswain.io/made-up'])('a node labelled %s runs 
   expect(new Set(addresses).size).toBe(2);
 });
 
-test.each([{}, { containers: 'simulated' } as const])(
-  'a pod runs without a signer for its certificate: %j',
-  async (options) => {
-    controlPlane = await startControlPlane({ nodes: 1, controllers, kubernetesVersion: '1.37', ...options });
-    const core = await coreOf(controlPlane);
-    const key = { namespace: 'default', name: 'web' };
-    const sources = [
-      { podCertificate: { signerName: 'example.com/pods', keyType: 'ED25519', keyPath: 'key' } },
-      { clusterTrustBundle: { name: 'roots', path: 'ca' } },
-    ];
-    const containers = [{ name: 'c', image: 'nginx', volumeMounts: [{ name: 'tls', mountPath: '/tls' }] }];
-    const spec = { nodeName: 'node-1', containers, volumes: [{ name: 'tls', projected: { sources } }] };
-    const created = await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
-    expect(created.spec?.volumes?.[0]?.projected?.sources).toEqual(sources);
-    await until(
-      new SystemClock(),
-      'the pod runs',
-      async () => (await core.readNamespacedPod(key)).status?.phase === 'Running',
-    );
-  },
-);
+test('a pod runs without a signer for its certificate', async () => {
+  controlPlane = await startControlPlane({ nodes: 1, controllers, kubernetesVersion: '1.37' });
+  const core = await coreOf(controlPlane);
+  const key = { namespace: 'default', name: 'web' };
+  const sources = [
+    { podCertificate: { signerName: 'example.com/pods', keyType: 'ED25519', keyPath: 'key' } },
+    { clusterTrustBundle: { name: 'roots', path: 'ca' } },
+  ];
+  const containers = [{ name: 'c', image: 'nginx', volumeMounts: [{ name: 'tls', mountPath: '/tls' }] }];
+  const spec = { nodeName: 'node-1', containers, volumes: [{ name: 'tls', projected: { sources } }] };
+  const created = await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
+  expect(created.spec?.volumes?.[0]?.projected?.sources).toEqual(sources);
+  await until(
+    new SystemClock(),
+    'the pod runs',
+    async () => (await core.readNamespacedPod(key)).status?.phase === 'Running',
+  );
+});
 
 describe('the default StorageClass', () => {
   const clock = new SystemClock();

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Random } from '../../base/random.ts';
+import type { CertificateSources } from '../../kubelet/certificates/certificate-sources.ts';
 import type { ClusterObjects } from '../../kubelet/cluster/cluster-objects.ts';
 import type { StatusWriter } from '../../kubelet/cluster/status-writer.ts';
 import type { PodEvents } from '../../kubelet/contracts/events.ts';
@@ -20,6 +21,8 @@ export interface NodeContext {
   readonly prober: Prober;
   readonly statuses: StatusWriter;
   readonly objects: ClusterObjects;
+  /** Undefined before 1.37, and in a browser. */
+  readonly certificates: CertificateSources | undefined;
   readonly persistent: Map<string, Volume>;
   readonly hostIp: string;
   readonly facts: (podIps: readonly string[]) => NodeFacts;

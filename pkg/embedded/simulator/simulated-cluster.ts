@@ -30,13 +30,19 @@ export class SimulatedCluster {
   #nodes: SimulatedNodes | undefined;
   #clock: TrackingClock | undefined;
   readonly #join: JoinStreams | undefined;
-  constructor(join?: JoinStreams) {
+  readonly #certificateSources: SimulatedNodesOptions['certificateSources'];
+  constructor(join?: JoinStreams, certificateSources?: SimulatedNodesOptions['certificateSources']) {
+    this.#certificateSources = certificateSources;
     this.#join = join;
   }
 
   nodes(client: ApiClient, options: Omit<SimulatedNodesOptions, 'clock'>, deps: ClientDependencies): Runnable {
     this.#clock = new TrackingClock(deps.clock);
-    this.#nodes = new SimulatedNodes(client, { ...options, clock: this.#clock }, deps);
+    this.#nodes = new SimulatedNodes(
+      client,
+      { ...options, clock: this.#clock, certificateSources: this.#certificateSources },
+      deps,
+    );
     return this.#nodes;
   }
 

@@ -1,3 +1,4 @@
+import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
@@ -9,6 +10,7 @@ import { EventRecorder } from '../../client/event-recorder.ts';
 import { Informer } from '../../client/informer.ts';
 import { endpointSlices, leases, namespaces, networkPolicies, nodes, pods, services } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { CertificateSources } from '../../kubelet/certificates/certificate-sources.ts';
 import { ClusterObjects } from '../../kubelet/cluster/cluster-objects.ts';
 import { StatusWriter } from '../../kubelet/cluster/status-writer.ts';
 import { PodEvents } from '../../kubelet/contracts/events.ts';
@@ -38,6 +40,8 @@ export interface SimulatedNodesOptions {
   readonly onlyKnownImages: boolean;
   /** The clock for containers and probes. Heartbeats and API writes use the clock in the dependencies. */
   readonly clock: Clock;
+  /** Without it, clusterTrustBundle and podCertificate sources have no files. It needs Node's key generation. */
+  readonly certificateSources?: typeof CertificateSources | undefined;
 }
 
 /** Simulates the kubelets of a set of nodes, including pod statuses, events and Leases. */
@@ -49,6 +53,7 @@ export class SimulatedNodes implements Runnable {
   readonly #nodes: readonly NodeIdentity[];
   readonly #pods = new Map<string, SimulatedPod>();
   readonly #contexts = new Map<string, NodeContext>();
+  readonly #nodeUids = new Map<string, string>();
   readonly #queue: WorkQueue;
   readonly #statuses: StatusWriter;
   readonly #objects: ClusterObjects;
@@ -95,7 +100,10 @@ export class SimulatedNodes implements Runnable {
     signal.addEventListener('abort', () => this.#stop(), { once: true });
     const steps = { name: 'steps', run: (stop: AbortSignal) => this.#queue.run((uid) => this.#step(uid), stop) };
     const heartbeats = { name: 'heartbeats', run: (stop: AbortSignal) => this.#renewLeases(stop) };
-    await runServices([...Object.values(this.#informers), this.#statuses, steps, heartbeats], signal);
+    const sources = [...this.#contexts.values()].flatMap(
+      ({ certificates }) => certificates?.services(this.#client) ?? [],
+    );
+    await runServices([...sources, ...Object.values(this.#informers), this.#statuses, steps, heartbeats], signal);
   }
 
   /** Resolves when the containers of a restored snapshot have been adopted. Until then, lookups find none of them. */
@@ -160,7 +168,7 @@ export class SimulatedNodes implements Runnable {
 
   #createContext({ name, ip }: NodeIdentity): NodeContext {
     const { random } = this.#deps;
-    const { clock, version } = this.#options;
+    const { clock, version, certificateSources: Sources } = this.#options;
     const events = new PodEvents(clock);
     events.connect(new EventRecorder(this.#client, { component: 'kubelet', host: name }, this.#deps));
     const enqueue = (uid: string): void => this.#queue.add(uid);
@@ -177,6 +185,17 @@ export class SimulatedNodes implements Runnable {
       enqueue,
       statuses: this.#statuses,
       objects: this.#objects,
+      certificates:
+        Sources &&
+        new Sources({
+          ...this.#deps,
+          features: featuresOfVersion(version),
+          nodeName: name,
+          nodeUid: () => this.#nodeUids.get(name) ?? '',
+          pods: () => (this.podsAt(ip) ?? []).map(({ pod }) => pod),
+          events,
+          onChange: enqueue,
+        }),
       persistent: this.#persistent,
       hostIp: ip,
       images: new ImagePuller({ cri, clock, events }, { parallelMax: pullsMax }),
@@ -219,12 +238,18 @@ export class SimulatedNodes implements Runnable {
   #forget(pod: Pod): void {
     this.#pods.get(podUid(pod))?.forget();
     this.#pods.delete(podUid(pod));
+    this.#forgetCertificates(pod);
+  }
+
+  #forgetCertificates(pod: Pod): void {
+    this.#contexts.get(pod.spec.nodeName ?? '')?.certificates?.podCertificates?.forgetPod(podUid(pod));
   }
 
   async #step(uid: string): Promise<{ readonly requeueAfterMs?: number }> {
     const simulated = this.#pods.get(uid);
     if (simulated === undefined) return {};
     const nextMs = await simulated.step();
+    if (simulated.hasEnded) this.#forgetCertificates(simulated.pod);
     if (simulated.hasEnded && simulated.pod.metadata.deletionTimestamp !== undefined) {
       await this.#statuses.flushLast(uid);
       await this.#delete(simulated.pod);
@@ -253,9 +278,11 @@ export class SimulatedNodes implements Runnable {
     };
     const status = readyNodeStatus(node, this.#deps.clock.nowMs(), this.#options.version);
     const { name } = node;
-    if (await this.#createIfMissing('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status })) return;
-    // A node restored from a snapshot of fake nodes has no operating system yet.
+    const isNew = await this.#createIfMissing('/api/v1/nodes', { metadata: { name, labels }, spec: {}, status });
+    if (isNew && this.#options.certificateSources === undefined) return;
     const known = await this.#client.get(nodes, { name });
+    this.#nodeUids.set(name, known.metadata.uid ?? '');
+    // A node restored from a snapshot of fake nodes has no operating system yet.
     if ((known.status?.nodeInfo?.osImage ?? '') === '')
       await this.#client.patch(nodes, { name }, { type: 'merge', subresource: 'status', body: { status } });
   }

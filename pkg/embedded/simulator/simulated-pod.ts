@@ -293,6 +293,7 @@ export class SimulatedPod {
       ready: (id) => prober.ready(id),
       started: (id) => prober.started(id),
       hostIps: [hostIp],
+      version: this.#node.version,
       nowMs: clock.nowMs(),
       terminated: this.#stage === 'ended',
       ...(this.#failure !== undefined && { verdict: this.#failure }),

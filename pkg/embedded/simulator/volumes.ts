@@ -1,5 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Pod, Volume as VolumeSpec, VolumeProjection } from '../../generated/types/core-v1.ts';
+import type { CertificateSources } from '../../kubelet/certificates/certificate-sources.ts';
 import { type ClusterObjects, objectFreshMs } from '../../kubelet/cluster/cluster-objects.ts';
 import { KubeletError } from '../../kubelet/contracts/kubelet-error.ts';
 import { podNamespace } from '../../kubelet/contracts/labels.ts';
@@ -9,6 +10,7 @@ import type { Volume } from './files.ts';
 
 export interface VolumeSources {
   readonly objects: Pick<ClusterObjects, 'configMap' | 'secret' | 'claim'>;
+  readonly certificates?: Pick<CertificateSources, 'files'> | undefined;
   readonly facts: NodeFacts;
   /** The contents of PersistentVolumes and hostPath volumes, which outlive pods. */
   readonly persistent: Map<string, Volume>;
@@ -28,7 +30,7 @@ export async function fillVolumes(pod: Pod, filled: Map<string, Volume>, sources
     if (known !== undefined && !isLive(volume)) continue;
     try {
       if (isLive(volume)) {
-        const files = await liveFiles(pod, volume, sources);
+        const files = await liveFiles(pod, volume, sources, known === undefined && pod.status?.phase === 'Running');
         const target = known ?? new Map<string, string>();
         target.clear();
         for (const [name, text] of files) target.set(name, text);
@@ -59,13 +61,17 @@ async function keptVolume(
   return made;
 }
 
-type Source = Pick<VolumeProjection, 'configMap' | 'secret' | 'downwardAPI' | 'serviceAccountToken'>;
-
-async function liveFiles(pod: Pod, volume: VolumeSpec, sources: VolumeSources): Promise<ReadonlyMap<string, string>> {
+/** Snapshots hold no keys, so a pod that `isRestored` keeps running without its certificates until they are issued. */
+async function liveFiles(
+  pod: Pod,
+  volume: VolumeSpec,
+  sources: VolumeSources,
+  isRestored: boolean,
+): Promise<ReadonlyMap<string, string>> {
   // Simulated containers cannot reach the API server, so do not wait for the sources of the service account volume.
   const isOfApi = volume.name.startsWith('kube-api-access-');
   const { secret, configMap, downwardAPI } = volume;
-  const parts: readonly Source[] =
+  const parts: readonly VolumeProjection[] =
     volume.projected?.sources ??
     (configMap !== undefined
       ? [{ configMap }]
@@ -73,14 +79,21 @@ async function liveFiles(pod: Pod, volume: VolumeSpec, sources: VolumeSources): 
         ? [{ secret: { ...secret, name: secret.secretName } }]
         : [{ downwardAPI }]);
   const files = new Map<string, string>();
-  for (const part of parts)
-    for (const [name, text] of await filesOf(pod, part, sources, isOfApi)) files.set(name, text);
+  for (const [index, part] of parts.entries()) {
+    const certificates = await sources.certificates
+      ?.files(pod, { volume: volume.name, index }, part)
+      .catch((err: unknown) => {
+        if (isRestored) return [];
+        throw err;
+      });
+    for (const [name, text] of certificates ?? (await filesOf(pod, part, sources, isOfApi))) files.set(name, text);
+  }
   return files;
 }
 
 async function filesOf(
   pod: Pod,
-  { configMap, secret, downwardAPI }: Source,
+  { configMap, secret, downwardAPI }: VolumeProjection,
   { objects, facts }: VolumeSources,
   isOptional: boolean,
 ): Promise<readonly (readonly [string, string])[]> {
