@@ -227,8 +227,7 @@ export const optionRows: readonly OptionRow[] = [
     name: 'enable-aggregator-routing',
     type: 'bool',
     default: 'false',
-    description:
-      'Send requests for aggregated servers to the endpoints of their Service instead of its cluster address.',
+    description: 'Call aggregated servers and webhooks at the endpoints of their Service instead of its cluster IP.',
   },
   {
     name: 'profiling',

@@ -206,7 +206,13 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
     ),
   };
   const inFlight = new InFlight(config.limits);
-  const webhooks = new WebhookClient({ storage, clock, outgoing });
+  const webhooks = new WebhookClient({
+    storage,
+    clock,
+    outgoing,
+    random,
+    toEndpoints: config.aggregatorToEndpoints ?? false,
+  });
   const customResources = new CustomResources({
     storage,
     table,

@@ -8,7 +8,8 @@ import { storedAt } from '../contracts/stored-resources.ts';
 import { dialText } from '../streams/kubelet-transport.ts';
 import { localAvailability, type Availability, type Registration } from './api-service.ts';
 import { readyEndpoints, type ReadyEndpoint } from '../services/ready-endpoints.ts';
-import { remoteHeaders, type RemoteServers, servicePortOf } from './remote-server.ts';
+import { servicePortOf } from '../services/service-resolver.ts';
+import { remoteHeaders, type RemoteServers } from './remote-server.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
 

@@ -1,12 +1,9 @@
-import { at } from '../../api/behavior.ts';
-import { jsonObjects, type JsonObject } from '../../base/json.ts';
-import type { Random } from '../../base/random.ts';
-import { storedAt } from '../contracts/stored-resources.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { headerValue } from '../contracts/header-lines.ts';
 import type { KeptConnections, Outgoing, OutgoingResponse, OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
 import type { User } from '../contracts/user.ts';
-import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
-import type { Storage } from '../storage/storage.ts';
+import { slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
+import { resolveService, type ResolverDeps } from '../services/service-resolver.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
 import type { Registration } from './api-service.ts';
 
@@ -16,12 +13,8 @@ export interface ProxyIdentity {
   readonly key: string;
 }
 
-export interface RemoteDeps {
-  readonly storage: Storage;
-  readonly random: Random;
+export interface RemoteDeps extends ResolverDeps {
   readonly outgoing: Outgoing;
-  /** --enable-aggregator-routing: connect to an endpoint of the Service, not to its cluster IP. */
-  readonly toEndpoints: boolean;
   /** Read for each connection; undefined: no client certificate is sent. */
   readonly identity: () => ProxyIdentity | undefined;
 }
@@ -37,27 +30,9 @@ export class RemoteServers {
     this.#connections = deps.outgoing.keepAlive();
   }
 
-  /** Throws an Error with the reason if the Service cannot be reached. */
-  async locate({ namespace, name, port }: ServiceReference): Promise<ReadyEndpoint> {
-    const stored = await this.#deps.storage.get(storedAt('', 'services'), { namespace, name }, { match: 'any' });
-    if (stored === undefined) throw new Error(`services ${JSON.stringify(name)} not found`);
-    const { object } = stored;
-    if (at(object, 'spec', 'type') === 'ExternalName')
-      return { host: String(at(object, 'spec', 'externalName')), port };
-    const servicePort = servicePortOf(object, port);
-    if (servicePort === undefined) throw new Error(`no service port ${port} found for service ${JSON.stringify(name)}`);
-    if (this.#deps.toEndpoints) return this.#endpoint(namespace, name, servicePort);
-    const host = at(object, 'spec', 'clusterIP');
-    if (typeof host !== 'string' || host === '' || host === 'None')
-      throw new Error(`cannot route to service ${JSON.stringify(name)} with ClusterIP ${JSON.stringify(host ?? '')}`);
-    return { host, port };
-  }
-
-  async #endpoint(namespace: string, name: string, servicePort: JsonObject): Promise<ReadyEndpoint> {
-    const places = readyEndpoints(await this.slices(namespace, name), String(servicePort['name'] ?? ''));
-    const place = places[Math.floor(this.#deps.random.next() * places.length)];
-    if (place === undefined) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
-    return place;
+  /** Throws UnreachableServiceError. */
+  locate(service: ServiceReference): Promise<ReadyEndpoint> {
+    return resolveService(service, this.#deps);
   }
 
   slices(namespace: string, name: string): Promise<readonly JsonObject[]> {
@@ -97,11 +72,6 @@ export class RemoteServers {
   close(): void {
     this.#connections.close();
   }
-}
-
-export function servicePortOf(service: JsonObject, port: number): JsonObject | undefined {
-  const ports = at(service, 'spec', 'ports');
-  return jsonObjects(ports).find((one) => one['port'] === port);
 }
 
 /** Returns the headers with which a front proxy identifies the caller. */

@@ -2,8 +2,9 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
+import { SeededRandom } from '../../base/random.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
-import { storageResource } from '../contracts/stored-resources.ts';
+import { storedAt } from '../contracts/stored-resources.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { functionOutgoing } from '../outgoing/function-outgoing.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';
@@ -13,7 +14,8 @@ import { WebhookClient } from './webhook-client.ts';
 
 const clock = new SystemClock();
 const storage = new MemoryStorage();
-const client = new WebhookClient({ storage, clock, outgoing: nodeOutgoing() });
+const deps = { storage, clock, outgoing: nodeOutgoing(), random: new SeededRandom(1), toEndpoints: false };
+const client = new WebhookClient(deps);
 const seen: { readonly url: string | undefined; readonly host: string | undefined; readonly socket: object }[] = [];
 let reply: (request: IncomingMessage, response: ServerResponse) => void;
 let server: Server;
@@ -25,7 +27,7 @@ beforeAll(async () => {
   const ca = await createCa('webhooks', life.notBeforeMs, life.notAfterMs);
   const certificate = await createCertificate(ca, {
     commonName: 'hook',
-    dnsNames: ['hook.n.svc'],
+    dnsNames: ['hook.n.svc', 'routed.n.svc'],
     ipAddresses: ['127.0.0.1'],
     usages: ['server auth'],
     ...life,
@@ -45,14 +47,7 @@ beforeAll(async () => {
     metadata: { name: 'hook', namespace: 'n' },
     spec: { clusterIP: '127.0.0.1', ports: [{ port }] },
   };
-  await storage.create(
-    storageResource('', 'services') ??
-      (() => {
-        throw new Error('services are stored');
-      })(),
-    { namespace: 'n', name: 'hook' },
-    service,
-  );
+  await storage.create(storedAt('', 'services'), { namespace: 'n', name: 'hook' }, service);
 });
 
 afterAll(async () => {
@@ -89,6 +84,42 @@ test('a service is called by name at its address, over a persistent connection',
     code: 'service',
     message: 'Post "https://hook.n.svc:1/?timeout=10s": no service port 1 found for service "hook"',
   });
+});
+
+test('with aggregator routing, calls are spread over the ready endpoints of a service', async () => {
+  const metadata = { name: 'routed', namespace: 'n', labels: { 'kubernetes.io/service-name': 'routed' } };
+  await storage.create(storedAt('', 'services'), metadata, {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata,
+    spec: { clusterIP: 'None', ports: [{ name: 'https', port: 443 }] },
+  });
+  const called = new Set<string>();
+  const outgoing = nodeOutgoing();
+  const connections = outgoing.keepAlive();
+  const send: typeof connections.send = (request) => {
+    called.add(request.host);
+    return connections.send({ ...request, host: '127.0.0.1' });
+  };
+  const keepAlive = () => ({ send, upgrade: connections.upgrade, close: () => connections.close() });
+  const routed = new WebhookClient({ ...deps, outgoing: { ...outgoing, keepAlive }, toEndpoints: true });
+  const target = { service: { namespace: 'n', name: 'routed', port: 443 }, caBundle };
+  await expect(routed.call(target, {}, options)).rejects.toMatchObject({
+    code: 'service',
+    message: 'Post "https://routed.n.svc:443/?timeout=10s": no endpoints available for service "routed"',
+  });
+  await storage.create(storedAt('discovery.k8s.io', 'endpointslices'), metadata, {
+    apiVersion: 'discovery.k8s.io/v1',
+    kind: 'EndpointSlice',
+    metadata,
+    addressType: 'IPv4',
+    ports: [{ name: 'https', port }],
+    endpoints: [2, 3, 4].map((last) => ({ addresses: [`127.0.0.${last}`], conditions: { ready: last < 4 } })),
+  });
+  for (let call = 0; call < 10; call++) await routed.call(target, {}, options);
+  routed.close();
+  expect([...called].sort()).toEqual(['127.0.0.2', '127.0.0.3']);
+  expect(seen[0]?.host).toBe('routed.n.svc');
 });
 
 test('the path is sent as Go cleans it: servers redirect from other forms', async () => {
@@ -174,7 +205,7 @@ test('a webhook can be a function', async () => {
     if (host !== 'hook.example') throw Object.assign(new Error('refused'), { code: 'ECONNREFUSED' });
     return { body: JSON.stringify({ path, got: JSON.parse(String(body)) as unknown }) };
   });
-  const local = new WebhookClient({ storage, clock, outgoing });
+  const local = new WebhookClient({ ...deps, outgoing });
   await expect(local.call({ url: 'https://hook.example/mutate' }, { a: 1 }, options)).resolves.toEqual({
     path: '/mutate?timeout=10s',
     got: { a: 1 },

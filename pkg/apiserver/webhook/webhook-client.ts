@@ -7,13 +7,12 @@ import { linkSignal } from '../../base/signals.ts';
 import type { KeptConnections, Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
 import type { ClientCredentials } from '../outgoing/kubeconfig.ts';
 import { wholeBody } from '../outgoing/whole-body.ts';
-import type { Storage } from '../storage/storage.ts';
 import { cleanPath } from '../outgoing/clean-path.ts';
 import { connectText } from './connect-errors.ts';
 import { WebhookError } from './errors.ts';
 import { credentialsFor } from './server-credentials.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
-import { serviceAddress } from './service-address.ts';
+import { resolveService, UnreachableServiceError, type ResolverDeps } from '../services/service-resolver.ts';
 
 /** The clientConfig of a webhook with its defaults. Either `url` or `service` is set. */
 export interface WebhookTarget {
@@ -34,6 +33,8 @@ interface Endpoint {
   readonly host: string;
   readonly port: number;
   readonly serverName: string;
+  /** The port in the URL. An endpoint of a Service can listen on another. */
+  readonly serverPort: number;
   readonly path: string;
   /** The URL in error messages. */
   readonly shown: string;
@@ -46,23 +47,22 @@ const noUsers: ReadonlyMap<string, ClientCredentials> = new Map();
 const responseBytesMax = 3 * 1024 * 1024;
 const connectionsPerServerMax = 25;
 
-export interface WebhookDeps {
-  readonly storage: Storage;
+export interface WebhookDeps extends ResolverDeps {
   readonly clock: Clock;
   readonly outgoing: Outgoing;
 }
 
 /**
- * Calls webhooks over HTTPS by POSTing a JSON object and reading one back. A Service is called at its cluster IP with
- * the server name NAME.NAMESPACE.svc. Connections are kept open and shared by calls with the same CA and credentials.
- * Redirects are not followed.
+ * Calls webhooks over HTTPS by POSTing a JSON object and reading one back. A Service is resolved for each call, and
+ * has the server name NAME.NAMESPACE.svc. Connections are kept open and shared by calls with the same address, CA and
+ * credentials. Redirects are not followed.
  */
 export class WebhookClient {
-  readonly #storage: Storage;
+  readonly #resolver: ResolverDeps;
   readonly #clock: Clock;
   readonly #connections: KeptConnections;
-  constructor({ storage, clock, outgoing }: WebhookDeps) {
-    this.#storage = storage;
+  constructor({ clock, outgoing, ...resolver }: WebhookDeps) {
+    this.#resolver = resolver;
     this.#clock = clock;
     this.#connections = outgoing.keepAlive(connectionsPerServerMax);
   }
@@ -84,8 +84,8 @@ export class WebhookClient {
       `https://${target.service?.name ?? ''}.${target.service?.namespace ?? ''}.svc:${String(target.service?.port ?? 443)}${cleanPath(target.service?.path ?? '/')}`;
     shown = `${shown}${shown.includes('?') ? '&' : '?'}timeout=${String(Math.round(timeoutMs / 1000))}s`;
     try {
-      const endpoint = await this.#endpoint(target, timeoutMs, link.signal);
-      const configured = credentialsFor(users, endpoint.serverName, endpoint.port);
+      const endpoint = await this.#endpoint(target, timeoutMs);
+      const configured = credentialsFor(users, endpoint.serverName, endpoint.serverPort);
       const credentials =
         configured?.latest === undefined ? configured : await configured.latest(this.#clock.monotonicMs());
       return await this.#post(endpoint, { ...cas(target), ...credentials }, jsonText(body), link.signal);
@@ -107,18 +107,21 @@ export class WebhookClient {
     this.#connections.close();
   }
 
-  async #endpoint({ url, service }: WebhookTarget, timeoutMs: number, signal: AbortSignal): Promise<Endpoint> {
+  async #endpoint({ url, service }: WebhookTarget, timeoutMs: number): Promise<Endpoint> {
     const query = `timeout=${String(Math.round(timeoutMs / 1000))}s`;
     if (service !== undefined) {
-      const { host, port } = await serviceAddress(this.#storage, service, signal);
+      const { host, port } = await resolveService(service, this.#resolver).catch((cause: unknown) => {
+        throw cause instanceof UnreachableServiceError ? new WebhookError('service', cause.message, { cause }) : cause;
+      });
       const path = cleanPath(service.path ?? '/');
       const serverName = `${service.name}.${service.namespace}.svc`;
       return {
         host,
         port,
         serverName,
+        serverPort: service.port,
         path: `${path}?${query}`,
-        shown: `https://${serverName}:${String(port)}${path}`,
+        shown: `https://${serverName}:${String(service.port)}${path}`,
       };
     }
     let parsed: URL;
@@ -130,17 +133,19 @@ export class WebhookClient {
     if (parsed.protocol !== 'https:')
       throw new WebhookError('config', `the webhook's url ${JSON.stringify(url)} must begin with https://`);
     const host = parsed.hostname.replace(/^\[|\]$/g, '');
+    const port = parsed.port === '' ? 443 : Number(parsed.port);
     return {
       host,
-      port: parsed.port === '' ? 443 : Number(parsed.port),
+      port,
       serverName: host,
+      serverPort: port,
       path: `${cleanPath(parsed.pathname)}${parsed.search === '' ? '?' : `${parsed.search}&`}${query}`,
       shown: url ?? '',
     };
   }
 
   async #post(endpoint: Endpoint, identity: Identity, body: string, signal: AbortSignal): Promise<JsonObject> {
-    const { host, port, serverName, path } = endpoint;
+    const { host, port, serverName, serverPort, path } = endpoint;
     const response = await this.#connections
       .send({
         tls: { ...identity, serverName },
@@ -150,7 +155,7 @@ export class WebhookClient {
         method: 'POST',
         signal,
         headers: {
-          host: `${serverName}${port === 443 ? '' : `:${String(port)}`}`,
+          host: `${serverName}${serverPort === 443 ? '' : `:${String(serverPort)}`}`,
           'content-type': 'application/json',
           accept: 'application/json',
           'user-agent': 'kube-apiserver-admission',

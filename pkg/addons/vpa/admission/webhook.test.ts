@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { HealthServer } from '../../../base/health-server.ts';
 import { SystemClock } from '../../../base/clock.ts';
+import { SeededRandom } from '../../../base/random.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';
 import { listening } from '../../../base/testing/listening.ts';
 import { storageResource } from '../../../apiserver/contracts/stored-resources.ts';
@@ -13,7 +14,13 @@ import { admissionWebhook } from './webhook.ts';
 
 const clock = new SystemClock();
 const storage = new MemoryStorage();
-const client = new WebhookClient({ storage, clock, outgoing: nodeOutgoing() });
+const client = new WebhookClient({
+  storage,
+  clock,
+  outgoing: nodeOutgoing(),
+  random: new SeededRandom(1),
+  toEndpoints: false,
+});
 const stop = new AbortController();
 let running: Promise<void>;
 let call: (body: object) => Promise<unknown>;
