@@ -1,4 +1,5 @@
 import type { Pod } from '../generated/types/core-v1.ts';
+import { featuresOfVersion } from './features/features-of-version.ts';
 import { podLimits, podRequests } from './resources.ts';
 
 const status = (name: string, allocated: string, held: string) => ({
@@ -29,6 +30,20 @@ describe('podRequests and podLimits', () => {
     expect(podRequests(resizing)).toEqual({ cpu: '1100m' });
     expect(podRequests(resizing, { withStatus: true })).toEqual({ cpu: '1300m' });
     expect(podLimits(resizing, { withStatus: true })).toEqual({ cpu: '1300m' });
+  });
+
+  test('in 1.37 the largest total counts', () => {
+    const options = { withStatus: true, features: featuresOfVersion('1.37') };
+    expect(podRequests(resizing, options)).toEqual({ cpu: '1100m' });
+    expect(podLimits(resizing, options)).toEqual({ cpu: '1100m' });
+    const shrinking = {
+      ...resizing,
+      status: { containerStatuses: [status('a', '2', '500m'), status('b', '100m', '1')] },
+    };
+    expect(podRequests(shrinking, options)).toEqual({ cpu: '2100m' });
+    expect(podLimits(shrinking, options)).toEqual({ cpu: '1500m' });
+    const conditions = [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }];
+    expect(podRequests({ ...resizing, status: { ...resizing.status, conditions } }, options)).toEqual({ cpu: '800m' });
   });
 
   test('an infeasible resize does not count', () => {

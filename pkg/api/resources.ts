@@ -12,6 +12,7 @@ export type ResourceList = Readonly<Record<string, string>>;
 /** Parsed amounts by resource. A sum keeps the format of its first summand, which its text may not show. */
 type Amounts = ReadonlyMap<string, Quantity>;
 type Sum = Map<string, Quantity>;
+type ContainerAmounts = (container: Container) => Amounts;
 
 function amountsOf(list: ResourceList | undefined): Sum {
   const amounts: Sum = new Map();
@@ -65,7 +66,7 @@ export function hasPodLevelResources({ resources }: PodSpec, parts: readonly Par
  * Returns the larger of two sums: that of containers and sidecars, and the highest one during initialization. A started
  * sidecar keeps running, so the k-th init container runs alongside the sidecars before it.
  */
-function sumContainers(spec: PodSpec, of: (container: Container) => Amounts): Sum {
+function sumContainers(spec: PodSpec, of: ContainerAmounts): Sum {
   const running: Sum = new Map();
   for (const container of spec.containers ?? []) add(running, of(container));
   if (spec.initContainers === undefined) return running;
@@ -91,6 +92,8 @@ export interface PodResourceOptions {
   readonly excludeOverhead?: boolean;
   /** During a resize, use the largest of the requested, allocated and actual resources. */
   readonly withStatus?: boolean;
+  /** With `withStatus`: 1.36 compares them for each container, and later versions compare the pod's totals. */
+  readonly features?: Features | undefined;
 }
 
 export interface PodRequestOptions extends PodResourceOptions {
@@ -108,7 +111,7 @@ function isInfeasible(status: PodStatus | undefined): boolean {
 }
 
 /** Returns a function that gives the amounts of one container from the spec and, with `withStatus`, from the status. */
-function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): (container: Container) => Amounts {
+function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): ContainerAmounts {
   const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
   if (!withStatus || containerStatuses.length + initContainerStatuses.length === 0)
     return (container) => amountsOf(partOf(container.resources, part));
@@ -122,6 +125,32 @@ function containerAmounts(pod: CountedPod, part: Part, withStatus: boolean): (co
     const granted = part === 'requests' ? (status.allocatedResources as ResourceList | undefined) : undefined;
     return largest(infeasible ? undefined : wanted, partOf(status.resources, part), granted);
   };
+}
+
+/** Returns one function for each total that counts: of the spec, of the allocated and of the actual resources. */
+function resizeTotals(pod: CountedPod, part: Part): readonly ContainerAmounts[] {
+  const { containerStatuses = [], initContainerStatuses = [] } = pod.status ?? {};
+  const reported = new Map([...containerStatuses, ...initContainerStatuses].map((status) => [status.name, status]));
+  const infeasible = isInfeasible(pod.status);
+  const wanted = ({ resources }: Container): ResourceList | undefined =>
+    infeasible ? undefined : partOf(resources, part);
+  const allocated = (container: Container): ResourceList | undefined =>
+    (part === 'requests' ? reported.get(container.name)?.allocatedResources : undefined) ?? wanted(container);
+  const actual = (container: Container): ResourceList | undefined =>
+    reported.get(container.name)?.resources?.[part] ?? allocated(container);
+  return [wanted, actual, allocated].map((listOf) => (container) => amountsOf(listOf(container)));
+}
+
+/** Returns the sum over the containers. `assumed` applies to a container that lacks the resource. */
+function containerTotal(pod: CountedPod, part: Part, options: PodRequestOptions): Sum {
+  const { withStatus = false, features, assumed } = options;
+  const fallback = amountsOf(assumed);
+  const sum = (own: ContainerAmounts): Sum =>
+    sumContainers(pod.spec, fallback.size === 0 ? own : (container) => new Map([...fallback, ...own(container)]));
+  if (!withStatus || features?.atLeast('1.37') !== true) return sum(containerAmounts(pod, part, withStatus));
+  const most: Sum = new Map();
+  for (const own of resizeTotals(pod, part)) raise(most, sum(own));
+  return most;
 }
 
 /**
@@ -150,16 +179,9 @@ function setPodLevel(total: Sum, level: Amounts): void {
 }
 
 /** Returns the requests that the scheduler and quotas count. */
-export function podRequests(
-  pod: CountedPod,
-  { excludeOverhead = false, excludePodLevel = false, withStatus = false, assumed }: PodRequestOptions = {},
-): ResourceList {
-  const own = containerAmounts(pod, 'requests', withStatus);
-  const fallback = amountsOf(assumed);
-  const total = sumContainers(
-    pod.spec,
-    fallback.size === 0 ? own : (container) => new Map([...fallback, ...own(container)]),
-  );
+export function podRequests(pod: CountedPod, options: PodRequestOptions = {}): ResourceList {
+  const { excludeOverhead = false, excludePodLevel = false, withStatus = false } = options;
+  const total = containerTotal(pod, 'requests', options);
   if (!excludePodLevel && pod.spec.resources !== undefined)
     setPodLevel(total, podLevelAmounts(pod, 'requests', withStatus));
   if (!excludeOverhead && pod.spec.overhead !== undefined) add(total, amountsOf(pod.spec.overhead));
@@ -167,11 +189,9 @@ export function podRequests(
 }
 
 /** Returns the limits. Overhead is added only to resources that have a limit. */
-export function podLimits(
-  pod: CountedPod,
-  { excludeOverhead = false, withStatus = false }: PodResourceOptions = {},
-): ResourceList {
-  const total = sumContainers(pod.spec, containerAmounts(pod, 'limits', withStatus));
+export function podLimits(pod: CountedPod, options: PodResourceOptions = {}): ResourceList {
+  const { excludeOverhead = false, withStatus = false } = options;
+  const total = containerTotal(pod, 'limits', options);
   if (pod.spec.resources !== undefined) setPodLevel(total, podLevelAmounts(pod, 'limits', withStatus));
   if (!excludeOverhead && pod.spec.overhead !== undefined)
     for (const [name, amount] of amountsOf(pod.spec.overhead)) {

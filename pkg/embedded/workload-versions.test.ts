@@ -9,6 +9,7 @@ import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { customResourceDefinitions, persistentVolumeClaims, pods, statefulSets } from '../client/resources.ts';
 import { until } from '../client/testing/until.ts';
 import type { HorizontalPodAutoscaler } from '../generated/types/autoscaling-v2.ts';
+import type { ResourceQuota } from '../generated/types/core-v1.ts';
 import type { Condition } from '../generated/types/meta-v1.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
 
@@ -158,4 +159,35 @@ test('a StorageVersionMigration rewrites custom objects and trims storedVersions
   expect(status.conditions).toContainEqual(
     expect.objectContaining({ type: 'StorageMigrating', status: 'False', reason: 'MigrationSucceeded' }),
   );
+});
+
+test('a resize that moves CPU between containers counts once for quotas and for the scheduler', async () => {
+  const path = '/api/v1/namespaces/resize';
+  const container = (name: string, cpu: string) => ({ name, image: 'a', resources: { requests: { cpu } } });
+  const held = (name: string, cpu: string) => ({ ...container(name, cpu), allocatedResources: { cpu } });
+  await client.raw('POST', '/api/v1/namespaces', { metadata: { name: 'resize' } });
+  await client.raw('POST', `${path}/serviceaccounts`, { metadata: { name: 'app' } });
+  // No kubelet runs this node, so the pod keeps the status that it is given.
+  await client.raw('POST', '/api/v1/nodes', {
+    metadata: { name: 'bare', labels: { bare: 'yes' } },
+    status: { allocatable: { cpu: '5', pods: '9' } },
+  });
+  const spec = { serviceAccountName: 'app', nodeSelector: { bare: 'yes' }, tolerations: [{ operator: 'Exists' }] };
+  await client.raw('POST', `${path}/pods`, {
+    metadata: { name: 'moving' },
+    spec: { ...spec, nodeName: 'bare', containers: [container('a', '3'), container('b', '1')] },
+  });
+  const status = { phase: 'Running', containerStatuses: [held('a', '1'), held('b', '3')] };
+  const key = { namespace: 'resize', name: 'moving' };
+  const patched = await client.patch(pods, key, { type: 'merge', body: { status }, subresource: 'status' });
+  expect(patched.status).toMatchObject(status);
+  await client.raw('POST', `${path}/resourcequotas`, { metadata: { name: 'q' }, spec: { hard: { cpu: '5' } } });
+  const used = async () => (await client.raw<ResourceQuota>('GET', `${path}/resourcequotas/q`)).status?.used?.['cpu'];
+  await until(clock, 'the usage', async () => (await used()) !== undefined);
+  expect(await used()).toBe('4');
+  await client.raw('POST', `${path}/pods`, {
+    metadata: { name: 'next' },
+    spec: { ...spec, containers: [container('a', '1')] },
+  });
+  await untilCondition(`${path}/pods/next`, 'PodScheduled');
 });

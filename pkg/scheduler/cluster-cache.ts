@@ -1,3 +1,4 @@
+import { defaultFeatures, type Features } from '../api/features/features.ts';
 import { sameJson } from '../base/same-json.ts';
 import { isPodTerminal } from '../api/pod.ts';
 import { keyOf } from '../client/resource.ts';
@@ -42,9 +43,11 @@ export class ClusterCache {
   /** Computed on demand and cached until a node changes. */
   readonly #domains = new Map<string, Domains>();
   readonly #imageCounts = new Map<string, number>();
+  readonly #features: Features;
   /** `others` are included unchanged in every snapshot. */
-  constructor(others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>) {
+  constructor(others: Pick<Snapshot, 'namespaceLabels' | 'serviceSelectors' | 'volumes'>, features = defaultFeatures) {
     this.#others = others;
+    this.#features = features;
   }
 
   setNode(node: Node): void {
@@ -142,7 +145,7 @@ export class ClusterCache {
     for (const name of this.#stale) {
       const [place, node] = [this.#paths.get(name), this.#nodes.get(name)];
       if (place !== undefined && node !== undefined)
-        this.#states[place] = new NodeState(node, [...(this.#byNode.get(name)?.values() ?? [])], place);
+        this.#states[place] = new NodeState(node, [...(this.#byNode.get(name)?.values() ?? [])], place, this.#features);
     }
     this.#stale.clear();
     if (reordered) this.#index.reset(this.#states);
@@ -204,7 +207,7 @@ export class ClusterCache {
       this.#paths.set(name, place);
       const state = paths.get(name) === place ? known[place] : undefined;
       if (state === undefined) this.#stale.add(name);
-      return state ?? new NodeState(this.#nodes.get(name) as Node, [], place);
+      return state ?? new NodeState(this.#nodes.get(name) as Node, [], place, this.#features);
     });
     this.#reordered = false;
   }

@@ -96,14 +96,17 @@ export class Scheduler implements Runnable {
     this.#volumes = new VolumeBinder(deps.informers, deps.client, deps);
     this.#binder = new PodBinder({ ...deps, volumes: this.#volumes });
     this.#evictions = new Evictions(deps.client, deps.events, deps);
-    this.#cache = new ClusterCache({
-      namespaceLabels: (namespace) => deps.informers.namespaces.get(namespace)?.metadata.labels ?? {},
-      serviceSelectors: (namespace) =>
-        deps.informers.services
-          .list(namespace)
-          .flatMap(({ spec }) => (spec?.selector === undefined ? [] : [spec.selector])),
-      volumes: this.#volumes,
-    });
+    this.#cache = new ClusterCache(
+      {
+        namespaceLabels: (namespace) => deps.informers.namespaces.get(namespace)?.metadata.labels ?? {},
+        serviceSelectors: (namespace) =>
+          deps.informers.services
+            .list(namespace)
+            .flatMap(({ spec }) => (spec?.selector === undefined ? [] : [spec.selector])),
+        volumes: this.#volumes,
+      },
+      features,
+    );
     const plugins = profiles.flatMap((profile) => profile.plugins);
     this.#queue = new SchedulingQueue(
       {
@@ -219,7 +222,7 @@ export class Scheduler implements Runnable {
       this.#cache.setPod(pod);
       if (isPodTerminal(pod)) this.#queue.event('pod-deleted');
       else if (previous === undefined || (previous.spec.nodeName ?? '') === '') this.#queue.event('pod-added');
-      else if (counts(previous, pod)) this.#queue.event('pod-updated');
+      else if (counts(previous, pod, this.#features)) this.#queue.event('pod-updated');
       return;
     }
     if (pod.metadata.deletionTimestamp !== undefined || isPodTerminal(pod)) {
@@ -461,12 +464,12 @@ function nodeChanged(before: Node, after: Node): boolean {
  * Whether a change of a scheduled pod may help unscheduled pods: its labels, its requests or its deletion. Other
  * changes of its status do not.
  */
-function counts(before: Pod, after: Pod): boolean {
+function counts(before: Pod, after: Pod, features: Features): boolean {
   if (
     before.metadata.deletionTimestamp !== after.metadata.deletionTimestamp ||
     !sameJson(before.metadata.labels, after.metadata.labels) ||
     // A resize frees capacity once the kubelet has applied it.
-    !sameJson(podAmounts(before).requested, podAmounts(after).requested)
+    !sameJson(podAmounts(before, features).requested, podAmounts(after, features).requested)
   )
     return true;
   return specChanged(before, after);

@@ -28,9 +28,9 @@ const chargedOnUpdate = ['services', 'persistentvolumeclaims', 'pods', 'pods/res
  */
 export class ResourceQuotaPlugin implements AdmissionPlugin {
   readonly name = 'ResourceQuota';
-  readonly #deps: Pick<ServerDeps, 'storage' | 'clock'>;
+  readonly #deps: Pick<ServerDeps, 'storage' | 'clock' | 'features'>;
   readonly #limited: readonly LimitedResource[];
-  constructor(deps: Pick<ServerDeps, 'storage' | 'clock'>, limited: readonly LimitedResource[] = []) {
+  constructor(deps: Pick<ServerDeps, 'storage' | 'clock' | 'features'>, limited: readonly LimitedResource[] = []) {
     this.#deps = deps;
     this.#limited = limited;
   }
@@ -62,7 +62,7 @@ export class ResourceQuotaPlugin implements AdmissionPlugin {
         })),
       );
     if (items.length === 0) return;
-    const context = await this.#claims(attributes);
+    const context = { ...(await this.#claims(attributes)), features: this.#deps.features };
     const usage = quotaUsageOf(group, resource, object, context);
     const old = attributes.operation === 'UPDATE' ? attributes.oldObject : undefined;
     const growth = old === undefined ? usage : increaseOf(usage, quotaUsageOf(group, resource, old, context));

@@ -136,6 +136,7 @@ class ResourceQuotaController implements Runnable {
     const status = quotaStatus(quota, collections, {
       classes: hasClaims ? await this.#deviceClasses(signal) : [],
       nowMs: this.#context.clock.nowMs(),
+      features: this.#context.features,
     });
     if (
       !sameQuantities(quota.status?.hard as never, status.hard) ||

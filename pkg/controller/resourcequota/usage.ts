@@ -21,7 +21,7 @@ export interface Counted {
 export function quotaStatus(
   quota: ResourceQuota,
   collections: readonly Counted[],
-  { classes, nowMs }: Pick<UsageContext, 'classes' | 'nowMs'> = {},
+  inputs: Omit<UsageContext, 'pods'> = {},
 ): { readonly hard: ResourceList; readonly used: ResourceList } {
   const hard = (quota.spec?.hard ?? {}) as ResourceList;
   const names = Object.keys(hard).sort();
@@ -29,7 +29,7 @@ export function quotaStatus(
   const counted = names.filter((name) => collections.some(({ group, plural }) => canUse(group, plural, name)));
   let used: ResourceList = Object.fromEntries(counted.map((name) => [name, '0']));
   const pods = collections.find(({ group, plural }) => group === '' && plural === 'pods')?.objects ?? [];
-  const context = { classes, nowMs, pods: pods as unknown as readonly Pod[] } as UsageContext;
+  const context = { ...inputs, pods: pods as readonly Pod[] };
   for (const { group, plural, objects } of collections) {
     for (const object of objects) {
       const json = object as unknown as JsonObject;

@@ -1,3 +1,4 @@
+import type { Features } from '../../api/features/features.ts';
 import { BoundedCache } from '../../base/bounded-cache.ts';
 import { hasPodLevelResources, podRequests, type ResourceList } from '../../api/resources.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
@@ -70,16 +71,16 @@ const podAmountsCache = new WeakMap<Pod, PodAmounts>();
 
 /**
  * Returns the requests of a pod, the same with assumed values for containers without requests, and its host ports.
- * Cached by object: pods are never modified.
+ * Cached by object: pods are never modified. `features` matter only for pods that run on a node.
  */
-export function podAmounts(pod: Pod): PodAmounts {
+export function podAmounts(pod: Pod, features?: Features): PodAmounts {
   const known = podAmountsCache.get(pod);
   if (known !== undefined) return known;
-  const requests = podRequests(pod, { withStatus: true });
+  const requests = podRequests(pod, { withStatus: true, features });
   const requested = amountsOf(requests);
   const assumed = assumedFor(pod.spec, requests);
   const { cpu = 0, memory = 0 } =
-    assumed === undefined ? requested : amountsOf(podRequests(pod, { withStatus: true, assumed }));
+    assumed === undefined ? requested : amountsOf(podRequests(pod, { withStatus: true, features, assumed }));
   const amounts = { requested, scored: { cpu, memory }, ports: hostPorts(pod) };
   podAmountsCache.set(pod, amounts);
   return amounts;
@@ -123,7 +124,9 @@ export class NodeState {
   readonly requested: Amounts;
   readonly scored: { readonly cpu: number; readonly memory: number };
   readonly ports: readonly HostPort[];
-  constructor(node: Node, pods: readonly Pod[], place: number) {
+  readonly #features: Features;
+  constructor(node: Node, pods: readonly Pod[], place: number, features: Features) {
+    this.#features = features;
     this.node = node;
     this.name = node.metadata.name ?? '';
     this.labels = node.metadata.labels ?? {};
@@ -134,7 +137,7 @@ export class NodeState {
     const scored = { cpu: 0, memory: 0 };
     const ports: HostPort[] = [];
     for (const pod of pods) {
-      const amounts = podAmounts(pod);
+      const amounts = podAmounts(pod, features);
       for (const name in amounts.requested)
         requested[name] = (requested[name] ?? 0) + (amounts.requested[name] as number);
       scored.cpu += amounts.scored.cpu;
@@ -147,6 +150,6 @@ export class NodeState {
   }
 
   withPods(pods: readonly Pod[]): NodeState {
-    return new NodeState(this.node, pods, this.place);
+    return new NodeState(this.node, pods, this.place, this.#features);
   }
 }

@@ -12,6 +12,7 @@ import type {
 } from '../../../generated/types/core-v1.ts';
 import type { DeviceClass, ResourceClaim } from '../../../generated/types/resource-v1.ts';
 import { classPrefix, extendedClaimAnnotation, resourceOfRequest } from '../../extended-claims.ts';
+import type { Features } from '../../features/features.ts';
 import {
   addQuantities,
   isWholeQuantity,
@@ -45,6 +46,8 @@ export interface UsageContext {
   readonly pods?: readonly Pod[];
   /** Needed for pods that are being deleted. */
   readonly nowMs?: number;
+  /** For pods that are being resized. */
+  readonly features?: Features;
 }
 
 /** Returns the usage of one object, by the resource names of quotas. */
@@ -76,7 +79,7 @@ export function quotaUsageOf(
   }
 }
 
-function podUsage(pod: Pod, { nowMs }: UsageContext): ResourceList {
+function podUsage(pod: Pod, { nowMs, features }: UsageContext): ResourceList {
   // Finished pods count only for count/pods, and so do those that should be gone, as on a lost node.
   if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return {};
   const { deletionTimestamp, deletionGracePeriodSeconds } = pod.metadata;
@@ -87,7 +90,8 @@ function podUsage(pod: Pod, { nowMs }: UsageContext): ResourceList {
     nowMs > Date.parse(deletionTimestamp) + Number(deletionGracePeriodSeconds) * 1000
   )
     return {};
-  return { pods: '1', ...computeUsage(podRequests(pod, { withStatus: true }), podLimits(pod, { withStatus: true })) };
+  const options = { withStatus: true, features };
+  return { pods: '1', ...computeUsage(podRequests(pod, options), podLimits(pod, options)) };
 }
 
 /** Returns requests under their name and requests.NAME, and limits under limits.NAME. */
