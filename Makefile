@@ -230,7 +230,8 @@ soak: node_modules dist/coxswain.cjs ## Run a cluster under churn and faults, an
 	  $(call value_flag,PORT,port)
 
 conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new cluster (FOCUS, SKIP, IMAGES, KUBERNETES_VERSION)
-	@npx tsx test/conformance/main.ts
+	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
+	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/conformance/main.ts
 
 coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs are served
 	@npx tsx test/parity/coverage/run.ts

@@ -13,7 +13,9 @@ import path from 'node:path';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { repository, type TemporaryCluster, withTemporaryCluster } from '../support/temporary-cluster.ts';
-import { type Phase, resultsOf, type SuiteReport } from './results.ts';
+import { type Results, resultsOf, type SuiteReport } from './results.ts';
+
+const reportFile = 'report.json';
 
 /** Reads a variable of `make conformance`. They come from the environment, because patterns contain shell syntax. */
 function variable(name: string): string | undefined {
@@ -73,12 +75,11 @@ function currentCommit(): string {
   return git('rev-parse', '--short=12', 'HEAD') + (git('status', '--porcelain') === '' ? '' : '-dirty');
 }
 
-/** Returns the command of one phase. It runs on a node, because some specs connect to pods and nodes directly. */
-function suiteCommand({ e2eTest, focus, skip }: Settings, name: string, filter: string, processes: number): string[] {
+/** Ginkgo runs the serial specs last, in one process, after the other processes have finished. */
+function suiteCommand({ e2eTest, focus, skip, parallel }: Settings): readonly string[] {
   const ginkgoFlags = [
     `focus=${focus}`,
     ...(skip === undefined ? [] : [`skip=${skip}`]),
-    ...(filter === '' ? [] : [`label-filter=${filter}`]),
     'timeout=24h',
     'no-color',
     'silence-skips',
@@ -88,19 +89,21 @@ function suiteCommand({ e2eTest, focus, skip }: Settings, name: string, filter: 
     '--provider=skeleton',
     '--kubeconfig=/etc/kubernetes/admin.conf',
     ...(isExecutable(path.join(path.dirname(e2eTest), 'kubectl')) ? ['--kubectl-path=/e2e/kubectl'] : []),
-    `--report-dir=/results/${name}`,
+    '--report-dir=/results',
+    // The dump needs a script from the Kubernetes repository.
+    '--disable-log-dump',
   ];
-  if (processes === 1)
+  if (parallel === 1)
     return [
       binary,
-      ...[...ginkgoFlags, `json-report=/results/${name}.json`].map((flag) => `--ginkgo.${flag}`),
+      ...[...ginkgoFlags, `json-report=/results/${reportFile}`].map((flag) => `--ginkgo.${flag}`),
       ...suiteFlags,
     ];
-  const report = ['--output-dir=/results', `--json-report=${name}.json`];
   return [
     '/e2e/ginkgo',
-    `--procs=${processes}`,
-    ...report,
+    `--procs=${parallel}`,
+    '--output-dir=/results',
+    `--json-report=${reportFile}`,
     ...ginkgoFlags.map((flag) => `--${flag}`),
     binary,
     '--',
@@ -108,25 +111,13 @@ function suiteCommand({ e2eTest, focus, skip }: Settings, name: string, filter: 
   ];
 }
 
-async function runPhases(cluster: TemporaryCluster, settings: Settings, output: string): Promise<readonly Phase[]> {
+async function runSuite(cluster: TemporaryCluster, settings: Settings, output: string): Promise<Results> {
   if (settings.images.length > 0) await cluster.run('load', ...settings.images);
-  const plan: readonly (readonly [name: string, filter: string, processes: number])[] =
-    settings.parallel === 1
-      ? [['serial', '', 1]]
-      : [
-          ['parallel', '!Serial', settings.parallel],
-          ['serial', 'Serial', 1],
-        ];
-  const phases: Phase[] = [];
-  for (const [name, filter, processes] of plan) {
-    process.stdout.write(`Starting the ${name} run\n`);
-    const exitCode = await cluster.tryRun('shell', 'm-k8s', '--', ...suiteCommand(settings, name, filter, processes));
-    const file = path.join(output, `${name}.json`);
-    const reports = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as SuiteReport[]) : [];
-    phases.push({ name, exitCode, reports });
-  }
-  if (!resultsOf(phases).succeeded) await cluster.tryRun('logs', 'conformance', path.join(output, 'logs'));
-  return phases;
+  // The suite runs on a node, because some specs connect to pods and nodes directly.
+  const exitCode = await cluster.runOnNode('m-k8s', suiteCommand(settings));
+  const file = path.join(output, reportFile);
+  const [report] = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly SuiteReport[]) : [];
+  return resultsOf(exitCode, report);
 }
 
 async function main(): Promise<number> {
@@ -134,21 +125,22 @@ async function main(): Promise<number> {
   const { e2eTest, focus, skip, parallel, images, clusterFlags } = settings;
   const [commit, started] = [currentCommit(), new Date().toISOString()];
   const suiteVersion = execFileSync(e2eTest, ['--version'], { encoding: 'utf8' }).trim();
+  const run = { commit, started, suiteVersion, focus, skip, parallel, clusterFlags, substituteImages: images };
   const output = path.join(repository, '.cache/conformance', `${started.replace(/\W|\d+Z$/g, '')}-${commit}`);
   mkdirSync(output, { recursive: true });
   const mounts = [`--mount=${path.dirname(e2eTest)}:/e2e:ro`, `--mount=${output}:/results`];
-  const results = resultsOf(
-    await withTemporaryCluster('conformance', [...mounts, ...clusterFlags], (cluster) =>
-      runPhases(cluster, settings, output),
-    ),
-  );
-  const run = { commit, started, suiteVersion, focus, skip, parallel, clusterFlags, substituteImages: images };
-  writeFileSync(path.join(output, 'summary.json'), `${JSON.stringify({ ...run, ...results }, undefined, 2)}\n`);
-  const { passed, failed, skipped, errors } = results;
+  const results = await withTemporaryCluster('conformance', [...mounts, ...clusterFlags], async (cluster) => {
+    const found = await runSuite(cluster, settings, output);
+    writeFileSync(path.join(output, 'summary.json'), `${JSON.stringify({ ...run, ...found }, undefined, 2)}\n`);
+    if (!found.succeeded) await cluster.tryRun('logs', 'conformance', path.join(output, 'logs'));
+    return found;
+  });
+  const { selected, passed, failed, skipped, interrupted, notRun, errors } = results;
   for (const failure of [...failed, ...errors]) process.stdout.write(`FAIL: ${failure}\n`);
   process.stdout.write(
-    `e2e.test ${suiteVersion} at commit ${commit}: ${passed.length} passed, ${failed.length} failed, ` +
-      `${skipped.length} skipped. The results are in ${output}.\n`,
+    `e2e.test ${suiteVersion} at commit ${commit}: of ${selected} specs, ${passed.length} passed, ` +
+      `${failed.length} failed, ${skipped.length} skipped themselves, ${interrupted.length} were interrupted ` +
+      `and ${notRun} did not run. The results are in ${output}.\n`,
   );
   return results.succeeded ? 0 : 1;
 }

@@ -1,6 +1,7 @@
 /** The fields of Ginkgo's JSON report that are used here. */
 export interface SuiteReport {
   readonly SuiteSucceeded: boolean;
+  readonly PreRunStats: { readonly SpecsThatWillRun: number };
   readonly SpecialSuiteFailureReasons?: readonly string[] | null;
   readonly SpecReports?: readonly SpecReport[] | null;
 }
@@ -10,53 +11,52 @@ interface SpecReport {
   readonly LeafNodeType: string;
   readonly LeafNodeText: string;
   readonly State: string;
-  /** 0 for a spec that was not selected. */
+  /** 0 for a spec that did not start. */
   readonly NumAttempts: number;
-}
-
-export interface Phase {
-  readonly name: string;
-  readonly exitCode: number;
-  /** Empty if e2e.test wrote no report. */
-  readonly reports: readonly SuiteReport[];
 }
 
 export interface Results {
   readonly succeeded: boolean;
+  /** The number of specs that match the focus. It is the sum of the next five fields. */
+  readonly selected: number;
   readonly passed: readonly string[];
   readonly failed: readonly string[];
-  /** The specs that were selected, and skipped themselves. */
+  /** The specs that started, and skipped themselves. */
   readonly skipped: readonly string[];
+  /** The specs that were running when the suite was interrupted. */
+  readonly interrupted: readonly string[];
+  readonly notRun: number;
   /** Failures outside the specs. */
   readonly errors: readonly string[];
 }
 
-export function resultsOf(phases: readonly Phase[]): Results {
-  const all = phases.flatMap(({ reports }) => reports.flatMap((report) => report.SpecReports ?? []));
-  const titles = (matches: (spec: SpecReport) => boolean): string[] => all.filter(matches).map(titleOf).sort();
-  const passed = titles((spec) => spec.LeafNodeType === 'It' && spec.State === 'passed');
-  const failed = titles((spec) => spec.LeafNodeType === 'It' && hasFailed(spec));
-  const skipped = titles((spec) => spec.LeafNodeType === 'It' && spec.State === 'skipped' && spec.NumAttempts > 0);
+/** `report` is undefined if e2e.test wrote none. */
+export function resultsOf(exitCode: number, report: SuiteReport | undefined): Results {
+  const nodes = report?.SpecReports ?? [];
+  const started = nodes.filter((spec) => spec.LeafNodeType === 'It' && spec.NumAttempts > 0);
+  const inState = (state: string): readonly string[] => titlesOf(started.filter((spec) => spec.State === state));
+  const [passed, skipped, interrupted] = [inState('passed'), inState('skipped'), inState('interrupted')];
+  const failed = titlesOf(started.filter(hasFailed));
+  const selected = report?.PreRunStats.SpecsThatWillRun ?? 0;
   const errors = [
-    ...titles((spec) => spec.LeafNodeType !== 'It' && hasFailed(spec)).map((title) => `${title} failed`),
-    ...phases.flatMap(phaseErrors),
-    ...(passed.length + failed.length === 0 ? ['no spec ran; check FOCUS and SKIP'] : []),
+    ...titlesOf(nodes.filter((node) => !started.includes(node) && hasFailed(node))).map((title) => `${title} failed`),
+    ...(report?.SpecialSuiteFailureReasons ?? []),
   ];
-  return { succeeded: failed.length + errors.length === 0, passed, failed, skipped, errors };
+  if (failed.length + errors.length === 0) {
+    if (report === undefined) errors.push(`e2e.test wrote no report (exit code ${exitCode})`);
+    else if (exitCode !== 0 || !report.SuiteSucceeded) errors.push(`e2e.test failed (exit code ${exitCode})`);
+    else if (passed.length === 0) errors.push('no spec ran; check FOCUS and SKIP');
+  }
+  const succeeded = failed.length + errors.length === 0;
+  return { succeeded, selected, passed, failed, skipped, interrupted, notRun: selected - started.length, errors };
 }
 
 function hasFailed({ State: state }: SpecReport): boolean {
-  return !['passed', 'skipped', 'pending'].includes(state);
+  return !['passed', 'skipped', 'pending', 'interrupted'].includes(state);
 }
 
-function titleOf(spec: SpecReport): string {
-  return [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText || spec.LeafNodeType].join(' ');
-}
-
-function phaseErrors({ name, exitCode, reports }: Phase): readonly string[] {
-  if (reports.length === 0) return [`the ${name} run wrote no report (exit code ${exitCode})`];
-  const reasons = reports.flatMap((report) => report.SpecialSuiteFailureReasons ?? []);
-  const isExplained = reasons.length > 0 || reports.some((report) => report.SpecReports?.some(hasFailed) === true);
-  const hasSucceeded = exitCode === 0 && reports.every((report) => report.SuiteSucceeded);
-  return [...reasons, ...(hasSucceeded || isExplained ? [] : [`the ${name} run failed (exit code ${exitCode})`])];
+function titlesOf(specs: readonly SpecReport[]): readonly string[] {
+  return specs
+    .map((spec) => [...(spec.ContainerHierarchyTexts ?? []), spec.LeafNodeText || spec.LeafNodeType].join(' '))
+    .sort();
 }
