@@ -6,11 +6,16 @@ import { featuresOfVersion } from '../../pkg/api/features/features-of-version.ts
 import { isConditionTrue } from '../../pkg/api/meta/conditions.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { removeTree } from '../../pkg/base/file-tree.ts';
+import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import type { ApiClient } from '../../pkg/client/api-client.ts';
-import { clusterTrustBundles, podCertificateRequests } from '../../pkg/client/certificate-resources.ts';
+import {
+  certificatesApiVersion,
+  clusterTrustBundles,
+  podCertificateRequests,
+} from '../../pkg/client/certificate-resources.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { pods } from '../../pkg/client/resources.ts';
@@ -24,27 +29,63 @@ import { createCa } from '../../pkg/pki/certificates.ts';
 
 const repository = path.resolve(__dirname, '../..');
 const clock = new SystemClock();
-const bundles = clusterTrustBundles(featuresOfVersion('1.37'));
-const requests = podCertificateRequests(featuresOfVersion('1.37'));
 const signerName = 'example.com/pods';
 const namespace = 'default';
-const stateDirectory = mkdtempSync(path.join(tmpdir(), 'pod-certificates-'));
+let stateDirectory: string;
 let cluster: Cluster;
 let client: ApiClient;
 
-beforeAll(async () => {
+interface Case {
+  readonly kubernetesVersion: KubernetesVersion;
+  readonly featureGates: Readonly<Record<string, boolean>>;
+  readonly bundleCount: number;
+  /** What Node.js reports for the key of each type. */
+  readonly keys: Readonly<Record<string, string | number>>;
+}
+
+const cases: readonly Case[] = [
+  {
+    kubernetesVersion: '1.36',
+    featureGates: { ClusterTrustBundle: true, ClusterTrustBundleProjection: true, PodCertificateRequest: true },
+    bundleCount: 2,
+    keys: { ED25519: 'ed25519' },
+  },
+  {
+    kubernetesVersion: '1.37',
+    featureGates: {},
+    bundleCount: 150,
+    keys: {
+      RSA3072: 3072,
+      RSA4096: 4096,
+      ECDSAP256: 'prime256v1',
+      ECDSAP384: 'secp384r1',
+      ECDSAP521: 'secp521r1',
+      ED25519: 'ed25519',
+    },
+  },
+];
+
+async function start({ kubernetesVersion, featureGates }: Case): Promise<void> {
+  stateDirectory = mkdtempSync(path.join(tmpdir(), 'pod-certificates-'));
   const images = path.join(repository, '.coxswain/cache');
   if (existsSync(images))
     await mustRun('cp', ['-al', images, stateDirectory]).catch(() => removeTree(path.join(stateDirectory, 'cache')));
   const [apiPort] = await freePorts(1);
-  cluster = await startCluster({ stateDirectory, apiPort: Number(apiPort), quick: true, kubernetesVersion: '1.37' });
+  cluster = await startCluster({
+    stateDirectory,
+    apiPort: Number(apiPort),
+    quick: true,
+    kubernetesVersion,
+    featureGates,
+  });
   client = connectClient(loadKubeconfig(cluster.kubeconfigFile), {
     clock,
     random: new SystemRandom(),
     logger: silentLogger,
   });
-});
-afterAll(async () => {
+}
+
+afterEach(async () => {
   client?.close();
   await cluster?.stop();
   await removeTree(stateDirectory);
@@ -55,78 +96,89 @@ function inPod(...command: readonly string[]): Promise<string> {
   return mustRun(process.execPath, [...kubectl, 'exec', 'web', '--', ...command]);
 }
 
-test('a pod gets certificates from a signer, and follows 150 trust bundles', async () => {
-  const cas = await Promise.all(
-    Array.from({ length: 150 }, (_, index) => createCa(`ca-${index}`, 0, Date.UTC(2100, 0))),
-  );
-  const nameOf = (index: number): string => `example.com:pods:${index}`;
-  for (const [index, { certPem }] of cas.entries())
-    await client.create(bundles, {
-      apiVersion: 'certificates.k8s.io/v1',
-      kind: 'ClusterTrustBundle',
-      metadata: { name: nameOf(index) },
-      spec: { signerName, trustBundle: certPem },
+test.each(cases)(
+  'in $kubernetesVersion, a pod gets certificates and follows $bundleCount trust bundles',
+  async (given) => {
+    await start(given);
+    const features = featuresOfVersion(given.kubernetesVersion);
+    const [bundles, requests] = [clusterTrustBundles(features), podCertificateRequests(features)];
+    const cas = await Promise.all(
+      Array.from({ length: given.bundleCount }, (_, index) => createCa(`ca-${index}`, 0, Date.UTC(2100, 0))),
+    );
+    const nameOf = (index: number): string => `example.com:pods:${index}`;
+    for (const [index, { certPem }] of cas.entries())
+      await client.create(bundles, {
+        apiVersion: certificatesApiVersion(features),
+        kind: 'ClusterTrustBundle',
+        metadata: { name: nameOf(index) },
+        spec: { signerName, trustBundle: certPem },
+      });
+    const ca = await createCa('signer', 0, Date.UTC(2100, 0));
+    const keyTypes = Object.keys(given.keys);
+    const selecting = (path: string, signer: string): VolumeProjection => ({
+      clusterTrustBundle: { path, signerName: signer, labelSelector: {} },
     });
-  const ca = await createCa('signer', 0, Date.UTC(2100, 0));
-  const keyTypes = ['RSA3072', 'RSA4096', 'ECDSAP256', 'ECDSAP384', 'ECDSAP521', 'ED25519'];
-  const selecting = (path: string, signer: string): VolumeProjection => ({
-    clusterTrustBundle: { path, signerName: signer, labelSelector: {} },
-  });
-  const sources = [
-    ...keyTypes.map((keyType) => ({ podCertificate: { signerName, keyType, credentialBundlePath: keyType } })),
-    ...cas.map((_, index) => ({ clusterTrustBundle: { path: `ca/${index}`, name: nameOf(index) } })),
-    selecting('all', signerName),
-    selecting('apiserver', 'kubernetes.io/kube-apiserver-serving'),
-  ];
-  await client.create(pods, {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name: 'web', namespace },
-    spec: {
-      terminationGracePeriodSeconds: 1,
-      securityContext: { runAsUser: 1000 },
-      containers: [
-        { name: 'c', image: 'busybox', command: ['sleep', '3600'], volumeMounts: [{ name: 'tls', mountPath: '/tls' }] },
-      ],
-      volumes: [{ name: 'tls', projected: { sources } }],
-    },
-  });
+    const sources = [
+      ...keyTypes.map((keyType) => ({ podCertificate: { signerName, keyType, credentialBundlePath: keyType } })),
+      ...cas.map((_, index) => ({ clusterTrustBundle: { path: `ca/${index}`, name: nameOf(index) } })),
+      selecting('all', signerName),
+      selecting('apiserver', 'kubernetes.io/kube-apiserver-serving'),
+    ];
+    await client.create(pods, {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 'web', namespace },
+      spec: {
+        terminationGracePeriodSeconds: 1,
+        securityContext: { runAsUser: 1000 },
+        containers: [
+          {
+            name: 'c',
+            image: 'busybox',
+            command: ['sleep', '3600'],
+            volumeMounts: [{ name: 'tls', mountPath: '/tls' }],
+          },
+        ],
+        volumes: [{ name: 'tls', projected: { sources } }],
+      },
+    });
 
-  await until(clock, 'the pod is ready', async () => {
-    for (const request of (await client.list(requests, { namespace })).items)
-      if (request.status?.conditions === undefined)
-        await client.update(
-          requests,
-          { ...request, status: issuedStatus(ca, request.spec, clock.nowMs()) },
-          { subresource: 'status' },
-        );
-    return isConditionTrue((await client.get(pods, { namespace, name: 'web' })).status?.conditions, 'Ready');
-  });
+    await until(clock, 'the pod is ready', async () => {
+      for (const request of (await client.list(requests, { namespace })).items)
+        if (request.status?.conditions === undefined)
+          await client.update(
+            requests,
+            { ...request, status: issuedStatus(ca, request.spec, clock.nowMs()) },
+            { subresource: 'status' },
+          );
+      return isConditionTrue((await client.get(pods, { namespace, name: 'web' })).status?.conditions, 'Ready');
+    });
 
-  const credentials = (await inPod('cat', ...keyTypes.map((name) => `/tls/${name}`))).split(
-    /(?=-----BEGIN PRIVATE KEY)/,
-  );
-  const keys = credentials.map((pem) => {
-    const [key, certificate] = [createPrivateKey(pem), new X509Certificate(pem)];
-    expect([certificate.checkPrivateKey(key), certificate.verify(new X509Certificate(ca.certPem).publicKey)]).toEqual([
-      true,
-      true,
-    ]);
-    expect(Date.parse(certificate.validTo) - Date.parse(certificate.validFrom)).toBe(86_400_000);
-    return key.asymmetricKeyDetails?.modulusLength ?? key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType;
-  });
-  expect(keys).toEqual([3072, 4096, 'prime256v1', 'secp384r1', 'secp521r1', 'ed25519']);
-  expect(await inPod('stat', '-L', '-c', '%a %u', '/tls/ED25519')).toBe('600 1000\n');
-  expect(await inPod('cat', '/tls/all')).toBe(
-    cas
-      .map(({ certPem }) => certPem)
-      .sort()
-      .join(''),
-  );
-  expect(await inPod('cat', '/tls/apiserver')).toBe(
-    await inPod('cat', '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt'),
-  );
+    const credentials = (await inPod('cat', ...keyTypes.map((name) => `/tls/${name}`))).split(
+      /(?=-----BEGIN PRIVATE KEY)/,
+    );
+    const keys = credentials.map((pem) => {
+      const [key, certificate] = [createPrivateKey(pem), new X509Certificate(pem)];
+      expect([certificate.checkPrivateKey(key), certificate.verify(new X509Certificate(ca.certPem).publicKey)]).toEqual(
+        [true, true],
+      );
+      expect(Date.parse(certificate.validTo) - Date.parse(certificate.validFrom)).toBe(86_400_000);
+      return key.asymmetricKeyDetails?.modulusLength ?? key.asymmetricKeyDetails?.namedCurve ?? key.asymmetricKeyType;
+    });
+    expect(keys).toEqual(Object.values(given.keys));
+    expect(await inPod('stat', '-L', '-c', '%a %u', '/tls/ED25519')).toBe('600 1000\n');
+    expect(await inPod('cat', '/tls/all')).toBe(
+      cas
+        .map(({ certPem }) => certPem)
+        .sort()
+        .join(''),
+    );
+    expect(await inPod('cat', '/tls/apiserver')).toBe(
+      await inPod('cat', '/var/run/secrets/kubernetes.io/serviceaccount/ca.crt'),
+    );
 
-  await client.patch(bundles, { name: nameOf(149) }, { type: 'merge', body: { spec: { trustBundle: ca.certPem } } });
-  await until(clock, 'the file is updated', async () => (await inPod('cat', '/tls/ca/149')) === ca.certPem);
-});
+    const last = given.bundleCount - 1;
+    await client.patch(bundles, { name: nameOf(last) }, { type: 'merge', body: { spec: { trustBundle: ca.certPem } } });
+    await until(clock, 'the file is updated', async () => (await inPod('cat', `/tls/ca/${last}`)) === ca.certPem);
+  },
+);
