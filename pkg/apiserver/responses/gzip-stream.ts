@@ -1,5 +1,5 @@
 import { promisify } from 'node:util';
-import { constants, createGzip, gzip, type Gzip, gzipSync } from 'node:zlib';
+import { constants, crc32, createGzip, gzip, type Gzip, gzipSync } from 'node:zlib';
 
 /** Fast, as upstream: most of the gain at a fraction of the time. */
 const level = 1;
@@ -7,13 +7,26 @@ const level = 1;
 /** Up to this size, compressing takes less time than handing the chunk to another thread. */
 const inlineBytesMax = 4096;
 
-/** Compresses a chunk as a complete gzip member. */
+const emptyFinalBlock = Uint8Array.of(0x03, 0x00);
+
+/**
+ * Compresses a chunk as a complete gzip member. The data is flushed before an empty final block, as in upstream,
+ * because Go's reader withholds the data of a final block until the next member arrives.
+ */
 export function gzipMember(chunk: Buffer): Buffer | Promise<Buffer> {
-  // zlib returns a view of a 16 KiB buffer, which a cached member must not keep alive.
-  const copy = (member: Buffer): Buffer => Buffer.from(member);
+  const options = { level, finishFlush: constants.Z_SYNC_FLUSH };
+  // This also copies zlib's view of a 16 KiB buffer, which a cached member must not keep alive.
+  const finish = (flushed: Buffer): Buffer => Buffer.concat([flushed, emptyFinalBlock, gzipTrailer(chunk)]);
   return chunk.length <= inlineBytesMax
-    ? copy(gzipSync(chunk, { level }))
-    : promisify(gzip)(chunk, { level }).then(copy);
+    ? finish(gzipSync(chunk, options))
+    : promisify(gzip)(chunk, options).then(finish);
+}
+
+function gzipTrailer(data: Buffer): Buffer {
+  const trailer = Buffer.alloc(8);
+  trailer.writeUInt32LE(crc32(data), 0);
+  trailer.writeUInt32LE(data.length, 4);
+  return trailer;
 }
 
 /**
