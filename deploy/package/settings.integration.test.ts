@@ -22,6 +22,11 @@ test('containerd looks for CNI plugins where published manifests install them', 
   expect(containerdConfig({ restrictOomScoreAdjust: false })).toContain(folder);
 });
 
+test('containerd lets non-root pods bind ports below 1024', () => {
+  for (const config of [read('etc/containerd/coxswain.toml'), containerdConfig({ restrictOomScoreAdjust: false })])
+    expect(config).toContain('enable_unprivileged_ports = true');
+});
+
 test('the kubelet starts once kubeadm has written its files, and uses them', () => {
   const unit = read('usr/lib/systemd/system/kubelet.service.d/10-kubeadm.conf');
   for (const file of [

@@ -27,6 +27,9 @@ export function installedOciRuntime(): string {
  * An idle containerd spends most of its time measuring containers' disk usage every ten seconds, and checking for
  * garbage four times a second. Both are made less frequent. The `restart` plugin is disabled because it handles only
  * containers that the kubelet does not manage.
+ *
+ * Non-root pods can bind ports below 1024, which is the default of containerd 2. Its other new default,
+ * `enable_unprivileged_icmp`, is left off because containerd 1.x also applies it to pods with a user namespace.
  */
 export function containerdConfig(options: ContainerdConfigOptions): string {
   const state = options.state ?? '/run/containerd';
@@ -48,6 +51,7 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   disable_cgroup = ${options.disableCgroups === true}
   restrict_oom_score_adj = ${options.restrictOomScoreAdjust}
   netns_mounts_under_state_dir = true
+  enable_unprivileged_ports = true
   [plugins."io.containerd.grpc.v1.cri".containerd]
     snapshotter = "overlayfs"
     default_runtime_name = "runc"

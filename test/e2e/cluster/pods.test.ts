@@ -264,6 +264,14 @@ describe('pods that bypass the scheduler', () => {
   });
 });
 
+test('a non-root pod without capabilities can bind port 443', async () => {
+  const securityContext = { runAsUser: 1000, capabilities: { drop: ['ALL'] } };
+  // httpd exits with 0 once it has bound the port and started its daemon.
+  const containers = [container({ command: ['httpd', '-p', '443'], securityContext })];
+  await run({ name: 'low-port', restartPolicy: 'Never', containers });
+  await finished('low-port');
+});
+
 test('a pending pod is scheduled when a node gets the required label', async () => {
   await run({ name: 'later', nodeSelector: { 'example.org/ready-for': 'r' } });
   await eventually(
