@@ -1,4 +1,4 @@
-import { mkdtemp, rename, rm } from 'node:fs/promises';
+import { mkdtemp, rename, rm, utimes } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -140,6 +140,17 @@ test('a plugin that is removed during its restart is unregistered', async () => 
     await rm(socket);
     await until(clock, 'it is unregistered', () => gone.length === 1);
     await new Promise((resolve) => starting.close(resolve));
+  });
+});
+
+test('a restarted plugin is registered again, even if its new socket has the inode of the old one', async () => {
+  await plugin('driver', 'CSIPlugin');
+  await withRegistry(async () => {
+    await until(clock, 'it is registered', () => reported.length === 1);
+    // Not every file system reuses an inode, so give the same socket another creation time.
+    await utimes(path.join(directory, 'driver.sock'), 1, 1);
+    await until(clock, 'it is registered again', () => reported.length === 2);
+    expect([registered.length, gone]).toEqual([2, []]);
   });
 });
 

@@ -30,7 +30,8 @@ export interface PluginHandler {
 }
 
 interface Registered {
-  readonly inode: number;
+  /** Tells a socket from an earlier one at the same path. */
+  readonly identity: string;
   readonly type: string;
   readonly name: string;
 }
@@ -111,7 +112,9 @@ export class PluginRegistry implements Runnable {
     });
     const known = this.#registered.get(socket);
     if (found !== undefined) {
-      if (known?.inode !== found.ino) await this.#register(socket, found.ino, signal);
+      // File systems reuse the inode of a removed socket. A socket's mtime is the time of its creation.
+      const identity = `${found.ino} ${found.mtimeMs}`;
+      if (known?.identity !== identity) await this.#register(socket, identity, signal);
       return;
     }
     if (known === undefined) return;
@@ -127,10 +130,10 @@ export class PluginRegistry implements Runnable {
     if (former === undefined) {
       await this.#handlers[known.type]?.unregister(known.name, signal);
       this.#logger.info({ plugin: known.name, type: known.type }, 'unregistered plugin');
-    } else if (same.at(-1)?.[0] === socket) await this.#register(former[0], former[1].inode, signal);
+    } else if (same.at(-1)?.[0] === socket) await this.#register(former[0], former[1].identity, signal);
   }
 
-  async #register(socket: string, inode: number, signal: AbortSignal): Promise<void> {
+  async #register(socket: string, identity: string, signal: AbortSignal): Promise<void> {
     const channel = new PluginChannel(socket, registration, this.#clock);
     try {
       const info = await channel.call<PluginInfo>('GetInfo', {}, callMs, { signal });
@@ -152,7 +155,7 @@ export class PluginRegistry implements Runnable {
       if (before !== undefined && (before.name !== name || before.type !== type))
         await this.#unregister(socket, before, signal);
       this.#registered.delete(socket);
-      this.#registered.set(socket, { inode, type, name });
+      this.#registered.set(socket, { identity, type, name });
       this.#logger.info({ plugin: name, type }, 'registered plugin');
       await channel.call('NotifyRegistrationStatus', { plugin_registered: true }, callMs, { signal });
     } finally {
