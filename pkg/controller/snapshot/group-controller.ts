@@ -25,6 +25,7 @@ import {
 } from './group-types.ts';
 import { GroupWriter } from './group-writer.ts';
 import { kindsLoop } from './kinds-loop.ts';
+import type { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
 import { restoredSnapshot } from './snapshot-deletion.ts';
 import { SnapshotWriter } from './snapshot-writer.ts';
@@ -230,7 +231,13 @@ class GroupBinder {
     if (snapshot !== undefined) await this.#deletion.syncMember(snapshot, signal);
   }
 
-  watch(add: (kind: 'group' | 'content' | 'member', key: string) => void): void {
+  watch(add: (kind: 'group' | 'content' | 'member', key: string) => void, other: OtherController): void {
+    other.onChange(() => {
+      for (const group of this.#groups.list()) add('group', keyOf(group));
+      for (const content of this.#contents.list()) add('content', keyOf(content));
+      for (const snapshot of this.#snapshots.list())
+        if (groupOf(snapshot) !== undefined) add('member', keyOf(snapshot));
+    });
     const addUnready = (namespace?: string): void => {
       for (const group of this.#groups.list(namespace)) if (!isReady(group)) add('group', keyOf(group));
     };
@@ -272,18 +279,22 @@ class GroupBinder {
 }
 
 /** Runs alongside the snapshot controller and shares its informers. */
-export function groupSnapshotService(context: ControllerContext, single: ServedInformers): Runnable {
+export function groupSnapshotService(
+  context: ControllerContext,
+  single: ServedInformers,
+  other: OtherController,
+): Runnable {
   const served = new ServedInformers(context, `volumegroupsnapshots.${groupSnapshotGroup}`);
   const binder = new GroupBinder(context, single, served);
   const loop = kindsLoop(context, {
     name: 'volumegroupsnapshot-controller',
-    waitFor: binder.informers,
+    waitFor: [...binder.informers, ...other.informers],
     syncs: {
-      group: (key, signal) => binder.syncGroup(key, signal),
-      content: (key, signal) => binder.syncContent(key, signal),
-      member: (key, signal) => binder.syncMember(key, signal),
+      group: other.unlessInstalled((key, signal) => binder.syncGroup(key, signal)),
+      content: other.unlessInstalled((key, signal) => binder.syncContent(key, signal)),
+      member: other.unlessInstalled((key, signal) => binder.syncMember(key, signal)),
     },
-    watch: (add) => binder.watch(add),
+    watch: (add) => binder.watch(add, other),
   });
   return { name: loop.name, run: (signal) => runServices([served, loop], signal) };
 }

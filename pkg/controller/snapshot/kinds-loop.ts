@@ -2,7 +2,7 @@ import { hasCode } from '../../client/client-error.ts';
 import type { ControllerContext } from '../contracts.ts';
 import { ControllerLoop, type LoopOptions } from '../loop.ts';
 
-type Sync = (key: string, signal: AbortSignal) => Promise<void>;
+export type Sync = (key: string, signal: AbortSignal) => Promise<void>;
 
 interface KindsLoopOptions<Kind extends string> extends Pick<LoopOptions, 'name' | 'waitFor'> {
   readonly syncs: Readonly<Record<Kind, Sync>>;

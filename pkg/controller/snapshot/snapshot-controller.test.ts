@@ -1,5 +1,5 @@
 import { copyAnnotation } from '../../api/directory-copies.ts';
-import { nodes, persistentVolumeClaims } from '../../client/resources.ts';
+import { deployments, nodes, persistentVolumeClaims } from '../../client/resources.ts';
 import { copiedAtMs, seedBoundClaim, seedSnapshot, seedSnapshotClass, withSnapshots } from '../testing/snapshot-rig.ts';
 import type { ControllerRig } from '../testing/rig.ts';
 import {
@@ -246,5 +246,35 @@ test('a snapshot whose content was deleted too early is still taken, and both ar
     await rig.until('ready', () => isReady(rig));
     rig.server.remove(volumeSnapshots, 'ns/first');
     await rig.until('all is gone', () => snapshotIn(rig) === undefined && contentIn(rig) === undefined);
+  });
+});
+
+test("while upstream's controller is installed, only contents of the default storage are created", async () => {
+  await withSnapshots(async (rig) => {
+    const containers = [{ name: 'main', image: 'registry.k8s.io/sig-storage/snapshot-controller:v8.6.0' }];
+    rig.server.seed(deployments, {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { name: 'snapshots', namespace: 'kube-system' },
+      spec: { selector: {}, template: { metadata: {}, spec: { containers } } },
+    } as never);
+    seedBoundClaim(rig, 'disk', { csi: { driver: 'disks.example.com', volumeHandle: 'vol-7' } });
+    seedSnapshotClass(rig, 'disks', { driver: 'disks.example.com' });
+    seedSnapshot(rig, 'of-disk', ofClaim('disk'));
+    seedSnapshot(rig, 'broken', ofClaim('missing'));
+    seedSnapshot(rig, 'first', ofClaim('data'));
+    await rig.until('the directory is copied', () => contentIn(rig)?.status?.readyToUse === true);
+    expect(rig.server.requests.filter((line) => /volumesnapshots\/(of-disk|broken|first\/status)/.test(line))).toEqual(
+      [],
+    );
+    expect(contentIn(rig, 'snapcontent-of-disk')).toBeUndefined();
+    rig.server.remove(deployments, 'kube-system/snapshots');
+    await rig.until(
+      'the built-in controller has taken over',
+      () =>
+        isReady(rig) &&
+        contentIn(rig, 'snapcontent-of-disk') !== undefined &&
+        snapshotIn(rig, 'broken')?.status?.error !== undefined,
+    );
   });
 });

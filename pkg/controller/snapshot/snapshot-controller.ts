@@ -1,3 +1,4 @@
+import { directoryProvisioner } from '../../api/claim-directories.ts';
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { referenceTo } from '../../client/event-recorder.ts';
@@ -9,6 +10,7 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { deletionSecret, snapshotSecretKeys } from './deletion-secret.ts';
 import { groupSnapshotService } from './group-controller.ts';
 import { kindsLoop } from './kinds-loop.ts';
+import { OtherController } from './other-controller.ts';
 import { ServedInformers } from './served-informers.ts';
 import { contentNameOf, restoredSnapshot, SnapshotDeletion } from './snapshot-deletion.ts';
 import { type SnapshotSource, snapshotSource } from './snapshot-source.ts';
@@ -86,6 +88,27 @@ class SnapshotBinder {
     else if (isReady(snapshot)) await this.#checkBinding(snapshot, content, signal);
     else if (snapshot.spec.source.volumeSnapshotContentName === undefined) await this.#take(snapshot, signal);
     else await this.#bindToNamed(snapshot, snapshot.spec.source.volumeSnapshotContentName, signal);
+  }
+
+  /**
+   * Upstream's controller creates contents only for CSI volumes. While it is installed, this creates those of the default
+   * storage, and leaves everything else to it, including errors.
+   */
+  async assist(key: string, signal: AbortSignal): Promise<void> {
+    const snapshot = this.#snapshots.get(key);
+    if (snapshot === undefined || snapshot.metadata.deletionTimestamp !== undefined) return;
+    if (snapshot.status?.boundVolumeSnapshotContentName !== undefined) return;
+    if (this.#contents.get(contentNameOf(snapshot)) !== undefined) return;
+    const className = snapshot.spec.volumeSnapshotClassName;
+    const desired = catchInputError(() => {
+      const found = className === undefined ? this.#defaultClass(snapshot) : this.#classes.get(className);
+      if (found?.driver !== directoryProvisioner) return undefined;
+      return newContent(snapshot, found, snapshotSource(snapshot, this.#claims, this.#volumes));
+    });
+    if (desired === undefined || desired instanceof SnapshotInputError) return;
+    if (this.#claims.get(claimOf(snapshot) ?? '')?.metadata.deletionTimestamp !== undefined) return;
+    if (className === undefined) await this.#setDefaultClass(snapshot, signal);
+    else if (await this.#protectClaim(snapshot, signal)) await this.#create(snapshot, desired, signal);
   }
 
   async #checkBinding(
@@ -253,7 +276,12 @@ class SnapshotBinder {
     return this.#snapshots.list(claimKey.split('/', 1)[0]).filter((snapshot) => claimOf(snapshot) === claimKey);
   }
 
-  watch(add: (kind: 'snapshot' | 'content' | 'claim', key: string) => void): void {
+  watch(add: (kind: 'snapshot' | 'content' | 'claim', key: string) => void, other: OtherController): void {
+    other.onChange(() => {
+      for (const snapshot of this.#snapshots.list()) add('snapshot', keyOf(snapshot));
+      for (const content of this.#contents.list()) add('content', keyOf(content));
+      for (const claim of this.#claims.list()) add('claim', keyOf(claim));
+    });
     this.#snapshots.onChange(({ object }) => {
       add('snapshot', keyOf(object));
       const claim = claimOf(object);
@@ -315,16 +343,17 @@ function newContent(
 export const volumeSnapshotController: ControllerFactory = (context): Runnable => {
   const served = new ServedInformers(context);
   const binder = new SnapshotBinder(context, served);
+  const other = new OtherController(context);
   const loop = kindsLoop(context, {
     name: 'volumesnapshot-controller',
-    waitFor: binder.informers,
+    waitFor: [...binder.informers, ...other.informers],
     syncs: {
-      snapshot: (key, signal) => binder.syncSnapshot(key, signal),
-      content: (key, signal) => binder.syncContent(key, signal),
-      claim: (key, signal) => binder.syncClaim(key, signal),
+      snapshot: (key, signal) => (other.isInstalled ? binder.assist(key, signal) : binder.syncSnapshot(key, signal)),
+      content: other.unlessInstalled((key, signal) => binder.syncContent(key, signal)),
+      claim: other.unlessInstalled((key, signal) => binder.syncClaim(key, signal)),
     },
-    watch: (add) => binder.watch(add),
+    watch: (add) => binder.watch(add, other),
   });
-  const groups = groupSnapshotService(context, served);
+  const groups = groupSnapshotService(context, served, other);
   return { name: loop.name, run: (signal) => runServices([served, loop, groups], signal) };
 };
