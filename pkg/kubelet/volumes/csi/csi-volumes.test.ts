@@ -383,6 +383,19 @@ test('a running pod keeps its volume while the driver is down', async () => {
   await expect(later.tearDown('a')).rejects.toThrow('driver name d not found');
 });
 
+test('after a reboot, a volume is released by its driver, unless that has been uninstalled', async () => {
+  known = {};
+  for (const uid of ['a', 'b']) await volumes().setUp(pod(uid), source());
+  const rebooted = volumes(undefined, undefined, { mounter: { below: async () => Promise.resolve([]) } });
+  [isRegistered, calls] = [false, []];
+  await expect(rebooted.tearDown('a')).rejects.toThrow('driver name d not found');
+  isRegistered = true;
+  await rebooted.tearDown('a');
+  [isRegistered, known] = [false, undefined];
+  await rebooted.tearDown('b');
+  expect(calls).toEqual(['unpublish']);
+});
+
 test("a volume that cannot be released does not block the pod's other volumes", async () => {
   const all = volumes();
   const other: CsiSource = { ...source(), name: 'z', handle: 'other' };

@@ -205,7 +205,7 @@ export class CsiVolumes {
 
   /** Removes the pod's record last, so that a retry after a failure still finds the volume. */
   async #release(found: FoundVolume): Promise<void> {
-    const { drivers, mounter } = this.#deps;
+    const { drivers, mounter, objects } = this.#deps;
     const { target, directory } = found;
     const record = found.record ?? (await this.#recover(found));
     if (record === undefined) return;
@@ -213,8 +213,13 @@ export class CsiVolumes {
     const staging = this.#stagingOf(driverName, volumeHandle);
     await this.#turns.take(staging, async () => {
       const isMounted = (await mounter.below(target)).length > 0 || (await mounter.below(staging)).length > 0;
-      // Nothing is mounted after a reboot, so a driver that never comes back must not block the pod.
-      const driver = isMounted ? drivers.need(driverName) : drivers.get(driverName);
+      // Nothing is mounted after a reboot, but the driver still has state, such as the data of an inline volume. Wait
+      // for it to register, unless it has been uninstalled.
+      const isNeeded =
+        isMounted ||
+        drivers.get(driverName) !== undefined ||
+        (await objects.csiDriver(driverName, objectFreshMs)) !== undefined;
+      const driver = isNeeded ? drivers.need(driverName) : undefined;
       await driver?.unpublish(volumeHandle, target);
       // A block device is a file in the volume's directory.
       await rm(target, { force: true }).catch(async () => removeEmptyDirectory(target));

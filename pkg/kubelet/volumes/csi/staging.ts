@@ -51,7 +51,7 @@ export async function stageVolume(
   if (known?.isStaged === undefined) await replaceFile(file, JSON.stringify(record));
 }
 
-/** Unstages a volume that may be staged. Without a driver, as after a reboot, only removes the directories. */
+/** Unstages a volume that may be staged. Without a driver, only removes the directories. */
 export async function unstageVolume(driver: CsiDriver | undefined, handle: string, directory: string): Promise<void> {
   const file = path.join(path.dirname(directory), recordFile);
   if (driver !== undefined && (await readRecord(file)) !== undefined) await driver.unstage(handle, directory);
