@@ -3,7 +3,7 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { layoutHash } from '../../images/layout-index.ts';
 import { importImages } from './import-images.ts';
-import { seedImages } from './seed-images.ts';
+import { isSeeded, seedImages } from './seed-images.ts';
 import { toolboxFor } from './toolbox.ts';
 
 /** containerd's metadata database, relative to its root. It is created with the first image. */
@@ -42,6 +42,11 @@ export class ImageStore {
     await toolbox.remove(fresh);
     await writeFile(stamp, digest);
     return digest;
+  }
+
+  /** Like `prepare`, but only if one of these containerd roots needs the template. Loading an image outdates it. */
+  async prepareFor(roots: readonly string[], layout: string, progress: (detail: string) => void): Promise<string> {
+    return roots.every(isSeeded) ? layoutHash(layout) : this.prepare(layout, progress);
   }
 
   /** `template` is called only if the node has no images yet. */

@@ -252,8 +252,11 @@ export class NamespaceDriver implements NodeDriver {
     await this.#installPrograms();
     const { runtime } = this;
     if (runtime === 'docker') await this.#docker.installPrograms(progress);
-    const store = runtime === 'docker' ? this.#docker : this.#images;
-    const digest = await store.prepare(images, progress);
+    const diskOf = ({ name }: Pick<NodeSpec, 'name'>): string =>
+      path.join(this.#paths.root, 'nodes', name, 'var-lib', runtime);
+    const digest = await (runtime === 'docker'
+      ? this.#docker.prepare(images, progress)
+      : this.#images.prepareFor(this.#wantedSpecs.map(diskOf), images, progress));
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
     if (this.lacksUplink || hasOtherMounts || this.#needsNewerSandbox) await this.#powerOff();
@@ -267,7 +270,7 @@ export class NamespaceDriver implements NodeDriver {
     const boot = async (node: NamespaceNode): Promise<void> => {
       if (node.isUp) return node.repair(hosts);
       progress(`booting ${node.name}`);
-      const disk = path.join(this.#paths.root, 'nodes', node.name, 'var-lib', runtime);
+      const disk = diskOf(node);
       if (runtime === 'docker') await this.#docker.seed(disk, digest);
       else await this.#images.seed(disk, digest, () => restored.templateFor(node.name, digest));
       await node.powerOn();

@@ -16,6 +16,10 @@ async function databases(directory: string): Promise<readonly string[]> {
   return (await Promise.all(below)).flat();
 }
 
+export function isSeeded(root: string): boolean {
+  return existsSync(root) && existsSync(`${root}.images`);
+}
+
 /**
  * Seeds a node's container runtime root from a template, and returns whether the root is new. Layers and blobs are
  * immutable, so they are hard links. Databases are modified in place, so they are copied. An existing root is kept,
@@ -27,7 +31,7 @@ export async function seedImages(
   digest: string,
 ): Promise<boolean> {
   const stamp = `${root}.images`;
-  if (existsSync(root) && existsSync(stamp)) return false;
+  if (isSeeded(root)) return false;
   await rm(stamp, { force: true });
   const toolbox = toolboxFor(root);
   await toolbox.remove(root);
