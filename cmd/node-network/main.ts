@@ -12,6 +12,7 @@ import { Informer } from '../../pkg/client/informer.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { nodes } from '../../pkg/client/resources.ts';
 import { Iptables, runSystemCommand, type IptablesBackend } from '../../pkg/iptables/iptables.ts';
+import { announcer } from '../../pkg/addons/pod-network/announcer.ts';
 import { BurstLimiter } from '../../pkg/addons/pod-network/burst-limiter.ts';
 import { cniNetworkName } from '../../pkg/addons/pod-network/cni-config.ts';
 import { defaultMtu } from '../../pkg/addons/pod-network/default-mtu.ts';
@@ -58,6 +59,11 @@ export const optionRows: readonly OptionRow[] = [
     default: 'auto',
     description: 'nft, legacy, or auto, which picks the backend with more existing rules on this node.',
   },
+  {
+    name: 'load-balancers-only',
+    type: 'bool',
+    description: "Only announce the node's load balancer addresses, and leave the pod network to another CNI plugin.",
+  },
   { name: 'healthz-port', type: 'int', default: '10253', description: 'Port of /healthz and /metrics on 127.0.0.1.' },
 ];
 
@@ -82,6 +88,11 @@ export async function main(argv: readonly string[]): Promise<void> {
       { ...loadKubeconfig(options.required('kubeconfig')), userAgent: 'node-network' },
       deps,
     );
+    if (options.bool('load-balancers-only')) {
+      const name = options.required('node-name');
+      const self = new Informer(client, nodes, { fieldSelector: `metadata.name=${name}` }, deps);
+      return runServices([self, announcer(name, { ...deps, nodes: self, run: runSystemCommand })], signal);
+    }
     const informer = new Informer(client, nodes, {}, deps);
     const chosen = options.string('iptables-backend');
     const backend = chosen === 'auto' ? await Iptables.detect() : (chosen as IptablesBackend);

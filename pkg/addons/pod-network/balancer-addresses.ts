@@ -1,3 +1,4 @@
+import type { Logger } from '../../base/log.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { CommandRunner } from '../../iptables/iptables.ts';
 import { internalAddress } from './routes.ts';
@@ -64,3 +65,24 @@ export async function syncBalancerAddresses(
 }
 
 const hostLength = (address: string): number => (address.includes(':') ? 128 : 32);
+
+/** The load balancer addresses that one node holds. */
+export class BalancerAddresses {
+  readonly #run: CommandRunner;
+  readonly #logger: Logger;
+  /** Undefined until the first check, because a previous process may have left some. */
+  #held: string | undefined;
+  constructor({ run, logger }: { readonly run: CommandRunner; readonly logger: Logger }) {
+    this.#run = run;
+    this.#logger = logger;
+  }
+
+  /** Runs commands only if there are or were addresses. Most nodes never have one. */
+  async sync(self: Node): Promise<void> {
+    const wanted = assignedAddresses(self).join();
+    if (wanted === '' && this.#held === '') return;
+    const changes = await syncBalancerAddresses(self, this.#run, { isFirst: this.#held === undefined });
+    this.#held = wanted;
+    if (changes.length > 0) this.#logger.info({ changes }, 'changed load-balancer addresses');
+  }
+}

@@ -13,7 +13,7 @@ import type { Informer, InformerEvent } from '../../client/informer.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
-import { assignedAddresses, syncBalancerAddresses } from './balancer-addresses.ts';
+import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
 import { bridgeIsStale, bridgeName, cniConfig, cniConfigName } from './cni-config.ts';
 import { type ClusterRule, jumps, ownRules, restoreText } from './cluster-rules.ts';
 import {
@@ -77,13 +77,13 @@ export class NodeNetwork implements Runnable {
   readonly #rules = new Map<string, Rounds<ClusterRule>>();
   /** The pod ranges for which the bridge was checked. */
   #bridgeRanges = '';
-  /** Undefined until the first check, because a previous process may have left some. */
-  #balancerAddresses: string | undefined;
+  readonly #balancerAddresses: BalancerAddresses;
   /** The error of the last sync, or undefined if it succeeded. */
   #lastError: string | undefined = 'not yet synced';
   constructor(options: NodeNetworkOptions, deps: NodeNetworkDependencies) {
     this.#options = options;
     this.#deps = deps;
+    this.#balancerAddresses = new BalancerAddresses(deps);
   }
 
   /** The error of the last sync, undefined if it succeeded. */
@@ -126,17 +126,7 @@ export class NodeNetwork implements Runnable {
     await this.#removeStaleBridge(podRanges(self));
     await this.#writeCni(podRanges(self));
     await this.#reportAvailable(self);
-    await this.#syncBalancerAddresses(self);
-  }
-
-  /** Runs only if there are or were addresses. Most nodes never have one. */
-  async #syncBalancerAddresses(self: Node): Promise<void> {
-    const wanted = assignedAddresses(self).join();
-    if (wanted === '' && this.#balancerAddresses === '') return;
-    const isFirst = this.#balancerAddresses === undefined;
-    const changes = await syncBalancerAddresses(self, this.#deps.run, { isFirst });
-    this.#balancerAddresses = wanted;
-    if (changes.length > 0) this.#deps.logger.info({ changes }, 'changed load-balancer addresses');
+    await this.#balancerAddresses.sync(self);
   }
 
   async #syncRoutes(all: readonly Node[]): Promise<void> {

@@ -16,6 +16,7 @@ export const addOnNames = [
   'coredns',
   'kube-proxy',
   'node-network',
+  'address-announcer',
   'metrics-server',
   'local-storage',
   'volume-snapshots',

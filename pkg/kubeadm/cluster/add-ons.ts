@@ -1,11 +1,11 @@
 import type { JsonObject } from '../../base/json.ts';
-import { clusterRoles } from '../../client/resources.ts';
+import { clusterRoles, daemonSets } from '../../client/resources.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import type { ClusterSession } from './session.ts';
 import { metricsServerObjects, metricsWorkload, migrateMetricsServer } from './metrics-addon.ts';
 import { localStorageRbac, standardClass } from './local-storage.ts';
 import { ingressObjects } from './ingress-addon.ts';
-import { nodeNetworkObjects } from './node-daemons.ts';
+import { addressAnnouncerObjects, nodeNetworkObjects } from './node-daemons.ts';
 import { standardSnapshotClass, volumeSnapshotRbac } from './volume-snapshots.ts';
 import { groupSnapshotDefinitions } from './group-snapshot-crds.ts';
 import { snapshotDefinitions } from './snapshot-crds.ts';
@@ -18,6 +18,8 @@ export interface AddOn {
   readonly objects: (node: ControlPlaneNode) => readonly JsonObject[];
   /** The name of that workload. Default: the add-on's name. */
   readonly workload?: string;
+  /** Whether `kubeadm init` installs it. Default: always. */
+  readonly isNeeded?: (session: ClusterSession) => Promise<boolean>;
   /** Runs before an upgrade, and replaces objects that an earlier release gave other names. */
   readonly migrate?: (session: ClusterSession, node: ControlPlaneNode) => Promise<void>;
   /** For an add-on without such a workload: how to detect it, and which objects an upgrade updates. */
@@ -40,6 +42,15 @@ export const addOns: readonly AddOn[] = [
     name: 'node-network',
     description: 'Install the pod network; skip it to use another CNI plugin',
     objects: nodeNetworkObjects,
+  },
+  {
+    name: 'address-announcer',
+    description: 'Announce load balancer addresses, unless node-network is installed',
+    objects: addressAnnouncerObjects,
+    // A dry run has no cluster to query, and assumes the default.
+    isNeeded: async (session) =>
+      !session.isDryRun &&
+      (await session.find(daemonSets, { namespace: 'kube-system', name: 'node-network' })) === undefined,
   },
   {
     name: 'metrics-server',

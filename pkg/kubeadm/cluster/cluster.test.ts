@@ -133,6 +133,13 @@ describe('ClusterSession', () => {
     expect((await session.find(ingressClasses, { name: 'coxswain' }))?.metadata.annotations).toBeUndefined();
   });
 
+  test('needs the address announcer only without node-network', async () => {
+    const { isNeeded } = addOns.find(({ name }) => name === 'address-announcer')!;
+    expect(await isNeeded?.(session)).toBe(true);
+    await session.apply(nodeNetworkObjects(node));
+    expect(await isNeeded?.(session)).toBe(false);
+  });
+
   test('does not let nodes join with the token that owns the certificates Secret', async () => {
     const context = { files: fixture.files, random: new SeededRandom(1), nowMs: startMs, dryRun: false };
     await uploadCertificates(session, node.cluster, 'ab'.repeat(32), context);

@@ -172,3 +172,22 @@ export function nodeNetworkObjects(node: ControlPlaneNode): readonly JsonObject[
     ],
   });
 }
+
+/** The part of node-network that the built-in load balancer needs, for a cluster with another CNI plugin. */
+export function addressAnnouncerObjects(node: ControlPlaneNode): readonly JsonObject[] {
+  return daemon({
+    name: 'address-announcer',
+    image: controlPlaneImage(node.cluster),
+    labels: { 'k8s-app': 'address-announcer' },
+    command: [
+      'coxswain',
+      'node-network',
+      '--load-balancers-only',
+      '--kubeconfig=/var/lib/address-announcer/kubeconfig.conf',
+      '--node-name=$(NODE_NAME)',
+    ],
+    config: { 'kubeconfig.conf': podKubeconfig(node) },
+    rules: [{ apiGroups: [''], resources: ['nodes'], verbs: ['get', 'list', 'watch'] }],
+    hostPaths: [],
+  });
+}

@@ -173,6 +173,7 @@ testPhaseIdempotence('kubeadm init', {
         })),
       },
     },
+    'addon/address-announcer': 'writes nothing',
     'addon/metrics-server': {
       keeps: {
         'how many there are': edited(deployments, kubeSystem('coxswain-metrics-server'), (deployment) => ({

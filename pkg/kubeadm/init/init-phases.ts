@@ -326,11 +326,12 @@ const addon: InitPhase = {
         printLine('[addons] Applied essential addon: kube-proxy');
       },
     },
-    ...addOns.map(({ name, description, objects }) => ({
+    ...addOns.map(({ name, description, objects, isNeeded }) => ({
       name,
       description,
       run: async (context: InitContext) => {
         const { node, session, printLine } = context;
+        if ((await isNeeded?.(session)) === false) return;
         await session.apply(await keepChanges(liveSession(context), objects(node)));
         printLine(`[addons] Applied addon: ${name}`);
       },

@@ -137,6 +137,7 @@ testPhaseIdempotence('kubeadm upgrade apply', {
         'the pod network for another one': removed(daemonSets, kubeSystem('node-network')),
       },
     },
+    'addon/address-announcer': 'writes nothing',
     'addon/metrics-server': {
       keeps: { 'nothing but removes it': removed(deployments, kubeSystem('coxswain-metrics-server')) },
     },
@@ -171,6 +172,7 @@ testPhaseIdempotence('kubeadm upgrade node, on a worker', {
     'addon/coredns': 'writes nothing',
     'addon/kube-proxy': 'writes nothing',
     'addon/node-network': 'writes nothing',
+    'addon/address-announcer': 'writes nothing',
     'addon/metrics-server': 'writes nothing',
     'addon/local-storage': 'writes nothing',
     'addon/volume-snapshots': 'writes nothing',

@@ -113,3 +113,18 @@ test('a cluster without the built-in pod network works with one from a manifest'
   expect((await clusterNode('w1-k8s').exec(['ls', '/opt/cni/bin'])).stdout).toContain(plugin);
   expect(existsSync(`/opt/cni/bin/${plugin}`)).toBe(false);
 });
+
+test('a node announces the address of a load balancer', async () => {
+  await kubectl('expose', 'deployment', 'web', '--name=balanced', '--port=80', '--type=LoadBalancer');
+  const address = await eventually(
+    'the Service has an address',
+    () => kubectl('get', 'service', 'balanced', '-o', 'jsonpath={.status.loadBalancer.ingress[0].ip}'),
+    (ip) => ip !== '',
+  );
+  // kube-proxy serves the address inside the cluster in any case. Other hosts need a node to answer ARP requests.
+  await eventually(
+    'the worker has the address',
+    () => clusterNode('w1-k8s').exec(['ip', '-o', 'addr', 'show']),
+    ({ stdout }) => stdout.includes(` ${address}/32 `),
+  );
+});
