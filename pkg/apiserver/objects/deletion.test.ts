@@ -113,6 +113,12 @@ describe('planDeletion', () => {
         .remove,
     ).toBe(true);
   });
+  test('the first deletion only marks a namespace, even one without finalizers', () => {
+    expect(planDeletion(namespaces, { metadata: { name: 'a' }, spec: {} }, none, nowMs)).toMatchObject({
+      remove: false,
+      object: { status: { phase: 'Terminating' } },
+    });
+  });
   test('a namespace is terminating until its spec has no finalizers', () => {
     const object = { metadata: { name: 'a' }, spec: { finalizers: ['kubernetes'] }, status: { phase: 'Active' } };
     const first = planDeletion(namespaces, object, none, nowMs);

@@ -5,7 +5,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { warn } from '../responses/exchange.ts';
 import { admit } from './write-steps.ts';
 import { admissionAttributes, keyFor, storageOf, type Target } from './target.ts';
-import { StorageError, type Stored } from '../storage/storage.ts';
+import { StorageError, type ObjectKey, type Stored } from '../storage/storage.ts';
 import type { DeleteOptions } from './delete-options.ts';
 import { markCrdTerminating } from './mark-crd-terminating.ts';
 import { finalizersOf, metaText, secondsOf, setMeta } from '../contracts/object-meta.ts';
@@ -25,6 +25,8 @@ export interface Deleted {
 interface Plan {
   readonly object: JsonObject;
   readonly remove: boolean;
+  /** The deletion starts or shortens a grace period. `object` is stored even if it is then removed. */
+  readonly isGraceful?: boolean;
 }
 
 export interface Deletion {
@@ -83,22 +85,46 @@ function admitDeletion(target: Target, name: string, current: Stored, options: D
 }
 
 async function carryOut(target: Target, current: Stored, plan: Plan): Promise<Deleted> {
-  const { server, served } = target;
-  const resource = storageOf(target);
   const unchanged = (now: Stored | undefined): void => {
     if (now === undefined) throw new StorageError('notFound', 'gone');
     if (now.revision !== current.revision) throw new StorageError('conflict', 'changed meanwhile');
   };
-  if (plan.remove) {
-    const last = await server.storage.delete(resource, current.key, unchanged);
-    await server.hooks(resource.group, served.resource)?.afterDelete?.(last.object);
-    return { object: setMeta(plan.object, { resourceVersion: String(last.revision) }), gone: true };
-  }
-  const stored = await server.storage.update(resource, current.key, (now) => {
+  if (plan.remove && plan.isGraceful !== true) return remove(target, current.key, plan.object, unchanged);
+  const stored = await target.server.storage.update(storageOf(target), current.key, (now) => {
     unchanged(now);
     return plan.object;
   });
-  return { object: stored.object, gone: false, stored };
+  return plan.remove ? removeMarked(target, stored) : { object: stored.object, gone: false, stored };
+}
+
+/**
+ * Removes an object whose grace period of zero has just been stored. Controllers rely on the two writes: watchers see
+ * the deletionTimestamp before the object disappears, and the DELETED event has it too. The deletion is already
+ * accepted, so it overrides later updates, and it succeeds if another client has completed it first.
+ */
+async function removeMarked(target: Target, marked: Stored): Promise<Deleted> {
+  const uid = metaText(marked.object, 'uid');
+  try {
+    return await remove(target, marked.key, marked.object, (now) => {
+      if (metaText(now.object, 'uid') !== uid) throw new StorageError('notFound', 'replaced');
+    });
+  } catch (err) {
+    if (err instanceof StorageError && err.code === 'notFound') return { object: marked.object, gone: true };
+    throw err;
+  }
+}
+
+async function remove(
+  target: Target,
+  key: ObjectKey,
+  object: JsonObject,
+  check: (now: Stored) => void,
+): Promise<Deleted> {
+  const { server, served } = target;
+  const resource = storageOf(target);
+  const last = await server.storage.delete(resource, key, check);
+  await server.hooks(resource.group, served.resource)?.afterDelete?.(last.object);
+  return { object: setMeta(object, { resourceVersion: String(last.revision) }), gone: true };
 }
 
 /** Warns when a Job is deleted without a propagation policy: its pods are orphaned by default. */
@@ -196,8 +222,8 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
   const before = secondsOf(metadata['deletionGracePeriodSeconds']) ?? 0;
   if (marked && before > 0) return planShorter(object, finalizers, before, options, nowMs);
   const grace = graceSeconds(served, object, options);
-  if (!marked && grace === 0 && finalizers.length === 0 && served.behavior.gracePeriodSeconds === undefined)
-    return { object, remove: true };
+  const isGraceful = served.behavior.gracePeriodSeconds !== undefined;
+  if (!marked && finalizers.length === 0 && !isGraceful) return { object, remove: true };
   if (marked) return { object: withFinalizers(object, finalizers), remove: finalizers.length === 0 };
   const generation = metadata['generation'];
   const next = setMeta(withFinalizers(object, finalizers), {
@@ -205,7 +231,7 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
     deletionGracePeriodSeconds: grace,
     ...(typeof generation === 'number' && generation > 0 ? { generation: generation + 1 } : {}),
   });
-  return { object: next, remove: grace === 0 && finalizers.length === 0 };
+  return { object: next, remove: grace === 0 && finalizers.length === 0, isGraceful };
 }
 
 /**
@@ -229,7 +255,7 @@ function planShorter(
     // The kubelet or controller still completes the deletion; only a grace period of 0 removes the object immediately.
     deletionGracePeriodSeconds: requested !== 0 && (isOver || requested < 0) ? 1 : requested,
   });
-  return { object: next, remove: requested === 0 && finalizers.length === 0 };
+  return { object: next, remove: requested === 0 && finalizers.length === 0, isGraceful: true };
 }
 
 /**
@@ -278,14 +304,13 @@ export function isNamespace(served: ServedResource): boolean {
   return served.group === '' && served.resource === 'namespaces';
 }
 
-/** A namespace stays in phase Terminating until it is empty and has no finalizers left. */
+/** The first deletion only marks a namespace. It stays in phase Terminating until it has no finalizers left. */
 function planNamespace(object: JsonObject, finalizers: readonly string[], marked: boolean, nowMs: number): Plan {
   const specFinalizers = at(object, 'spec', 'finalizers');
   const held = Array.isArray(specFinalizers) && specFinalizers.length > 0;
-  const empty = finalizers.length === 0 && !held;
   // While the contents are being deleted, another deletion changes nothing.
   if (marked && held) return { object, remove: false };
-  if (marked) return { object: withFinalizers(object, finalizers), remove: empty };
+  if (marked) return { object: withFinalizers(object, finalizers), remove: finalizers.length === 0 };
   const status = object['status'];
   const terminating = {
     ...(typeof status === 'object' && status !== null ? (status as JsonObject) : {}),
@@ -295,5 +320,5 @@ function planNamespace(object: JsonObject, finalizers: readonly string[], marked
     ...setMeta(withFinalizers(object, finalizers), { deletionTimestamp: formatTime(nowMs) }),
     status: terminating,
   };
-  return { object: next, remove: empty };
+  return { object: next, remove: false };
 }

@@ -92,3 +92,16 @@ test.each([
 ])('describes a pod whose state becomes %j', (status, described) => {
   expect(describeChange(change('pods/default/x', podWith({}), podWith(status), 'node')).en).toBe(described);
 });
+
+test('a forced deletion is one step, although it writes the pod first', () => {
+  const id = 'pods/default/x';
+  const running = object({ spec: { nodeName: 'n' } });
+  const marked = object(
+    { spec: { nodeName: 'n' } },
+    { deletionTimestamp: '2026-12-24T01:00:00Z', deletionGracePeriodSeconds: 0 },
+  );
+  const changesOfPod = [change(id, running, marked, 'person'), change(id, marked, undefined, 'person')];
+  expect(changesOfPod.filter((each) => !isRoutine(each)).map((each) => describeChange(each).en)).toEqual([
+    'deleted pod `x`',
+  ]);
+});

@@ -1,6 +1,6 @@
 import { SystemClock } from '../../base/clock.ts';
 import { ApiClient } from '../../client/api-client.ts';
-import { configMaps } from '../../client/resources.ts';
+import { configMaps, pods } from '../../client/resources.ts';
 import type { ConfigMap } from '../../generated/types/core-v1.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane.ts';
 import type { RequestResult } from './fault-types.ts';
@@ -108,4 +108,21 @@ test('listeners see changes, no-op writes and denied requests', async () => {
     { unchanged: true, writes: [] },
     { authorized: false, error: { status: 403 } },
   ]);
+});
+
+test('the immediate deletion of a pod is one write, and a hook can prevent all of it', async () => {
+  await alice.raw('POST', `/api/v1/namespaces/${namespace}/serviceaccounts`, { metadata: { name: 'runner' } });
+  const key = { namespace, name: 'p' };
+  const spec = { serviceAccountName: 'runner', containers: [{ name: 'c', image: 'i' }] };
+  await alice.create(pods, { apiVersion: 'v1', kind: 'Pod', metadata: key, spec });
+  const end = controlPlane.faults.interceptWrites(({ operation }) =>
+    operation === 'DELETE' ? { status: 409 } : undefined,
+  );
+  await expect(alice.delete(pods, key)).rejects.toMatchObject({ status: 409 });
+  expect((await alice.get(pods, key))?.metadata.deletionTimestamp).toBeUndefined();
+  end();
+  const results: Promise<RequestResult>[] = [];
+  controlPlane.faults.onRequest((_, result) => void results.push(result));
+  await alice.delete(pods, key);
+  expect(await Promise.all(results)).toMatchObject([{ writes: [{ operation: 'DELETE', name: 'p' }] }]);
 });

@@ -1,9 +1,17 @@
+import { metadataOf } from '../../api/meta/accessors.ts';
+import { finalizersOf } from '../../apiserver/contracts/object-meta.ts';
 import { sameContent } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, Storage } from '../../apiserver/storage/storage.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { ApiRequest, StoredWrite, WriteAction, WriteHook } from './fault-types.ts';
 import { injectedError } from './injected-error.ts';
 import { overrideStorage } from './override-storage.ts';
+
+/** A pod is stored with a grace period of zero just before it is removed. Hooks see the two writes as one deletion. */
+function precedesRemoval(before: JsonObject, after: JsonObject): boolean {
+  const isDue = (object: JsonObject): boolean => metadataOf(object)['deletionGracePeriodSeconds'] === 0;
+  return !isDue(before) && isDue(after) && finalizersOf(after).length === 0;
+}
 
 /** Records the writes of one request, and consults a hook before the first one is committed. */
 export class WriteTracker {
@@ -32,13 +40,16 @@ export class WriteTracker {
         const tracked: typeof change = async (current) => {
           const next = await change(current);
           const isNoOp = current !== undefined && sameContent(next, current.object);
-          write = isNoOp ? undefined : this.#write(current ? 'UPDATE' : 'CREATE', key, next, current?.object);
+          if (isNoOp) write = undefined;
+          else if (current !== undefined && precedesRemoval(current.object, next))
+            write = this.#write('DELETE', key, next);
+          else write = this.#write(current ? 'UPDATE' : 'CREATE', key, next, current?.object);
           if (write !== undefined) this.#beforeCommit(write);
           return next;
         };
         const stored = await storage.update(resource, key, tracked, options);
         if (write === undefined) this.sawNoOp = true;
-        else this.writes.push({ ...write, object: stored.object });
+        else if (write.operation !== 'DELETE') this.writes.push({ ...write, object: stored.object });
         return stored;
       },
       delete: async (resource, key, check) => {

@@ -225,9 +225,10 @@ describe.each(encodings)('in %s', (encoding) => {
     });
     expect(gone.status).toBe(200);
     const seen = await watch.until(({ type }) => type === 'DELETED');
-    expect(seen.map(({ type }) => type)).toEqual(['MODIFIED', 'MODIFIED', 'DELETED']);
+    expect(seen.map(({ type }) => type)).toEqual(['MODIFIED', 'MODIFIED', 'MODIFIED', 'DELETED']);
     expect((await pending.until(({ type }) => type === 'DELETED')).map(({ type }) => type)).toEqual([
       'ADDED',
+      'MODIFIED',
       'MODIFIED',
       'MODIFIED',
       'MODIFIED',

@@ -37,7 +37,7 @@ function describeCreation(name: string, pod: Pod): Description {
 }
 
 function describeDeletion(name: string, { spec, metadata }: Pod, { role }: Author): Description {
-  if (role === 'person' && metadata?.deletionTimestamp === undefined)
+  if (role === 'person' && (metadata?.deletionGracePeriodSeconds ?? 0) === 0)
     return { en: `deleted pod \`${name}\``, ko: `파드 \`${name}\` 삭제` };
   return (spec?.nodeName ?? '') === ''
     ? { en: `deleted unscheduled pod \`${name}\``, ko: `스케줄되지 않은 파드 \`${name}\` 삭제` }
@@ -93,6 +93,10 @@ export const describePod: Describer = (change) => {
   const name = shortName(now.metadata.name ?? '');
   if (before === undefined) return describeCreation(name, now);
   if (after === undefined) return describeDeletion(name, now, change.author);
+  // The API server stores a grace period of zero just before it removes the pod.
+  const { deletionGracePeriodSeconds: grace, finalizers = [] } = after.metadata;
+  if (grace === 0 && before.metadata.deletionGracePeriodSeconds !== 0 && finalizers.length === 0)
+    return routine({ en: `ended the grace period of \`${name}\``, ko: `\`${name}\` 유예 기간 종료` });
   const stops = before.metadata.deletionTimestamp === undefined && after.metadata.deletionTimestamp !== undefined;
   if (stops) return { en: `marked \`${name}\` Terminating`, ko: `\`${name}\` 종료 중(Terminating)` };
   const described = describeScheduling(name, before, after) ?? describeStatus(name, before, after);
