@@ -20,7 +20,7 @@ async function eventsOf({ headers }: Reply, lastStage: string): Promise<readonly
 beforeAll(async () => {
   server.files.set(
     'policy',
-    'kind: Policy\napiVersion: audit.k8s.io/v1\nrules: [{level: Request, namespaces: [default]}]\n',
+    'kind: Policy\napiVersion: audit.k8s.io/v1\nrules: [{level: RequestResponse, namespaces: [default]}]\n',
   );
   const rotation = { file, bytesMax: 0, backupsMax: 0, ageMsMax: 0, compress: false };
   const batch = { bufferMax: 1, batchMax: 1, waitMs: 0 };
@@ -50,4 +50,14 @@ test('a rejected credential produces one event with the response status', async 
   expect(await eventsOf(rejected, 'ResponseStarted')).toMatchObject([
     { responseStatus: { status: 'Failure', message: 'Unauthorized', code: 401 } },
   ]);
+});
+
+test('the log records the metadata of a list as the client received it', async () => {
+  const maps = '/api/v1/namespaces/default/configmaps';
+  for (const name of ['a', 'b']) await server.ask('POST', maps, { body: { metadata: { name } } });
+  const page = await server.ask('GET', `${maps}?limit=1`);
+  expect(page.body['metadata']).toHaveProperty('continue');
+  expect((await eventsOf(page, 'ResponseComplete')).at(-1)).toMatchObject({
+    responseObject: { kind: 'ConfigMapList', metadata: page.body['metadata'] },
+  });
 });

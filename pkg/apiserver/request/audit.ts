@@ -2,6 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { AuditRecord } from '../audit/record.ts';
 import { ApiError } from '../contracts/api-error.ts';
 import { statusOf } from '../contracts/status.ts';
+import { listKindOf, listMetadata } from '../responses/list-bytes.ts';
 import { toServed } from '../resources/conversion.ts';
 import type { ServerContext } from './server-context.ts';
 import { StorageError } from '../storage/storage.ts';
@@ -75,9 +76,9 @@ function responseObject(response: ApiResponse): JsonObject | undefined {
     case 'list': {
       const { list, served } = response;
       return {
-        kind: `${served.kind}List`,
+        kind: listKindOf(served),
         apiVersion: served.apiVersion,
-        metadata: { resourceVersion: list.revision },
+        metadata: listMetadata(list, served),
         items: list.items.map(({ object }) => toServed(served, object)),
       };
     }
