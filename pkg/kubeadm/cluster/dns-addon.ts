@@ -7,7 +7,7 @@ import { readyProbes } from './readiness-probes.ts';
 
 const rbac = 'rbac.authorization.k8s.io';
 const namespace = 'kube-system';
-const labels = { 'k8s-app': 'kube-dns' };
+export const dnsLabels = { 'k8s-app': 'kube-dns' };
 
 /**
  * The Corefile that upstream's kubeadm writes. Cluster names are not cached. Other queries are forwarded to the node's
@@ -69,13 +69,13 @@ const container: JsonObject = {
 const deployment = (image: string): JsonObject => ({
   apiVersion: 'apps/v1',
   kind: 'Deployment',
-  metadata: { name: 'coredns', namespace, labels },
+  metadata: { name: 'coredns', namespace, labels: dnsLabels },
   spec: {
     replicas: 2,
     strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 1 } },
-    selector: { matchLabels: labels },
+    selector: { matchLabels: dnsLabels },
     template: {
-      metadata: { labels },
+      metadata: { labels: dnsLabels },
       spec: {
         priorityClassName: 'system-cluster-critical',
         serviceAccountName: 'coredns',
@@ -143,11 +143,11 @@ export function dnsAddonObjects({ networking, ...cluster }: ClusterConfiguration
         name: 'kube-dns',
         namespace,
         annotations: { 'prometheus.io/port': '9153', 'prometheus.io/scrape': 'true' },
-        labels: { ...labels, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
+        labels: { ...dnsLabels, 'kubernetes.io/cluster-service': 'true', 'kubernetes.io/name': 'CoreDNS' },
       },
       spec: {
         clusterIP: nthAddress(networking.serviceSubnet, 10),
-        selector: labels,
+        selector: dnsLabels,
         ports: [
           { name: 'dns', port: 53, protocol: 'UDP', targetPort: 53 },
           { name: 'dns-tcp', port: 53, protocol: 'TCP', targetPort: 53 },

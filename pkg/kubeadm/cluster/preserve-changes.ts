@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { JsonObject } from '../../base/json.ts';
 import { isAtLeast } from '../../base/kubernetes-version.ts';
 import type { Resource } from '../../client/resource.ts';
@@ -14,7 +15,7 @@ import type { ClusterConfiguration } from '../config/kinds.ts';
 import { KubeadmError } from '../config/kubeadm-error.ts';
 import type { Patches } from '../node/patches.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
-import { dnsAddonObjects } from './dns-addon.ts';
+import { dnsAddonObjects, dnsLabels } from './dns-addon.ts';
 import { kubeProxyObjects } from './node-daemons.ts';
 import type { ClusterSession } from './session.ts';
 
@@ -45,6 +46,15 @@ export async function keepChanges(
 ): Promise<readonly JsonObject[]> {
   const kept = await Promise.all(objects.map((object) => keepChange(session, object)));
   return kept.filter((object) => object !== undefined);
+}
+
+/**
+ * Whether the Deployment `coredns` belongs to another installer. The CoreDNS Helm chart uses the add-on's names with a
+ * different selector, which no update can change.
+ */
+export async function isDnsReplaced(session: Pick<ClusterSession, 'find'>): Promise<boolean> {
+  const found = await session.find(deployments, { namespace: 'kube-system', name: 'coredns' });
+  return found !== undefined && !isDeepStrictEqual({ ...found.spec?.selector.matchLabels }, dnsLabels);
 }
 
 /** Returns the cluster DNS objects with the user's patches applied. */

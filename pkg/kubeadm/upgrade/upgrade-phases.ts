@@ -6,7 +6,7 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { addOns } from '../cluster/add-ons.ts';
 import { bootstrapRbac, kubeadmConfigObjects, kubeletConfigObjects } from '../cluster/cluster-objects.ts';
 import { addedProxyFlags } from '../cluster/node-daemons.ts';
-import { dnsAddon, isClass, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
+import { dnsAddon, isClass, isDnsReplaced, keepChanges, kubeProxyAddon } from '../cluster/preserve-changes.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { controlPlaneLabel, kubeadmPaths } from '../config/constants.ts';
 import { instanceConfiguration, kubeletConfiguration, withKubeletVersion } from '../kubelet/kubelet-files.ts';
@@ -148,6 +148,12 @@ const addon: UpgradePhase = {
         if (context.node.cluster.dns.disabled === true || !(await mayUpgradeAddOns(context))) return;
         if (!(await isInstalled('coredns', context))) return;
         const { session, node, patches, printLine } = context;
+        if (await isDnsReplaced(session)) {
+          printLine(
+            '[upgrade/addon] Skipping coredns: its Deployment has another selector, so kubeadm did not create it',
+          );
+          return;
+        }
         await session.apply(await dnsAddon(session, node.cluster, patches, printLine));
         context.printLine('[addons] Applied essential addon: CoreDNS');
       },
