@@ -16,6 +16,8 @@ export interface CgroupDetails {
   readonly rssBytes: number;
   readonly mappedFileBytes: number;
   readonly swapBytes: number;
+  /** Processes that the OOM killer has killed. Undefined without the memory controller. */
+  readonly oomKills?: number | undefined;
   readonly pressures: Pressures;
   readonly devices: readonly DeviceUsage[];
 }
@@ -49,6 +51,7 @@ export function readDetails({ version, cpu, cpuacct, memory, devices, unified }:
   const common = {
     periods: of(times, 'nr_periods'),
     throttledPeriods: of(times, 'nr_throttled'),
+    oomKills: optionalFigures(memory, version === 2 ? 'memory.events' : 'memory.oom_control').get('oom_kill'),
     devices: readDevices(version, devices),
     pressures: readCgroupPressures(unified),
   };
@@ -79,6 +82,10 @@ export function readDetails({ version, cpu, cpuacct, memory, devices, unified }:
 /** A kernel without swap has no such file. */
 function swapOf(file: string): number {
   return existsSync(file) ? Number(readFileSync(file, 'utf8')) : 0;
+}
+
+function optionalFigures(directory: string | undefined, file: string): ReadonlyMap<string, number> {
+  return directory !== undefined && existsSync(path.join(directory, file)) ? figures(directory, file) : new Map();
 }
 
 /** Reads a file of lines like "name 12". */

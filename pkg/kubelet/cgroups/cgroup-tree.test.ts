@@ -148,6 +148,7 @@ test('reads container CPU and memory details with v1, v2 and systemd', async () 
     rssBytes: 7,
     mappedFileBytes: 8,
     swapBytes: 9,
+    oomKills: 3,
     pressures: { io: { some: { total: 700, avg10: 1.25, avg60: 0, avg300: 0 }, full: none } },
     devices: [{ device: '254:0', readBytes: 4096, writtenBytes: 512, reads: 1, writes: 2 }],
   };
@@ -165,6 +166,7 @@ test('reads container CPU and memory details with v1, v2 and systemd', async () 
     'cpu/pod/c1/cpu.shares': '512\n',
     'cpu/pod/c1/cpu.cfs_quota_us': '-1\n',
     'memory/pod/c1/memory.limit_in_bytes': '8192\n',
+    'memory/pod/c1/memory.oom_control': 'oom_kill_disable 0\nunder_oom 0\noom_kill 3\n',
     'memory/pod/c1/cgroup.procs': '5\n',
     'memory/pod/c1/child/cgroup.procs': '6\n',
     'cpu/pod/c1/cpuacct.stat': 'user 3\nsystem 2\n',
@@ -182,6 +184,7 @@ test('reads container CPU and memory details with v1, v2 and systemd', async () 
       'user_usec 30000\nsystem_usec 20000\nnr_periods 10\nnr_throttled 4\nthrottled_usec 5\n',
     'both/pod/cri-c1.scope/memory.stat': 'file 6\nanon 7\nfile_mapped 8\n',
     'both/pod/cri-c1.scope/memory.swap.current': '9\n',
+    'both/pod/cri-c1.scope/memory.events': 'oom 1\noom_kill 3\n',
     'both/pod/cri-c1.scope/io.pressure': pressure,
     'both/pod/cri-c1.scope/io.stat': '254:0 rbytes=4096 wbytes=512 rios=1 wios=2 dbytes=0 dios=0\n',
     'both/pod/cri-c1.scope/cpu.weight': `${cpuWeight(512)}\n`,

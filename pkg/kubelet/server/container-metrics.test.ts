@@ -41,6 +41,7 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     periods: 9,
     throttledPeriods: 3,
     cacheBytes: 12,
+    oomKills: 2,
     devices: [{ device: 'vda', readBytes: 4096, writtenBytes: 512, reads: 1, writes: 2 }],
     pressures: { io: { some: { ...unmoved, total: 2_500_000 }, full: unmoved } },
   });
@@ -62,7 +63,7 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     `container_memory_working_set_bytes{container="app",image="busybox:1",name="${id}",namespace="default",pod="web",id="${cgroup}/${id}"} 30 ${stamp}`,
   ]);
   expect(text).toContain(`pod="web",id="${cgroup}",cpu="total"} 4 ${stamp}`);
-  expect(text).toContain('\nmachine_cpu_cores 2\n');
+  expect(text).toMatch(/^# HELP machine_cpu_cores \S.*\n# TYPE machine_cpu_cores gauge\nmachine_cpu_cores 2$/m);
   const throttled = text.split('\n').filter((line) => line.startsWith('container_cpu_cfs_throttled_periods_total'));
   expect(throttled).toEqual([expect.stringMatching(/container="app".*\} 3 /)]);
   const ofContainer = (name: string): string | undefined =>
@@ -78,6 +79,8 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
         'pressure_io_stalled_seconds_total',
         'pressure_cpu_waiting_seconds_total',
         'processes',
+        'last_seen',
+        'oom_events_total',
         'file_descriptors',
         'sockets',
         'spec_cpu_shares',
@@ -96,6 +99,8 @@ test('exposes container, pod cgroup, node and probe metrics for a running pod', 
     // This kernel does not report it.
     pressure_cpu_waiting_seconds_total: undefined,
     processes: '} 3',
+    oom_events_total: '} 2',
+    last_seen: `} ${Math.floor(stamp / 1000)}`,
     file_descriptors: '} 30',
     sockets: '} 3',
     spec_cpu_shares: '} 512',

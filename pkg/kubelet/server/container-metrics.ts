@@ -7,7 +7,8 @@ import type { ReadableLimits } from '../cgroups/cgroup-tree.ts';
 import type { OpenFiles } from '../host/open-files.ts';
 import { cpuPeriodUs } from '../pod/resources.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
-import { metric, type UsageInputs } from './stats-summary.ts';
+import type { UsageInputs } from './stats-summary.ts';
+import { metric, type UsageMetricName } from './usage-metric.ts';
 
 /** A container's limits and process statistics. */
 export interface ContainerHoldings extends OpenFiles {
@@ -38,16 +39,16 @@ interface Row {
   readonly holdings?: ContainerHoldings | undefined;
 }
 
-const networkMetrics = {
-  container_network_receive_bytes_total: 'rxBytes',
-  container_network_receive_packets_total: 'rxPackets',
-  container_network_receive_errors_total: 'rxErrors',
-  container_network_receive_packets_dropped_total: 'rxDropped',
-  container_network_transmit_bytes_total: 'txBytes',
-  container_network_transmit_packets_total: 'txPackets',
-  container_network_transmit_errors_total: 'txErrors',
-  container_network_transmit_packets_dropped_total: 'txDropped',
-} as const;
+const networkMetrics = [
+  ['container_network_receive_bytes_total', 'rxBytes'],
+  ['container_network_receive_packets_total', 'rxPackets'],
+  ['container_network_receive_errors_total', 'rxErrors'],
+  ['container_network_receive_packets_dropped_total', 'rxDropped'],
+  ['container_network_transmit_bytes_total', 'txBytes'],
+  ['container_network_transmit_packets_total', 'txPackets'],
+  ['container_network_transmit_errors_total', 'txErrors'],
+  ['container_network_transmit_packets_dropped_total', 'txDropped'],
+] as const;
 
 function labels(values: Readonly<Record<string, string>>): string {
   return Object.entries(values)
@@ -111,7 +112,7 @@ const limited =
     details.periods === 0 ? undefined : value(details);
 
 const detailMetrics: readonly (readonly [
-  string,
+  UsageMetricName,
   'counter' | 'gauge',
   (details: CgroupDetails) => number | undefined,
 ])[] = [
@@ -123,6 +124,7 @@ const detailMetrics: readonly (readonly [
   ['container_memory_cache', 'gauge', ({ cacheBytes }) => cacheBytes],
   ['container_memory_mapped_file', 'gauge', ({ mappedFileBytes }) => mappedFileBytes],
   ['container_memory_swap', 'gauge', ({ swapBytes }) => swapBytes],
+  ['container_oom_events_total', 'counter', ({ oomKills }) => oomKills],
   ...(['cpu', 'memory', 'io'] as const).flatMap((resource) =>
     (
       [
@@ -140,7 +142,7 @@ const detailMetrics: readonly (readonly [
   ),
 ];
 
-const holdingMetrics: readonly (readonly [string, (holdings: ContainerHoldings) => number | undefined])[] = [
+const holdingMetrics: readonly (readonly [UsageMetricName, (holdings: ContainerHoldings) => number | undefined])[] = [
   ['container_processes', ({ processes }) => processes],
   ['container_file_descriptors', ({ descriptors }) => descriptors],
   ['container_sockets', ({ sockets }) => sockets],
@@ -152,18 +154,18 @@ const holdingMetrics: readonly (readonly [string, (holdings: ContainerHoldings) 
   ['container_spec_memory_limit_bytes', ({ limits }) => limits.memoryBytes],
 ];
 
-const deviceMetrics = {
-  container_fs_reads_total: 'reads',
-  container_fs_writes_total: 'writes',
-  container_fs_reads_bytes_total: 'readBytes',
-  container_fs_writes_bytes_total: 'writtenBytes',
-} as const;
+const deviceMetrics = [
+  ['container_fs_reads_total', 'reads'],
+  ['container_fs_writes_total', 'writes'],
+  ['container_fs_reads_bytes_total', 'readBytes'],
+  ['container_fs_writes_bytes_total', 'writtenBytes'],
+] as const;
 
 function seconds(microseconds: number | undefined): number | undefined {
   return microseconds === undefined ? undefined : microseconds / 1e6;
 }
 
-const memoryMetrics: readonly (readonly [string, (row: Row) => number | undefined])[] = [
+const memoryMetrics: readonly (readonly [UsageMetricName, (row: Row) => number | undefined])[] = [
   ['container_memory_usage_bytes', (row) => row.usageBytes],
   ['container_memory_working_set_bytes', (row) => row.workingSetBytes],
   ['container_memory_rss', ({ container, details }) => details?.rssBytes ?? container?.rssBytes],
@@ -204,7 +206,7 @@ export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures)
         samples((row) => (row.holdings === undefined ? undefined : value(row.holdings))),
       ),
     ),
-    ...Object.entries(deviceMetrics).flatMap(([name, counter]) =>
+    ...deviceMetrics.flatMap(([name, counter]) =>
       metric(
         name,
         'counter',
@@ -219,11 +221,16 @@ export function containerMetrics(inputs: UsageInputs, figures: ContainerFigures)
       samples(({ container }) => container?.writableLayerBytes),
     ),
     ...metric(
+      'container_last_seen',
+      'gauge',
+      samples(({ atMs }) => Math.floor(atMs / 1000)),
+    ),
+    ...metric(
       'container_start_time_seconds',
       'gauge',
       samples(({ startedMs }) => (startedMs === undefined ? undefined : Math.floor(startedMs / 1000))),
     ),
-    ...Object.entries(networkMetrics).flatMap(([name, counter]) =>
+    ...networkMetrics.flatMap(([name, counter]) =>
       metric(
         name,
         'counter',

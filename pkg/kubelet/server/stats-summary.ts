@@ -8,6 +8,7 @@ import { containerNameLabel, podNameLabel, podNamespaceLabel, podUidLabel } from
 import type { DiskUse } from '../host/host-info.ts';
 import type { NetworkCounters } from '../host/network-counters.ts';
 import type { ClaimUsage, FileSystemUsage, MountedVolume, OwnVolumeUsage } from '../volumes/volume-usage.ts';
+import { metric } from './usage-metric.ts';
 
 interface Usage {
   readonly time: string;
@@ -307,11 +308,6 @@ function networkRow(networks: readonly NetworkCounters[], time: string): { reado
 function volumeRow(used: MountedVolume & FileSystemUsage, time: string): object {
   const { volume: name, capacityBytes, availableBytes, usedBytes, inodes, inodesFree, inodesUsed } = used;
   return { time, capacityBytes, availableBytes, usedBytes, inodes, inodesFree, inodesUsed, name };
-}
-
-/** Returns a metric in the text format, or nothing if it has no samples. */
-export function metric(name: string, type: 'counter' | 'gauge', samples: readonly string[]): readonly string[] {
-  return samples.length === 0 ? [] : [`# TYPE ${name} ${type}`, ...samples.map((sample) => `${name}${sample}`)];
 }
 
 /**

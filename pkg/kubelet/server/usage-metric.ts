@@ -1,0 +1,68 @@
+/** The help text of each metric in /metrics/resource, /metrics/cadvisor and /metrics/probes. */
+const help = {
+  container_cpu_cfs_periods_total: 'CFS periods in which the container was runnable.',
+  container_cpu_cfs_throttled_periods_total: 'CFS periods in which the container reached its CPU limit.',
+  container_cpu_cfs_throttled_seconds_total: 'Seconds for which the CPU limit stopped the container.',
+  container_cpu_system_seconds_total: 'CPU seconds used in kernel mode.',
+  container_cpu_usage_seconds_total: 'CPU seconds used by the container.',
+  container_cpu_user_seconds_total: 'CPU seconds used in user mode.',
+  container_file_descriptors: 'File descriptors open in the container.',
+  container_fs_reads_bytes_total: 'Bytes read from the device.',
+  container_fs_reads_total: 'Completed reads from the device.',
+  container_fs_usage_bytes: "Bytes in the container's writable layer.",
+  container_fs_writes_bytes_total: 'Bytes written to the device.',
+  container_fs_writes_total: 'Completed writes to the device.',
+  container_last_seen: 'When the kubelet last observed the container, in seconds since the Unix epoch.',
+  container_memory_cache: 'Bytes of page cache.',
+  container_memory_mapped_file: 'Bytes of memory-mapped files.',
+  container_memory_rss: 'Bytes of anonymous memory.',
+  container_memory_swap: 'Bytes of swap in use.',
+  container_memory_usage_bytes: 'Bytes of memory in use, including the page cache.',
+  container_memory_working_set_bytes: "Bytes of the container's memory, without inactive file pages.",
+  container_network_receive_bytes_total: 'Bytes received on the interface.',
+  container_network_receive_errors_total: 'Receive errors on the interface.',
+  container_network_receive_packets_dropped_total: 'Incoming packets dropped on the interface.',
+  container_network_receive_packets_total: 'Packets received on the interface.',
+  container_network_transmit_bytes_total: 'Bytes sent on the interface.',
+  container_network_transmit_errors_total: 'Transmit errors on the interface.',
+  container_network_transmit_packets_dropped_total: 'Outgoing packets dropped on the interface.',
+  container_network_transmit_packets_total: 'Packets sent on the interface.',
+  container_oom_events_total: 'Processes of the container that the OOM killer has killed.',
+  container_pressure_cpu_stalled_seconds_total: 'Seconds in which all tasks waited for a CPU.',
+  container_pressure_cpu_waiting_seconds_total: 'Seconds in which some tasks waited for a CPU.',
+  container_pressure_io_stalled_seconds_total: 'Seconds in which all tasks waited for I/O.',
+  container_pressure_io_waiting_seconds_total: 'Seconds in which some tasks waited for I/O.',
+  container_pressure_memory_stalled_seconds_total: 'Seconds in which all tasks waited for memory.',
+  container_pressure_memory_waiting_seconds_total: 'Seconds in which some tasks waited for memory.',
+  container_processes: 'Processes in the container.',
+  container_sockets: 'Sockets open in the container.',
+  container_spec_cpu_period: 'The CFS period, in microseconds.',
+  container_spec_cpu_quota: 'The CPU limit, in microseconds per CFS period.',
+  container_spec_cpu_shares: "The container's CPU shares.",
+  container_spec_memory_limit_bytes: 'The memory limit, in bytes.',
+  container_start_time_seconds: 'When the container started, in seconds since the Unix epoch.',
+  container_swap_limit_bytes: 'Bytes of swap that the container may use.',
+  container_swap_usage_bytes: 'Bytes of swap used by the container.',
+  machine_cpu_cores: "The node's logical CPUs.",
+  machine_memory_bytes: "The node's memory, in bytes.",
+  node_cpu_usage_seconds_total: 'CPU seconds used by the node.',
+  node_memory_working_set_bytes: "Bytes of the node's memory, without inactive file pages.",
+  node_swap_usage_bytes: 'Bytes of swap used by the node.',
+  pod_cpu_usage_seconds_total: 'CPU seconds used by the pod.',
+  pod_memory_working_set_bytes: "Bytes of the pod's memory, without inactive file pages.",
+  pod_swap_usage_bytes: 'Bytes of swap used by the pod.',
+  prober_probe_total: 'Probes that have run, by type and result.',
+  resource_scrape_error: '1 if the kubelet could not read resource usage, otherwise 0.',
+} as const;
+
+export type UsageMetricName = keyof typeof help;
+
+/** Returns a metric in the text format, or nothing if it has no samples. */
+export function metric(
+  name: UsageMetricName,
+  type: 'counter' | 'gauge',
+  samples: readonly string[],
+): readonly string[] {
+  if (samples.length === 0) return [];
+  return [`# HELP ${name} ${help[name]}`, `# TYPE ${name} ${type}`, ...samples.map((sample) => `${name}${sample}`)];
+}
