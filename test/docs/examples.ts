@@ -33,7 +33,12 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'vpa.yaml': running,
   },
   'docs/images.md': { 'coxswain load app:1': images, 'docker push': images },
-  'docs/networking.md': { 'kubectl expose': running, 'kubectl get ingress': running },
+  'docs/networking.md': {
+    'kubectl expose': running,
+    'kubectl get ingress': running,
+    'set image': { reason: 'needs the CoreDNS image' },
+    'install coredns': { reason: 'needs the CoreDNS image and chart' },
+  },
   'docs/storage.md': {
     'kind: VolumeSnapshot': running,
     'kind: VolumeGroupSnapshot': 'test/e2e/cluster/storage.test.ts',
