@@ -1,10 +1,15 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buildSync } from 'esbuild';
 
-const heapFlags = ['--max-semi-space-size=1', '--heap-growing-percent=100', '--max-old-space-size=100'];
+const heapFlags = [
+  '--max-semi-space-size=1',
+  '--heap-growing-percent=100',
+  '--max-old-space-size=100',
+  '--no-short-builtin-calls',
+];
 let folder = '';
 let program = '';
 beforeEach(() => {
@@ -47,4 +52,44 @@ test('the code cache is rejected if the length of the source has changed', () =>
   run(`${load} program.writeCache();`);
   writeFileSync(program, 'console.log("changed");');
   expect(run(`${load} console.log(program.fromCache); program.run();`)).toEqual(['false', 'changed']);
+});
+
+/** Writes a program with a thousand functions that it never calls. */
+function writeUnusedFunctions(): void {
+  const functions = Array.from(
+    { length: 1000 },
+    (_, i) => `(x) => { ${`x = x.next(${i}) + x.size;`.repeat(20)} return x; }`,
+  );
+  writeFileSync(program, `globalThis.unused = [${functions.join()}];`);
+}
+
+const loadEagerly = load.replace('argv[2]', 'argv[2], { eager: true }');
+
+test('an eager cache replaces the previous one, holds functions that never ran, and is accepted', () => {
+  writeUnusedFunctions();
+  const cacheBytes = (script: string): number => {
+    run(`${script} program.run(); program.writeCache();`);
+    return statSync(path.join(folder, 'program.cache')).size;
+  };
+  const lazyBytes = cacheBytes(load);
+  expect(cacheBytes(loadEagerly)).toBeGreaterThan(2 * lazyBytes);
+  expect(run(`${load} console.log(program.fromCache);`)).toEqual(['true']);
+});
+
+test('shrinking the heap drops the cached functions that never ran, and they can still be called', () => {
+  writeUnusedFunctions();
+  run(`${loadEagerly} program.writeCache();`);
+  const output = run(`${load}
+import { getHeapCodeStatistics } from 'node:v8';
+import { shrinkHeap } from '../../pkg/base/heap.ts';
+program.run();
+const bytes = () => getHeapCodeStatistics().bytecode_and_metadata_size;
+const [before, alive] = [bytes(), setInterval(() => undefined, 10)];
+shrinkHeap().then(() => {
+  clearInterval(alive);
+  console.log(before - bytes() > 300_000);
+  Object.assign(Number.prototype, { next: () => 0, size: 7 });
+  console.log(globalThis.unused[5](1));
+});`);
+  expect(output).toEqual(['true', '7']);
 });

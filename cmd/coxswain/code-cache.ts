@@ -2,6 +2,7 @@ import { isAscii } from 'node:buffer';
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';
 import Module, { createRequire } from 'node:module';
 import path from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
 const head = Buffer.from('(function(exports,require,module,__filename,__dirname){');
@@ -31,21 +32,25 @@ export interface CompiledBundle {
   readonly fromCache: boolean;
   /** Runs the bundle as the main module. */
   run(): void;
-  /** Rewrites the cache to include every function that has been called so far. */
+  /** Rewrites the cache to include every function that has been compiled so far. */
   writeCache(): void;
 }
 
-export function compileBundle(file: string): CompiledBundle {
+/** With `eager`, the cache is not read, and all functions are compiled now instead of at their first call. */
+export function compileBundle(file: string, { eager = false }: { readonly eager?: boolean } = {}): CompiledBundle {
   const cache = file.replace(/\.cjs$/, '.cache');
-  const cachedData = existsSync(cache) ? readFileSync(cache) : undefined;
+  const cachedData = !eager && existsSync(cache) ? readFileSync(cache) : undefined;
   // Node.js keeps an ASCII string outside the V8 heap if it is decoded as Latin-1. A shebang is not valid inside a
   // function, so it is turned into a comment.
   const text = readWrapped(file);
   if (text.toString('latin1', head.length, head.length + 2) === '#!') text.write('//', head.length, 'latin1');
+  if (eager) setFlagsFromString('--no-lazy');
   const script = new Script(text.toString(isAscii(text) ? 'latin1' : 'utf8'), {
     filename: file,
     ...(cachedData === undefined ? {} : { cachedData }),
   });
+  // A cache is valid only under the flags with which it was written.
+  if (eager) setFlagsFromString('--lazy');
   return {
     fromCache: script.cachedDataRejected === false,
     run: () => {

@@ -2,6 +2,15 @@ import path from 'node:path';
 import { compileBundle } from './code-cache.ts';
 
 /**
+ * These run much more code at startup than `--help` does, so their caches hold all functions. Reading those costs less
+ * than compiling the ones that are called, and `shrinkHeap` in pkg/base/heap.ts drops the others later.
+ */
+const eagerPrograms = new Set([
+  ...['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubeadm', 'kubelet', 'kube-proxy'],
+  ...['node-network', 'cluster-dns', 'metrics-server', 'ingress-controller'],
+]);
+
+/**
  * Usage: compile.cjs NAME [FLAGS]
  *
  * Runs a bundle in this directory, with --help by default, and writes its V8 code cache to NAME.cache on exit. The
@@ -14,6 +23,6 @@ process.argv = [
   name,
   ...(flags.length > 0 ? flags : ['--help']),
 ];
-const program = compileBundle(path.join(__dirname, `${name}.cjs`));
+const program = compileBundle(path.join(__dirname, `${name}.cjs`), { eager: eagerPrograms.has(name) });
 process.on('exit', () => program.writeCache());
 program.run();

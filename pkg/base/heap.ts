@@ -1,5 +1,6 @@
+import type * as inspector from 'node:inspector';
 import { performance } from 'node:perf_hooks';
-import { setFlagsFromString } from 'node:v8';
+import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type Clock, sleep } from './clock.ts';
 import { relaxed } from './coalescing-clock.ts';
@@ -11,15 +12,40 @@ export function collectGarbage(): void {
   setFlagsFromString('--no-expose-gc');
 }
 
+/** `shrinkHeap` collects several times and moves objects, which would pause a larger heap for too long. */
+const shrunkBytesMax = 64 * 1024 * 1024;
+
+/**
+ * Collects garbage, and also drops the bytecode of functions that have run rarely or never, compacts the heap and
+ * shrinks the young generation. A dropped function is compiled again at its next call.
+ */
+export async function shrinkHeap(): Promise<void> {
+  if (!process.features.inspector || getHeapStatistics().used_heap_size > shrunkBytesMax) return collectGarbage();
+  // Only the inspector can request a collection that compacts. A session within the process opens no port.
+  const { Session } = require('node:inspector') as typeof inspector;
+  const session = new Session();
+  session.connect();
+  setFlagsFromString('--stress-flush-code');
+  await new Promise((resolve) => {
+    session.post('HeapProfiler.collectGarbage', resolve);
+  });
+  setFlagsFromString('--no-stress-flush-code');
+  session.disconnect();
+}
+
 /** A process counts as idle when its event loop is busy for less than this fraction of the time. */
 const idleBelow = 0.2;
 
 /**
- * Collects the garbage of start-up once, after the first `delayMs` in which the process was idle, so that the pause
- * delays no request. V8 would keep it until the heap has grown by half, which in an idle process never happens. The
- * timer does not keep the process alive.
+ * Shrinks the heap once after start-up, after the first `delayMs` in which the process was idle, so that the pause
+ * delays no request. V8 would keep the garbage until the heap has grown by half, which in an idle process never
+ * happens. The timer does not keep the process alive.
  */
-export function collectAfterStart(delayMs: number, collect = collectGarbage, isIdle = idleSinceLastCall()): void {
+export function collectAfterStart(
+  delayMs: number,
+  collect = (): void => void shrinkHeap(),
+  isIdle = idleSinceLastCall(),
+): void {
   setTimeout(() => {
     if (isIdle()) collect();
     else collectAfterStart(delayMs, collect, isIdle);

@@ -6,12 +6,17 @@ import { shellQuote } from '../../../base/persistent-shell.ts';
  * Node.js.
  */
 export function startScript(bin: string, name: string): string {
+  // deploy/images/coxswain.sh explains these settings.
+  const [malloc, builtins] =
+    name === 'kubelet'
+      ? [' MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072', ' --no-short-builtin-calls']
+      : ['', ''];
   return `#!/bin/bash
-export MALLOC_ARENA_MAX=1
+export MALLOC_ARENA_MAX=1${malloc}
 ${name === 'coxswain' ? '' : `set -- ${name} "$@"\n`}program=${shellQuote(`${bin}/programs/start.cjs`)}
 [ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node
 [ -e "$node" ] || node=${shellQuote(process.execPath)}
-exec -a ${name} "$node" --max-semi-space-size=1 "$program" "$@"
+exec -a ${name} "$node" --max-semi-space-size=1${builtins} "$program" "$@"
 `;
 }
