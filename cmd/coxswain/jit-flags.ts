@@ -5,8 +5,8 @@ import { setFlagsFromString } from 'node:v8';
  * API server does the most work during startup, so its value is lower.
  */
 const budgetBytes = { later: 66 * 1024, whileStarting: 660 * 1024, ofApiServer: 264 * 1024 };
-/** Startup is over after this much wall-clock time or CPU time, whichever comes first. */
-const startSeconds = { time: 30, processor: 2 };
+/** Startup is over after this much wall-clock time or CPU time, whichever comes first. The API server needs more. */
+const startSeconds = { time: 30, processor: 2, processorOfApiServer: 5 };
 const checkMs = 500;
 
 /**
@@ -24,11 +24,14 @@ export function hasInterruptBudget(v8Version: string): boolean {
  */
 export function deferOptimization(program: string | undefined): void {
   if (!hasInterruptBudget(process.versions.v8)) return;
-  const budget = program === 'kube-apiserver' ? budgetBytes.ofApiServer : budgetBytes.whileStarting;
+  const [budget, processorSeconds] =
+    program === 'kube-apiserver'
+      ? [budgetBytes.ofApiServer, startSeconds.processorOfApiServer]
+      : [budgetBytes.whileStarting, startSeconds.processor];
   setFlagsFromString(`--interrupt-budget=${budget}`);
   const timer = setInterval(() => {
     const { user, system } = process.cpuUsage();
-    if (process.uptime() < startSeconds.time && (user + system) / 1e6 < startSeconds.processor) return;
+    if (process.uptime() < startSeconds.time && (user + system) / 1e6 < processorSeconds) return;
     setFlagsFromString(`--interrupt-budget=${budgetBytes.later}`);
     clearInterval(timer);
   }, checkMs);

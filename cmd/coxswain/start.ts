@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { withEntryPoint } from '../cli/command-names.ts';
+import { afterLoading } from './after-loading.ts';
 import { compileBundle } from './code-cache.ts';
 import { suspendHeapFlags } from './heap-flags.ts';
 import { deferOptimization } from './jit-flags.ts';
@@ -26,5 +27,7 @@ process.argv[1] = bundle;
 // Only the complete bundle has a source map.
 if (!process.sourceMapsEnabled && existsSync(program.replace(/\.cjs$/, '.cache'))) compileBundle(program).run();
 else createRequire(__filename)(bundle);
-restoreHeapFlags();
-deferOptimization(process.argv[2]);
+afterLoading(process.argv[2], () => {
+  restoreHeapFlags();
+  deferOptimization(process.argv[2]);
+});
