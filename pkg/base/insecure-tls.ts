@@ -1,4 +1,10 @@
-import { createSecureContext, type SecureContext } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
+
+/**
+ * For a connection that OpenSSL does not verify. With any other `ca`, and without one, Node.js first parses its 140
+ * root certificates, which takes 40 ms.
+ */
+export const noRoots: Readonly<Pick<SecureContextOptions, 'ca'>> = { ca: [] };
 
 let context: SecureContext | undefined;
 
@@ -7,6 +13,6 @@ let context: SecureContext | undefined;
  * context is cached, because creating one accounts for a third of the cost of a request.
  */
 export function insecureTlsOptions(): { readonly rejectUnauthorized: false; readonly secureContext: SecureContext } {
-  context ??= createSecureContext();
+  context ??= createSecureContext(noRoots);
   return { rejectUnauthorized: false, secureContext: context };
 }

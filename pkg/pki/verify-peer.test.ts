@@ -128,3 +128,23 @@ test('dates, usages and names are checked', async () => {
     'ok',
   ]);
 });
+
+test.each([true, false])(
+  'a client sends only its own certificates, not those that it trusts (verifying: %j)',
+  async (rejectUnauthorized) => {
+    const root = await make('root', authority);
+    const leaf = await make('leaf', local, root);
+    const server = createServer({ ...filesOf([leaf]), requestCert: true, rejectUnauthorized: false });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const client = connectVerified({ host: '127.0.0.1', port, ca: root.pem, ...filesOf([leaf]), rejectUnauthorized });
+    const [[socket]] = (await Promise.all([once(server, 'secureConnection'), once(client, 'secureConnect')])) as [
+      [TLSSocket],
+      unknown,
+    ];
+    const sent = socket.getPeerX509Certificate();
+    for (const end of [socket, client]) end.on('error', () => undefined).destroy();
+    await once(server.close(), 'close');
+    expect([sent?.subject, sent?.issuerCertificate?.subject]).toEqual(['CN=leaf', undefined]);
+  },
+);

@@ -3,6 +3,7 @@ import { Agent, type AgentOptions } from 'node:https';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { BoundedCache } from '../base/bounded-cache.ts';
 import { sha256 } from '../base/digest.ts';
+import { noRoots } from '../base/insecure-tls.ts';
 import { pemBlocks } from '../base/pem.ts';
 import { checkServerName, serverChecks } from '../base/server-checks.ts';
 import { sentIssuers, validChains, type ChainValidity } from './chains.ts';
@@ -109,10 +110,11 @@ export function connectVerified(options: ConnectionOptions, name = options.serve
   const { ca, session: _, ...rest } = options;
   const checkServerIdentity: ConnectionOptions['checkServerIdentity'] = (host, certificate) =>
     checkServerName(name ?? host, certificate);
-  if (ca === undefined || options.rejectUnauthorized === false)
-    return connect({ ...serverChecks, ...options, checkServerIdentity });
+  if (options.rejectUnauthorized === false)
+    return connect({ ...serverChecks, ...options, ...noRoots, checkServerIdentity });
+  if (ca === undefined) return connect({ ...serverChecks, ...options, checkServerIdentity });
   // Sessions are not resumed: the server would not send its chain.
-  const socket = connect({ ...rest, ca, rejectUnauthorized: false, checkServerIdentity: () => undefined });
+  const socket = connect({ ...rest, ...noRoots, rejectUnauthorized: false, checkServerIdentity: () => undefined });
   // Node.js emits `secureConnect` from its own listener of this event, and writes what is queued only afterwards.
   socket.prependListener('secure', () => {
     const certificate = peerCertificate(socket);
