@@ -37,7 +37,20 @@ runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {
   },
 };
 
-/** Runs each command's --help, which compiles most of what any start of it compiles, and saves V8's code cache. */
+/**
+ * grpc-js loads the proto loader only for its channelz and ORCA services. Coxswain uses neither, and a bundle lacks the
+ * .proto files that they read. Leaving the loader out saves 0.2 MB of source in each component that uses gRPC.
+ */
+const withoutProtoLoader = {
+  name: 'without-proto-loader',
+  setup({ onResolve }) {
+    onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ path, importer }) =>
+      /grpc-js.build.src.(channelz|orca)\.js$/.test(importer) ? { path, external: true } : undefined,
+    );
+  },
+};
+
+/** Saves V8's code cache for each command. cmd/coxswain/compile.ts chooses which functions it holds. */
 async function writeCodeCaches() {
   const queue = [...programs];
   const compileQueued = async () => {
@@ -57,7 +70,7 @@ export async function buildPrograms() {
     ...nodeBundle,
     ...minified,
     ...fastObjectSpread,
-    plugins: [...nodeBundle.plugins, entries],
+    plugins: [...nodeBundle.plugins, withoutProtoLoader, entries],
     define: {
       ...nodeBundle.define,
       coxswainRelease: JSON.stringify(coxswainRelease),
