@@ -8,7 +8,7 @@ import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { HealthServer } from '../../pkg/base/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
-import { runServices } from '../../pkg/base/lifecycle.ts';
+import { runServices, startAfter } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
 import { Registry } from '../../pkg/base/registry.ts';
@@ -84,15 +84,23 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
   });
   const durationMs = (own: string | undefined, flag: string): number =>
     own === undefined ? options.durationMs(flag) : parseDurationMs(own);
+  const elects = options.bool('leader-elect') && leaderElection.leaderElect !== false;
+  let onNewLeader = (): void => undefined;
+  // Until the Lease can be read, the API server is starting, and each informer would retry twice a second.
+  const hasLeader = new Promise<void>((resolve) => {
+    onNewLeader = resolve;
+  });
+  const caches = elects ? informers.map((informer) => startAfter(hasLeader, informer)) : informers;
   const leading = {
     name: 'leader election',
     run: (stop: AbortSignal) =>
-      options.bool('leader-elect') && leaderElection.leaderElect !== false
+      elects
         ? runLeaderElection(
             {
               client,
               identity: `${hostname()}_${deps.random.uuid()}`,
               onLeading: (lead) => scheduler.run(lead),
+              onNewLeader,
               lease: {
                 namespace: leaderElection.resourceNamespace ?? options.string('leader-elect-resource-namespace'),
                 name: leaderElection.resourceName ?? options.string('leader-elect-resource-name'),
@@ -106,7 +114,7 @@ async function run(options: Options, signal: AbortSignal): Promise<void> {
           )
         : scheduler.run(stop),
   };
-  await runServices([access, health, steps.through(client), ...informers, leading], signal);
+  await runServices([access, health, steps.through(client), ...caches, leading], signal);
 }
 
 export async function main(argv: readonly string[]): Promise<void> {

@@ -1,4 +1,4 @@
-import { linkSignal } from './signals.ts';
+import { aborted, linkSignal } from './signals.ts';
 
 /** A long-running service. `run` resolves only when everything that it started has stopped. */
 export interface Runnable {
@@ -42,4 +42,15 @@ export async function runServices(services: readonly Runnable[], signal: AbortSi
     await done;
   }
   if (failures[0] !== undefined) throw failures[0];
+}
+
+/** Returns a service that starts `service` once `condition` resolves, unless it is stopped before. */
+export function startAfter(condition: Promise<void>, service: Runnable): Runnable {
+  return {
+    name: service.name,
+    run: async (signal) => {
+      await Promise.race([condition, aborted(signal)]);
+      if (!signal.aborted) await service.run(signal);
+    },
+  };
 }
