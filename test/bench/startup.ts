@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '../../pkg/base/log.ts';
@@ -16,8 +16,8 @@ import {
 } from '../e2e/cluster/cluster.ts';
 
 /**
- * Measures how long a cluster and an application in it take to start, and the resources of each idle process, similar
- * to minikube's time-to-k8s.
+ * Measures how long a cluster and an application in it take to start, both new and from a saved file, and the
+ * resources of each process, similar to minikube's time-to-k8s.
  */
 
 interface Row {
@@ -29,17 +29,19 @@ const write = (text: string): void => {
   process.stdout.write(text);
 };
 
-function cluster(command: string): void {
+function cluster(command: string, ...args: readonly string[]): void {
   const port = process.env['PORT'];
+  // A saved file determines the cluster's type.
+  const isNew = args.length === 0;
   const flags =
     command === 'up'
       ? [
           ...(port === undefined ? [] : [`--api-port=${port}`]),
-          ...(process.env['ALL_IN_ONE'] === undefined ? [] : ['--all-in-one']),
-          ...(process.env['QUICK'] === undefined ? [] : ['--quick', '--workers=2']),
+          ...(!isNew || process.env['ALL_IN_ONE'] === undefined ? [] : ['--all-in-one']),
+          ...(!isNew || process.env['QUICK'] === undefined ? [] : ['--quick', '--workers=2']),
         ]
       : [];
-  const { status } = spawnSync(process.execPath, ['dist/coxswain/start.cjs', 'cluster', command, ...flags], {
+  const { status } = spawnSync(process.execPath, ['dist/coxswain/start.cjs', 'cluster', command, ...args, ...flags], {
     cwd: repository,
     stdio: command === 'up' ? 'inherit' : 'ignore',
   });
@@ -64,6 +66,23 @@ async function startApp(): Promise<void> {
     () => curl('w1-k8s', `http://${spec.clusterIP}/`),
     (answer) => answer.stdout.includes('Welcome to nginx!'),
   );
+}
+
+async function waitForName(): Promise<void> {
+  await eventually(
+    'the app responds at its DNS name',
+    () => tryKubectl(['exec', 'deployment/bench', '--', 'wget', '-qO-', 'http://bench/']),
+    (answer) => answer.stdout.includes('Welcome to nginx!'),
+  );
+}
+
+/** Restores the cluster with the application from `file`, and reports when the application responds. */
+async function measureRestore(file: string): Promise<void> {
+  const startMs = performance.now();
+  cluster('up', `--from=${file}`);
+  await waitForName();
+  write(`\n${'app responds after a restore'.padEnd(32)} ${((performance.now() - startMs) / 1000).toFixed(2)} s\n`);
+  write(`${'CPU until then'.padEnd(32)} ${(await clusterCpuSeconds()).toFixed(2)} s\n`);
 }
 
 interface Process {
@@ -109,16 +128,17 @@ async function main(): Promise<void> {
   const rows: Row[] = [{ what: 'command returns', seconds: since() }];
   await startApp();
   rows.push({ what: 'app running', seconds: since() });
-  await eventually(
-    'the app responds at its DNS name',
-    () => tryKubectl(['exec', 'deployment/bench', '--', 'wget', '-qO-', 'http://bench/']),
-    (answer) => answer.stdout.includes('Welcome to nginx!'),
-  );
+  await waitForName();
   rows.push({ what: 'app responds at its DNS name', seconds: since() });
   const cpuSeconds = await clusterCpuSeconds();
+  const started = await processes();
   write('\n');
   for (const { what, seconds } of rows) write(`${what.padEnd(32)} ${seconds.toFixed(2)} s\n`);
   write(`${'CPU until the app ran'.padEnd(32)} ${cpuSeconds.toFixed(2)} s\n`);
+  for (const { node, name, cpuSeconds: used } of [...started].sort((a, b) => b.cpuSeconds - a.cpuSeconds))
+    write(`${`  ${node} ${name}`.padEnd(32)} ${used.toFixed(2)} s\n`);
+  const saved = path.join(repository, '.coxswain/bench.tar');
+  cluster('save', saved);
   await kubectl('delete', 'deployment,service', 'bench');
   write('\nidle for a minute and a half ...\n\n');
   // Waits until compilation and garbage collection after start-up have finished.
@@ -143,6 +163,9 @@ async function main(): Promise<void> {
   );
   write(`\n${'CPU of the whole idle cluster'.padEnd(32)} ${(idleShare * 100).toFixed(1)} % of one core\n`);
   cluster('down');
+  await measureRestore(saved);
+  cluster('down');
+  rmSync(saved);
 }
 
 main().catch((err: unknown) => {
