@@ -10,7 +10,7 @@ import { copyBody, endToEndHeaders } from '../streams/respond.ts';
 import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols } from '../streams/upgrade.ts';
 import type { Registration } from './api-service.ts';
 import { remoteHeaders, type RemoteServers } from './remote-server.ts';
-import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
+import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
 
 /** Headers that identify the caller: the server sets them itself and drops those of the client. */
 const identityHeaders = /^(authorization$|impersonate-|x-remote-|host$|content-length$)/;

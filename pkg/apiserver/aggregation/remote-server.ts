@@ -2,8 +2,8 @@ import type { JsonObject } from '../../base/json.ts';
 import { headerValue } from '../contracts/header-lines.ts';
 import type { KeptConnections, Outgoing, OutgoingResponse, OutgoingRequest, Upgraded } from '../contracts/outgoing.ts';
 import type { User } from '../contracts/user.ts';
-import { slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
-import { resolveService, type ResolverDeps } from '../services/service-resolver.ts';
+import { slicesOf, type ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
+import { resolveService, type ResolverDeps } from '../endpoints/service-resolver.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
 import type { Registration } from './api-service.ts';
 

@@ -6,7 +6,7 @@ import { remoteHeaders, type ProxyIdentity } from '../aggregation/remote-server.
 import type { Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { User } from '../contracts/user.ts';
-import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../services/ready-endpoints.ts';
+import { readyEndpoints, slicesOf, type ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
 import type { Storage } from '../storage/storage.ts';
 
 /** A healthy server responds immediately, because its journal is in memory. */

@@ -1,6 +1,6 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { Step, TraceEvent } from '../../base/step.ts';
-import type { ReadyEndpoint } from '../services/ready-endpoints.ts';
+import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
 import type { Peers, PeerQuery } from './peers.ts';
 
 /** The outcome of querying one peer. `says` holds the reason if its response is missing or incomplete. */

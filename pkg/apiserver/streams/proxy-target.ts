@@ -2,7 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 import { type Random, randomInt } from '../../base/random.ts';
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
 import { ApiError, badRequest, notFound, resourceName } from '../contracts/api-error.ts';
-import { readyEndpoints } from '../services/ready-endpoints.ts';
+import { readyEndpoints } from '../endpoints/ready-endpoints.ts';
 import { checkAddress } from './host-check.ts';
 
 export interface ProxyTarget {

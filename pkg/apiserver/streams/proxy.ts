@@ -4,7 +4,7 @@ import { ApiError, notFound, resourceName } from '../contracts/api-error.ts';
 import type { ConnectHandler, ConnectRequest } from '../contracts/handlers.ts';
 import type { Outgoing, TlsIdentity } from '../contracts/outgoing.ts';
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
-import { slicesOf } from '../services/ready-endpoints.ts';
+import { slicesOf } from '../endpoints/ready-endpoints.ts';
 import { dialText, type KubeletTransport } from './kubelet-transport.ts';
 import { forwardResponse } from './forward-response.ts';
 import type { HostCheck } from './host-check.ts';

@@ -12,7 +12,7 @@ import { connectText } from './connect-errors.ts';
 import { WebhookError } from './errors.ts';
 import { credentialsFor } from './server-credentials.ts';
 import type { ServiceReference } from '../contracts/service-reference.ts';
-import { resolveService, UnreachableServiceError, type ResolverDeps } from '../services/service-resolver.ts';
+import { resolveService, UnreachableServiceError, type ResolverDeps } from '../endpoints/service-resolver.ts';
 
 /** The clientConfig of a webhook with its defaults. Either `url` or `service` is set. */
 export interface WebhookTarget {
