@@ -30,7 +30,7 @@ export class OtherController {
         if (kind !== 'deleted' && runsController(object)) this.#workloads.add(uid);
         else this.#workloads.delete(uid);
         if (this.isInstalled === wasInstalled) return;
-        logger.info({ controller: this.isInstalled ? 'installed' : 'built-in' }, 'changed the snapshot controller');
+        logger.info({ active: this.isInstalled ? 'upstream' : 'built-in' }, 'changed the snapshot controller');
         for (const listener of this.#listeners) listener();
       });
       return informer;
