@@ -56,3 +56,14 @@ test('keepalived prefers a node whose API server is ready, and a returning node 
   expect(text.match(/priority \d+/g)).toEqual(['priority 100']);
   expect(text).toMatch(/readyz"[^}]*weight 50/);
 });
+
+test('without workers, the control-plane nodes serve load balancers', async () => {
+  const excluded = 'node.kubernetes.io/exclude-from-external-load-balancers';
+  const nodes = listResult(
+    { metadata: { name: 'm-k8s', labels: { 'node-role.kubernetes.io/control-plane': '', [excluded]: '' } }, spec: {} },
+    { metadata: { name: 'w1-k8s', labels: { [excluded]: '' } }, spec: {} },
+  );
+  const control = new FakeNode('m-k8s', () => nodes);
+  await untaintControlPlanes(control);
+  expect(control.commands.slice(1)).toEqual([`kubectl label nodes m-k8s ${excluded}-`]);
+});

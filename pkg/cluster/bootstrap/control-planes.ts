@@ -40,12 +40,20 @@ export function quorumWarning(nodes: readonly ClusterNode[]): string {
 }
 
 const taint = 'node-role.kubernetes.io/control-plane';
+/** kubeadm sets it on control-plane nodes. Neither the built-in load balancer nor MetalLB uses such a node. */
+const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
-/** Lets pods run on the control-plane nodes, for a cluster without workers. */
+/** Lets the control-plane nodes run pods and announce load balancer addresses, for a cluster without workers. */
 export async function untaintControlPlanes(control: ClusterNode): Promise<void> {
   const fix = `run "kubectl taint nodes --all ${taint}-"`;
-  const tainted = (await listObjects<Node>(control, ['nodes'], fix))
-    .filter(({ spec }) => spec?.taints?.some(({ key }) => key === taint))
-    .flatMap(({ metadata }) => metadata.name ?? []);
+  const nodes = await listObjects<Node>(control, ['nodes'], fix);
+  const namesOf = (test: (node: Node) => boolean | undefined): readonly string[] =>
+    nodes.filter(test).flatMap(({ metadata }) => metadata.name ?? []);
+  const tainted = namesOf(({ spec }) => spec?.taints?.some(({ key }) => key === taint));
   if (tainted.length > 0) await mustExec(control, ['kubectl', 'taint', 'nodes', ...tainted, `${taint}-`], { fix });
+  const excluded = namesOf(({ metadata: { labels = {} } }) => taint in labels && excludedLabel in labels);
+  if (excluded.length > 0)
+    await mustExec(control, ['kubectl', 'label', 'nodes', ...excluded, `${excludedLabel}-`], {
+      fix: `run "kubectl label nodes --all ${excludedLabel}-"`,
+    });
 }
