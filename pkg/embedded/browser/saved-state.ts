@@ -19,8 +19,14 @@ export interface BrowserState {
 
 /** Fields that differ between the bootstrap objects of two clusters. */
 const volatileFields = /^uid$|[tT]ime(stamp)?$/;
-const stableJson = (object: JsonObject): string =>
-  JSON.stringify(object, (key, value: unknown) => (volatileFields.test(key) ? undefined : value));
+
+function stableJson(object: unknown): string {
+  return JSON.stringify(object, (key, value: unknown) => {
+    // Managed fields are ordered by their time.
+    if (key === 'managedFields' && Array.isArray(value)) return value.map(stableJson).sort();
+    return volatileFields.test(key) ? undefined : value;
+  });
+}
 
 /**
  * Converts a snapshot for saving. Objects that are unchanged from `baseline` are omitted, because a new cluster
