@@ -28,7 +28,7 @@ export function memoryProtection(pod: Pod, requestBytes: number): MemoryProtecti
     : { memoryMinBytes: 0, memoryLowBytes: requestBytes };
 }
 
-/** Returns 0 if there is no room between the request and the limit. */
+/** Returns 0 if no value lies between the request and the limit. */
 function highBytes(requestBytes: number, limitBytes: number, rules: MemoryQosRules): number {
   const high = rules.wholePages(Math.floor(requestBytes + (limitBytes - requestBytes) * (rules.throttlingFactor ?? 0)));
   return high > requestBytes ? high : 0;
