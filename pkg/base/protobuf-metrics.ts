@@ -4,7 +4,7 @@ import { must } from './assert.ts';
 import { Histogram, type HistogramReading, type Instrument, type Reading } from './instruments.ts';
 import { bucketRuns, NativeBuckets, zeroThreshold } from './native-buckets.ts';
 import type { MetricsFormat } from './registry.ts';
-import { varintBytes, writeVarint } from './varints.ts';
+import { varint } from './varints.ts';
 
 const mediaType = 'application/vnd.google.protobuf';
 const messageName = 'io.prometheus.client.MetricFamily';
@@ -26,12 +26,6 @@ export const protobufMetrics: MetricsFormat = {
   },
   encode: async (instruments) => Buffer.concat(await Promise.all(instruments.map(family))),
 };
-
-function varint(value: number): Buffer {
-  const out = Buffer.allocUnsafe(varintBytes(value));
-  writeVarint(out, 0, value);
-  return out;
-}
 
 function delimited(parts: readonly Buffer[]): Buffer {
   return Buffer.concat([varint(parts.reduce((bytes, { length }) => bytes + length, 0)), ...parts]);

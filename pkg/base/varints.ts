@@ -66,6 +66,13 @@ export function writeVarint(out: Buffer, start: number, value: number): number {
   return at;
 }
 
+/** Returns the varint of an integer from 0 to 2^53. */
+export function varint(value: number): Buffer {
+  const out = Buffer.allocUnsafe(varintBytes(value));
+  writeVarint(out, 0, value);
+  return out;
+}
+
 /** As `varintBytes`, for all 64 bits. A negative number is written as its two's complement and takes ten bytes. */
 export function wideVarintBytes(value: bigint): number {
   let bytes = 1;

@@ -1,4 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
+import { varint } from '../../base/varints.ts';
 import { CodecError } from './codec-error.ts';
 import { decodeObject, encodeMessage, encodeObject, magic } from './codec.ts';
 import { WireReader } from './wire-reader.ts';
@@ -9,18 +10,6 @@ const listMetaType = 'io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta';
 export const frameBytesMax = 16 * 1024 * 1024;
 
 export type WatchEventType = 'ADDED' | 'MODIFIED' | 'DELETED' | 'BOOKMARK' | 'ERROR';
-
-/** Encodes a length as a protobuf varint. */
-function varint(value: number): Buffer {
-  const bytes: number[] = [];
-  let rest = value;
-  while (rest >= 0x80) {
-    bytes.push((rest % 0x80) | 0x80);
-    rest = Math.floor(rest / 0x80);
-  }
-  bytes.push(rest);
-  return Buffer.from(bytes);
-}
 
 /** Returns tag and length of a length-delimited field. */
 function header(number: number, length: number): Buffer {
