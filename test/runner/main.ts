@@ -7,6 +7,7 @@ import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { isolate } from './isolate.cjs';
 import { stageLine, summary, totalOf, type FileResult, type StageResult } from './results.ts';
+import { schedule } from './schedule.ts';
 import { selectStages, UnknownStageError, type Stage } from './stages.ts';
 
 const resultsDirectory = '.cache/results';
@@ -30,11 +31,13 @@ function readFiles(report: string): readonly FileResult[] {
 }
 
 async function runStage(stage: Stage): Promise<StageResult> {
-  print(`== ${stage.name}`);
+  print(
+    `== ${stage.name}${stage.sharing === 'background' ? ' (in the background; its output follows at its end)' : ''}`,
+  );
   const report = path.join(resultsDirectory, `${stage.name}.json`);
   rmSync(report, { force: true });
   const startMs = performance.now();
-  const output = stage.isConcurrent ? [] : undefined;
+  const output = stage.sharing === 'core' || stage.sharing === 'background' ? [] : undefined;
   const exitCode = await run(
     stage.isJest ? [...stage.command, '--json', `--outputFile=${report}`] : stage.command,
     output,
@@ -42,20 +45,6 @@ async function runStage(stage: Stage): Promise<StageResult> {
   const result = { stage, exitCode, seconds: (performance.now() - startMs) / 1000, files: readFiles(report) };
   print(`${Buffer.concat(output ?? []).toString()}== ${stageLine(result).trimStart()}\n`);
   return result;
-}
-
-/** Starts the stages in order. Concurrent ones share the cores, and each other one has the host to itself. */
-async function runStages(selected: readonly Stage[]): Promise<StageResult[]> {
-  const results: Promise<StageResult>[] = [];
-  const running = new Set<Promise<StageResult>>();
-  for (const stage of selected) {
-    while (running.size >= (stage.isConcurrent ? availableParallelism() : 1)) await Promise.race(running);
-    const result: Promise<StageResult> = runStage(stage).finally(() => running.delete(result));
-    results.push(result);
-    running.add(result);
-    if (!stage.isConcurrent) await result;
-  }
-  return Promise.all(results);
 }
 
 async function main(): Promise<number> {
@@ -66,7 +55,7 @@ async function main(): Promise<number> {
   isolate();
   mkdirSync(resultsDirectory, { recursive: true });
   const startMs = performance.now();
-  const results = await runStages(selected);
+  const results = await schedule(selected, availableParallelism(), runStage);
   print(summary(results, (performance.now() - startMs) / 1000));
   const { passed, failed } = totalOf(results);
   return failed === 0 && passed > 0 ? 0 : 1;

@@ -35,6 +35,10 @@ test('"test" and "rest" run each stage once', () => {
   expect(selectStages(['all'])).toEqual(stages);
 });
 
+test('a background stage that is named on its own runs alone', () => {
+  expect(selectStages(['lab', 'fuzz']).map(({ sharing }) => sharing)).toEqual(['core', 'none']);
+});
+
 test('files run in Jest, or through the script that prepares their stage', () => {
   const selected = selectStages(['pkg/etcd/raft', 'test/e2e/cri/contract.test.ts']);
   expect(selected.map(({ command }) => command.slice(-2))).toEqual([

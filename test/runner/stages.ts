@@ -1,5 +1,15 @@
+import { availableParallelism } from 'node:os';
+
 /** `verify` is part of `test`. `make test-all` runs `test` and `rest`. */
 export type Tier = 'verify' | 'test' | 'rest';
+
+/**
+ * What a stage may run beside. By default, that is only a background stage.
+ * - `core`: it keeps one core busy and does not depend on timing, so it also runs beside its neighbors of this kind.
+ * - `background`: it mostly waits for a cluster. The following stages start without waiting for it.
+ * - `none`: it starts when all earlier stages have finished.
+ */
+export type Sharing = 'core' | 'background' | 'none';
 
 export interface Stage {
   readonly name: string;
@@ -7,8 +17,7 @@ export interface Stage {
   readonly command: readonly [program: string, ...args: string[]];
   /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
   readonly isJest?: true;
-  /** It keeps one core busy and does not depend on timing, so it runs beside its neighbors of the same kind. */
-  readonly isConcurrent?: true;
+  readonly sharing?: Sharing;
   /** A skipped test counts as failed. */
   readonly forbidsSkips?: true;
 }
@@ -22,13 +31,18 @@ const check = (name: string, tier: Tier, command: Stage['command']): Stage => ({
   name,
   tier,
   command,
-  isConcurrent: true,
+  sharing: 'core',
 });
 
 /** Runs Jest with these arguments. */
 export function jestStage(name: string, tier: Tier, args = ['--selectProjects', name]): Stage {
   return { name, tier, command: [node, 'node_modules/jest/bin/jest.js', ...args], isJest: true };
 }
+
+const inBackground = (stage: Stage): Stage => ({ ...stage, sharing: 'background' });
+
+/** Integration tests spend about a third of their time waiting for timers in other processes. */
+const integrationWorkers = Math.min(availableParallelism() + 1, 8);
 
 /** New on each day, and the same for all runs of that day. A failure prints its seed. */
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
@@ -43,13 +57,17 @@ export const stages: readonly Stage[] = [
   jestStage('tidy', 'verify'),
 
   { ...jestStage('unit', 'test'), forbidsSkips: true },
-  jestStage('integration', 'test'),
+  jestStage('integration', 'test', ['--selectProjects', 'integration', `--maxWorkers=${integrationWorkers}`]),
+  inBackground(jestStage('smoke', 'test')),
   check('fuzz', 'test', script('test/fuzz/main.ts')),
   check('judge', 'test', script('test/parity/decisions/main.ts')),
   check('api-coverage', 'test', script('test/parity/coverage/run.ts', '--check')),
   { name: 'oracle', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') },
-  jestStage('smoke', 'test'),
 
+  // Otherwise two stages could build the images at the same time.
+  { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
+  inBackground(jestStage('lab', 'rest')),
+  inBackground(jestStage('e2e', 'rest')),
   jestStage('slow', 'rest'),
   // test/simulation/sim.test.ts has seeds 1 to 25.
   { name: 'simulation', tier: 'rest', command: make('sim', 'SEED=26', 'SEEDS=275') },
@@ -58,12 +76,10 @@ export const stages: readonly Stage[] = [
   jestStage('clients', 'rest'),
   jestStage('examples', 'rest'),
   jestStage('page', 'rest'),
-  jestStage('e2e', 'rest'),
   { name: 'containers', tier: 'rest', command: ['test/e2e/containers/run.sh'], isJest: true },
   { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
-  jestStage('lab', 'rest'),
   // Last, because it reuses what the other stages have downloaded.
-  { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'] },
+  { name: 'hosts', tier: 'rest', command: ['test/platforms/hosts/run.sh', 'quick'], sharing: 'none' },
 ];
 
 const groups: Readonly<Record<string, readonly Tier[]>> = {
@@ -83,7 +99,11 @@ export function selectStages(names: readonly string[]): readonly Stage[] {
   if (unknown !== undefined)
     throw new UnknownStageError(`unknown stage "${unknown}": use a path, or one of ${known.join(', ')}`);
   const tiers = names.flatMap((name) => groups[name] ?? []);
-  const selected = stages.filter(({ name, tier }) => names.includes(name) || tiers.includes(tier));
+  const selected = stages.flatMap((stage): Stage[] => {
+    if (tiers.includes(stage.tier)) return [stage];
+    // A stage that is named on its own prints its output as it runs.
+    return names.includes(stage.name) ? [stage.sharing === 'background' ? { ...stage, sharing: 'none' } : stage] : [];
+  });
   return paths.length === 0 ? selected : [...selected, ...fileStages(paths)];
 }
 

@@ -1,0 +1,42 @@
+import { setImmediate as settle } from 'node:timers/promises';
+import { schedule } from './schedule.ts';
+import type { Sharing } from './stages.ts';
+
+/** Schedules the stages on two cores. `finish` ends a stage, and returns the names of those that then run. */
+async function start(stages: Record<string, Sharing | undefined>) {
+  const running = new Map<string, () => void>();
+  const results = schedule(
+    Object.entries(stages).map(([name, sharing]) => ({ name, ...(sharing && { sharing }) })),
+    2,
+    ({ name }) => new Promise<string>((resolve) => running.set(name, () => resolve(name))),
+  );
+  const finish = async (name: string): Promise<string[]> => {
+    running.get(name)?.();
+    running.delete(name);
+    await settle();
+    return [...running.keys()].sort();
+  };
+  await settle();
+  return { first: [...running.keys()].sort(), finish, results };
+}
+
+test('single-core stages fill the cores, and the next stage waits for all of them', async () => {
+  const { first, finish } = await start({ a: 'core', b: 'core', c: 'core', jest: undefined, d: 'core' });
+  expect(first).toEqual(['a', 'b']);
+  expect(await finish('b')).toEqual(['a', 'c']);
+  expect(await finish('a')).toEqual(['c']);
+  expect(await finish('c')).toEqual(['jest']);
+  expect(await finish('jest')).toEqual(['d']);
+});
+
+test('background stages run one at a time beside later stages, until one needs the whole host', async () => {
+  const stages = { before: undefined, lab: 'background', e2e: 'background', slow: undefined, last: 'none' } as const;
+  const { first, finish, results } = await start(stages);
+  expect(first).toEqual(['before']);
+  expect(await finish('before')).toEqual(['lab', 'slow']);
+  expect(await finish('slow')).toEqual(['lab']);
+  expect(await finish('lab')).toEqual(['e2e']);
+  expect(await finish('e2e')).toEqual(['last']);
+  await finish('last');
+  expect(await results).toEqual(Object.keys(stages));
+});
