@@ -285,8 +285,8 @@ bench-dns: node_modules dist/coxswain.cjs ## Compare cluster DNS with NSD_BIN (B
 bench-node: node_modules dist/coxswain.cjs ## Measure the kubelet's pod startup, memory and CPU (BENCH_STARTS, BENCH_PODS, PORT)
 	@npx tsx test/bench/node/main.ts
 
-bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_CHURN, BENCH_SECONDS)
-	@npx tsx test/bench/nodes/main.ts
+bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_CHURN, BENCH_SECONDS, BENCH_APISERVERS)
+	@node --max-old-space-size=8192 --import tsx test/bench/nodes/main.ts
 
 bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,000 pods (BENCH_ROUNDS, BENCH_OTHER)
 	@npx tsx test/integration/dashboard/bench.ts

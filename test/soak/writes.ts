@@ -21,9 +21,14 @@ export async function verify(client: ApiClient, ledger: Ledger, name: string): P
 }
 
 /** Creates, updates and deletes ConfigMaps in turn. Each is verified before it is overwritten. */
-export async function writeContinuously(client: ApiClient, ledger: Ledger, signal: AbortSignal): Promise<void> {
+export async function writeContinuously(
+  client: ApiClient,
+  ledger: Ledger,
+  signal: AbortSignal,
+  names: readonly string[] = ledgerNames,
+): Promise<void> {
   for (let value = 0; !signal.aborted; value++) {
-    const name = ledgerNames[value % ledgerNames.length] ?? '';
+    const name = names[value % names.length] ?? '';
     try {
       const found = await verify(client, ledger, name);
       const { resourceVersion } = found?.metadata ?? {};

@@ -4,7 +4,13 @@ import { request } from 'node:https';
 import { connect } from 'node:net';
 import path from 'node:path';
 import { sleep, type Clock } from '../../../pkg/base/clock.ts';
-import type { Credentials } from './credentials.ts';
+import {
+  apiserverFlags,
+  controllerManagerFlags,
+  etcdFlags,
+  schedulerFlags,
+  type FlagOptions,
+} from './component-flags.ts';
 import { endWithParent } from './end-with-parent.ts';
 import { launch } from './launcher.ts';
 
@@ -20,28 +26,17 @@ interface Running {
   readonly logFile: string;
 }
 
-export interface ControlPlaneOptions {
-  readonly dir: string;
-  readonly credentials: Credentials;
-  readonly ports: {
-    readonly api: number;
-    readonly etcdClient: number;
-    readonly etcdPeer: number;
-    readonly controllerManager: number;
-    readonly scheduler: number;
-  };
+export interface ControlPlaneOptions extends FlagOptions {
   /** The bundle with all components. */
   readonly bundle: string;
   /** Another etcd binary, for comparison. Undefined selects Coxswain's. */
   readonly etcdProgram: string | undefined;
-  /** Additional flags for kube-apiserver. */
-  readonly apiserverFlags: readonly string[];
-  /** Additional flags for kube-apiserver, kube-controller-manager and kube-scheduler. */
-  readonly sharedFlags?: readonly string[];
   /** Another kube-apiserver binary, for comparison. */
   readonly apiserverProgram?: string;
-  /** Other binaries for these components, such as upstream's. They run with leader election. */
+  /** Other binaries for these components, such as upstream's. They also get `programFlags`. */
   readonly programs?: Readonly<Partial<Record<'kube-controller-manager' | 'kube-scheduler', string>>>;
+  /** Default: `--leader-elect=true`. */
+  readonly programFlags?: readonly string[];
   /** Starts only etcd and kube-apiserver, without controllers and scheduler. */
   readonly apiOnly?: boolean;
   /** Runs kube-apiserver, kube-controller-manager and kube-scheduler in one process. */
@@ -84,25 +79,26 @@ export class ControlPlane {
     await this.#options.prepareStore?.();
     if (this.#options.oneProcess === true) {
       const flags = [
-        ['kube-apiserver', ...this.#apiserverFlags()],
-        ['--', 'kube-controller-manager', ...this.#controllerManagerFlags()],
-        ['--', 'kube-scheduler', ...this.#schedulerFlags()],
+        ['kube-apiserver', ...apiserverFlags(this.#options, ports.api)],
+        ['--', 'kube-controller-manager', ...controllerManagerFlags(this.#options)],
+        ['--', 'kube-scheduler', ...schedulerFlags(this.#options)],
       ];
       const all = this.#spawn('all-in-one', this.#ours('all-in-one', flags.flat()));
-      await this.#until(all, apiReadyTimeoutMs, () => this.#apiReady());
+      await this.#until(all, apiReadyTimeoutMs, () => this.#apiReady(ports.api));
       return;
     }
-    const program = this.#options.apiserverProgram;
-    const api = this.#spawn(
-      'kube-apiserver',
-      program === undefined
-        ? this.#ours('kube-apiserver', this.#apiserverFlags())
-        : [program, ...this.#apiserverFlags()],
-    );
-    await this.#until(api, apiReadyTimeoutMs, () => this.#apiReady());
+    await this.startApiServer('kube-apiserver', ports.api);
     if (this.#options.apiOnly === true) return;
-    this.#startClient('kube-controller-manager', this.#controllerManagerFlags());
-    this.#startClient('kube-scheduler', this.#schedulerFlags());
+    this.#startClient('kube-controller-manager', controllerManagerFlags(this.#options));
+    this.#startClient('kube-scheduler', schedulerFlags(this.#options));
+  }
+
+  /** Starts an API server on the same etcd, and waits until it is ready. `stop` stops it too. */
+  async startApiServer(name: string, port: number): Promise<void> {
+    const { apiserverProgram: program } = this.#options;
+    const flags = apiserverFlags(this.#options, port);
+    const api = this.#spawn(name, program === undefined ? this.#ours('kube-apiserver', flags) : [program, ...flags]);
+    await this.#until(api, apiReadyTimeoutMs, () => this.#apiReady(port));
   }
 
   /** Returns a component's process ID. Throws if it was not started. */
@@ -110,6 +106,15 @@ export class ControlPlane {
     const pid = this.#running.find((one) => one.name === name)?.child.pid;
     if (pid === undefined) throw new StartError(`${name} is not running`);
     return pid;
+  }
+
+  /** Kills a component with SIGKILL. It does not count as an unexpected exit. */
+  kill(name: string): void {
+    process.kill(this.pid(name), 'SIGKILL');
+    this.#running.splice(
+      this.#running.findIndex((one) => one.name === name),
+      1,
+    );
   }
 
   /** Returns a message for each process that exited unexpectedly, with the end of its log. */
@@ -136,8 +141,9 @@ export class ControlPlane {
   }
 
   #startClient(name: 'kube-controller-manager' | 'kube-scheduler', flags: readonly string[]): void {
-    const other = this.#options.programs?.[name];
-    this.#spawn(name, other === undefined ? this.#ours(name, flags) : [other, ...flags, '--leader-elect=true']);
+    const { programs, programFlags = ['--leader-elect=true'] } = this.#options;
+    const other = programs?.[name];
+    this.#spawn(name, other === undefined ? this.#ours(name, flags) : [other, ...flags, ...programFlags]);
   }
 
   #ours(name: string, flags: readonly string[]): readonly string[] {
@@ -157,117 +163,9 @@ export class ControlPlane {
   }
 
   #startEtcd(): Running {
-    const { ports, dir, etcdProgram } = this.#options;
-    const client = `http://127.0.0.1:${ports.etcdClient}`;
-    const peer = `http://127.0.0.1:${ports.etcdPeer}`;
-    const flags = [
-      '--name',
-      'oracle',
-      '--data-dir',
-      path.join(dir, 'etcd'),
-      '--listen-client-urls',
-      client,
-      '--advertise-client-urls',
-      client,
-      '--listen-peer-urls',
-      peer,
-      '--initial-advertise-peer-urls',
-      peer,
-      '--initial-cluster',
-      `oracle=${peer}`,
-      '--initial-cluster-state',
-      'new',
-    ];
+    const { etcdProgram } = this.#options;
+    const flags = etcdFlags(this.#options);
     return this.#spawn('etcd', etcdProgram === undefined ? this.#ours('etcd', flags) : [etcdProgram, ...flags]);
-  }
-
-  #apiserverFlags(): readonly string[] {
-    const { ports, credentials, apiserverFlags } = this.#options;
-    return [
-      '--etcd-servers',
-      `http://127.0.0.1:${ports.etcdClient}`,
-      '--bind-address',
-      '127.0.0.1',
-      '--advertise-address',
-      '192.0.2.10',
-      '--secure-port',
-      String(ports.api),
-      '--tls-cert-file',
-      credentials.servingCertFile,
-      '--tls-private-key-file',
-      credentials.servingKeyFile,
-      '--client-ca-file',
-      credentials.caFile,
-      '--token-auth-file',
-      credentials.tokenFile,
-      '--service-account-issuer',
-      'https://kubernetes.default.svc.cluster.local',
-      '--service-account-key-file',
-      credentials.serviceAccountPublicFile,
-      '--service-account-signing-key-file',
-      credentials.serviceAccountKeyFile,
-      '--service-cluster-ip-range',
-      '10.96.0.0/16',
-      '--authorization-mode',
-      'Node,RBAC',
-      '--enable-admission-plugins',
-      'NodeRestriction',
-      '--allow-privileged=true',
-      '--enable-bootstrap-token-auth=true',
-      ...apiserverFlags,
-      ...(this.#options.sharedFlags ?? []),
-    ];
-  }
-
-  #schedulerFlags(): readonly string[] {
-    const { ports, credentials } = this.#options;
-    return [
-      '--kubeconfig',
-      credentials.schedulerKubeconfig,
-      '--authentication-kubeconfig',
-      credentials.schedulerKubeconfig,
-      '--authorization-kubeconfig',
-      credentials.schedulerKubeconfig,
-      '--bind-address',
-      '127.0.0.1',
-      '--secure-port',
-      String(ports.scheduler),
-      '--leader-elect=false',
-      ...(this.#options.sharedFlags ?? []),
-    ];
-  }
-
-  #controllerManagerFlags(): readonly string[] {
-    const { ports, credentials } = this.#options;
-    const { controllerManagerKubeconfig: kubeconfig } = credentials;
-    return [
-      '--kubeconfig',
-      kubeconfig,
-      '--authentication-kubeconfig',
-      kubeconfig,
-      '--authorization-kubeconfig',
-      kubeconfig,
-      '--bind-address',
-      '127.0.0.1',
-      '--secure-port',
-      String(ports.controllerManager),
-      '--leader-elect=false',
-      ...(this.#options.sharedFlags ?? []),
-      '--use-service-account-credentials=true',
-      '--root-ca-file',
-      credentials.caFile,
-      '--service-account-private-key-file',
-      credentials.serviceAccountKeyFile,
-      '--cluster-signing-cert-file',
-      credentials.caFile,
-      '--cluster-signing-key-file',
-      credentials.caKeyFile,
-      '--controllers',
-      '*,bootstrapsigner,tokencleaner',
-      '--allocate-node-cidrs=true',
-      '--cluster-cidr',
-      '10.244.0.0/16',
-    ];
   }
 
   async #until(running: Running, timeoutMs: number, ready: () => Promise<boolean>): Promise<void> {
@@ -282,13 +180,13 @@ export class ControlPlane {
     }
   }
 
-  #apiReady(): Promise<boolean> {
-    const { ports, credentials } = this.#options;
+  #apiReady(port: number): Promise<boolean> {
+    const { credentials } = this.#options;
     return new Promise((resolve) => {
       const asked = request(
         {
           host: '127.0.0.1',
-          port: ports.api,
+          port,
           path: '/readyz',
           ca: readFileSync(credentials.caFile),
           servername: 'kubernetes',

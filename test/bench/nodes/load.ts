@@ -1,0 +1,110 @@
+import { setMaxListeners } from 'node:events';
+import { setTimeout as delay } from 'node:timers/promises';
+import { errorMessage } from '../../../pkg/base/errors.ts';
+import type { ApiClient, ClientDependencies } from '../../../pkg/client/api-client.ts';
+import { readOrUndefined } from '../../../pkg/client/client-error.ts';
+import { Reflector } from '../../../pkg/client/reflector.ts';
+import { deployments, nodes, pods } from '../../../pkg/client/resources.ts';
+import { FakeKubelet } from '../../../pkg/embedded/fake-nodes/fake-kubelet.ts';
+import { many } from '../api-rig.ts';
+import { PodTimes } from './pod-times.ts';
+import type { ScaleCluster } from './scale-cluster.ts';
+
+const namespace = 'default';
+const replicas = 50;
+/** The load is abandoned if no pod starts for this long. */
+const stallMs = 120_000;
+
+/** Fake nodes and their pods. */
+export class Load {
+  readonly times = new PodTimes(() => performance.now());
+  readonly #cluster: ScaleCluster;
+  readonly #client: ApiClient;
+  readonly #deps: ClientDependencies;
+  readonly #ending = new AbortController();
+  readonly #running: Promise<unknown>[] = [];
+  constructor(cluster: ScaleCluster, deps: ClientDependencies) {
+    this.#cluster = cluster;
+    this.#client = cluster.connect();
+    this.#deps = deps;
+    setMaxListeners(0, this.#ending.signal);
+  }
+
+  /** Each kubelet has its own connection, watches and heartbeat phase, as in a real cluster. */
+  async addNodes(count: number): Promise<void> {
+    await many(count, async (index) => {
+      const name = `node-${index}`;
+      const options = {
+        register: new Map([[name, index]]),
+        firstPodAddress: index * 64,
+        heartbeatDelayMs: this.#deps.random.next() * 10_000,
+        reportsCreating: true,
+      };
+      const kubelet = new FakeKubelet(await this.#cluster.connectNode(name), options, this.#deps);
+      this.#keep(kubelet.run(this.#ending.signal));
+      while ((await readOrUndefined(this.#client.get(nodes, { name }))) === undefined) await this.#pause(100);
+    });
+  }
+
+  /** Creates Deployments, and waits until this many pods run. */
+  async addPods(count: number, onProgress: (running: number) => void): Promise<void> {
+    const reflector = new Reflector(this.#cluster.connect(), pods, { namespace }, this.times, this.#deps);
+    this.#keep(reflector.run(this.#ending.signal));
+    await many(Math.ceil(count / replicas), (n) => this.#deploy(n, Math.min(replicas, count - n * replicas)));
+    for (let [most, sinceMs] = [0, performance.now()]; most < count; await this.#pause(100)) {
+      const { size } = this.times.running;
+      if (size > most) [most, sinceMs] = [size, performance.now()];
+      else if (performance.now() - sinceMs > stallMs) throw new Error(`only ${size} of ${count} pods run`);
+      onProgress(size);
+    }
+    this.times.take();
+  }
+
+  /** Deletes the oldest pods at a constant rate. Returns the number of deletions that failed. */
+  async churn(perSecond: number, seconds: number): Promise<number> {
+    const startMs = performance.now();
+    const names = [...this.times.running].slice(0, perSecond * seconds);
+    const deletions: Promise<number>[] = [];
+    for (const [index, name] of names.entries()) {
+      await this.#pause(Math.max(0, startMs + (index * 1000) / perSecond - performance.now()));
+      deletions.push(
+        this.#client.delete(pods, { namespace, name }).then(
+          () => 0,
+          () => 1,
+        ),
+      );
+    }
+    return (await Promise.all(deletions)).reduce((sum, failed) => sum + failed, 0);
+  }
+
+  async stop(): Promise<void> {
+    this.#ending.abort();
+    await Promise.all(this.#running);
+  }
+
+  /** If the task fails, the next pause throws. */
+  #keep(task: Promise<void>): void {
+    this.#running.push(task.catch((err: unknown) => this.#ending.abort(err)));
+  }
+
+  async #pause(ms: number): Promise<void> {
+    await delay(ms);
+    const { aborted, reason } = this.#ending.signal;
+    if (aborted) throw new Error(`the load has stopped: ${errorMessage(reason)}`);
+  }
+
+  async #deploy(n: number, size: number): Promise<void> {
+    const labels = { app: `d${n}` };
+    const requests = { cpu: '100m', memory: '100Mi' };
+    await this.#client.create(deployments, {
+      apiVersion: 'apps/v1',
+      kind: 'Deployment',
+      metadata: { namespace, name: `d${n}` },
+      spec: {
+        replicas: size,
+        selector: { matchLabels: labels },
+        template: { metadata: { labels }, spec: { containers: [{ name: 'c', image: 'i', resources: { requests } }] } },
+      },
+    });
+  }
+}
