@@ -41,7 +41,7 @@ export function jestStage(name: string, tier: Tier, args = ['--selectProjects', 
 
 const inBackground = (stage: Stage): Stage => ({ ...stage, sharing: 'background' });
 
-/** Integration tests spend about a third of their time waiting for timers in other processes. */
+/** Integration tests often wait for timers in other processes. */
 const integrationWorkers = Math.min(availableParallelism() + 1, 8);
 
 /** New on each day, and the same for all runs of that day. A failure prints its seed. */
@@ -56,13 +56,13 @@ export const stages: readonly Stage[] = [
   check('generated', 'verify', script('proto/generator/main.ts', '--check')),
   jestStage('tidy', 'verify'),
 
+  inBackground(jestStage('smoke', 'test')),
+  inBackground({ name: 'oracle', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') }),
   { ...jestStage('unit', 'test'), forbidsSkips: true },
   jestStage('integration', 'test', ['--selectProjects', 'integration', `--maxWorkers=${integrationWorkers}`]),
-  inBackground(jestStage('smoke', 'test')),
   check('fuzz', 'test', script('test/fuzz/main.ts')),
   check('judge', 'test', script('test/parity/decisions/main.ts')),
   check('api-coverage', 'test', script('test/parity/coverage/run.ts', '--check')),
-  { name: 'oracle', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') },
 
   // Otherwise two stages could build the images at the same time.
   { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
