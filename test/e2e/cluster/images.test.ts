@@ -24,8 +24,9 @@ test('the event for a missing image lists the available ones and explains how to
     () => kubectl('describe', 'pod', 'absent'),
     (output) => output.includes('Failed to pull image'),
   );
+  // The list also has the images that other tests have loaded.
   expect(events).toMatch(
-    /image redis:7 is not in this cluster, which has busybox, .*nginx.*"coxswain load IMAGE".*--offline=false/,
+    /image redis:7 is not in this cluster, which has (\S+, )*busybox, .*nginx.*"coxswain load IMAGE".*--offline=false/,
   );
 });
 
