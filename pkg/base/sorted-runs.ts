@@ -67,14 +67,16 @@ export class SortedRuns<T> {
   /** Like `between`, but copies whole runs into an array. */
   slice(first: string, end: string | undefined): T[] {
     const last = end === undefined ? this.#runs.length - 1 : this.#runOf(end);
-    return this.#runs
+    const parts = this.#runs
       .slice(this.#runOf(first), last + 1)
-      .flatMap((run, i, runs) =>
+      .map((run, i, runs) =>
         run.slice(
           i === 0 ? this.#lowerBound(run, first) : 0,
           end !== undefined && i === runs.length - 1 ? this.#lowerBound(run, end) : run.length,
         ),
       );
+    // flatMap would copy one item at a time.
+    return ([] as T[]).concat(...parts);
   }
 
   /** Returns the last run that begins at or before `key`, or the first one. */

@@ -40,14 +40,14 @@ export class History {
     this.#bytes = 0;
     this.#floor = revision;
   }
-  /** `bytes` is the memory that only this event keeps in use. */
-  push(event: ChangeEvent, bytes: number): void {
+  /** `bytes` is the memory that only this event keeps in use. Both limits are multiplied by `growth`. */
+  push(event: ChangeEvent, bytes: number, growth = 1): void {
     this.#entries.push({ event, bytes });
     this.#bytes += bytes;
-    let surplus = Math.max(0, this.size - this.#eventsMax);
+    let surplus = Math.max(0, this.size - this.#eventsMax * growth);
     let left = this.#bytes;
     for (let i = 0; i < surplus; i++) left -= this.#entry(i).bytes;
-    while (left > this.#bytesMax && surplus < this.size - 1) left -= this.#entry(surplus++).bytes;
+    while (left > this.#bytesMax * growth && surplus < this.size - 1) left -= this.#entry(surplus++).bytes;
     if (surplus > 0) this.#drop(surplus);
   }
   /** Drops changes up to `revision`, after etcd has compacted them; watches can no longer start before it. */

@@ -55,6 +55,7 @@ export class MemoryStorage implements Storage {
       ...defaultCacheLimits,
       historyEventsMax: 100_000,
       historyBytesMax: memoryHistoryBytesMax,
+      historyGrowthMax: 1,
       ...options.limits,
     };
   }

@@ -47,6 +47,10 @@ describe('ResourceCache', () => {
             .sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
           expect(summary(listed.items)).toEqual(expected);
           expect(summary(pages(cache, revision))).toEqual(expected);
+          for (const namespace of ['', 'a']) {
+            const count = expected.filter((text) => namespace === '' || text.startsWith('a/')).length;
+            expect(cache.list({ namespace, limit: 1 }, revision)?.remaining).toBe(count > 1 ? count - 1 : undefined);
+          }
           for (const name of names)
             expect(summary(cache.list(keyOf(name), revision)?.items ?? [])).toEqual(
               expected.filter((text) => text.startsWith(`${name}@`)),
@@ -101,6 +105,19 @@ describe('ResourceCache', () => {
     cache.progress(300);
     for (let i = 0; i < 9; i++) cache.age();
     expect([cache.historyBytes, cache.floor]).toEqual([0, 200]);
+  });
+
+  test.each([
+    [10, 10],
+    [30, 30],
+    [100, 40],
+  ])('with %i objects, the history keeps %i changes', (objects, kept) => {
+    const limits = { historyEventsMax: 10, historyBytesMax: 10_000, historyGrowthMax: 4, watcherEventsMax: 100 };
+    const cache = new ResourceCache(limits);
+    cache.reset([], 0);
+    for (let revision = 1; revision <= 200; revision++)
+      cache.apply([{ key: keyOf(`a/${revision % objects}`), object: object(revision), revision }]);
+    expect(cache.revision - cache.floor).toBe(kept);
   });
 
   test('a reload ends watches; waiting ends at the revision or when the signal aborts', async () => {

@@ -3,7 +3,8 @@ import { Channel } from '../../base/channel.ts';
 import type { DeliveryPace } from './delivery-pace.ts';
 import { heapBytes } from './heap-bytes.ts';
 import { History, type ChangeEvent } from './history.ts';
-import { compareKeyText, keyText } from './keys.ts';
+import { keyText } from './keys.ts';
+import { listPage, noChanges } from './list-page.ts';
 import { ObjectIndex } from './object-index.ts';
 import {
   StorageError,
@@ -25,6 +26,11 @@ export interface CacheLimits {
   readonly historyEventsMax: number;
   /** Limit of the memory that those changes use, mostly for the previous states of the objects. */
   readonly historyBytesMax: number;
+  /**
+   * Both limits grow with the number of objects, up to this factor. A longer list takes longer to read, and the watch
+   * that follows it must still find its revision. Default: 1.
+   */
+  readonly historyGrowthMax?: number;
   /** Events that may be queued for one watcher; one more ends its watch. */
   readonly watcherEventsMax: number;
 }
@@ -32,6 +38,7 @@ export interface CacheLimits {
 export const defaultCacheLimits: CacheLimits = {
   historyEventsMax: 2048,
   historyBytesMax: 8 * 1024 * 1024,
+  historyGrowthMax: 16,
   watcherEventsMax: 1024,
 };
 
@@ -129,6 +136,8 @@ export class ResourceCache {
 
   /** Applies all changes of one or more complete revisions, in ascending order. */
   apply(changes: readonly StoredChange[]): void {
+    const { historyEventsMax, historyGrowthMax = 1 } = this.#limits;
+    const growth = Math.max(1, Math.min(historyGrowthMax, Math.floor(this.#index.size / historyEventsMax)));
     for (const change of changes) {
       assert(change.revision > this.#revision, 'changes come in order of revision', {
         revision: this.#revision,
@@ -136,7 +145,7 @@ export class ResourceCache {
       });
       const event = this.#applyOne(change);
       if (event === undefined) continue;
-      this.#history.push(event, eventBytes + heapBytes(event.previous?.object));
+      this.#history.push(event, eventBytes + heapBytes(event.previous?.object), growth);
       for (const watcher of this.#watchers.concerned(event)) this.#deliver(watcher, event);
     }
     const last = changes.at(-1);
@@ -218,16 +227,8 @@ export class ResourceCache {
     options: Pick<ListOptions, 'namespace' | 'limit' | 'after' | 'filter' | 'name'>,
     revision = this.#revision,
   ): ListResult | undefined {
-    const { namespace = '', name } = options;
-    let keys = name === undefined ? this.#index.keys(namespace) : [keyText({ namespace, name })];
-    let past: ReadonlyMap<string, Stored | undefined> | undefined;
-    if (revision < this.#revision) {
-      past = this.#history.undo(revision);
-      if (past === undefined) return undefined;
-      if (name === undefined) keys = withKeys(keys, past, namespace, this.#index);
-    }
-    const lookup = (text: string): Stored | undefined => (past?.has(text) ? past.get(text) : this.#index.get(text));
-    return page(keys, lookup, options, revision);
+    const past = revision < this.#revision ? this.#history.undo(revision) : noChanges;
+    return past === undefined ? undefined : listPage(this.#index, past, options, revision);
   }
 
   /** Streams changes until the signal aborts. The iterator throws `compacted` when the watcher falls too far behind. */
@@ -306,44 +307,4 @@ export class ResourceCache {
   cut(error?: Error): void {
     for (const watcher of [...this.#watchers]) watcher.end(error);
   }
-}
-
-/** Adds the keys that existed at the earlier revision but do not now, in order. */
-function withKeys(
-  keys: string[],
-  past: ReadonlyMap<string, Stored | undefined>,
-  namespace: string,
-  index: ObjectIndex,
-): string[] {
-  const inNamespace = (text: string): boolean => namespace === '' || text.startsWith(`${namespace}/`);
-  const gone = [...past]
-    .filter(([text, state]) => state !== undefined && index.get(text) === undefined && inNamespace(text))
-    .map(([text]) => text);
-  return gone.length === 0 ? keys : [...keys, ...gone].sort(compareKeyText);
-}
-
-function page(
-  keys: readonly string[],
-  lookup: (text: string) => Stored | undefined,
-  options: Pick<ListOptions, 'limit' | 'after' | 'filter'>,
-  revision: number,
-): ListResult {
-  const { filter } = options;
-  const limit = options.limit === undefined || options.limit <= 0 ? Infinity : options.limit;
-  const afterText = options.after === undefined ? undefined : keyText(options.after);
-  const items: Stored[] = [];
-  let remaining = 0;
-  for (const text of keys) {
-    if (afterText !== undefined && compareKeyText(text, afterText) <= 0) continue;
-    const stored = lookup(text);
-    if (stored === undefined) continue;
-    if (items.length >= limit) {
-      remaining++;
-      // The next page may turn out empty, as in a list from etcd: keys are left, but the filter may exclude them.
-      if (filter !== undefined) break;
-    } else if (filter === undefined || filter(stored.object)) items.push(stored);
-  }
-  const last = items.at(-1);
-  if (remaining === 0 || last === undefined) return { items, revision };
-  return { items, revision, next: last.key, ...(filter === undefined ? { remaining } : {}) };
 }
