@@ -58,3 +58,22 @@ test('other requests run before all of many watchers have been woken', async () 
   for (let i = 0; i < 20; i++) await turn();
   expect(woken).toBe(100);
 });
+
+test('on a busy server, a delivery to many watchers takes few turns and is followed by a short pause', async () => {
+  let nowMs = 0;
+  const pauses: number[] = [];
+  const { schedule } = new DeliveryPace({
+    monotonicMs: () => nowMs,
+    after: (delayMs) => (pauses.push(delayMs), { cancel: () => undefined }),
+  });
+  let [woken, turns] = [0, 0];
+  for (let i = 0; i < 1000; i++) schedule(() => woken++);
+  for (; pauses.length === 0; turns++) {
+    await turn();
+    // Requests take this long in each turn.
+    nowMs += 100;
+  }
+  expect(woken).toBe(1000);
+  expect(turns).toBeLessThan(10);
+  expect(pauses).toEqual([100]);
+});

@@ -4,6 +4,10 @@ import type { Clock } from '../../base/clock.ts';
 const briefMs = 1;
 /** Watchers that get a change in one turn of the event loop. */
 const perTurn = 10;
+/** On a busy server a turn is long, so more watchers get their changes in it. Otherwise their queues would overflow. */
+const perMsOfTurn = 2;
+/** The duration of a delivery includes the requests that ran meanwhile, so it can be much longer than its cost. */
+const pauseMsMax = 100;
 
 /**
  * Paces delivery to watchers. Changes are delivered immediately, but after a delivery to many watchers the next changes
@@ -32,21 +36,22 @@ export class DeliveryPace {
   #wakeAll(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    this.#wakeFrom(waiting, 0, this.#clock.monotonicMs());
+    this.#wakeFrom(waiting, 0, perTurn, this.#clock.monotonicMs());
   }
 
-  #wakeFrom(waiting: readonly (() => void)[], first: number, startMs: number): void {
-    const next = first + perTurn;
+  #wakeFrom(waiting: readonly (() => void)[], first: number, count: number, startMs: number): void {
+    const [next, turnStartMs] = [first + count, this.#clock.monotonicMs()];
     for (const wake of waiting.slice(first, next)) wake();
     // By then, these watchers' writes have reached their sockets.
     setImmediate(() => {
+      const nowMs = this.#clock.monotonicMs();
       if (next < waiting.length) {
-        this.#wakeFrom(waiting, next, startMs);
+        this.#wakeFrom(waiting, next, Math.max(perTurn, Math.floor((nowMs - turnStartMs) * perMsOfTurn)), startMs);
         return;
       }
-      const tookMs = this.#clock.monotonicMs() - startMs;
+      const tookMs = nowMs - startMs;
       if (tookMs < briefMs) this.#goOn();
-      else this.#clock.after(tookMs, () => this.#goOn());
+      else this.#clock.after(Math.min(tookMs, pauseMsMax), () => this.#goOn());
     });
   }
 
