@@ -66,6 +66,8 @@ export const stages: readonly Stage[] = [
 
   // Otherwise two stages could build the images at the same time.
   { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
+  // Without upstream's kubelet, lab would skip a test.
+  { name: 'binaries', tier: 'rest', command: ['test/integration/clients/fetch-client-go.sh'] },
   inBackground(jestStage('lab', 'rest')),
   inBackground(jestStage('e2e', 'rest')),
   jestStage('slow', 'rest'),
