@@ -8,7 +8,7 @@ import { TestServer } from './test-servers.ts';
 import { tools35 } from './test-tools.ts';
 
 /*
- * Compares the outputs of etcdctl 3.5 for our etcd and for upstream's, beyond etcdctl-compare.integration.test.ts.
+ * Compares the outputs of etcdctl 3.5 for our etcd and for upstream's, beyond etcdctl-compare.slow.test.ts.
  * `check perf` and `check datascale` are not run: they load a server for more than a minute, and print measurements.
  */
 (tools35.present ? describe : describe.skip)('etcdctl 3.5, in every format', () => {
