@@ -24,7 +24,8 @@ test('a node does not inherit the environment of the user who started it', async
   const variables = (await shell('w1-k8s', `env; ${services}`)).split('\n');
   delete process.env['HTTPS_PROXY'];
   expect(variables.filter((line) => line === 'HOME=/var/lib/root')).toHaveLength(2);
-  const known = /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|MALLOC_\w+)=|^$/;
+  const known =
+    /^(PATH|HOME|KUBECONFIG|TERM|TZ|LANG|LC_\w+|PWD|OLDPWD|SHLVL|_|COXSWAIN_\w+|MALLOC_(ARENA_MAX|(TRIM|MMAP)_THRESHOLD_))=|^$/;
   expect(variables.filter((line) => !known.test(line))).toEqual([]);
 });
 
