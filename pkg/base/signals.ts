@@ -1,5 +1,41 @@
 import { setMaxListeners } from 'node:events';
 
+interface Listeners {
+  readonly all: Set<() => void>;
+  readonly dispatch: () => void;
+}
+
+const listenersOf = new WeakMap<AbortSignal, Listeners>();
+
+/**
+ * Calls `listener` when the signal aborts, or immediately if it has already. Returns a function that removes it.
+ *
+ * Use this on signals with thousands of listeners: addEventListener and removeEventListener search through all of them.
+ */
+export function onAbort(signal: AbortSignal, listener: () => void): () => void {
+  if (signal.aborted) {
+    listener();
+    return () => undefined;
+  }
+  const { all, dispatch } = listenersOf.get(signal) ?? newListeners(signal);
+  if (all.size === 0) signal.addEventListener('abort', dispatch, { once: true });
+  all.add(listener);
+  return () => {
+    if (all.delete(listener) && all.size === 0) signal.removeEventListener('abort', dispatch);
+  };
+}
+
+function newListeners(signal: AbortSignal): Listeners {
+  const all = new Set<() => void>();
+  const dispatch = (): void => {
+    for (const listener of all) listener();
+    all.clear();
+  };
+  const listeners = { all, dispatch };
+  listenersOf.set(signal, listeners);
+  return listeners;
+}
+
 /**
  * An AbortController that aborts with `parent` until it is unlinked. Unlinking removes the listener from a long-lived
  * parent.
@@ -15,13 +51,10 @@ export function linkSignal(parent?: AbortSignal): LinkedSignal {
   // Many listeners on one signal are expected here, not a leak.
   setMaxListeners(0, controller.signal);
   if (parent !== undefined) setMaxListeners(0, parent);
-  const follow = (): void => controller.abort(parent?.reason);
-  if (parent?.aborted) follow();
-  else parent?.addEventListener('abort', follow, { once: true });
   return {
     signal: controller.signal,
     abort: (reason) => controller.abort(reason ?? new Error('aborted')),
-    unlink: () => parent?.removeEventListener('abort', follow),
+    unlink: parent === undefined ? () => undefined : onAbort(parent, () => controller.abort(parent.reason)),
   };
 }
 

@@ -20,10 +20,10 @@ import type { Workload } from './slices.ts';
 export interface Exchange extends Workload {
   readonly request: HttpRequest;
   /** Absent for an upgrade. */
-  readonly response?: HttpResponse;
-  readonly upgrade?: { readonly socket: Duplex; readonly head: Buffer };
-  readonly certificate?: X509Certificate;
-  readonly caller?: object;
+  readonly response?: HttpResponse | undefined;
+  readonly upgrade?: { readonly socket: Duplex; readonly head: Buffer } | undefined;
+  readonly certificate?: X509Certificate | undefined;
+  readonly caller?: object | undefined;
   readonly headers: IncomingHttpHeaders;
   readonly info: RequestInfo;
   /** Aborts when the client disconnects, the time limit passes or the server stops. */

@@ -3,7 +3,7 @@ import { encodeObject } from '../../api/codec/codec.ts';
 import { watchFrame } from '../../api/codec/frames.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { linkSignal } from '../../base/signals.ts';
+import { linkSignal, onAbort } from '../../base/signals.ts';
 import { columnDefinitions, partialMetadata, readIncludeObject, table, tableRows } from '../responses/table.ts';
 import { envelopeOf, objectJson } from '../responses/list-bytes.ts';
 import { SharedFrames } from '../responses/shared-frames.ts';
@@ -39,8 +39,7 @@ export async function watch(target: Target): Promise<ApiResponse> {
   );
   const writer = new EventWriter(target, selection);
   const endWatch = (): void => link.abort(new Error('the served version of the resource has changed'));
-  served.custom?.retired.addEventListener('abort', endWatch, { once: true });
-  if (served.custom?.retired.aborted === true) endWatch();
+  const unlinkRetired = served.custom === undefined ? undefined : onAbort(served.custom.retired, endWatch);
   try {
     for await (const event of server.storage.watch(storageOf(target), {
       ...options,
@@ -56,7 +55,7 @@ export async function watch(target: Target): Promise<ApiResponse> {
     if (!link.signal.aborted) await sink.write(writer.failure(err));
   } finally {
     timer.cancel();
-    served.custom?.retired.removeEventListener('abort', endWatch);
+    unlinkRetired?.();
     link.unlink();
     link.abort();
   }
