@@ -23,6 +23,22 @@ test('a certificate expires with its CA, and stays valid if the CA is renewed', 
   expect([-11, 0, 2].map((days) => verifier.isCurrent(jane, nowMs + days * dayMs))).toEqual([false, true, false]);
 });
 
+test("a connection's certificate is verified once, until the CAs are replaced", async () => {
+  const dates = { notBeforeMs: nowMs - dayMs, notAfterMs: nowMs + dayMs };
+  const ca = await createCa('ca', dates.notBeforeMs, dates.notAfterMs);
+  const { certPem } = await createCertificate(ca, { commonName: 'node', usages: ['client auth'], ...dates });
+  const certificate = new X509Certificate(certPem);
+  const verify = jest.spyOn(certificate, 'verify');
+  const verifier = new CertificateVerifier([new X509Certificate(ca.certPem)]);
+  expect(verifier.signed(certificate)).toBe(true);
+  // As many other nodes as Kubernetes supports.
+  for (let node = 0; node < 5000; node++) verifier.signed({ fingerprint256: String(node) } as X509Certificate);
+  expect(verifier.signed(certificate)).toBe(true);
+  expect(verify).toHaveBeenCalledTimes(1);
+  verifier.replace([]);
+  expect(verifier.signed(certificate)).toBe(false);
+});
+
 test('a client is accepted once it sends the issuer that it had left out', () => {
   const cwd = mkdtempSync(path.join(tmpdir(), 'issuers-'));
   const make = (name: string, extension: string, issuer: string): X509Certificate => {

@@ -25,6 +25,8 @@ function resultsFor(cas: readonly X509Certificate[]): Verified {
 export class CertificateVerifier {
   #cas: readonly X509Certificate[];
   #verified: Verified;
+  /** A connection keeps its certificate object, so any number of open connections can do without the bounded cache. */
+  #ofConnections = new WeakMap<X509Certificate, readonly ChainValidity[]>();
   constructor(cas: readonly X509Certificate[]) {
     this.#cas = cas;
     this.#verified = resultsFor(cas);
@@ -34,6 +36,7 @@ export class CertificateVerifier {
   replace(cas: readonly X509Certificate[]): void {
     this.#cas = cas;
     this.#verified = resultsFor(cas);
+    this.#ofConnections = new WeakMap();
   }
 
   signed(certificate: X509Certificate): boolean {
@@ -46,6 +49,12 @@ export class CertificateVerifier {
   }
 
   #chains(certificate: X509Certificate): readonly ChainValidity[] {
+    let chains = this.#ofConnections.get(certificate);
+    if (chains === undefined) this.#ofConnections.set(certificate, (chains = this.#byFingerprint(certificate)));
+    return chains;
+  }
+
+  #byFingerprint(certificate: X509Certificate): readonly ChainValidity[] {
     // A client may reconnect with an intermediate that it omitted before.
     const key = [certificate, ...sentIssuers(certificate, chainMax)].map(({ fingerprint256 }) => fingerprint256).join();
     const known = this.#verified.get(key);

@@ -12,6 +12,7 @@ import { certificateUser } from '../../base/certificate-user.ts';
  */
 export class CertificateAuthenticator implements Authenticator {
   readonly #verifier: CertificateVerifier;
+  readonly #users = new WeakMap<X509Certificate, User>();
   constructor(verifier: CertificateVerifier) {
     this.#verifier = verifier;
   }
@@ -24,16 +25,20 @@ export class CertificateAuthenticator implements Authenticator {
       );
     if (!this.#verifier.isCurrent(certificate, nowMs))
       return Promise.reject(unauthorized('the client certificate has expired or is not yet valid'));
+    const known = this.#users.get(certificate);
+    if (known !== undefined) return Promise.resolve(known);
     const { name, groups } = certificateUser(certificate);
     const uids = uidsOf(certificate);
     if (uids.length > 1) return Promise.reject(unauthorized('the client certificate contains more than one uid'));
     if (name === '') return Promise.resolve(undefined);
-    return Promise.resolve({
+    const user: User = {
       name,
       uid: uids[0] ?? '',
       groups,
       extra: { [credentialIdKey]: [`X509SHA256=${fingerprint(certificate)}`] },
-    });
+    };
+    this.#users.set(certificate, user);
+    return Promise.resolve(user);
   }
 }
 

@@ -44,7 +44,8 @@ export interface Admission {
 }
 
 const adjustMs = 10_000;
-const shardsMax = 4096;
+/** Each node is a flow. */
+const shardsMax = 16_384;
 const group = 'flowcontrol.apiserver.k8s.io';
 
 /** Mandatory levels and schemas, used until they exist in storage. Without them some requests would match no schema. */
