@@ -43,7 +43,8 @@ export function readSelection(served: ServedResource, query: URLSearchParams): S
     const name = exactFieldValue(fields, 'metadata.name');
     if (labels.length === 0 && fields.length === 0) return {};
     const fits = fieldMatcher(served, fields);
-    const nodeName = served.row.kind === 'Pod' ? exactFieldValue(fields, 'spec.nodeName') : undefined;
+    const isPod = served.row.kind === 'Pod' && served.custom === undefined;
+    const nodeName = isPod ? exactFieldValue(fields, 'spec.nodeName') : undefined;
     return {
       ...(nodeName === undefined ? {} : { field: { of: nodeNameOf, value: nodeName } }),
       ...(name === undefined ? {} : { name, field: { of: nameOf, value: name } }),

@@ -1,6 +1,7 @@
+import { FieldIndex } from './field-index.ts';
 import { keyText } from './keys.ts';
 import { SortedKeys } from './sorted-keys.ts';
-import type { Stored } from './storage.ts';
+import type { Stored, WatchedField } from './storage.ts';
 
 /**
  * The objects of one resource in key order. A namespace is a contiguous range of keys, so the order serves as the
@@ -13,6 +14,8 @@ import type { Stored } from './storage.ts';
 export class ObjectIndex {
   readonly #keys = new SortedKeys();
   readonly #objects = new Map<string, Stored>();
+  /** Each is built when a request first selects by its field. */
+  readonly #byField = new Map<WatchedField['of'], FieldIndex>();
 
   get size(): number {
     return this.#keys.size;
@@ -22,15 +25,25 @@ export class ObjectIndex {
   }
   load(items: readonly Stored[]): void {
     this.#objects.clear();
+    this.#byField.clear();
     for (const item of items) this.#objects.set(keyText(item.key), item);
     this.#keys.load([...this.#objects.keys()]);
   }
   set(text: string, item: Stored): void {
-    if (!this.#objects.has(text)) this.#keys.add(text);
+    const before = this.#objects.get(text);
+    if (before === undefined) this.#keys.add(text);
+    for (const index of this.#byField.values()) index.change(text, before, item);
     this.#objects.set(text, item);
   }
   delete(text: string): void {
+    for (const index of this.#byField.values()) index.change(text, this.#objects.get(text), undefined);
     if (this.#objects.delete(text)) this.#keys.delete(text);
+  }
+  /** Returns the keys of the objects that have the field's value, in no particular order. */
+  keysWith({ of, value }: WatchedField): Iterable<string> {
+    const index = this.#byField.get(of) ?? new FieldIndex(of, this.#objects);
+    this.#byField.set(of, index);
+    return index.keys(value);
   }
   /** Returns the keys of one namespace, or all for ''. The array is a copy. */
   keys(namespace: string): string[] {

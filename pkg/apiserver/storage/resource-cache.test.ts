@@ -15,6 +15,42 @@ const object = (value: number): JsonObject => ({ kind: 'Pod', apiVersion: 'v1', 
 const summary = (items: readonly Stored[]): string[] => items.map((item) => `${keyText(item.key)}@${item.revision}`);
 
 describe('ResourceCache', () => {
+  test('a list by field equals a filtered list, at every revision and in every namespace', () => {
+    const of = ({ object: { spec } }: Stored) => String((spec as JsonObject)['value']);
+    const change = fc.record({ name: fc.constantFrom(...names), value: fc.constantFrom(0, 1, undefined) });
+    fc.assert(
+      fc.property(fc.array(change, { maxLength: 20 }), fc.nat(20), (changes, firstListAt) => {
+        const cache = new ResourceCache({ historyEventsMax: 100, historyBytesMax: 1e6, watcherEventsMax: 100 });
+        const filter = ({ spec }: JsonObject) => (spec as JsonObject)['value'] === 1;
+        const field = { of, value: '1' };
+        cache.reset([], 10);
+        for (const [i, { name, value }] of changes.entries()) {
+          if (i === firstListAt) cache.list({ filter, field });
+          cache.apply([
+            { key: keyOf(name), object: value === undefined ? undefined : object(value), revision: 11 + i },
+          ]);
+        }
+        for (let revision = 10; revision <= cache.revision; revision++)
+          for (const options of [{}, { namespace: 'a' }, { limit: 1, after: keyOf('a/1') }])
+            expect(cache.list({ ...options, filter, field }, revision)?.items).toEqual(
+              cache.list({ ...options, filter }, revision)?.items,
+            );
+      }),
+    );
+  });
+
+  test('a list by field tests only the objects that have the value', () => {
+    const cache = new ResourceCache({ historyEventsMax: 100, historyBytesMax: 1e6, watcherEventsMax: 100 });
+    cache.reset(
+      names.map((name) => new StoredObject(keyOf(name), object(0), 1)),
+      10,
+    );
+    const filter = jest.fn(() => true);
+    const field = { of: ({ key }: Stored) => key.name, value: '2' };
+    expect(summary(cache.list({ filter, field })?.items ?? [])).toEqual(['a/2@1', 'b/2@1']);
+    expect(filter).toHaveBeenCalledTimes(2);
+  });
+
   test('lists, pages and watches at every revision of the history agree with a model', async () => {
     const changes = fc.array(fc.record({ name: fc.constantFrom(...names), put: fc.boolean() }), {
       minLength: 1,

@@ -4,11 +4,10 @@ import type { DeliveryPace } from './delivery-pace.ts';
 import { heapBytes } from './heap-bytes.ts';
 import { History, type ChangeEvent } from './history.ts';
 import { keyText } from './keys.ts';
-import { listPage, noChanges } from './list-page.ts';
+import { listPage, type PageOptions, noChanges } from './list-page.ts';
 import { ObjectIndex } from './object-index.ts';
 import {
   StorageError,
-  type ListOptions,
   type ListResult,
   type ObjectKey,
   type Stored,
@@ -223,10 +222,7 @@ export class ResourceCache {
   /**
    * Lists the current state, or that of an earlier `revision`; undefined when the history does not reach back that far.
    */
-  list(
-    options: Pick<ListOptions, 'namespace' | 'limit' | 'after' | 'filter' | 'name'>,
-    revision = this.#revision,
-  ): ListResult | undefined {
+  list(options: PageOptions, revision = this.#revision): ListResult | undefined {
     const past = revision < this.#revision ? this.#history.undo(revision) : noChanges;
     return past === undefined ? undefined : listPage(this.#index, past, options, revision);
   }
@@ -264,9 +260,9 @@ export class ResourceCache {
   }
 
   #firstEvents(options: CacheWatch): readonly StorageEvent[] {
-    const { namespace, after } = options;
+    const { namespace, field, after } = options;
     if (after === undefined) {
-      const items = this.list({ namespace })?.items ?? [];
+      const items = this.list({ namespace, field })?.items ?? [];
       const end: StorageEvent = { type: 'BOOKMARK', revision: this.#revision, initialEventsEnd: true };
       return [
         ...items.map((stored): StorageEvent => ({ type: 'ADDED', stored })),

@@ -73,6 +73,8 @@ export interface ListOptions {
   readonly filter?: (object: JsonObject) => boolean;
   /** Set when `filter` matches only the object with this name, so that the others need not be read. */
   readonly name?: string;
+  /** Set when `filter` matches only objects with this value, for the same reason. */
+  readonly field?: WatchedField | undefined;
   /** Reads from etcd, because the cache cannot load while any object of the resource is unreadable. */
   readonly bypassesCache?: boolean;
   readonly signal?: AbortSignal;

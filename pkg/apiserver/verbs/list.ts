@@ -61,6 +61,7 @@ export async function readPage(
     ...(point === undefined ? {} : { after: point.after }),
     ...(selection.matches === undefined ? {} : { filter: selection.matches }),
     ...(isSingle(target, selection) ? { name: selection.name } : {}),
+    field: selection.field,
     signal: exchange.cancellation.signal,
   };
   try {
