@@ -59,14 +59,17 @@ function written(value: unknown): string {
     .join(',')}}`;
 }
 
-const markup = ['<', '>', '&', '\u2028', '\u2029'];
+const markup = ['<', '>', '&', '\u2028', '\u2029'].map((character) => ({
+  character,
+  pattern: new RegExp(character, 'g'),
+  escape: `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+}));
 
 /** Escapes the characters of a JSON text that are special in HTML or JavaScript. */
 export function markupSafe(json: string): string {
   let safe = json;
-  for (const character of markup)
-    if (safe.includes(character))
-      safe = safe.split(character).join(`\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  for (const { character, pattern, escape } of markup)
+    if (safe.includes(character)) safe = safe.replace(pattern, escape);
   return safe;
 }
 

@@ -45,24 +45,20 @@ function withoutTemplateGeneration({ annotations, ...metadata }: JsonObject): Js
 export function tableRows(
   served: ServedResource,
   objects: readonly JsonObject[],
-  options: TableOptions,
+  { includeObject, version, nowMs }: TableOptions,
   toServed: (object: JsonObject) => JsonObject,
 ): readonly JsonObject[] {
   const row =
     served.behavior.columns === undefined || served.behavior.row === undefined ? defaultRow : served.behavior.row;
   return objects.map((object) => {
-    const { cells, conditions }: TableRow = row(object, options.nowMs);
-    const shown: JsonValue | undefined =
-      options.includeObject === 'None'
-        ? undefined
-        : options.includeObject === 'Object'
+    const { cells, conditions = [] }: TableRow = row(object, nowMs);
+    const shown: JsonValue =
+      includeObject === 'None'
+        ? null
+        : includeObject === 'Object'
           ? toServed(object)
-          : partialMetadata(object, options.version);
-    return {
-      cells,
-      ...(conditions === undefined || conditions.length === 0 ? {} : { conditions }),
-      object: shown ?? null,
-    };
+          : partialMetadata(object, version);
+    return conditions.length === 0 ? { cells, object: shown } : { cells, conditions, object: shown };
   });
 }
 

@@ -16,35 +16,49 @@ function* batches(list: ListResponse): Generator<readonly Stored[]> {
   for (let start = 0; start < list.items.length; start += batchSize) yield list.items.slice(start, start + batchSize);
 }
 
-/** The JSON of one item: existing bytes as Buffers, the text between them as strings. */
-type JsonParts = readonly (string | Buffer)[];
+/** The JSON of one item. If it has `metadata`, that belongs between `text` and the list's `itemEnd`. */
+interface Item {
+  readonly text: string;
+  readonly metadata?: Buffer | undefined;
+}
+
+interface ListForm {
+  readonly head: string;
+  readonly tail: string;
+  readonly itemEnd: string;
+  readonly itemOf: (stored: Stored) => Item;
+}
 
 /** Encodes a list as JSON, in slices. */
-function* slices(
-  head: string,
-  tail: string,
-  list: ListResponse,
-  piecesOf: (stored: Stored) => JsonParts,
-): Generator<Buffer> {
+function* slices(list: ListResponse, { head, tail, itemEnd, itemOf }: ListForm): Generator<Buffer> {
   let before = head;
-  for (const items of batches(list)) {
-    const bytes: Buffer[] = [];
-    let text = '';
-    for (const stored of items) {
-      text += before;
-      before = ',';
-      for (const piece of piecesOf(stored)) {
-        if (typeof piece === 'string') text += piece;
-        else {
-          bytes.push(Buffer.from(text), piece);
-          text = '';
-        }
-      }
-    }
-    yield Buffer.concat([...bytes, Buffer.from(text)]);
+  for (const objects of batches(list)) {
+    const items = objects.map((stored): Item => {
+      const { text, metadata } = itemOf(stored);
+      const item = { text: before + text, metadata };
+      before = `${itemEnd},`;
+      return item;
+    });
+    yield joined(items);
   }
-  yield Buffer.from(list.items.length === 0 ? `${head}${tail}` : tail);
+  yield Buffer.from(`${list.items.length === 0 ? head : itemEnd}${tail}`);
 }
+
+function joined(items: readonly Item[]): Buffer {
+  const length = items.reduce((sum, { text, metadata }) => sum + Buffer.byteLength(text) + (metadata?.length ?? 0), 0);
+  const bytes = Buffer.allocUnsafe(length);
+  let at = 0;
+  for (const { text, metadata } of items) {
+    at += bytes.write(text, at);
+    if (metadata === undefined) continue;
+    bytes.set(metadata, at);
+    at += metadata.length;
+  }
+  return bytes;
+}
+
+const metadataStart = (version: string): string =>
+  `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":`;
 
 export function tableSlices(served: ServedResource, list: ListResponse, options: TableOptions): Generator<Buffer> {
   const head = jsonText({
@@ -55,12 +69,14 @@ export function tableSlices(served: ServedResource, list: ListResponse, options:
   });
   const ofMetadata = options.includeObject === 'Metadata';
   const shown: TableOptions = ofMetadata ? { ...options, includeObject: 'None' } : options;
-  return slices(`${head.slice(0, -1)},"rows":[`, ']}\n', list, (stored) => {
-    const row = jsonText(tableRows(served, [stored.object], shown, (object) => toServed(served, object))[0]);
+  const start = metadataStart(options.version);
+  const itemOf = (stored: Stored): Item => {
+    const text = jsonText(tableRows(served, [stored.object], shown, (object) => toServed(served, object))[0]);
     return ofMetadata
-      ? [row.slice(0, -'null}'.length), ...metadataObject(served, stored, options.version), '}']
-      : [row];
-  });
+      ? { text: text.slice(0, -'null}'.length) + start, metadata: metadataBytes(served, stored) }
+      : { text };
+  };
+  return slices(list, { head: `${head.slice(0, -1)},"rows":[`, tail: ']}\n', itemEnd: ofMetadata ? '}}' : '', itemOf });
 }
 
 /**
@@ -76,20 +92,10 @@ export function metadataSlices(
     apiVersion: `meta.k8s.io/${version}`,
     metadata: listMetadata(list),
   }).slice(0, -1);
-  if (list.items.length === 0) return slices(`${head},"items":null`, '}\n', list, () => []);
-  return slices(`${head},"items":[`, ']}\n', list, (stored) => metadataObject(served, stored, version));
-}
-
-/** Returns an object's metadata as PartialObjectMetadata, cut from the object's JSON text where that exists. */
-function metadataObject(served: ServedResource, stored: Stored, version: 'v1' | 'v1beta1'): JsonParts {
-  const { metadata = {} } = partialMetadata(stored.object, version);
-  const bytes =
-    served.custom === undefined && metadata === stored.object['metadata'] ? metadataBytes(stored) : undefined;
-  return [
-    `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":`,
-    bytes ?? jsonText(metadata),
-    '}',
-  ];
+  const [open, close] = list.items.length === 0 ? ['null', ''] : ['[', ']'];
+  const text = metadataStart(version);
+  const itemOf = (stored: Stored): Item => ({ text, metadata: metadataBytes(served, stored) });
+  return slices(list, { head: `${head},"items":${open}`, tail: `${close}}\n`, itemEnd: '}', itemOf });
 }
 
 const metadataType = 'io.k8s.apimachinery.pkg.apis.meta.v1.PartialObjectMetadata';
