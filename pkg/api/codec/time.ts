@@ -1,4 +1,5 @@
 import { readDuration } from '../../base/duration.ts';
+import { formatTime } from '../meta/time.ts';
 import { quoteAsGo } from '../text.ts';
 import { CodecError } from './codec-error.ts';
 
@@ -28,16 +29,17 @@ export function parseWireTime(text: string): WireTime {
   };
 }
 
+const firstSecond = Date.parse('0000-01-01T00:00:00Z') / 1000;
+const lastSecond = Date.parse('9999-12-31T23:59:59Z') / 1000;
+
 /**
  * Formats 2026-01-02T03:04:05Z, for MicroTime with six decimals. Throws CodecError `malformed` for a year above 9999.
  */
 export function formatWireTime(time: WireTime, micro: boolean): string {
-  const date = new Date(time.seconds * 1000);
-  const year = date.getUTCFullYear();
-  if (Number.isNaN(year) || year < 0 || year > 9999)
+  if (!(time.seconds >= firstSecond && time.seconds <= lastSecond))
     throw new CodecError('malformed', `time ${time.seconds} is out of range`);
-  const whole = date.toISOString().slice(0, 19);
-  return micro ? `${whole}.${String(Math.floor(time.nanos / 1000)).padStart(6, '0')}Z` : `${whole}Z`;
+  const whole = formatTime(time.seconds * 1000);
+  return micro ? `${whole.slice(0, -1)}.${String(Math.floor(time.nanos / 1000)).padStart(6, '0')}Z` : whole;
 }
 
 /** Returns Go's error message for a string that is not a duration; undefined when it is one. */

@@ -1,7 +1,12 @@
 /** Timestamps of API objects, always in UTC: Time has whole seconds, MicroTime six decimals. */
 
+/** Most calls format the current second, and toISOString is slow. */
+let latest = { seconds: 0, text: '1970-01-01T00:00:00Z' };
+
 export function formatTime(ms: number): string {
-  return `${new Date(Math.floor(ms / 1000) * 1000).toISOString().slice(0, 19)}Z`;
+  const seconds = Math.floor(ms / 1000);
+  if (seconds !== latest.seconds) latest = { seconds, text: `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z` };
+  return latest.text;
 }
 
 export function formatMicroTime(ms: number): string {

@@ -20,8 +20,12 @@ export function secondsOf(value: JsonValue | undefined): number | bigint | undef
 }
 
 export function setMeta(object: JsonObject, changes: Readonly<Record<string, JsonValue | undefined>>): JsonObject {
-  const metadata: Record<string, JsonValue | undefined> = { ...metadataOf(object), ...changes };
-  for (const [key, value] of Object.entries(changes)) if (value === undefined) delete metadata[key];
+  const metadata: Record<string, JsonValue | undefined> = { ...metadataOf(object) };
+  // Deleting a property turns the object into a slow dictionary, so absent fields are not added first.
+  for (const key in changes) {
+    if (changes[key] !== undefined) metadata[key] = changes[key];
+    else if (key in metadata) delete metadata[key];
+  }
   return { ...object, metadata };
 }
 

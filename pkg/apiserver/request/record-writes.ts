@@ -28,7 +28,8 @@ export function recordWrites(exchange: Exchange, server: ServerContext): ServerC
     if (stages !== undefined) exchange.wrote = [...(exchange.wrote ?? []), { revision, object }];
     journal.wrote({ revision, user: short(user.name), agent: short(agent), verb, object: short(object) });
   });
-  return { ...server, storage };
+  // Copying the context's thirty fields would take over 1% of a write's time. The result must not be spread.
+  return Object.create(server, { storage: { value: storage } }) as ServerContext;
 }
 
 /** Starts timing a request's stages, if it may write and a dashboard is watching. */
