@@ -42,6 +42,8 @@ export class AddressAnnouncer implements Runnable {
   #probes = new Map<string, Promise<boolean>>();
   /** Whether a probe of this round has failed. */
   #hasFailed = false;
+  /** Whether the last round found no address. */
+  #isIdle = false;
   constructor(context: CloudContext, probe: ProbeHealth) {
     this.#context = context;
     this.#probe = probe;
@@ -54,6 +56,8 @@ export class AddressAnnouncer implements Runnable {
       if (text(object) !== text(previous)) this.#queue.add('assign');
     });
     context.informers.informer(nodes).onChange(({ object, previous }) => {
+      // A round reads all nodes, so it is skipped while there is nothing to assign or withdraw.
+      if (this.#isIdle && announced(object).length === 0) return;
       if (previous === undefined || isEligible(object) !== isEligible(previous)) this.#queue.add('assign');
     });
   }
@@ -65,8 +69,9 @@ export class AddressAnnouncer implements Runnable {
       informers.informer(nodes).waitForSync({ signal }),
     ]).catch(() => undefined);
     await this.#queue.run(async () => {
-      const isBusy = await this.#assign();
-      return isBusy ? { requeueAfterMs: this.#hasFailed ? suspicionPeriodMs : probePeriodMs } : {};
+      this.#isIdle = false;
+      this.#isIdle = !(await this.#assign());
+      return this.#isIdle ? {} : { requeueAfterMs: this.#hasFailed ? suspicionPeriodMs : probePeriodMs };
     }, signal);
   }
 
