@@ -9,6 +9,7 @@ import { hasCode } from '../../client/client-error.ts';
 import { Informer } from '../../client/informer.ts';
 import { microTime } from '../../client/leader-election.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
+import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import { fakeNode, fakePodAddress } from './fake-node.ts';
 import { fakePodStatus } from './pod-status.ts';
@@ -54,6 +55,7 @@ export class FakeKubelet implements Runnable {
   readonly #served: Set<string>;
   /** The starts and stops in progress. */
   readonly #tasks = new Set<string>();
+  readonly #leases = new Map<string, Lease>();
   #nextAddress: number;
   constructor(client: ApiClient, options: FakeKubeletOptions, deps: ClientDependencies) {
     this.#client = client;
@@ -95,6 +97,7 @@ export class FakeKubelet implements Runnable {
     const name = node.metadata.name ?? '';
     if (register?.has(name) !== true && (isDeleted || adopt?.(node) !== true)) {
       this.#served.delete(name);
+      this.#leases.delete(name);
       return;
     }
     if (!this.#served.has(name)) {
@@ -121,13 +124,22 @@ export class FakeKubelet implements Runnable {
     }
   }
 
+  /** Updates the Lease that it wrote last, as a real kubelet does. Otherwise, it applies the Lease, which costs more. */
   async #renewLease(name: string, signal: AbortSignal): Promise<void> {
     const metadata = { namespace: 'kube-node-lease', name };
     const spec = { holderIdentity: name, leaseDurationSeconds: 40, renewTime: microTime(this.#deps.clock.nowMs()) };
     const body = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata, spec };
-    await this.#client
-      .patch(leases, metadata, { type: 'apply', fieldManager: 'fake-kubelet', force: true, body }, { signal })
-      .catch(this.#logFailure(signal));
+    const apply = (): Promise<Lease> =>
+      this.#client.patch(
+        leases,
+        metadata,
+        { type: 'apply', fieldManager: 'fake-kubelet', force: true, body },
+        { signal },
+      );
+    const last = this.#leases.get(name);
+    const renewal =
+      last === undefined ? apply() : this.#client.update(leases, { ...last, spec }, { signal }).catch(apply);
+    await renewal.then((lease) => void this.#leases.set(name, lease), this.#logFailure(signal));
   }
 
   /** Never rejects. After a failed write, the pod's next change triggers another attempt. */
