@@ -7,9 +7,9 @@ import { shellQuote } from '../../../base/persistent-shell.ts';
  */
 export function startScript(bin: string, name: string): string {
   // deploy/images/coxswain.sh explains these settings.
-  const [malloc, builtins] =
+  const [malloc, flags] =
     name === 'kubelet'
-      ? [' MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072', ' --no-short-builtin-calls']
+      ? [' MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072', ' --no-short-builtin-calls --use-openssl-ca']
       : ['', ''];
   return `#!/bin/bash
 export MALLOC_ARENA_MAX=1${malloc}
@@ -17,6 +17,6 @@ ${name === 'coxswain' ? '' : `set -- ${name} "$@"\n`}program=${shellQuote(`${bin
 [ -e "$program" ] || program=${shellQuote(`${bin}/coxswain.cjs`)}
 node=/usr/lib/coxswain/node
 [ -e "$node" ] || node=${shellQuote(process.execPath)}
-exec -a ${name} "$node" --max-semi-space-size=1${builtins} "$program" "$@"
+exec -a ${name} "$node" --max-semi-space-size=1${flags} "$program" "$@"
 `;
 }
