@@ -59,7 +59,7 @@ const workloads: readonly Workload[] = [
     }),
   ),
   { name: 'range of 1,000 keys, 8 clients', run: (store) => rangeThousand(store, 8, durationMs) },
-  { name: 'watch fan-out, 1,000 watchers', run: (store) => watchFanOut(store, 1000, 50) },
+  { name: 'watch fan-out, 1,000 watchers', run: (store) => watchFanOut(store, 1000, 300) },
   { name: 'lease keep-alive, 64 streams', run: (store) => keepAlive(store, durationMs) },
 ];
 

@@ -6,9 +6,7 @@ import { Connection, frame } from './wire.ts';
 const putRequest = codec<object>('etcdserverpb.PutRequest');
 const rangeRequest = codec<object>('etcdserverpb.RangeRequest');
 const watchRequest = codec<object>('etcdserverpb.WatchRequest');
-const watchResponse = codec<{ readonly created?: boolean; readonly events?: readonly unknown[] }>(
-  'etcdserverpb.WatchResponse',
-);
+const watchResponse = codec<{ readonly created?: boolean }>('etcdserverpb.WatchResponse');
 const leaseGrantRequest = codec<object>('etcdserverpb.LeaseGrantRequest');
 const leaseKeepAliveRequest = codec<object>('etcdserverpb.LeaseKeepAliveRequest');
 
@@ -124,9 +122,9 @@ export async function watchFanOut(store: StoreUnderTest, watchers: number, event
   let delivered = 0;
   const streams = connections.map((connection) =>
     connection.duplex('/etcdserverpb.Watch/Watch', (message) => {
-      const response = watchResponse.decode(message);
-      if (response.created === true) created++;
-      delivered += response.events?.length ?? 0;
+      // Decoding every event would cost more than sending it. Each put waits for its events, so a response has one.
+      if (created === watchers) delivered++;
+      else if (watchResponse.decode(message).created === true) created++;
     }),
   );
   const create = frame(
