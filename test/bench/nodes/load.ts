@@ -31,7 +31,8 @@ export class Load {
   }
 
   /** Each kubelet has its own connection, watches and heartbeat phase, as in a real cluster. */
-  async addNodes(count: number): Promise<void> {
+  async addNodes(count: number, onProgress: (registered: number) => void): Promise<void> {
+    let registered = 0;
     await many(count, async (index) => {
       const name = `node-${index}`;
       const options = {
@@ -42,7 +43,8 @@ export class Load {
       };
       const kubelet = new FakeKubelet(await this.#cluster.connectNode(name), options, this.#deps);
       this.#keep(kubelet.run(this.#ending.signal));
-      while ((await readOrUndefined(this.#client.get(nodes, { name }))) === undefined) await this.#pause(100);
+      while ((await readOrUndefined(this.#client.get(nodes, { name }))) === undefined) await this.#pause(250);
+      onProgress(++registered);
     });
   }
 

@@ -1,8 +1,9 @@
-// Benchmarks a control plane with fake nodes, 30 pods per node and constant pod churn. Upstream's SLOs for such a
-// cluster are a p99 request latency of one second and a p99 pod startup latency of five seconds.
+// Benchmarks a control plane with fake nodes and constant pod churn. Upstream's SLOs are a p99 request latency of one
+// second and a p99 pod startup latency of five seconds.
 //
-// BENCH_NODES (100) lists the node counts, BENCH_CHURN (10) is the number of pods replaced per second, and
-// BENCH_SECONDS (60) is the duration of the churn. With BENCH_APISERVERS above 1, one of them is killed at the end.
+// BENCH_NODES (100) lists the node counts, and BENCH_PODS (30) is the number of pods per node. BENCH_CHURN (10) is the
+// number of pods replaced per second, and BENCH_SECONDS (60) is the duration of the churn. With BENCH_APISERVERS above
+// 1, one of them is killed at the end.
 // KUBE_APISERVER_BIN, KUBE_CONTROLLER_MANAGER_BIN, KUBE_SCHEDULER_BIN and ETCD_BIN add a run with those components.
 import { setTimeout as delay } from 'node:timers/promises';
 import { SystemClock } from '../../../pkg/base/clock.ts';
@@ -20,15 +21,16 @@ import { ScaleCluster, type Programs } from './scale-cluster.ts';
 
 interface Settings {
   readonly nodeCount: number;
+  readonly podsPerNode: number;
   readonly apiServerCount: number;
   readonly churn: number;
   readonly seconds: number;
 }
 
-const podsPerNode = 30;
 /** The time that the last replaced pods get to start. */
 const settleMs = 5000;
 const progressMs = 30_000;
+const progressNodes = 500;
 const writers = 8;
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
@@ -86,6 +88,14 @@ async function requestTimes({ apiServers }: ScaleCluster): Promise<RequestTimes>
   return readRequestTimes(texts.join('\n'));
 }
 
+async function register(load: Load, nodeCount: number): Promise<void> {
+  const startMs = performance.now();
+  await load.addNodes(nodeCount, (registered) => {
+    if (registered % progressNodes === 0 && registered < nodeCount) print(`  ${registered} nodes have registered...`);
+  });
+  print(`  ${nodeCount} nodes have registered after ${((performance.now() - startMs) / 1000).toFixed(0)} s`);
+}
+
 async function fill(load: Load, podCount: number): Promise<void> {
   const startMs = performance.now();
   let printedMs = startMs;
@@ -126,13 +136,17 @@ async function measureFailover(cluster: ScaleCluster, load: Load, { churn, secon
 
 async function measure(programs: Programs, settings: Settings): Promise<void> {
   const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: createLogger('bench', 'error') };
-  const podCount = settings.nodeCount * podsPerNode;
+  const podCount = settings.nodeCount * settings.podsPerNode;
   const cluster = new ScaleCluster(deps);
   let load: Load | undefined;
   try {
     await cluster.start(programs, settings.apiServerCount);
     const started = (load = new Load(cluster, deps));
-    await started.addNodes(settings.nodeCount);
+    await withCpuTime(
+      cluster,
+      (ms) => `${(ms / settings.nodeCount).toFixed(2)} ms per node`,
+      () => register(started, settings.nodeCount),
+    );
     await withCpuTime(
       cluster,
       (ms) => `${(ms / podCount).toFixed(2)} ms per pod`,
@@ -148,7 +162,8 @@ async function measure(programs: Programs, settings: Settings): Promise<void> {
 }
 
 async function main(): Promise<void> {
-  const [[apiServerCount = 1], [churn = 1], [seconds = 1]] = [
+  const [[podsPerNode = 1], [apiServerCount = 1], [churn = 1], [seconds = 1]] = [
+    countsOf('BENCH_PODS', 30),
     countsOf('BENCH_APISERVERS', 1),
     countsOf('BENCH_CHURN', 10),
     countsOf('BENCH_SECONDS', 60),
@@ -157,7 +172,7 @@ async function main(): Promise<void> {
     for (const [name, programs] of contenders()) {
       print(`${name}, ${nodeCount} nodes:`);
       // A size that one control plane cannot hold is a result too.
-      await measure(programs, { nodeCount, apiServerCount, churn, seconds }).catch((err: unknown) => {
+      await measure(programs, { nodeCount, podsPerNode, apiServerCount, churn, seconds }).catch((err: unknown) => {
         print(`  failed: ${errorMessage(err)}`);
         process.exitCode = 1;
       });
