@@ -32,6 +32,17 @@ const metadata: JsonObject = {
 const kinds: readonly (readonly [string, ServedResource, JsonObject])[] = [
   ['pods', served('', 'v1', 'pods'), { kind: 'Pod', apiVersion: 'v1', metadata, spec: { containers: [] }, status: {} }],
   [
+    'completed pods, whose rows have conditions',
+    served('', 'v1', 'pods'),
+    {
+      kind: 'Pod',
+      apiVersion: 'v1',
+      metadata,
+      spec: { containers: [], nodeName: '<a&b>\n' },
+      status: { phase: 'Succeeded' },
+    },
+  ],
+  [
     'config maps',
     served('', 'v1', 'configmaps'),
     { kind: 'ConfigMap', apiVersion: 'v1', metadata, immutable: undefined, data: { a: 'b' } },

@@ -1,3 +1,4 @@
+import type { JsonObject, JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { encodeMessage } from '../../api/codec/codec.ts';
 import { listSlices } from '../../api/codec/frames.ts';
@@ -60,6 +61,21 @@ function joined(items: readonly Item[]): Buffer {
 const metadataStart = (version: string): string =>
   `{"kind":"PartialObjectMetadata","apiVersion":"meta.k8s.io/${version}","metadata":`;
 
+const needsNoEscape = /^[\w ./:,()-]*$/;
+const noneText = jsonText('<none>');
+
+/** Equals jsonText(cell), which would take a quarter of a Table's time. */
+function cellText(cell: JsonValue): string {
+  if (typeof cell === 'string' && needsNoEscape.test(cell)) return `"${cell}"`;
+  return cell === '<none>' ? noneText : jsonText(cell);
+}
+
+/** Returns the JSON of a row up to the value of its `object`. */
+function rowStart({ cells, conditions }: JsonObject): string {
+  const more = conditions === undefined ? '' : `"conditions":${jsonText(conditions)},`;
+  return `{"cells":[${(cells as readonly JsonValue[]).map(cellText).join()}],${more}"object":`;
+}
+
 export function tableSlices(served: ServedResource, list: ListResponse, options: TableOptions): Generator<Buffer> {
   const head = jsonText({
     kind: 'Table',
@@ -71,10 +87,10 @@ export function tableSlices(served: ServedResource, list: ListResponse, options:
   const shown: TableOptions = ofMetadata ? { ...options, includeObject: 'None' } : options;
   const start = metadataStart(options.version);
   const itemOf = (stored: Stored): Item => {
-    const text = jsonText(tableRows(served, [stored.object], shown, (object) => toServed(served, object))[0]);
+    const [row = {}] = tableRows(served, [stored.object], shown, (object) => toServed(served, object));
     return ofMetadata
-      ? { text: text.slice(0, -'null}'.length) + start, metadata: metadataBytes(served, stored) }
-      : { text };
+      ? { text: rowStart(row) + start, metadata: metadataBytes(served, stored) }
+      : { text: jsonText(row) };
   };
   return slices(list, { head: `${head.slice(0, -1)},"rows":[`, tail: ']}\n', itemEnd: ofMetadata ? '}}' : '', itemOf });
 }
