@@ -1,8 +1,15 @@
 import { PassThrough } from 'node:stream';
 import { CoreV1Api, Exec, KubeConfig, type V1Status } from '@kubernetes/client-node';
-import { SystemClock } from '../../base/clock.ts';
+import { SystemClock, VirtualClock } from '../../base/clock.ts';
+import { silentLogger } from '../../base/log.ts';
+import { SeededRandom } from '../../base/random.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
+import { connectClient } from '../../client/connect-client.ts';
+import { parseKubeconfig } from '../../client/kubeconfig.ts';
+import { leases } from '../../client/resources.ts';
 import { until } from '../../client/testing/until.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane.ts';
+import { FakeKubelet, numberedNodes } from './fake-kubelet.ts';
 
 let controlPlane: ControlPlane | undefined;
 afterEach(() => controlPlane?.stop());
@@ -37,6 +44,31 @@ test('a pod created after a restore gets an unused IP address', async () => {
   const first = await addressOfNew(core, 'first', 'node-1');
   await controlPlane.restore(controlPlane.snapshot());
   expect(await addressOfNew(core, 'second', 'node-1')).not.toBe(first);
+});
+
+test('a Lease is renewed by an update, and comes back after its deletion', async () => {
+  controlPlane = await startControlPlane({ controllers });
+  const deps = { clock: new SystemClock(), random: new SeededRandom(1), logger: silentLogger };
+  const client = connectClient(parseKubeconfig(controlPlane.kubeconfig, { file: 'embedded' }), deps);
+  const [clock, stop] = [new VirtualClock(), new AbortController()];
+  const running = new FakeKubelet(client, { register: numberedNodes(1) }, { ...deps, clock }).run(stop.signal);
+  const key = { namespace: 'kube-node-lease', name: 'node-1' };
+  const isWrittenBy = (operation: string) => async () => {
+    clock.advance(10_000);
+    const lease = await readOrUndefined(client.get(leases, key));
+    return lease?.metadata.managedFields?.some((entry) => entry.operation === operation) === true;
+  };
+  try {
+    await until(deps.clock, 'the Lease is updated', isWrittenBy('Update'));
+    const { metadata } = await client.get(leases, key);
+    await client.delete(leases, key);
+    await until(deps.clock, 'the Lease is back', isWrittenBy('Apply'));
+    expect((await client.get(leases, key)).metadata.uid).not.toBe(metadata.uid);
+  } finally {
+    stop.abort();
+    await running;
+    client.close();
+  }
 });
 
 test.each(['coxswain.io/fake', 'coxswain.io/made-up'])('a node labelled %s runs its pods', async (label) => {
