@@ -1,5 +1,6 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { affinityTerms, type Term } from './affinity-terms.ts';
+import { addCount, LabelPlaces, type Label, type NodesWithPods } from './label-places.ts';
 
 /** Pod counts by node index. Nodes without matching pods are absent. */
 export type PodsByPlace = ReadonlyMap<number, number>;
@@ -9,6 +10,8 @@ export interface PodSelection {
   /** Equal for selections of the same pods. */
   readonly key: string;
   readonly matches: (pod: Pod) => boolean;
+  /** Labels that all matching pods have, so that most other pods need not be tested. */
+  readonly labels?: readonly Label[];
 }
 
 /** Scheduled pods that have the same affinity term. */
@@ -22,7 +25,9 @@ export interface TermOwners {
 /** The maximum number of selections whose counts are maintained. The least recently used are evicted first. */
 const selectionsMax = 1000;
 
-interface Counted extends PodSelection {
+interface Counted {
+  readonly matches: PodSelection['matches'];
+  readonly label: Label | undefined;
   readonly pods: Map<number, number>;
 }
 
@@ -31,7 +36,7 @@ interface Owners extends TermOwners {
 }
 
 /**
- * Counts scheduled pods for the selectors of affinity and topology spread. A count is computed once over all pods and
+ * Counts scheduled pods for the selectors of affinity and topology spread. A count is computed once and
  * then updated incrementally, so that a scheduling cycle does not visit every pod.
  *
  *   web-1 and web-2 on node 0, web-3 on node 4     matching(app=web) -> {0: 2, 4: 1}
@@ -41,11 +46,13 @@ export class PodIndex {
   readonly #selections = new Map<string, Counted>();
   readonly #repelling = new Map<string, Owners>();
   readonly #scoring = new Map<string, Owners>();
-  #nodes: readonly { readonly pods: readonly Pod[] }[] = [];
+  #nodes: NodesWithPods = [];
+  #labels = new LabelPlaces([]);
 
   /** Recounts after node indexes have changed. The array must stay current until the next reset. */
-  reset(nodes: readonly { readonly pods: readonly Pod[] }[]): void {
+  reset(nodes: NodesWithPods): void {
     this.#nodes = nodes;
+    this.#labels = new LabelPlaces(nodes);
     this.#selections.clear();
     this.#repelling.clear();
     this.#scoring.clear();
@@ -59,7 +66,10 @@ export class PodIndex {
 
   /** `by` is 1 for a pod that was added to the node and -1 for one that was removed. */
   change(pod: Pod, place: number, by: 1 | -1): void {
-    for (const { matches, pods } of this.#selections.values()) if (matches(pod)) add(pods, place, by);
+    const { labels } = pod.metadata;
+    for (const { matches, label, pods } of this.#selections.values())
+      if ((label === undefined || labels?.[label[0]] === label[1]) && matches(pod)) addCount(pods, place, by);
+    this.#labels.change(pod, place, by);
     this.#changeOwners(pod, place, by);
   }
 
@@ -71,9 +81,11 @@ export class PodIndex {
       return known.pods;
     }
     const counted = new Map<number, number>();
-    for (const [place, { pods }] of this.#nodes.entries())
-      for (const pod of pods) if (selection.matches(pod)) add(counted, place, 1);
-    this.#selections.set(selection.key, { ...selection, pods: counted });
+    const { key, matches, labels = [] } = selection;
+    const { label, places = this.#nodes } = this.#labels.rarest(labels) ?? {};
+    for (const place of places.keys())
+      for (const pod of this.#nodes[place]?.pods ?? []) if (matches(pod)) addCount(counted, place, 1);
+    this.#selections.set(key, { matches, label, pods: counted });
     const oldest = this.#selections.keys().next();
     if (this.#selections.size > selectionsMax && oldest.done !== true) this.#selections.delete(oldest.value);
     return counted;
@@ -103,13 +115,7 @@ function changeOwner(
 ): void {
   const key = `${weight} ${term.topologyKey} ${term.selects}`;
   const known = owners.get(key) ?? { term, weight, pods: new Map<number, number>() };
-  add(known.pods, place, by);
+  addCount(known.pods, place, by);
   if (known.pods.size === 0) owners.delete(key);
   else owners.set(key, known);
-}
-
-function add(pods: Map<number, number>, place: number, by: number): void {
-  const sum = (pods.get(place) ?? 0) + by;
-  if (sum === 0) pods.delete(place);
-  else pods.set(place, sum);
 }

@@ -1,5 +1,6 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
+import { requiredLabels } from '../framework/label-places.ts';
 import type { PodSelection } from '../framework/pod-index.ts';
 import { affinityTerms, termMatches, type Term } from '../framework/affinity-terms.ts';
 import { TopologyCounts } from '../framework/topology.ts';
@@ -24,6 +25,7 @@ function selectionOf(terms: readonly Term[], snapshot: Snapshot): PodSelection {
   return {
     key: terms.map(({ selects }) => selects).join(' '),
     matches: (pod) => terms.every((term) => termMatches(term, pod, snapshot)),
+    labels: terms.flatMap(({ selector }) => requiredLabels(selector)),
   };
 }
 

@@ -3,6 +3,7 @@ import { matchesLabels, requirementsOfSelector, type Requirement } from '../../a
 import { findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Pod, TopologySpreadConstraint } from '../../generated/types/core-v1.ts';
 import { fits, type Plugin, rejectNode, type Snapshot } from '../framework/framework.ts';
+import { requiredLabels } from '../framework/label-places.ts';
 import type { NodeState } from '../framework/node-state.ts';
 import { hasNodeAffinity } from './node-affinity.ts';
 import { DomainCounts } from '../framework/topology.ts';
@@ -165,6 +166,7 @@ function countAll(pod: Pod, constraints: readonly Constraint[], snapshot: Snapsh
     const matching = snapshot.pods.matching({
       key: `spread ${JSON.stringify([pod.metadata.namespace, constraint.selector])}`,
       matches: (other) => counts(pod, constraint, other),
+      labels: requiredLabels(constraint.selector),
     });
     for (const [place, count] of matching)
       if (hasLabels(place) && includes(pod, constraint, nodes[place] as NodeState)) domains.add(place, count);
