@@ -15,6 +15,7 @@ const testMaxMs = 240_000;
 const environment = { ...process.env, ETCDCTL_API: '3' };
 let cluster: TestCluster;
 let snapshot: string;
+let snapshotRevision: number;
 let ours: string;
 
 function run(command: string, ...args: readonly string[]): string {
@@ -89,7 +90,8 @@ beforeAll(async () => {
     expect(ctl(cluster.members, 'member', 'list').match(/, started, /g)).toHaveLength(3);
     return Promise.resolve();
   }, leaderTimeoutMs);
-  ctl(cluster.members, 'put', 'k2', 'two');
+  // A put that timed out above may have been applied as well.
+  snapshotRevision = JSON.parse(ctl(cluster.members, 'put', 'k2', 'two', '-w', 'json')).header.revision;
   ctl([cluster.members[0] as TestMember], 'snapshot', 'save', snapshot);
   for (let i = 0; i < 20; i++) ctl(cluster.members, 'put', 'k3', `later ${i}`);
   await stop();
@@ -149,7 +151,7 @@ describeReal('restored as it is taught', () => {
       start(directory);
       const held = await heldByEach();
       expect(held.map(({ keys }) => keys)).toEqual(Array(3).fill('k1\none\nk2\ntwo\n'));
-      expect(new Set(held.map(({ revision }) => revision))).toEqual(new Set([3]));
+      expect(new Set(held.map(({ revision }) => revision))).toEqual(new Set([snapshotRevision]));
       expect(ctl(cluster.members, 'member', 'list').trim().split('\n')).toHaveLength(3);
     },
     testMaxMs,
