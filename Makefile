@@ -250,8 +250,8 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 	@node --no-opt --no-sparkplug --min-semi-space-size=512 --max-semi-space-size=512 --expose-gc \
 	  --import tsx test/bench/cost/run.ts $(if $(WRITE),--write)
 
-bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (PORT, QUICK=1)
-	@npx tsx test/bench/startup.ts
+bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (PORT, QUICK=1, IDLE=0, CHECKOUT)
+	@$(if $(CHECKOUT),LAB_STATE_DIR='$(abspath $(CHECKOUT))/.coxswain') npx tsx test/bench/startup.ts
 
 bench-testing: build ## Measure the startup of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts
@@ -285,7 +285,7 @@ bench-dns: node_modules dist/coxswain.cjs ## Compare cluster DNS with NSD_BIN (B
 bench-node: node_modules dist/coxswain.cjs ## Measure the kubelet's pod startup, memory and CPU (BENCH_STARTS, BENCH_PODS, PORT)
 	@npx tsx test/bench/node/main.ts
 
-bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_CHURN, BENCH_SECONDS, BENCH_APISERVERS)
+bench-nodes: node_modules dist/coxswain.cjs ## Measure the control plane with fake nodes (BENCH_NODES, BENCH_PODS, BENCH_CHURN, BENCH_SECONDS, BENCH_APISERVERS)
 	@node --max-old-space-size=8192 --import tsx test/bench/nodes/main.ts
 
 bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,000 pods (BENCH_ROUNDS, BENCH_OTHER)

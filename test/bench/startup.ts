@@ -11,14 +11,17 @@ import {
   json,
   kubectl,
   clusterNode,
-  repository,
+  stateDirectory,
   tryKubectl,
 } from '../e2e/cluster/cluster.ts';
 
 /**
  * Measures how long a cluster and an application in it take to start, both new and from a saved file, and the
- * resources of each process, similar to minikube's time-to-k8s.
+ * resources of each process, similar to minikube's time-to-k8s. IDLE=0 skips the idle cluster.
  */
+
+/** For CHECKOUT, the Makefile selects the state directory of another built checkout. */
+const checkout = path.dirname(stateDirectory);
 
 interface Row {
   readonly what: string;
@@ -42,7 +45,7 @@ function cluster(command: string, ...args: readonly string[]): void {
         ]
       : [];
   const { status } = spawnSync(process.execPath, ['dist/coxswain/start.cjs', 'cluster', command, ...args, ...flags], {
-    cwd: repository,
+    cwd: checkout,
     stdio: command === 'up' ? 'inherit' : 'ignore',
   });
   if (status !== 0) throw new Error(`"coxswain cluster ${command}" failed`);
@@ -52,7 +55,7 @@ const cgroups = new CgroupTree({ logger: silentLogger });
 
 /** Returns the CPU seconds of the whole cluster, from its cgroup. */
 async function clusterCpuSeconds(): Promise<number> {
-  const name = readFileSync(path.join(repository, '.coxswain/lab/cgroup'), 'utf8').trim();
+  const name = readFileSync(path.join(stateDirectory, 'lab/cgroup'), 'utf8').trim();
   return (await cgroups.usage(`/${name}`)).cpuNs / 1e9;
 }
 
@@ -119,26 +122,7 @@ async function processes(): Promise<readonly Process[]> {
   return rows.flat();
 }
 
-async function main(): Promise<void> {
-  cluster('images');
-  cluster('down');
-  const startMs = performance.now();
-  const since = (): number => (performance.now() - startMs) / 1000;
-  cluster('up');
-  const rows: Row[] = [{ what: 'command returns', seconds: since() }];
-  await startApp();
-  rows.push({ what: 'app running', seconds: since() });
-  await waitForName();
-  rows.push({ what: 'app responds at its DNS name', seconds: since() });
-  const cpuSeconds = await clusterCpuSeconds();
-  const started = await processes();
-  write('\n');
-  for (const { what, seconds } of rows) write(`${what.padEnd(32)} ${seconds.toFixed(2)} s\n`);
-  write(`${'CPU until the app ran'.padEnd(32)} ${cpuSeconds.toFixed(2)} s\n`);
-  for (const { node, name, cpuSeconds: used } of [...started].sort((a, b) => b.cpuSeconds - a.cpuSeconds))
-    write(`${`  ${node} ${name}`.padEnd(32)} ${used.toFixed(2)} s\n`);
-  const saved = path.join(repository, '.coxswain/bench.tar');
-  cluster('save', saved);
+async function measureIdle(): Promise<void> {
   await kubectl('delete', 'deployment,service', 'bench');
   write('\nidle for a minute and a half ...\n\n');
   // Waits until compilation and garbage collection after start-up have finished.
@@ -162,6 +146,29 @@ async function main(): Promise<void> {
     sum(({ cpuSeconds: used }) => used),
   );
   write(`\n${'CPU of the whole idle cluster'.padEnd(32)} ${(idleShare * 100).toFixed(1)} % of one core\n`);
+}
+
+async function main(): Promise<void> {
+  cluster('images');
+  cluster('down');
+  const startMs = performance.now();
+  const since = (): number => (performance.now() - startMs) / 1000;
+  cluster('up');
+  const rows: Row[] = [{ what: 'command returns', seconds: since() }];
+  await startApp();
+  rows.push({ what: 'app running', seconds: since() });
+  await waitForName();
+  rows.push({ what: 'app responds at its DNS name', seconds: since() });
+  const cpuSeconds = await clusterCpuSeconds();
+  const started = await processes();
+  write('\n');
+  for (const { what, seconds } of rows) write(`${what.padEnd(32)} ${seconds.toFixed(2)} s\n`);
+  write(`${'CPU until the app ran'.padEnd(32)} ${cpuSeconds.toFixed(2)} s\n`);
+  for (const { node, name, cpuSeconds: used } of [...started].sort((a, b) => b.cpuSeconds - a.cpuSeconds))
+    write(`${`  ${node} ${name}`.padEnd(32)} ${used.toFixed(2)} s\n`);
+  const saved = path.join(stateDirectory, 'bench.tar');
+  cluster('save', saved);
+  if (process.env['IDLE'] !== '0') await measureIdle();
   cluster('down');
   await measureRestore(saved);
   cluster('down');

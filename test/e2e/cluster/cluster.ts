@@ -8,7 +8,7 @@ import type { CommandResult } from '../../../pkg/cluster/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
-/** The soak test sets LAB_STATE_DIR to use this module with its own cluster. */
+/** The soak test and the startup benchmark set LAB_STATE_DIR to use this module with another cluster. */
 export const stateDirectory = process.env['LAB_STATE_DIR'] ?? path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
