@@ -25,6 +25,11 @@ export function onAbort(signal: AbortSignal, listener: () => void): () => void {
   };
 }
 
+/** Returns the number of the signal's listeners from `onAbort`, for tests that look for leaks. */
+export function sharedListenerCount(signal: AbortSignal): number {
+  return listenersOf.get(signal)?.all.size ?? 0;
+}
+
 function newListeners(signal: AbortSignal): Listeners {
   const all = new Set<() => void>();
   const dispatch = (): void => {

@@ -1,3 +1,5 @@
+import { sharedListenerCount } from '../../base/signals.ts';
+
 /**
  * Counts the listeners of all abort signals since it was created. A loop that leaves one listener behind in every
  * iteration shows up as a signal with ever more of them; node does not warn, since long-lived signals may have any
@@ -23,7 +25,11 @@ export class AbortListenerCounter {
 
   /** The largest number of listeners on any one signal. */
   get most(): number {
-    return Math.max(0, ...[...this.#listeners.values()].map(({ size }) => size));
+    // The listeners of onAbort share one event listener.
+    const counts = [...this.#listeners].map(
+      ([signal, { size }]) => size + Math.max(0, sharedListenerCount(signal) - 1),
+    );
+    return Math.max(0, ...counts);
   }
 
   restore(): void {
