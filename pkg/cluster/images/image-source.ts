@@ -25,18 +25,28 @@ const memberName = (name: string): string => path.posix.normalize(`/${name}`).sl
 async function readArchive(archive: Readable, blobs: string): Promise<SourceFiles> {
   const [files, links] = [new Map<string, string>(), new Map<string, string>()];
   const writes: Promise<unknown>[] = [];
+  let lastEntry: ReadEntry | undefined;
+  let hasFailed = false;
   await new Promise<void>((resolve, reject) => {
     const onReadEntry = (entry: ReadEntry): void => {
+      lastEntry = entry;
       const [name, target] = [memberName(entry.path), entry.linkpath ?? ''];
       // "docker save" stores a repeated layer as a link.
       if (entry.type === 'SymbolicLink') links.set(name, memberName(path.posix.join(name, '..', target)));
       if (entry.type === 'Link') links.set(name, memberName(target));
-      if (!entry.type.endsWith('File')) entry.resume();
+      if (hasFailed || !entry.type.endsWith('File')) entry.resume();
       else writes.push(writeBlob(blobs, entry).then(({ digest }) => files.set(name, blobFile(blobs, digest)), reject));
     };
     const parser = new Parser({ strict: true, onReadEntry, maxDecompressionRatio: Infinity });
     parser.on('error', reject).on('end', resolve);
     archive.on('error', reject).pipe(parser as NodeJS.WritableStream);
+  }).catch(async (err: unknown) => {
+    // The caller removes `blobs` next, so the writes must end first. A truncated entry would never end by itself.
+    hasFailed = true;
+    archive.unpipe();
+    lastEntry?.end();
+    await Promise.allSettled(writes);
+    throw err;
   });
   await Promise.all(writes);
   return (name) => files.get(memberName(name)) ?? files.get(links.get(memberName(name)) ?? '');

@@ -1,0 +1,33 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { tarOf } from '../testing/sample-images.ts';
+import { writeBlob } from './blob-writer.ts';
+import { openSource } from './image-source.ts';
+
+jest.mock('./blob-writer.ts');
+const directory = mkdtempSync(path.join(tmpdir(), 'image-source-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const archive = tarOf({ a: 'small', b: Buffer.alloc(300_000, 'b') });
+
+test.each([
+  ['is truncated', archive.subarray(0, 200_000)],
+  ['is compressed and truncated', gzipSync(archive.subarray(0, 200_000))],
+  ['has a bad header', Buffer.concat([archive.subarray(0, 1024), Buffer.alloc(1024, 'x')])],
+])('no write is left running when an archive %s', async (_, bytes) => {
+  let running = 0;
+  jest.mocked(writeBlob).mockImplementation((...args) => {
+    running++;
+    return jest
+      .requireActual('./blob-writer.ts')
+      .writeBlob(...args)
+      .finally(() => running--);
+  });
+  const file = path.join(directory, 'bad.tar');
+  writeFileSync(file, bytes);
+  await expect(openSource(file, directory, {})).rejects.toThrow('is not a valid tar archive');
+  expect(writeBlob).toHaveBeenCalled();
+  expect(running).toBe(0);
+});
