@@ -4,9 +4,10 @@ import { EtcdError } from '../wire/errors.ts';
 
 export interface Member {
   readonly id: bigint;
-  /** '' until the member has started and published its name. */
+  /** For a member that was added later, '' until it has started and published its name. */
   readonly name: string;
   readonly peerUrls: readonly string[];
+  /** Empty until the member has started and published them. */
   readonly clientUrls: readonly string[];
   readonly isLearner: boolean;
 }

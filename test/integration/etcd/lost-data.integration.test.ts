@@ -28,12 +28,7 @@ function ctl(members: readonly TestMember[], ...args: readonly string[]): string
 }
 /** Waits until the member has exited, and returns the last line of its log. */
 async function rejection(member: TestMember): Promise<string> {
-  const child = member.process;
-  if (child !== undefined && child.exitCode === null && child.signalCode === null)
-    await new Promise((resolve) => {
-      child.once('exit', resolve);
-    });
-  expect(child?.exitCode).toBeGreaterThan(0);
+  expect(await cluster.exitCode(member)).toBeGreaterThan(0);
   return cluster.log(member).trimEnd().split('\n').at(-1) ?? '';
 }
 
@@ -100,16 +95,13 @@ describeReal('a voter that lost its disk', () => {
     async () => {
       const [e1, e2, e3] = cluster.members as [TestMember, TestMember, TestMember];
       cluster.startAll();
-      await eventually(() => {
-        expect(ctl(cluster.members, 'member', 'list').match(/, started, /g)).toHaveLength(3);
-        return Promise.resolve();
-      });
+      await cluster.waitUntilPublished();
       await cluster.end(e3, 'SIGKILL');
       await eventually(() => Promise.resolve(ctl([e1], 'put', 'k', 'acknowledged by e1 and e2')));
       await Promise.all([e1, e2].map((member) => cluster.end(member, 'SIGKILL')));
       rmSync(path.join(cluster.directory, 'e2'), { recursive: true });
 
-      // Only e3 responds, and it does not have the key. It may have been killed before it started listening.
+      // Only e3 responds, and it does not have the key.
       const listened = (): number => cluster.log(e3).split('listening for clients').length;
       const before = listened();
       cluster.start(e3);

@@ -37,16 +37,6 @@ const get = async (member: TestMember, key: string, serializable = false): Promi
 const idOf = async (member: TestMember): Promise<string> =>
   String((await call<StatusResponse>(member, 'Maintenance', 'Status', {})).header?.member_id);
 
-async function exited(member: TestMember): Promise<number | null> {
-  const { process: child } = member;
-  if (child === undefined) throw new Error('not running');
-  if (child.exitCode === null && child.signalCode === null)
-    await new Promise((resolve) => {
-      child.once('exit', resolve);
-    });
-  return child.exitCode;
-}
-
 describe('membership changes', () => {
   let cluster: TestCluster;
   let e1: TestMember;
@@ -122,10 +112,10 @@ describe('membership changes', () => {
   test('a removed member stops, does not start again, and its id is not reused', async () => {
     const id = await idOf(e3);
     await eventually(() => call(e1, 'Cluster', 'MemberRemove', { ID: id }));
-    expect(await exited(e3)).toBe(1);
+    expect(await cluster.exitCode(e3)).toBe(1);
     expect(cluster.log(e3)).toContain('the member has been permanently removed from the cluster');
     cluster.start(e3);
-    expect(await exited(e3)).toBe(1);
+    expect(await cluster.exitCode(e3)).toBe(1);
     await expect(call(e1, 'Cluster', 'MemberUpdate', { ID: id, peerURLs: ['http://127.0.0.1:1'] })).rejects.toThrow(
       'etcdserver: member not found',
     );
@@ -136,7 +126,7 @@ describe('membership changes', () => {
   test('a member that lost its data does not bootstrap again, and a wrong list of members is reported', async () => {
     const stranger = await cluster.newMember('e5');
     cluster.start(stranger, '--initial-cluster-state', 'existing');
-    expect(await exited(stranger)).toBe(1);
+    expect(await cluster.exitCode(stranger)).toBe(1);
     expect(cluster.log(stranger)).toContain('member count is unequal: --initial-cluster has 4 ');
     cluster.members.pop();
     cluster.start(
@@ -146,7 +136,7 @@ describe('membership changes', () => {
       '--initial-cluster',
       `e5=${cluster.url(stranger.peerPort)},e1=${cluster.url(e1.peerPort)},e2=${cluster.url(e2.peerPort)}`,
     );
-    expect(await exited(stranger)).toBe(1);
+    expect(await cluster.exitCode(stranger)).toBe(1);
     expect(cluster.log(stranger)).toContain('does not have member');
     await cluster.end(e2, 'SIGKILL');
     await new Promise((resolve) => {
@@ -159,7 +149,7 @@ describe('membership changes', () => {
       )
       .join();
     cluster.start(e2, '--initial-cluster', initialMembers);
-    expect(await exited(e2)).toBe(1);
+    expect(await cluster.exitCode(e2)).toBe(1);
     expect(cluster.log(e2)).toContain('has already been bootstrapped');
   });
 
@@ -191,7 +181,7 @@ describe('flags that the data directory contradicts', () => {
     const cluster = await TestCluster.create();
     const [e1] = cluster.members as [TestMember];
     cluster.start(e1, ...flags);
-    expect(await exited(e1)).toBe(2);
+    expect(await cluster.exitCode(e1)).toBe(2);
     await eventually(async () => {
       expect(cluster.log(e1)).toContain(reason);
     });

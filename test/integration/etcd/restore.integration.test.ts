@@ -68,12 +68,7 @@ async function heldByEach(): Promise<readonly { readonly revision: number; reado
   );
 }
 async function rejection(member: TestMember): Promise<string> {
-  const child = member.process;
-  if (child !== undefined && child.exitCode === null)
-    await new Promise((resolve) => {
-      child.once('exit', resolve);
-    });
-  expect(child?.exitCode).toBe(2);
+  expect(await cluster.exitCode(member)).toBe(2);
   const lines = cluster.log(member).trimEnd().split('\n');
   return lines.at(-1) ?? '';
 }
@@ -85,11 +80,7 @@ beforeAll(async () => {
   mkdirSync(path.dirname(snapshot));
   start(path.join(cluster.directory, 'first'));
   await eventually(() => Promise.resolve(ctl(cluster.members, 'put', 'k1', 'one')), leaderTimeoutMs);
-  // Until a member has published its name, the others assume that it has not run.
-  await eventually(() => {
-    expect(ctl(cluster.members, 'member', 'list').match(/, started, /g)).toHaveLength(3);
-    return Promise.resolve();
-  }, leaderTimeoutMs);
+  await cluster.waitUntilPublished();
   // A put that timed out above may have been applied as well.
   snapshotRevision = JSON.parse(ctl(cluster.members, 'put', 'k2', 'two', '-w', 'json')).header.revision;
   ctl([cluster.members[0] as TestMember], 'snapshot', 'save', snapshot);

@@ -1,4 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -20,6 +21,12 @@ export interface TestClusterOptions {
   readonly flags?: readonly string[];
   readonly scheme?: 'http' | 'https';
 }
+
+interface MemberListResponse {
+  readonly members: readonly { readonly clientURLs: readonly string[] }[];
+}
+
+const exitTimeoutMs = 90_000;
 
 export class TestCluster {
   readonly directory: string;
@@ -93,6 +100,29 @@ export class TestCluster {
       const client = new TestClient(clientPort, 'etcdserverpb.Maintenance');
       await eventually(() => client.call('Status', {})).finally(() => client.close());
     }
+  }
+  /**
+   * Resolves when the cluster knows that every member has run. `etcdctl member list` shows the initial members as
+   * "started" before that, but without client URLs.
+   */
+  async waitUntilPublished(): Promise<void> {
+    for (const { clientPort } of this.members) {
+      const client = new TestClient(clientPort, 'etcdserverpb.Cluster');
+      await eventually(async () => {
+        const { members } = await client.call<MemberListResponse>('MemberList', {});
+        if (members.some(({ clientURLs }) => clientURLs.length === 0)) throw new Error('a member has no client URLs');
+      }).finally(() => client.close());
+    }
+  }
+  /** Returns the exit code of a member that is expected to exit by itself. Throws with its log if it keeps running. */
+  async exitCode(member: TestMember): Promise<number | null> {
+    const { process: child } = member;
+    if (child === undefined) throw new Error(`${member.name} was not started`);
+    if (child.exitCode === null && child.signalCode === null)
+      await once(child, 'exit', { signal: AbortSignal.timeout(exitTimeoutMs) }).catch(() => {
+        throw new Error(`${member.name} is still running:\n${this.log(member).slice(-4000)}`);
+      });
+    return child.exitCode;
   }
   /** Ends the process and resolves when it has exited. */
   async end(member: TestMember, signal: NodeJS.Signals): Promise<void> {
