@@ -23,17 +23,23 @@ export class Load {
   readonly #deps: ClientDependencies;
   readonly #ending = new AbortController();
   readonly #running: Promise<unknown>[] = [];
+  #nodeCount = 0;
+  #podCount = 0;
+  #deploymentCount = 0;
   constructor(cluster: ScaleCluster, deps: ClientDependencies) {
     this.#cluster = cluster;
     this.#client = cluster.connect();
     this.#deps = deps;
     setMaxListeners(0, this.#ending.signal);
+    const reflector = new Reflector(cluster.connect(), pods, { namespace }, this.times, deps);
+    this.#keep(reflector.run(this.#ending.signal));
   }
 
   /** Each kubelet has its own connection, watches and heartbeat phase, as in a real cluster. */
   async addNodes(count: number, onProgress: (registered: number) => void): Promise<void> {
-    let registered = 0;
-    await many(count, async (index) => {
+    const first = this.#nodeCount;
+    await many(count, async (offset) => {
+      const index = first + offset;
       const name = `node-${index}`;
       const options = {
         register: new Map([[name, index]]),
@@ -44,19 +50,18 @@ export class Load {
       const kubelet = new FakeKubelet(await this.#cluster.connectNode(name), options, this.#deps);
       this.#keep(kubelet.run(this.#ending.signal));
       while ((await readOrUndefined(this.#client.get(nodes, { name }))) === undefined) await this.#pause(250);
-      onProgress(++registered);
+      onProgress(++this.#nodeCount);
     });
   }
 
-  /** Creates Deployments, and waits until this many pods run. */
+  /** Creates Deployments, and waits until all pods run. */
   async addPods(count: number, onProgress: (running: number) => void): Promise<void> {
-    const reflector = new Reflector(this.#cluster.connect(), pods, { namespace }, this.times, this.#deps);
-    this.#keep(reflector.run(this.#ending.signal));
-    await many(Math.ceil(count / replicas), (n) => this.#deploy(n, Math.min(replicas, count - n * replicas)));
-    for (let [most, sinceMs] = [0, performance.now()]; most < count; await this.#pause(100)) {
+    this.#podCount += count;
+    await many(Math.ceil(count / replicas), (n) => this.#deploy(Math.min(replicas, count - n * replicas)));
+    for (let [most, sinceMs] = [0, performance.now()]; most < this.#podCount; await this.#pause(100)) {
       const { size } = this.times.running;
       if (size > most) [most, sinceMs] = [size, performance.now()];
-      else if (performance.now() - sinceMs > stallMs) throw new Error(`only ${size} of ${count} pods run`);
+      else if (performance.now() - sinceMs > stallMs) throw new Error(`only ${size} of ${this.#podCount} pods run`);
       onProgress(size);
     }
     this.times.take();
@@ -95,13 +100,14 @@ export class Load {
     if (aborted) throw new Error(`the load has stopped: ${errorMessage(reason)}`);
   }
 
-  async #deploy(n: number, size: number): Promise<void> {
-    const labels = { app: `d${n}` };
+  async #deploy(size: number): Promise<void> {
+    const name = `d${this.#deploymentCount++}`;
+    const labels = { app: name };
     const requests = { cpu: '100m', memory: '100Mi' };
     await this.#client.create(deployments, {
       apiVersion: 'apps/v1',
       kind: 'Deployment',
-      metadata: { namespace, name: `d${n}` },
+      metadata: { namespace, name },
       spec: {
         replicas: size,
         selector: { matchLabels: labels },
