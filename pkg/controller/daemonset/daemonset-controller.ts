@@ -25,7 +25,7 @@ import {
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods } from '../owned-pods.ts';
 import { isNamespaceTerminating, PodControl } from '../pod-control.ts';
-import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
+import { StatusWriter } from '../status-writer.ts';
 import { slowStart } from '../slow-start.ts';
 import { daemonPod, nodeOfDaemonPod } from './daemon-pods.ts';
 import { FailedPods } from './failed-pods.ts';
@@ -35,6 +35,13 @@ import { sameTyped } from '../../base/same-json.ts';
 const burstMax = 250;
 const expectationCheckMs = 60_000;
 const defaultHistoryLimit = 10;
+const requiredStatusFields = [
+  'currentNumberScheduled',
+  'numberMisscheduled',
+  'desiredNumberScheduled',
+  'numberReady',
+  'collisionCount',
+];
 
 /** Runs one pod on every eligible node and updates them node by node. */
 class DaemonSetController implements Runnable {
@@ -47,6 +54,7 @@ class DaemonSetController implements Runnable {
   readonly #expectations: Expectations;
   readonly #events: EventRecorder;
   readonly #control: PodControl;
+  readonly #status: StatusWriter<DaemonSet>;
   readonly #loop: ControllerLoop;
   readonly #failures = new FailedPods();
   constructor(context: ControllerContext) {
@@ -59,6 +67,7 @@ class DaemonSetController implements Runnable {
     this.#pods = context.informers.informer(pods, { indexes });
     this.#nodes = context.informers.informer(nodes);
     this.#revisions = context.informers.informer(controllerRevisions, { indexes });
+    this.#status = new StatusWriter(context, daemonSets, requiredStatusFields);
     this.#loop = new ControllerLoop(context, {
       name: this.name,
       workers: 2,
@@ -131,7 +140,7 @@ class DaemonSetController implements Runnable {
       signal,
     );
     if (current === 'collision')
-      return this.#writeStatus(set, { ...set.status, collisionCount: (set.status?.collisionCount ?? 0) + 1 }, signal);
+      return this.#status.write(set, { ...set.status, collisionCount: (set.status?.collisionCount ?? 0) + 1 }, signal);
     const claimed = await claimObjects({ ...claimer, resource: pods, informer: this.#pods }, signal);
     const owned = await this.#mergeEqual(revisions, current, claimed, signal);
     const view: DaemonView = {
@@ -151,7 +160,7 @@ class DaemonSetController implements Runnable {
       }
       await this.#cleanHistory(set, revisions, current, owned, signal);
     }
-    await this.#writeStatus(set, daemonStatus(view), signal);
+    await this.#status.write(set, daemonStatus(view), signal);
     if (failure !== undefined) throw failure as Error;
     const next = [expectationsMet ? undefined : expectationCheckMs, waitMs, nextAvailabilityMs(view)].filter(
       (ms) => ms !== undefined,
@@ -256,23 +265,6 @@ class DaemonSetController implements Runnable {
       expiredRevisions(revisions, live, set.spec.revisionHistoryLimit ?? defaultHistoryLimit),
       signal,
     );
-  }
-
-  async #writeStatus(set: DaemonSet, status: DaemonSet['status'], signal: AbortSignal): Promise<void> {
-    if (equalStatus(status, set.status)) return;
-    const body = {
-      ...set,
-      status: withoutEmptyFields(status, [
-        'currentNumberScheduled',
-        'numberMisscheduled',
-        'desiredNumberScheduled',
-        'numberReady',
-        'collisionCount',
-      ]),
-    };
-    await this.#context.client.update(daemonSets, body, { subresource: 'status', signal }).catch((err: unknown) => {
-      if (!hasCode(err, 'notFound')) throw err;
-    });
   }
 
   #forget(key: string): void {

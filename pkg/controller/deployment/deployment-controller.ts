@@ -3,7 +3,6 @@ import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { findCondition } from '../../api/meta/conditions.ts';
 import { isEmptySelector, matchesLabels, requirementsOfSelector } from '../../api/selectors/label-selector.ts';
-import { hasCode } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { deployments, pods, replicaSets } from '../../client/resources.ts';
@@ -13,7 +12,8 @@ import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
 import { claimObjects, controllerIndex, controllerIndexValues } from '../claim.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
-import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
+import { withoutEmptyFields } from '../equal-status.ts';
+import { StatusWriter } from '../status-writer.ts';
 import { isNamespaceTerminating } from '../pod-control.ts';
 import {
   countStatus,
@@ -44,6 +44,7 @@ class DeploymentController implements Runnable {
   readonly #sets: Informer<ReplicaSet>;
   readonly #pods: Informer<Pod>;
   readonly #writer: ReplicaSetWriter;
+  readonly #status: StatusWriter<Deployment>;
   readonly #loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -51,6 +52,7 @@ class DeploymentController implements Runnable {
     this.#sets = context.informers.informer(replicaSets, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#writer = new ReplicaSetWriter(context.client, context.recorder(this.name));
+    this.#status = new StatusWriter(context, deployments, ['terminatingReplicas']);
     this.#loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#deployments, this.#sets, this.#pods],
@@ -106,7 +108,7 @@ class DeploymentController implements Runnable {
     const sets = { newSet, old: owned.filter((set) => set !== newSet) };
     const nowMs = this.#context.clock.nowMs();
     if (deployment.metadata.deletionTimestamp !== undefined)
-      return this.#write(
+      return this.#status.write(
         deployment,
         countStatus(deployment, newSet, sets.old, deployment.status?.conditions ?? [], nowMs),
         signal,
@@ -121,7 +123,7 @@ class DeploymentController implements Runnable {
     const next = isRolling(current)
       ? await this.#roll(current, sets, signal)
       : await this.#recreate(current, sets, signal);
-    if (next.collided !== undefined) return this.#write(deployment, next.collided, signal);
+    if (next.collided !== undefined) return this.#status.write(deployment, next.collided, signal);
     return this.#finish(deployment, next, signal);
   }
 
@@ -146,7 +148,7 @@ class DeploymentController implements Runnable {
       deployment.status?.conditions ?? [],
       this.#context.clock.nowMs(),
     );
-    return this.#write({ ...stored, metadata: adopted?.metadata ?? stored.metadata }, status, signal);
+    return this.#status.write({ ...stored, metadata: adopted?.metadata ?? stored.metadata }, status, signal);
   }
 
   async #roll(deployment: Deployment, sets: Sets, signal: AbortSignal): Promise<Rolled> {
@@ -226,7 +228,7 @@ class DeploymentController implements Runnable {
         const message = this.#writer.explainFailure(deployment, err);
         if (!tracked) throw err;
         const condition = newCondition('Progressing', 'False', reasons.createError, message, nowMs);
-        await this.#write(
+        await this.#status.write(
           deployment,
           { ...deployment.status, conditions: withDeploymentCondition(conditions, condition) },
           signal,
@@ -307,22 +309,9 @@ class DeploymentController implements Runnable {
   ): Promise<ReconcileResult | void> {
     const nowMs = this.#context.clock.nowMs();
     const status = rolloutStatus(deployment, newSet, old, nowMs);
-    await this.#write({ ...stored, metadata: deployment.metadata }, status, signal);
+    await this.#status.write({ ...stored, metadata: deployment.metadata }, status, signal);
     const due = isComplete(deployment, status) ? undefined : deadlineMs(deployment, status.conditions ?? []);
     return due === undefined ? undefined : { requeueAfterMs: Math.max(0, due - nowMs) + 1000 };
-  }
-
-  async #write(deployment: Deployment, status: DeploymentStatus, signal: AbortSignal): Promise<void> {
-    if (equalStatus(status, deployment.status)) return;
-    await this.#context.client
-      .update(
-        deployments,
-        { ...deployment, status: withoutEmptyFields(status, ['terminatingReplicas']) },
-        { subresource: 'status', signal },
-      )
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'notFound')) throw err;
-      });
   }
 
   async #rejectEmptySelector(deployment: Deployment, signal: AbortSignal): Promise<void> {
@@ -332,7 +321,7 @@ class DeploymentController implements Runnable {
       message: 'This deployment is selecting all pods. A non-empty selector is required.',
     });
     if ((deployment.status?.observedGeneration ?? 0) < (deployment.metadata.generation ?? 0)) {
-      await this.#write(
+      await this.#status.write(
         deployment,
         { ...deployment.status, observedGeneration: deployment.metadata.generation },
         signal,

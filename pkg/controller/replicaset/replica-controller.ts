@@ -16,7 +16,7 @@ import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods } from '../owned-pods.ts';
 import { isNamespaceTerminating, PodControl, podFromTemplate } from '../pod-control.ts';
 import { podsToDelete } from '../pod-ranking.ts';
-import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
+import { StatusWriter } from '../status-writer.ts';
 import { slowStart } from '../slow-start.ts';
 import type { ReplicaOwner } from './replica-owner.ts';
 import { nextAvailabilityMs, replicaStatus, type ReplicaFailure } from './status.ts';
@@ -43,6 +43,7 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
   readonly #expectations: Expectations;
   readonly #control: PodControl;
   readonly #events: EventRecorder;
+  readonly #status: StatusWriter<T>;
   readonly #loop: ControllerLoop;
   constructor(context: ControllerContext, kind: ReplicaKind<T>) {
     this.name = kind.name;
@@ -53,6 +54,7 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
     this.#control = new PodControl(context.client, this.#events);
     this.#owners = context.informers.informer(kind.resource, { indexes: { [controllerIndex]: controllerIndexValues } });
     this.#pods = context.informers.informer(pods, { indexes: { [controllerIndex]: controllerIndexValues } });
+    this.#status = new StatusWriter(context, kind.resource, ['replicas', 'terminatingReplicas']);
     this.#loop = new ControllerLoop(context, {
       name: kind.name,
       waitFor: [this.#owners, this.#pods],
@@ -94,7 +96,7 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
     } else {
       failure = keptFailure(owner);
     }
-    await this.#writeStatus(object, owner, claimed, failure, signal);
+    await this.#status.write(object, replicaStatus(owner, claimed, failure, this.#context.clock.nowMs()), signal);
     if (thrown !== undefined) throw thrown as Error;
     if (failure !== undefined && expectationsMet) throw new Error(failure.message);
     if (!expectationsMet) return { requeueAfterMs: expectationCheckMs };
@@ -176,26 +178,6 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
     const parent = controllerOf(owner.object)?.uid;
     const siblings = parent === undefined ? [owner.object] : this.#owners.byIndex(controllerIndex, parent);
     return siblings.flatMap((sibling) => this.#pods.byIndex(controllerIndex, sibling.metadata.uid ?? ''));
-  }
-
-  async #writeStatus(
-    object: T,
-    owner: ReplicaOwner,
-    claimed: readonly Pod[],
-    failure: ReplicaFailure | undefined,
-    signal: AbortSignal,
-  ): Promise<void> {
-    const status = replicaStatus(owner, claimed, failure, this.#context.clock.nowMs());
-    if (equalStatus(status, owner.status)) return;
-    try {
-      await this.#context.client.update(
-        this.#kind.resource,
-        { ...object, status: withoutEmptyFields(status, ['replicas', 'terminatingReplicas']) } as T,
-        { subresource: 'status', signal },
-      );
-    } catch (err) {
-      if (!hasCode(err, 'notFound')) throw err;
-    }
   }
 }
 

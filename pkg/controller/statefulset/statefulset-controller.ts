@@ -15,7 +15,7 @@ import { ensureRevision, expiredRevisions, removeRevisions, revisionHashLabel } 
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods, ownerKey } from '../owned-pods.ts';
 import { isNamespaceTerminating } from '../pod-control.ts';
-import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
+import { StatusWriter } from '../status-writer.ts';
 import { slowStart } from '../slow-start.ts';
 import { forgetAvailability, recordAvailability } from './availability-metrics.ts';
 import { ordinalOf, statefulStatus, statefulSteps, type StatefulStep, type StatefulView } from './plan.ts';
@@ -37,6 +37,7 @@ class StatefulSetController implements Runnable {
   readonly #claims: Informer<PersistentVolumeClaim>;
   readonly #expectations: Expectations;
   readonly #control: StatefulPodControl;
+  readonly #status: StatusWriter<StatefulSet>;
   readonly #loop: ControllerLoop;
   constructor(context: ControllerContext) {
     this.#context = context;
@@ -47,6 +48,7 @@ class StatefulSetController implements Runnable {
     this.#revisions = context.informers.informer(controllerRevisions, { indexes });
     this.#claims = context.informers.informer(persistentVolumeClaims);
     this.#control = new StatefulPodControl(context.client, this.#claims, context.recorder(this.name));
+    this.#status = new StatusWriter(context, statefulSets, ['replicas', 'availableReplicas', 'collisionCount']);
     this.#loop = new ControllerLoop(context, {
       name: this.name,
       waitFor: [this.#sets, this.#pods, this.#revisions, this.#claims],
@@ -123,7 +125,7 @@ class StatefulSetController implements Runnable {
       signal,
     );
     if (update === 'collision')
-      return this.#write(set, { ...set.status, collisionCount: (set.status?.collisionCount ?? 0) + 1 }, signal);
+      return this.#status.write(set, { ...set.status, collisionCount: (set.status?.collisionCount ?? 0) + 1 }, signal);
     const current = revisions.find((revision) => revision.metadata.name === set.status?.currentRevision) ?? update;
     const owned = await claimObjects({ ...claimer, resource: pods, informer: this.#pods, accepts: isMember }, signal);
     const view: StatefulView = {
@@ -154,7 +156,7 @@ class StatefulSetController implements Runnable {
         signal,
       );
     }
-    await this.#write(set, statefulStatus(view, steps), signal);
+    await this.#status.write(set, statefulStatus(view, steps), signal);
     if (failure !== undefined) throw failure as Error;
     if (!expectationsMet) return { requeueAfterMs: expectationCheckMs };
     const seconds = set.spec.minReadySeconds ?? 0;
@@ -168,7 +170,7 @@ class StatefulSetController implements Runnable {
     const { currentRevision = '', updateRevision = '' } = set.status ?? {};
     const { clock, features } = this.#context;
     const view = { set, pods: owned, currentRevision, updateRevision, nowMs: clock.nowMs(), features };
-    return this.#write(set, statefulStatus(view, []), signal);
+    return this.#status.write(set, statefulStatus(view, []), signal);
   }
 
   /**
@@ -219,19 +221,6 @@ class StatefulSetController implements Runnable {
     if (step.kind === 'delete') await this.#control.delete(set, step.pod, signal);
     else await this.#control.name(set, step.pod, signal);
     return true;
-  }
-
-  async #write(set: StatefulSet, status: StatefulSet['status'], signal: AbortSignal): Promise<void> {
-    if (equalStatus(status, set.status)) return;
-    await this.#context.client
-      .update(
-        statefulSets,
-        { ...set, status: withoutEmptyFields(status, ['replicas', 'availableReplicas', 'collisionCount']) },
-        { subresource: 'status', signal },
-      )
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'notFound')) throw err;
-      });
   }
 }
 
