@@ -5,6 +5,7 @@ import { jsonText } from '../../base/json-text.ts';
 import type { ListResponse } from './exchange.ts';
 import { isServedAsStored, toServed } from '../resources/conversion.ts';
 import type { ServedResource } from '../resources/served-resource.ts';
+import { holdFirstEncoding } from '../storage/first-encodings.ts';
 import type { Stored } from '../storage/storage.ts';
 
 /**
@@ -87,9 +88,9 @@ interface Encoded {
 
 /**
  * Encoded objects, shared by lists and watches, and kept while the object is the newest state (`Stored.life`). One
- * version per object is kept: clients rarely ask for several.
+ * version per object is kept: clients rarely ask for several. Null after a first encoding has been released.
  */
-const encoded = new WeakMap<object, Encoded & { readonly apiVersion: string }>();
+const encoded = new WeakMap<object, (Encoded & { readonly apiVersion: string }) | null>();
 
 function encodedOf(served: ServedResource, stored: Stored): Encoded {
   const { life } = stored;
@@ -102,7 +103,11 @@ function encodedOf(served: ServedResource, stored: Stored): Encoded {
 }
 
 export function envelopeOf(served: ServedResource, stored: Stored): Buffer {
-  return encodedOf(served, stored).envelope;
+  const { life } = stored;
+  const isFirst = life !== undefined && !encoded.has(life);
+  const { envelope } = encodedOf(served, stored);
+  if (isFirst) holdFirstEncoding(envelope.length, () => void encoded.set(life, null));
+  return envelope;
 }
 
 /** Resolves in the next turn of the event loop. */

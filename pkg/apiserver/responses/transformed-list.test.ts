@@ -4,6 +4,7 @@ import type { ListResponse } from './exchange.ts';
 import { ResourceTable, type ServedResource } from '../resources/served-resource.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { must } from '../../base/assert.ts';
+import { firstEncodingBytesMax, holdFirstEncoding } from '../storage/first-encodings.ts';
 import { StoredObject } from '../storage/stored-object.ts';
 import { columnDefinitions, partialMetadata, tableRows } from './table.ts';
 import { metadataSlices, tableSlices } from './transformed-list.ts';
@@ -65,6 +66,13 @@ const kinds: readonly (readonly [string, ServedResource, JsonObject])[] = [
   ],
 ];
 
+/** Only a second encoding is kept. */
+function keepJson(stored: StoredObject): Buffer {
+  void stored.json;
+  holdFirstEncoding(firstEncodingBytesMax, () => undefined);
+  return stored.json;
+}
+
 describe.each(kinds)('a list of %s equals its encoding in one piece', (_name, resource, object) => {
   // Every second object has its JSON text already.
   const items = Array.from(
@@ -72,7 +80,8 @@ describe.each(kinds)('a list of %s equals its encoding in one piece', (_name, re
     (_, n) => new StoredObject({ namespace: 'a', name: `n${n}` }, object, n + 1),
   );
   const list: ListResponse = { items, revision: '300' };
-  const made = items.filter((stored, n) => n % 2 === 0 && stored.json.length > 0);
+  const made = items.filter((_stored, n) => n % 2 === 0);
+  for (const stored of made) keepJson(stored);
   const options = { version: 'v1', nowMs: 0 } as const;
 
   test.each(['Metadata', 'Object', 'None'] as const)('as a Table with %s', (includeObject) => {

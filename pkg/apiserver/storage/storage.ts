@@ -38,9 +38,9 @@ export interface Stored {
   readonly object: JsonObject;
   /** The mod_revision in etcd. */
   readonly revision: number;
-  /** The JSON text of `object`, encoded once; lists and watches copy these bytes. */
+  /** The JSON text of `object`; lists and watches copy these bytes. */
   readonly json: Buffer;
-  /** Length of `json` if it has been encoded already; 0 or absent when not. */
+  /** Length of `json` if it is already encoded; 0 or absent when not. */
   readonly jsonBytes?: number;
   /**
    * Exists as long as this is the newest state of the object: a key for WeakMaps that cache values derived from it.

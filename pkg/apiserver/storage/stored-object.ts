@@ -1,14 +1,18 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
+import { holdFirstEncoding } from './first-encodings.ts';
 import type { ObjectKey, Stored } from './storage.ts';
 
-/** A Stored whose JSON text is encoded on first use, and kept as long as it is the newest state of its object. */
+/**
+ * A Stored whose JSON text is encoded on first use, and kept briefly. If it is needed again after that, it is kept as
+ * long as this is the newest state of the object.
+ */
 export class StoredObject implements Stored {
   readonly key: ObjectKey;
   readonly object: JsonObject;
   readonly revision: number;
-  /** Encoded when first needed; undefined before, and when superseded. */
-  #json: Buffer | undefined;
+  /** undefined: not encoded yet; null: released. */
+  #json: Buffer | null | undefined;
   /** undefined: not created yet; null: superseded. */
   #life: object | null | undefined;
   constructor(key: ObjectKey, object: JsonObject, revision: number) {
@@ -17,9 +21,12 @@ export class StoredObject implements Stored {
     this.object = withRevision(object, revision);
   }
   get json(): Buffer {
-    if (this.#life === null) return Buffer.from(jsonText(this.object));
-    this.#json ??= Buffer.from(jsonText(this.object));
-    return this.#json;
+    if (this.#json !== undefined && this.#json !== null) return this.#json;
+    const json = Buffer.from(jsonText(this.object));
+    if (this.#life === null) return json;
+    if (this.#json === undefined) holdFirstEncoding(json.length, () => void (this.#json = null));
+    this.#json = json;
+    return json;
   }
   get life(): object | undefined {
     if (this.#life === null) return undefined;
@@ -29,10 +36,10 @@ export class StoredObject implements Stored {
   /** Marks this as an old state: its text is rarely needed, so it is encoded on demand and not kept. */
   supersede(): this {
     this.#life = null;
-    this.#json = undefined;
+    this.#json = null;
     return this;
   }
-  /** Length of the JSON text, or 0 if it has not been encoded. */
+  /** Length of the JSON text, or 0 if it is not kept. */
   get jsonBytes(): number {
     return this.#json?.length ?? 0;
   }

@@ -20,7 +20,7 @@ import { openSink } from './watch-sink.ts';
 type ObjectEvent = Exclude<StorageEvent, { readonly type: 'BOOKMARK' }>;
 type EventType = ObjectEvent['type'];
 
-const shared = new SharedFrames(4 * 1024 * 1024);
+const shared = new SharedFrames(64 * 1024, 4 * 1024 * 1024);
 
 /**
  * Handles GET of a collection with `watch`: streams events until the timeout, until the client disconnects, or until an
@@ -38,6 +38,11 @@ export async function watch(target: Target): Promise<ApiResponse> {
     link.abort(new Error('the watch has reached its timeout')),
   );
   const writer = new EventWriter(target, selection);
+  // A variable of the loop would keep the last frame in memory until the next event.
+  const send = (event: StorageEvent): Promise<void> | undefined => {
+    const frame = writer.frame(event);
+    return frame === undefined ? undefined : sink.write(frame);
+  };
   const endWatch = (): void => link.abort(new Error('the served version of the resource has changed'));
   const unlinkRetired = served.custom === undefined ? undefined : onAbort(served.custom.retired, endWatch);
   try {
@@ -46,8 +51,7 @@ export async function watch(target: Target): Promise<ApiResponse> {
       field: selection.field,
       signal: link.signal,
     })) {
-      const frame = writer.frame(event);
-      const room = frame === undefined ? undefined : sink.write(frame);
+      const room = send(event);
       if (room !== undefined) await room;
       if (link.signal.aborted) break;
     }

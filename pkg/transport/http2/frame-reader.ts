@@ -4,13 +4,15 @@ import { defaults, frameHeaderBytes } from './frames.ts';
 /** Handles one frame. Returns false when the connection has ended and no more frames are to be read. */
 export type FrameHandler = (type: number, flag: number, stream: number, payload: Buffer) => boolean;
 
+const empty = Buffer.alloc(0);
+
 /** Splits the bytes that a connection receives into frames. */
 export class FrameReader {
   readonly #handle: FrameHandler;
   /** The bytes that must come first; undefined once they were read. */
   #preface: Buffer | undefined;
   /** The bytes of an incomplete frame. */
-  #rest: Buffer = Buffer.alloc(0);
+  #rest: Buffer = empty;
   constructor(handle: FrameHandler, preface?: Buffer) {
     this.#handle = handle;
     this.#preface = preface;
@@ -36,6 +38,7 @@ export class FrameReader {
       if (!this.#handle(bytes[at + 3] as number, bytes[at + 4] as number, stream, payload)) return;
       at = start + length;
     }
-    this.#rest = bytes.subarray(at);
+    // An empty view would keep the chunk in memory until the next one.
+    this.#rest = at === bytes.length ? empty : bytes.subarray(at);
   }
 }
