@@ -14,16 +14,16 @@ function client(): {
   readonly drain: () => void;
 } {
   const got: string[] = [];
-  let room: Promise<void> | undefined;
+  let drained: Promise<void> | undefined;
   let drain = (): void => undefined;
   const writes = new JoinedWrites((chunk) => {
     got.push(chunk.toString());
-    return room;
+    return drained;
   });
   const full = (): void => {
-    room = new Promise((resolve) => {
+    drained = new Promise((resolve) => {
       drain = () => {
-        room = undefined;
+        drained = undefined;
         resolve();
       };
     });
@@ -52,10 +52,10 @@ test('a writer waits as long as its client cannot receive more', async () => {
   full();
   expect(writes.write(Buffer.from('1'))).toBeUndefined();
   await nextTick();
-  const room = writes.write(Buffer.from('2'));
-  expect(room).toBeInstanceOf(Promise);
+  const drained = writes.write(Buffer.from('2'));
+  expect(drained).toBeInstanceOf(Promise);
   drain();
-  await room;
+  await drained;
   expect(writes.write(Buffer.from('3'))).toBeUndefined();
   await nextTick();
   expect(got.join('')).toBe('123');

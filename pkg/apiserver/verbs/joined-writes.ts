@@ -32,7 +32,7 @@ export class JoinedWrites {
   #frames: Buffer[] = [];
   #bytes = 0;
   /** Set while the client cannot receive more. */
-  #room: Promise<void> | undefined;
+  #drained: Promise<void> | undefined;
   /** `send` returns a promise if the client must receive what was sent before there is more. */
   constructor(send: (chunk: Buffer) => Promise<void> | undefined) {
     this.#send = send;
@@ -44,7 +44,7 @@ export class JoinedWrites {
     this.#frames.push(frame);
     this.#bytes += frame.length;
     if (this.#bytes >= joinedBytesMax) this.flush();
-    return this.#room;
+    return this.#drained;
   }
 
   /** Sends pending frames, ignoring backpressure. */
@@ -53,9 +53,9 @@ export class JoinedWrites {
     const chunk = join(this.#frames);
     this.#frames = [];
     this.#bytes = 0;
-    const room = this.#send(chunk)?.then(() => {
-      if (this.#room === room) this.#room = undefined;
+    const drained = this.#send(chunk)?.then(() => {
+      if (this.#drained === drained) this.#drained = undefined;
     });
-    this.#room = room;
+    this.#drained = drained;
   }
 }

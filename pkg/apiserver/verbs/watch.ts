@@ -51,8 +51,8 @@ export async function watch(target: Target): Promise<ApiResponse> {
       field: selection.field,
       signal: link.signal,
     })) {
-      const room = send(event);
-      if (room !== undefined) await room;
+      const drained = send(event);
+      if (drained !== undefined) await drained;
       if (link.signal.aborted) break;
     }
   } catch (err) {
