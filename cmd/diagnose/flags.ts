@@ -1,10 +1,26 @@
 import { OptionError } from '../../pkg/base/options.ts';
+import { severities, type Severity } from '../../pkg/diagnosis/model/severity.ts';
 import { Failure } from '../../pkg/kubectl/failure.ts';
 import { connectionFlags } from '../../pkg/kubectl/flags/flag-sets.ts';
 import { on, text } from '../../pkg/kubectl/flags/flag.ts';
 import { parseFlags, type Flags } from '../../pkg/kubectl/flags/flags.ts';
 
-const table = { ...connectionFlags, namespace: text('n'), 'all-namespaces': on('A'), output: text('o'), help: on('h') };
+const table = {
+  ...connectionFlags,
+  namespace: text('n'),
+  'all-namespaces': on('A'),
+  output: text('o'),
+  'fail-on': text(),
+  help: on('h'),
+};
+
+/** Returns the lowest severity that sets the exit code. Throws OptionError if the flag is invalid. */
+export function failingSeverity(flags: Flags): Severity {
+  const given = flags.text('fail-on', 'error');
+  const severity = severities.find((one) => one === given);
+  if (severity === undefined) throw new OptionError(`--fail-on: "${given}" must be error, warning or note`);
+  return severity;
+}
 
 /** Parses the arguments of `coxswain diagnose`. Throws OptionError if they are invalid. */
 export function parseArguments(argv: readonly string[]): Flags {

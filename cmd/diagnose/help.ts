@@ -1,11 +1,12 @@
 export const diagnoseDescription = `Explain why workloads, Services, Ingresses or nodes do not work. It reads any
 cluster through your kubeconfig, and changes nothing. The exit code is 0 without
-findings, 1 with findings, and 2 if the diagnosis could not run.`;
+errors, 1 with errors, and 2 if the diagnosis could not run.`;
 
 export const diagnoseFlags: readonly (readonly [string, string])[] = [
   ['-n, --namespace NAME', "Check one namespace (default: all, or the context's if that is forbidden)."],
   ['-A, --all-namespaces', 'Check all namespaces, and fail if that is forbidden.'],
   ['-o, --output FORMAT', 'Print as text or json.'],
+  ['--fail-on SEVERITY', 'Exit with 1 from this severity up: error (default), warning or note.'],
   ['--kubeconfig FILE', 'Read this file instead of $KUBECONFIG or ~/.kube/config.'],
   ['--context NAME', 'Use this context instead of the current one.'],
 ];

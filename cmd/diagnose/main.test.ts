@@ -71,7 +71,7 @@ test.each([
   expect(await run(flag)).toEqual({ code: 2, stdout: '', stderr: `diagnose: ${message}\n` });
 });
 
-test.each(['-o yaml', '-A -n a', 'pods', '--watch'])('rejects "%s"', (line) =>
+test.each(['-o yaml', '-A -n a', 'pods', '--watch', '--fail-on=info'])('rejects "%s"', (line) =>
   expect(run(...line.split(' '))).rejects.toThrow(OptionError),
 );
 

@@ -3,11 +3,12 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
 import { diagnoseCluster } from '../../pkg/diagnosis/client/diagnose-cluster.ts';
 import { diagnosisJson, escapeControls, formatDiagnosis } from '../../pkg/diagnosis/client/findings.ts';
+import { isAtLeast, type Severity } from '../../pkg/diagnosis/model/severity.ts';
 import type { Flags } from '../../pkg/kubectl/flags/flags.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
 import { withServerAddress } from '../what-if/connection-error.ts';
-import { parseArguments } from './flags.ts';
+import { failingSeverity, parseArguments } from './flags.ts';
 import { help } from './help.ts';
 
 const findingsCode = 1;
@@ -16,7 +17,7 @@ const failureCode = 2;
 /** These flags are repeated in the suggested commands. Credentials are not. */
 const clusterFlags = ['kubeconfig', 'context', 'cluster', 'user', 'server'];
 
-async function run(flags: Flags): Promise<number> {
+async function run(flags: Flags, threshold: Severity): Promise<number> {
   const clock = new SystemClock();
   const context = chooseContext(new KubeconfigFiles(flags.text('kubeconfig')), flags);
   const transport = new LazyTransport(() => context, clock);
@@ -32,7 +33,7 @@ async function run(flags: Flags): Promise<number> {
     });
     progress.end();
     process.stdout.write(flags.text('output') === 'json' ? diagnosisJson(diagnosis) : formatDiagnosis(diagnosis));
-    return diagnosis.findings.length > 0 ? findingsCode : 0;
+    return diagnosis.findings.some(({ severity }) => isAtLeast(severity, threshold)) ? findingsCode : 0;
   } catch (err) {
     throw withServerAddress(err, context.server, flags.has('server'));
   } finally {
@@ -47,7 +48,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     process.stdout.write(help);
     return;
   }
-  process.exitCode = await run(flags).catch((err: unknown) => {
+  process.exitCode = await run(flags, failingSeverity(flags)).catch((err: unknown) => {
     process.stderr.write(`${escapeControls(`diagnose: ${errorMessage(err).replace(/^error: /, '')}`)}\n`);
     return failureCode;
   });

@@ -1,4 +1,5 @@
 import { servicesFor, type Model, type ServiceView } from './model/model.ts';
+import { severities } from './model/severity.ts';
 import type { Workload } from './model/workloads.ts';
 import { autoscalerProblems } from './rules/autoscalers.ts';
 import { containerConfig } from './rules/container-config.ts';
@@ -17,6 +18,7 @@ import { probeFailure } from './rules/probes.ts';
 import { joined, text, type Context, type Problem, type WorkloadRule } from './rules/problem.ts';
 import { emptyDaemonSet, stalledRollout } from './rules/rollout.ts';
 import { groupByNamespace, missingHeadlessServices, serviceProblems } from './rules/services.ts';
+import { isSilenced } from './rules/silence.ts';
 import { terminatingObjects, terminatingPod } from './rules/terminating.ts';
 import { unschedulable } from './rules/unschedulable.ts';
 import { unboundClaims, unboundVolume } from './rules/volumes.ts';
@@ -86,8 +88,8 @@ function withImpact(
 
 export type DiagnosisOptions = Pick<Context, 'now'> & Partial<Pick<Context, 'graceMs' | 'unlisted' | 'isPartial'>>;
 
-/** Returns the problems of a cluster, with one entry per cause rather than per pod. */
-export function problemsOf(model: Model, options: DiagnosisOptions): readonly Problem[] {
+/** Returns all problems of a cluster, including silenced ones, with one entry per cause rather than per pod. */
+export function allProblemsOf(model: Model, options: DiagnosisOptions): readonly Problem[] {
   const context: Context = { ...model, graceMs: 60_000, unlisted: new Set(), isPartial: false, ...options };
   const namespaces = groupByNamespace(model);
   const knowsEndpoints = !context.unlisted.has('endpointslices.discovery.k8s.io');
@@ -106,5 +108,11 @@ export function problemsOf(model: Model, options: DiagnosisOptions): readonly Pr
     ...autoscalerProblems(context),
     ...nodeProblems(context),
   ];
-  return [...problems, ...warningEvents(context, problems)];
+  return [...problems, ...warningEvents(context, problems)].sort(
+    (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),
+  );
 }
+
+/** Returns the problems of a cluster that no annotation silences, the most severe first. */
+export const problemsOf = (model: Model, options: DiagnosisOptions): readonly Problem[] =>
+  allProblemsOf(model, options).filter((problem) => !isSilenced(problem, model.cluster));

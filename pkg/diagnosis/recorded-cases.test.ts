@@ -98,7 +98,8 @@ test('the suggested commands select the same cluster', async () => {
 
 test('escapes control characters from the cluster', () => {
   const hostile = 'a\u001b[2J\r\u009b\u202e\n  Fix:          rm';
-  const finding = {
+  const finding: Finding = {
+    severity: 'error',
     reason: 'X',
     object: 'pods/a',
     container: 'a',

@@ -5,10 +5,11 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { partsOf } from '../../recording/history/change.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { modelOf } from '../model/model.ts';
-import { problemsOf, type Problem } from '../problems.ts';
+import { allProblemsOf, type Problem } from '../problems.ts';
 import { withFlags } from '../rules/kubectl-command.ts';
 import { logHint } from '../rules/log-hint.ts';
 import { joined } from '../rules/problem.ts';
+import { isSilenced } from '../rules/silence.ts';
 import type { Diagnosis, Finding } from './findings.ts';
 import { ClusterReader } from './read-cluster.ts';
 
@@ -49,6 +50,7 @@ async function logOf(
 function findingOf(problem: Problem, log: Finding['log'], { kubectlFlags = {} }: DiagnoseRequest): Finding {
   const { resource, namespace, name } = partsOf(problem.workload);
   return {
+    severity: problem.severity,
     reason: problem.reason,
     object: `${resource}/${name}`,
     namespace: namespace || undefined,
@@ -82,16 +84,17 @@ async function diagnoseScope(
   };
   const model = modelOf(cluster);
   const { graceMs } = request;
-  const problems = problemsOf(model, { ...known, ...(graceMs !== undefined && { graceMs }) }).filter(({ workload }) =>
+  const all = allProblemsOf(model, { ...known, ...(graceMs !== undefined && { graceMs }) }).filter(({ workload }) =>
     isInScope(workload),
   );
+  const problems = all.filter((problem) => !isSilenced(problem, cluster));
   const logs = new Map<Problem, Finding['log']>();
   const withLog = problems.filter(({ container }) => container !== undefined).slice(0, logsMax);
   for (let start = 0; start < withLog.length; start += logBatchSize)
     await Promise.all(
       withLog.slice(start, start + logBatchSize).map(async (one) => logs.set(one, await logOf(reader, cluster, one))),
     );
-  const affected = new Set(problems.map(({ workload }) => workload));
+  const affected = new Set(all.map(({ workload }) => workload));
   const pending = model.workloads
     .filter(({ id }) => isInScope(id) && !affected.has(id))
     .flatMap(({ pods }) =>
@@ -102,6 +105,7 @@ async function diagnoseScope(
     findings: problems.map((problem) => findingOf(problem, logs.get(problem), request)),
     unchecked: [...known.unlisted],
     pendingPods: pending.length,
+    silenced: all.length - problems.length,
   };
 }
 

@@ -1,5 +1,9 @@
+import { severities, type Severity } from '../model/severity.ts';
+
 /** One cause of a failure in a cluster. */
 export interface Finding {
+  /** An `error` does not work, a `warning` is probably a mistake, and a `note` is usually intended. */
+  readonly severity: Severity;
   /** The Kubernetes term for the problem, such as `CrashLoopBackOff`. */
   readonly reason: string;
   /** The affected object, such as `deployments.apps/web`. */
@@ -34,6 +38,8 @@ export interface Diagnosis {
   readonly unchecked: readonly string[];
   /** The number of pods that are starting or terminating, and not yet overdue. */
   readonly pendingPods: number;
+  /** The number of findings that an annotation silences. */
+  readonly silenced?: number;
 }
 
 const unicodeEscape = (character: string): string =>
@@ -60,6 +66,7 @@ function formatFinding(finding: Finding): string {
   const heading = `${object}${namespace === undefined ? '' : ` (namespace ${namespace})`}: ${summary}`;
   return [
     heading.replaceAll('\n', ' '),
+    ...field('Severity', finding.severity),
     ...field('Details', finding.explanation),
     ...field('Pod', finding.pod),
     ...field('Message', finding.message),
@@ -73,12 +80,15 @@ function formatFinding(finding: Finding): string {
 const count = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? '' : 's'}`;
 
 /** Formats a diagnosis as `coxswain diagnose` prints it. */
-export function formatDiagnosis({ namespace, findings, unchecked, pendingPods }: Diagnosis): string {
+export function formatDiagnosis({ namespace, findings, unchecked, pendingPods, silenced = 0 }: Diagnosis): string {
   const scope = namespace === undefined ? 'the cluster' : `namespace ${namespace}`;
+  const counts = severities.flatMap((severity) => {
+    const { length } = findings.filter((finding) => finding.severity === severity);
+    return length === 0 ? [] : [count(length, severity)];
+  });
   const footer = [
-    findings.length === 0
-      ? `No problems found in ${scope}.`
-      : `Found ${count(findings.length, 'problem')} in ${scope}.`,
+    findings.length === 0 ? `No problems found in ${scope}.` : `Found ${counts.join(', ')} in ${scope}.`,
+    ...(silenced === 0 ? [] : [`Silenced by annotations: ${count(silenced, 'finding')}.`]),
     ...(pendingPods === 0
       ? []
       : [`Still starting or terminating: ${count(pendingPods, 'pod')}. Check again in a minute.`]),

@@ -113,6 +113,7 @@ function jobProblem(workload: Workload, [id, job]: JobEntry): Problem | undefine
     return {
       ...common,
       ...summary('No pods', `Job ${name} has parallelism 0`, `${name} 잡의 parallelism 값이 0입니다`),
+      severity: 'note',
       reasoning: text(
         'It creates no pods until `parallelism` is raised.',
         '`parallelism` 값을 높여야 파드가 만들어집니다.',

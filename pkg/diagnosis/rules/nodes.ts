@@ -84,6 +84,7 @@ function cordoned(node: NodeView, context: Context): Problem | undefined {
     return {
       ...nodeFields('cordon', node),
       ...summary('SchedulingDisabled', 'the node is cordoned', '노드가 cordon 상태입니다'),
+      severity: 'note',
       reasoning: text(
         'No new pods are scheduled on it. Uncordon it when maintenance is complete.',
         '새 파드가 스케줄링되지 않습니다. 유지 보수가 끝났다면 uncordon 하세요.',

@@ -2,6 +2,7 @@ import { podCondition } from '../../api/pod.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { Text } from '../model/language.ts';
 import type { Model } from '../model/model.ts';
+import type { Severity } from '../model/severity.ts';
 import type { Workload } from '../model/workloads.ts';
 
 /** One root cause, regardless of how many pods it affects. Commands are built by `kubectlCommand`. */
@@ -18,6 +19,7 @@ export interface Problem {
   readonly previousLog?: boolean;
   /** The Kubernetes term for the problem, such as CrashLoopBackOff. */
   readonly reason: string;
+  readonly severity: Severity;
   /** The reason followed by a short explanation, without backticks or a final period. */
   readonly sentence: Text;
   /** The details and the impact. */
@@ -37,7 +39,7 @@ export interface Problem {
 }
 
 /** The part of a problem that explains it. */
-export type Explanation = Pick<Problem, 'reason' | 'sentence' | 'reasoning' | 'command' | 'suggestion'>;
+export type Explanation = Pick<Problem, 'reason' | 'severity' | 'sentence' | 'reasoning' | 'command' | 'suggestion'>;
 
 /** The input of every rule. */
 export interface Context extends Model {
@@ -56,11 +58,13 @@ export type WorkloadRule = (workload: Workload, context: Context) => Problem | u
 
 export type PodOfWorkload = Workload['pods'][number];
 
-export const text = (en: string, ko: string): Text => ({ en, ko });
+/** A text without a Korean translation is shown in English. */
+export const text = (en: string, ko = en): Text => ({ en, ko });
 
-/** Returns a problem's reason and sentence. The reason is not translated, because kubectl prints it in English. */
-export const summary = (reason: string, en: string, ko: string): Pick<Problem, 'reason' | 'sentence'> => ({
+/** Returns an error's reason and sentence. The reason is not translated, because kubectl prints it in English. */
+export const summary = (reason: string, en: string, ko = en): Pick<Problem, 'reason' | 'severity' | 'sentence'> => ({
   reason,
+  severity: 'error',
   sentence: text(`${reason}: ${en}`, `${reason}: ${ko}`),
 });
 

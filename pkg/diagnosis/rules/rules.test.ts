@@ -118,6 +118,16 @@ test('a healthy cluster has no problems', () => {
   expect(problemsOf(modelOf(new ClusterState()))).toEqual([]);
 });
 
+test.each([
+  ['*', 0],
+  ['OOMKilled, imagepullbackoff', 0],
+  ['OOMKilled', 1],
+])('the annotation "%s" on a namespace leaves %d problems', (value, count) => {
+  const annotations = { 'coxswain.io/diagnose-ignore': value };
+  const others = { 'namespaces//default': stored('Namespace', 'default', {}, { annotations }) };
+  expect(problemsOf(modelOf(clusterOf({ pod: waits('ErrImagePull', ''), others })))).toHaveLength(count);
+});
+
 describe('image pulls', () => {
   test.each([
     ['manifest for nginx:1 not found: manifest unknown', 'image nginx:1 was not found'],

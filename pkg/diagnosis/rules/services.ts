@@ -103,6 +103,7 @@ function scaledToZero(view: ServiceView, workloads: readonly Workload[]): Proble
       `the workload of Service ${name} has 0 replicas`,
       `${name} 서비스의 워크로드는 레플리카가 0개입니다`,
     ),
+    severity: 'note',
     reasoning: text(
       `Connections are refused until \`${workload.name}\` is scaled up.`,
       `\`${workload.name}\` 레플리카를 늘릴 때까지 연결이 거부됩니다.`,

@@ -90,6 +90,7 @@ function eventProblem(event: StoredEvent, id: ObjectId, workload: ObjectId): Pro
     ...(id.startsWith('pods/') && { pod: id, container: /\{(.+)\}$/.exec(fieldPath)?.[1] }),
     evidence: [id],
     ...summary(reason, `Warning event for ${kind} ${name}`, `${kind} ${name}의 Warning 이벤트`),
+    severity: 'warning',
     reasoning: text(
       `It was last reported within ten minutes. Occurrences: ${count}.`,
       `최근 10분 안에 보고되었습니다. 발생 횟수: ${count}.`,
