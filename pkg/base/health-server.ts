@@ -9,6 +9,7 @@ import { createServer as createTls } from 'node:https';
 import { HealthMetrics } from './health-metrics.ts';
 import { httpDate } from './http-date.ts';
 import { endInChunks, endStalledClients, httpLimits } from './http-limits.ts';
+import { serveInOrder } from './http-order.ts';
 import type { Runnable } from './lifecycle.ts';
 import type { MetricsPage, Registry } from './registry.ts';
 import { aborted } from './signals.ts';
@@ -67,6 +68,7 @@ export class HealthServer implements Runnable {
       tls === undefined
         ? createPlain(kept, listener)
         : createTls({ ...kept, ...tls, requestCert: admission !== undefined, rejectUnauthorized: false }, listener);
+    serveInOrder(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);

@@ -4,6 +4,7 @@ import { text } from 'node:stream/consumers';
 import type { OutgoingRequest, Upgraded } from '../apiserver/contracts/outgoing.ts';
 import { SystemClock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
+import { serveInOrder } from '../base/http-order.ts';
 import type { SimulatedNodes } from './simulator/simulated-nodes.ts';
 import type { Input } from './simulator/process.ts';
 import { runSession, parseSessionRequest, type SessionStreams } from './simulator/run-session.ts';
@@ -98,6 +99,7 @@ function forwardPorts(socket: Duplex, path: string, nodes: SimulatedNodes): void
     const server = createServer(
       (request, response) => void serveClient(request, response, { port, namespace, name }, nodes),
     );
+    serveInOrder(server);
     server.emit('connection', data);
   });
 }

@@ -1,6 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { errorMessage } from '../base/errors.ts';
 import { endStalledClients, httpLimits } from '../base/http-limits.ts';
+import { serveInOrder } from '../base/http-order.ts';
 import type { Logger } from '../base/log.ts';
 
 /** The number of backends that a Service has on this node. */
@@ -44,6 +45,7 @@ export class HealthPorts {
 
   async #listen(port: number, state: LocalBackends, addresses: readonly string[]): Promise<void> {
     const servers = addresses.map(() => createServer(httpLimits, (_, response) => this.#respond(port, response)));
+    servers.forEach(serveInOrder);
     servers.forEach(endStalledClients);
     try {
       await Promise.all(

@@ -13,6 +13,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted, Cancellation } from '../../base/signals.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { latestResponse, serveInOrder } from '../../base/http-order.ts';
 import type { Random } from '../../base/random.ts';
 import { FrameWriter } from '../../transport/http2/frames.ts';
 import { exchangeOn } from '../../transport/http2/http-exchange.ts';
@@ -119,8 +120,6 @@ export class Listener implements Runnable {
   #unread: ServingCertificates | undefined;
   #idle: () => void = () => undefined;
   readonly #certificates = new WeakMap<object, X509Certificate | undefined>();
-  /** By HTTP/1.1 connection. */
-  readonly #latest = new WeakMap<object, { readonly request: IncomingMessage; readonly response: ServerResponse }>();
   readonly #open = new TransientMap<number, Cancellation>();
   #lastNumber = 0;
   readonly #sockets = new Set<Duplex>();
@@ -194,10 +193,13 @@ export class Listener implements Runnable {
       // Must run before Node's listener, which starts the handshake.
       server.prependOnceListener('connection', () => this.#readCertificates(server));
     }
+    // By default, Node silently drops the headers after the first 1,000, such as groups to impersonate.
+    server.maxHeadersCount = 0;
+    serveInOrder(server);
     endStalledClients(server);
     if (this.#options.keepsProcess === false) server.on('connection', (socket: Socket) => socket.unref());
-    // Node's built-in listener treats every connection as HTTP/1.1.
-    const [serveHttp1] = server.listeners('secureConnection') as ((socket: TLSSocket) => void)[];
+    // The listeners so far treat every connection as HTTP/1.1.
+    const http1Listeners = server.listeners('secureConnection') as ((socket: TLSSocket) => void)[];
     server.removeAllListeners('secureConnection');
     server.on('secureConnection', (socket: TLSSocket) => {
       this.#sockets.add(socket);
@@ -206,10 +208,9 @@ export class Listener implements Runnable {
       // Read here and not with the first request: by then the socket may be closed.
       this.#certificates.set(socket, certificateOf(socket));
       if (socket.alpnProtocol === 'h2') this.#serveHttp2(socket);
-      else serveHttp1?.call(server, socket);
+      else for (const listener of http1Listeners) listener.call(server, socket);
     });
     server.on('request', (request, response) => {
-      this.#latest.set(request.socket, { request, response });
       void this.#take(request, response, request.socket)?.then(() => this.#countResponse(response, request.socket));
     });
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -231,8 +232,8 @@ export class Listener implements Runnable {
    * body without its length, so the body looks like the next request.
    */
   #rejectRest(err: Error & { readonly code?: string }, socket: Duplex): void {
-    const { request, response } = this.#latest.get(socket) ?? {};
-    if (request?.complete !== true || response === undefined || response.closed) {
+    const response = latestResponse(socket);
+    if (response?.req.complete !== true) {
       respondToMalformed(err, socket);
       return;
     }

@@ -2,6 +2,7 @@ import { createHash, randomUUID, type Hash } from 'node:crypto';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import path from 'node:path';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
 import { blobFile, isDigest, manifestBytesMax } from './oci.ts';
@@ -69,7 +70,7 @@ export class LocalRegistry implements Runnable {
     for (const directory of [this.#uploadsDirectory, this.#images.blobs]) await mkdir(directory, { recursive: true });
     const listener = registryListener((request, response) => this.#handle(request, response));
     // A large layer takes longer than the default allows for a request.
-    await serveUntil(createServer({ requestTimeout: 0 }, listener), this.#place, signal);
+    await serveUntil(serveInOrder(createServer({ requestTimeout: 0 }, listener)), this.#place, signal);
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {

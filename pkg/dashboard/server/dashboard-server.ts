@@ -3,6 +3,7 @@ import type { Server as SocketServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { contextPath, type KubeContext } from '../model/kube-context.ts';
@@ -57,6 +58,7 @@ export class DashboardServer implements Runnable {
       });
     });
     const upgraded = this.#acceptUpgrades(server);
+    serveInOrder(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen(this.#options.socket, resolve);

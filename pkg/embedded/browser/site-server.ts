@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { Server as SocketServer } from 'node:net';
 import path from 'node:path';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 
@@ -45,6 +46,7 @@ export class SiteServer implements Runnable {
     const server = createServer(httpLimits, (request, response) => {
       this.#serve(request, response).catch(() => response.destroy());
     });
+    serveInOrder(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject).listen(this.#socket, resolve);

@@ -5,6 +5,7 @@ import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
@@ -50,6 +51,7 @@ export class ClientPort {
     this.#options = options;
     // A gateway watch may keep its request open for days.
     this.#http = createHttp({ ...httpLimits, requestTimeout: 0 }, options.http);
+    serveInOrder(this.#http);
     endStalledClients(this.#http);
     // Node checks header timeouts only on listening servers, and this one receives its connections from `#server`.
     this.#http.emit('listening');

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';
@@ -23,6 +24,7 @@ const hopByHopHeaders = new Set([
 export async function serveApi(transport: LazyTransport, options: ProxyOptions, signal: AbortSignal): Promise<void> {
   transport.checkConfig();
   const server = createServer((request, response) => proxyRequest(transport, options, request, response));
+  serveInOrder(server);
   server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) =>
     proxyUpgrade(transport, options, request, socket, head),
   );

@@ -8,6 +8,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { idleConnectionMs } from '../../base/health-server.ts';
 import { httpDate } from '../../base/http-date.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { TlsLimits } from '../../base/tls-limits.ts';
@@ -127,6 +128,7 @@ export class KubeletServer implements Runnable {
       ...httpLimits,
       keepAliveTimeout: idleConnectionMs,
     });
+    serveInOrder(server);
     endStalledClients(server);
     const open = new Set<Duplex>();
     server.on('connection', (socket: Duplex) => {

@@ -1,6 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { errorMessage } from '../../base/errors.ts';
 import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusView } from './status-endpoints.ts';
@@ -21,6 +22,7 @@ export class ReadOnlyServer implements Runnable {
     const server = createServer(httpLimits, (request, response) => {
       void this.#respond(request, response);
     });
+    serveInOrder(server);
     endStalledClients(server);
     await new Promise<void>((resolve, reject) => {
       server.once('error', reject);

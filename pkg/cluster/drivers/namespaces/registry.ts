@@ -1,4 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { ImageCatalog } from '../../images/image-catalog.ts';
 import type { PushedImages } from '../../images/pushed-images.ts';
@@ -116,6 +117,7 @@ export class LayoutRegistry implements Runnable {
 
   run(signal: AbortSignal): Promise<void> {
     const server = createServer(registryListener((request, response) => this.#images.handle(request, response)));
+    serveInOrder(server);
     return serveUntil(server, this.#place, signal);
   }
 }

@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
+import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
@@ -137,6 +138,7 @@ export class Uplink implements Runnable {
     const { socket, config, env } = this.#options;
     const routes = new UplinkRoutes(this.#options, await hostCaBundle(env, config.network.caFiles));
     const server = createServer(registryListener((request, response) => routes.handle(request, response)));
+    serveInOrder(server);
     server.on('connect', (request: IncomingMessage, client: Duplex, head: Buffer) =>
       routes.connect(request, client, head),
     );

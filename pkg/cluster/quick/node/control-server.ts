@@ -5,6 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 import { create } from 'tar';
 import { errorMessage } from '../../../base/errors.ts';
+import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
@@ -80,6 +81,7 @@ export class ControlServer implements Runnable {
       },
       (request, response) => void this.#respond(request, response),
     );
+    serveInOrder(server);
     // An image upload can take arbitrarily long.
     server.requestTimeout = 0;
     // A killed process leaves its socket behind.

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock, Timer } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { aborted } from '../../../base/signals.ts';
@@ -67,6 +68,7 @@ export class StreamingServer implements Runnable {
       response.writeHead(400, { 'content-type': 'text/plain' });
       response.end('this address serves exec, attach and port-forward: an upgrade to SPDY or WebSocket is required\n');
     });
+    serveInOrder(server);
     const open = new Set<Duplex>();
     server.on('upgrade', (request, socket: Duplex, head) => {
       open.add(socket);
