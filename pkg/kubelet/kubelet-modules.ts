@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { savedAtFile } from '../base/restored-node.ts';
 import { isNotFound } from '../base/errors.ts';
@@ -363,21 +363,33 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
     rules,
     devices: devices.ofPods,
     resizer: new PodResizer({ cri, cgroups, cache, rules }),
-    security: { seccompRoot: path.join(rootDir, 'seccomp'), seccompDefault: settings.seccompDefault },
+    security: {
+      seccompRoot: path.join(rootDir, 'seccomp'),
+      seccompDefault: settings.seccompDefault,
+      hostMaskedPaths: thermalThrottlePaths(),
+    },
     restartDelayMsMax: settings.restartDelayMsMax,
     dns: () => ({
       servers: settings.clusterDns,
       domain: settings.clusterDomain,
-      node: parseResolvConf(readOrEmpty(settings.resolvConf)),
+      node: settings.resolvConf === '' ? undefined : parseResolvConf(readOrEmpty(settings.resolvConf)),
     }),
     nodeHosts: () => readOrEmpty('/etc/hosts'),
   });
 }
 
+/** These counters would let a container observe the load of others. */
+function thermalThrottlePaths(): readonly string[] {
+  const cpus = '/sys/devices/system/cpu';
+  return (existsSync(cpus) ? readdirSync(cpus) : [])
+    .map((name) => path.join(cpus, name, 'thermal_throttle'))
+    .filter((directory) => existsSync(directory));
+}
+
 /** Throws if the file exists but cannot be read, because a pod would otherwise keep an empty copy for its lifetime. */
 function readOrEmpty(file: string): string {
   try {
-    return file === '' ? '' : readFileSync(file, 'utf8');
+    return readFileSync(file, 'utf8');
   } catch (err) {
     if (isNotFound(err)) return '';
     throw err;

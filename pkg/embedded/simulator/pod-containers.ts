@@ -178,9 +178,9 @@ export class PodContainers {
     timer.cancel();
   }
 
-  /** Removes all exited containers. */
-  forgetEnded(): void {
-    this.#records = this.#records.filter(({ simulated }) => simulated !== undefined);
+  /** Removes all instances of these containers, which must have exited. */
+  remove(names: readonly string[]): void {
+    this.#records = this.#records.filter(({ status }) => !names.includes(status.name));
   }
 
   killAll(): void {

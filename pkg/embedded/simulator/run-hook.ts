@@ -1,5 +1,7 @@
 import { sleep } from '../../base/clock.ts';
 import type { Container, LifecycleHandler } from '../../generated/types/core-v1.ts';
+import { resolvePort } from '../../kubelet/probes/http-probe.ts';
+import { HookCommandError } from '../../kubelet/runtime/hooks.ts';
 import type { NodeContext } from './node-context.ts';
 import type { PodContainers } from './pod-containers.ts';
 import { noInput } from './process.ts';
@@ -20,22 +22,24 @@ export async function runHook(
   if (hook.sleep !== undefined) return sleep(node.clock, Number(hook.sleep.seconds) * 1000, { signal });
   if (hook.exec !== undefined) {
     const argv = hook.exec.command ?? [];
-    let output = '';
-    const take = (text: string): void => void (output += text);
-    const code = await containers.byId(id)?.exec(argv, { input: noInput, out: take, err: take });
-    if (code !== 0) throw new Error(`command '${argv.join(' ')}' exited with ${code ?? 137}: ${output}`);
+    let [stdout, stderr] = ['', ''];
+    const streams = {
+      input: noInput,
+      out: (text: string) => void (stdout += text),
+      err: (text: string) => void (stderr += text),
+    };
+    const code = await containers.byId(id)?.exec(argv, streams);
+    if (code !== 0) throw new HookCommandError(argv, code ?? 137, stdout, stderr);
     return;
   }
   if (hook.httpGet === undefined)
     throw new Error('invalid handler: tcpSocket is not supported in lifecycle hooks; use exec, httpGet or sleep');
-  const { port, path = '/' } = hook.httpGet;
-  const number = /^\d+$/.test(String(port))
-    ? Number(port)
-    : container.ports?.find(({ name }) => name === port)?.containerPort;
-  const serve = containers.handler(number ?? 0);
-  const url = `http://${containers.ip}:${String(port)}${path}`;
+  const { path = '/' } = hook.httpGet;
+  const port = resolvePort(hook.httpGet.port, container.ports);
+  const serve = containers.handler(port);
+  const url = `http://${containers.ip}:${port}${path}`;
   if (serve === undefined)
-    throw new Error(`Get "${url}": dial tcp ${containers.ip}:${String(port)}: connect: connection refused`);
+    throw new Error(`Get "${url}": dial tcp ${containers.ip}:${port}: connect: connection refused`);
   await serve({
     method: 'GET',
     path,

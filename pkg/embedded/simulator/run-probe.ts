@@ -1,10 +1,9 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { Container, Probe } from '../../generated/types/core-v1.ts';
-import { expand } from '../../kubelet/pod/expand.ts';
-import type { ProbeResult } from '../../kubelet/probes/http-probe.ts';
-import type { ProbeTarget } from '../../kubelet/probes/run-probe.ts';
+import type { Probe } from '../../generated/types/core-v1.ts';
+import { type ProbeResult, resolvePort } from '../../kubelet/probes/http-probe.ts';
+import { probeCommand, type ProbeTarget } from '../../kubelet/probes/run-probe.ts';
 import type { SimulatedContainer } from './simulated-container.ts';
 import type { SimulatedResponse, HttpHandler } from './http.ts';
 import { noInput } from './process.ts';
@@ -41,8 +40,7 @@ async function execProbe(
 ): Promise<ProbeResult> {
   const simulated = context.container(containerId);
   if (simulated === undefined) return { outcome: 'unknown', output: 'container is not running' };
-  const values = new Map((container.env ?? []).map(({ name, value = '' }) => [name, value]));
-  const argv = (probe.exec?.command ?? []).map((word) => expand(word, values));
+  const argv = probeCommand(container, probe.exec?.command ?? []);
   let output = '';
   const take = (text: string): void => void (output += text);
   const run = simulated
@@ -52,14 +50,10 @@ async function execProbe(
   return inTime(run, context, probe, { outcome: 'failure', output: late });
 }
 
-const portOf = (port: number | string, { ports = [] }: Container): number | undefined =>
-  /^\d+$/.test(String(port)) ? Number(port) : ports.find(({ name }) => name === port)?.containerPort;
-
 async function portProbe(context: ProbeContext, probe: Probe, { container, podIp }: ProbeTarget): Promise<ProbeResult> {
   const action = probe.httpGet ?? probe.tcpSocket ?? probe.grpc;
   if (action === undefined) return { outcome: 'unknown', output: `missing probe handler for ${container.name}` };
-  const port = portOf(action.port, container);
-  if (port === undefined) return { outcome: 'unknown', output: `couldn't find port: ${String(action.port)}` };
+  const port = resolvePort(action.port, container.ports);
   const host = ('host' in action ? action.host : undefined) ?? podIp;
   const handler = context.handler(host, port) ?? 'none';
   const refused = `dial tcp ${host}:${port}: connect: connection refused`;

@@ -1,22 +1,28 @@
 import { formatTime } from '../../api/meta/time.ts';
-import { isSidecar, isPodTerminal } from '../../api/pod.ts';
+import { isPodTerminal } from '../../api/pod.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Container, Pod, PodCondition, PodStatus } from '../../generated/types/core-v1.ts';
 import { observedGeneration, podUid } from '../../kubelet/contracts/labels.ts';
 import { ImageError } from '../../kubelet/images/image-puller.ts';
-import { computeActions, type ContainerKill, type PodActions } from '../../kubelet/pod/actions.ts';
+import { computeActions, type PodActions } from '../../kubelet/pod/actions.ts';
 import { withForeignConditions } from '../../kubelet/pod/conditions.ts';
+import { ContainerHistory } from '../../kubelet/pod/container-history.ts';
+import { type ContainerKill, probeGraceSeconds } from '../../kubelet/pod/container-kill.ts';
+import type { WaitingReason } from '../../kubelet/pod/container-status.ts';
 import { CrashBackoff } from '../../kubelet/pod/crash-backoff.ts';
-import type { PodTermination } from '../../kubelet/pod/termination.ts';
+import { withSourceAnnotations } from '../../kubelet/pod/source-annotations.ts';
+import { stopInOrder } from '../../kubelet/pod/stop-order.ts';
+import { deadlineExceeded, type PodTermination } from '../../kubelet/pod/termination.ts';
 import { type PodAmounts, podAmountsOf as amountsOf } from '../../kubelet/pod/allocated-resources.ts';
 import {
-  latestContainer,
+  type PodRuntimeState,
   runningContainers,
   type RuntimeContainer,
   sameStates,
 } from '../../kubelet/pod/runtime-state.ts';
-import { podStatus, type WaitingReason } from '../../kubelet/pod/status.ts';
+import { podStatus } from '../../kubelet/pod/status.ts';
 import type { KnownContainer } from '../../kubelet/probes/prober.ts';
+import { assertNoBackoff } from '../../kubelet/runtime/assert-no-backoff.ts';
 import { StartError } from '../../kubelet/runtime/start-error.ts';
 import { adoptContainers } from './adopt-containers.ts';
 import type { Volume } from './files.ts';
@@ -31,6 +37,8 @@ const resizeRetryMs = 10_000;
 /** The interval at which ConfigMap and Secret volumes are refreshed. */
 const refreshMs = 60_000;
 const graceSecondsDefault = 30;
+/** The minimum time between the stop signal and SIGKILL. */
+const stopMsMin = 2_000;
 
 /** A pod is `syncing` until termination starts, `ending` until its containers have exited, and then `ended`. */
 type Stage = 'syncing' | 'ending' | 'ended';
@@ -42,7 +50,7 @@ export class SimulatedPod {
   readonly #node: NodeContext;
   readonly #volumes = new Map<string, Volume>();
   readonly #waiting = new Map<string, WaitingReason>();
-  readonly #restarts = new Map<string, number>();
+  readonly #history = new ContainerHistory(undefined);
   readonly #backoff = new CrashBackoff();
   /** Aborts when termination starts, which cancels image pulls and hooks. */
   readonly #ending = new AbortController();
@@ -56,14 +64,14 @@ export class SimulatedPod {
   /** Resolves when the first sync has adopted the restored containers, or has failed. */
   readonly firstStep = new Promise<void>((resolve) => (this.#resolveFirstStep = resolve));
   constructor(pod: Pod, ip: string, node: NodeContext) {
-    this.pod = pod;
+    this.pod = withSourceAnnotations(pod, undefined, node.clock.nowMs());
     this.#node = node;
     const { clock, random, enqueue } = node;
     this.containers = new PodContainers(pod, ip, { clock, random, onChange: () => enqueue(podUid(pod)) });
   }
 
   update(pod: Pod): void {
-    this.pod = pod;
+    this.pod = withSourceAnnotations(pod, this.pod, this.#node.clock.nowMs());
     if (pod.metadata.deletionTimestamp !== undefined) this.#ending.abort(new Error('pod is terminating'));
   }
 
@@ -83,6 +91,7 @@ export class SimulatedPod {
       const sources = { ...this.#node, facts: this.#node.facts([this.containers.ip]) };
       await fillVolumes(this.pod, this.#volumes, sources);
       if (!this.#isAdopted) await adoptContainers(this.pod, this.containers, this.#volumes, this.#node);
+      if (!this.#isAdopted) this.#history.noteRestartCounts(this.pod.status);
       this.#isAdopted = true;
       this.#resolveFirstStep();
     } catch (err) {
@@ -102,9 +111,8 @@ export class SimulatedPod {
 
   #shouldTerminate(): boolean {
     if (this.#deadlineMs() <= 0 && this.#failure === undefined) {
-      const message = 'Pod was active on the node longer than the specified deadline';
-      this.#failure = { reason: 'DeadlineExceeded', message };
-      this.#node.events.pod(this.pod, 'Normal', 'DeadlineExceeded', message);
+      this.#failure = deadlineExceeded;
+      this.#node.events.pod(this.pod, 'Normal', deadlineExceeded.reason, deadlineExceeded.message);
     }
     const { phase } = this.#status ?? {};
     const isOver = phase === 'Succeeded' || phase === 'Failed';
@@ -124,18 +132,19 @@ export class SimulatedPod {
 
   async #sync(): Promise<number> {
     const { pod, containers } = this;
-    const actions = computeActions(pod, containers.state, this.#node.prober, this.#held);
-    if (actions.restartAll !== undefined) return this.#restartAll(actions.restartAll);
+    const before = containers.state;
+    const actions = computeActions(pod, before, this.#node.prober, this.#held);
+    if (actions.restartAll !== undefined) return this.#restartAll();
     const again = new Set([...actions.initToStart, ...actions.containersToStart].map(({ name }) => name));
-    await Promise.all(actions.containersToKill.map((kill) => this.#kill(kill, again.has(kill.container.name))));
     if (actions.killPod) await this.#stopAll();
+    else await Promise.all(actions.containersToKill.map((kill) => this.#kill(kill, again.has(kill.container.name))));
     if (actions.createSandbox) {
       containers.openSandbox(actions.attempt);
       this.#report();
     }
     const retries = [this.#resize(actions)];
     for (const container of [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart])
-      retries.push(await this.#start(container));
+      retries.push(await this.#start(container, before));
     return Math.min(...retries);
   }
 
@@ -165,15 +174,14 @@ export class SimulatedPod {
   }
 
   /** Starts a container, and returns the retry delay: Infinity on success. */
-  async #start(container: Container): Promise<number> {
+  async #start(container: Container, before: PodRuntimeState): Promise<number> {
     const { pod, containers } = this;
     const [node, signal] = [this.#node, this.#ending.signal];
     signal.throwIfAborted();
-    const last = latestContainer(containers.state, container.name);
-    const restartCount = last === undefined ? (this.#restarts.get(container.name) ?? 0) : last.restartCount + 1;
+    const restartCount = this.#history.nextRestartCount(container.name);
     try {
-      const inputs = { pod, containers, node, signal, volumes: this.#volumes, backoff: this.#backoff, restartCount };
-      await startContainer(container, inputs);
+      assertNoBackoff(pod, container, before, { ...node, backoff: this.#backoff });
+      await startContainer(container, { pod, containers, node, signal, volumes: this.#volumes, restartCount });
       this.#waiting.delete(container.name);
       return Infinity;
     } catch (err) {
@@ -185,11 +193,9 @@ export class SimulatedPod {
     }
   }
 
-  async #kill({ container, message, cause }: ContainerKill, isReplaced: boolean): Promise<void> {
-    if (isReplaced) this.containers.replace(container.id);
-    const spec = this.pod.spec.containers.find(({ name }) => name === container.name);
-    const probe = cause === 'liveness' ? spec?.livenessProbe : cause === 'startup' ? spec?.startupProbe : undefined;
-    await this.#stop(container, message, probe?.terminationGracePeriodSeconds);
+  async #kill(kill: ContainerKill, isReplaced: boolean): Promise<void> {
+    if (isReplaced) this.containers.replace(kill.container.id);
+    await this.#stop(kill.container, kill.message, probeGraceSeconds(this.pod, kill));
   }
 
   /** Runs the preStop hook and then sends the stop signal, both within the grace period. */
@@ -227,32 +233,25 @@ export class SimulatedPod {
     }
     await turn;
     timer.cancel();
-    const leftMs = Math.max(0, deadlineMs - clock.monotonicMs());
+    const leftMs = Math.max(stopMsMin, deadlineMs - clock.monotonicMs());
     await containers.stop(container.id, leftMs, stopSignal.replace(/^SIG/, ''));
   }
 
   /** Stops the main containers first, and then the sidecars in reverse order. */
   async #stopAll(): Promise<void> {
-    const running = runningContainers(this.containers.state);
-    const sidecars = (this.pod.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
-    const exits: Promise<void>[] = [];
-    const stop = (some: readonly RuntimeContainer[]): void => {
-      const turn = Promise.all(exits);
-      exits.push(...some.map((one) => this.#stop(one, `Stopping container ${one.name}`, undefined, turn)));
-    };
-    stop(running.filter(({ name }) => !sidecars.includes(name)));
-    for (const name of [...sidecars].reverse()) stop(running.filter((one) => one.name === name));
-    await Promise.all(exits);
+    await stopInOrder(this.pod, runningContainers(this.containers.state), (one, turn) =>
+      this.#stop(one, `Stopping container ${one.name}`, undefined, turn),
+    );
   }
 
-  /** Restarts all containers in the same sandbox, starting with the init containers. */
-  async #restartAll(cause: RuntimeContainer): Promise<number> {
-    const message = `Container ${cause.name} exited with code ${cause.exitCode}: all containers will be restarted`;
-    this.#node.events.pod(this.pod, 'Normal', 'RestartAllContainers', message);
-    await this.#stopAll();
-    for (const { name } of [...(this.pod.spec.initContainers ?? []), ...this.pod.spec.containers])
-      this.#restarts.set(name, (latestContainer(this.containers.state, name)?.restartCount ?? -1) + 1);
-    this.containers.forgetEnded();
+  /** Removes all but ephemeral containers, so that the next sync starts again with the init containers. */
+  async #restartAll(): Promise<number> {
+    const names = [...(this.pod.spec.initContainers ?? []), ...this.pod.spec.containers].map(({ name }) => name);
+    this.#report();
+    const running = runningContainers(this.containers.state).filter(({ name }) => names.includes(name));
+    await Promise.all(running.map((one) => this.#stop(one, 'killing', 0)));
+    this.containers.remove(names);
+    this.#waiting.clear();
     return 0;
   }
 
@@ -299,6 +298,7 @@ export class SimulatedPod {
       ...(this.#failure !== undefined && { verdict: this.#failure }),
     });
     this.#status = status;
+    this.#history.noteRestartCounts(status);
     const isOver = status.phase === 'Succeeded' || status.phase === 'Failed';
     // Report a terminal phase only after all containers have stopped.
     const phase = isOver && this.#stage !== 'ended' ? (pod.status?.phase ?? 'Running') : status.phase;

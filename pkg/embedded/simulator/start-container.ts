@@ -2,11 +2,9 @@ import { errorMessage } from '../../base/errors.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import { containerHash, formatPod, podUid } from '../../kubelet/contracts/labels.ts';
 import { ImageError } from '../../kubelet/images/image-puller.ts';
-import { type CrashBackoff, goDuration } from '../../kubelet/pod/crash-backoff.ts';
-import { latestContainer } from '../../kubelet/pod/runtime-state.ts';
 import { containerSecurity } from '../../kubelet/pod/security.ts';
+import { hookFailureMessage } from '../../kubelet/runtime/hooks.ts';
 import { StartError, startRetryMs } from '../../kubelet/runtime/start-error.ts';
 import type { Volume } from './files.ts';
 import type { NodeContext } from './node-context.ts';
@@ -19,7 +17,6 @@ export interface StartInputs {
   readonly pod: Pod;
   readonly volumes: ReadonlyMap<string, Volume>;
   readonly containers: PodContainers;
-  readonly backoff: CrashBackoff;
   readonly restartCount: number;
   readonly node: NodeContext;
   /** Aborts when the pod starts terminating. */
@@ -39,7 +36,6 @@ const sandbox: SandboxConfig = {
 export async function startContainer(container: Container, inputs: StartInputs): Promise<void> {
   const { pod, containers, node, signal, restartCount, volumes } = inputs;
   const { events, images } = node;
-  assertNoBackoff(container, inputs);
   const recordEvent = (type: 'Normal' | 'Warning', reason: string, message: string): void =>
     events.container(pod, container.name, type, reason, message);
   const fail = (code: string, err: unknown): never => {
@@ -79,24 +75,8 @@ export async function startContainer(container: Container, inputs: StartInputs):
     recordEvent('Warning', 'FailedPostStartHook', 'PostStartHook failed');
     recordEvent('Normal', 'Killing', 'FailedPostStartHook');
     await containers.stop(id, Number(pod.spec.terminationGracePeriodSeconds ?? 30) * 1000);
-    throw new StartError('PostStartHookError', errorMessage(err), startRetryMs, { cause: err });
+    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), startRetryMs, {
+      cause: err,
+    });
   });
-}
-
-/** Throws while the container is in CrashLoopBackOff. Otherwise, records the restart. */
-function assertNoBackoff(container: Container, { pod, containers, backoff, node }: StartInputs): void {
-  const last = latestContainer(containers.state, container.name);
-  if (last?.state !== 'CONTAINER_EXITED') return;
-  const key = `${podUid(pod)}/${container.name}/${containerHash(container)}/${JSON.stringify(container.resources ?? {})}`;
-  const [endedMs, nowMs] = [last.finishedAtNs / 1e6, node.clock.nowMs()];
-  const waitMs = backoff.remainingMs(key, endedMs, nowMs);
-  if (waitMs === 0) {
-    backoff.next(key, endedMs, nowMs);
-    return;
-  }
-  const text = `Back-off restarting failed container ${container.name} in pod ${formatPod(pod)}`;
-  node.events.containerWaits(pod, container.name, 'Warning', 'BackOff', text);
-  const delay = goDuration(backoff.delayMs(key));
-  const message = `back-off ${delay} restarting failed container=${container.name} pod=${formatPod(pod)}`;
-  throw new StartError('CrashLoopBackOff', message, waitMs);
 }

@@ -95,8 +95,8 @@ describe('pod status', () => {
     );
     await statuses.flush(pod.metadata.uid ?? '');
     expect(live().status?.conditions).toEqual([
-      { type: 'Ready', status: 'True' },
       { type: 'theirs', status: 'True' },
+      { type: 'Ready', status: 'True' },
     ]);
   });
 

@@ -1,4 +1,5 @@
 import { open } from 'node:fs/promises';
+import path from 'node:path';
 import { isNotFound } from '../../base/errors.ts';
 import type { ContainerStatus } from '../../cri/client/messages.ts';
 import { messagePathAnnotation, messagePolicyAnnotation } from '../contracts/labels.ts';
@@ -13,8 +14,10 @@ const fallbackLines = 80;
  * message gets the end of its log.
  */
 export async function terminationMessage(status: ContainerStatus): Promise<string> {
-  const wanted = status.annotations[messagePathAnnotation];
-  const mount = status.mounts.find(({ container_path: target }) => target === wanted);
+  const wanted = path.resolve('/', status.annotations[messagePathAnnotation] ?? '');
+  const mount = status.mounts.find(
+    ({ container_path: target }) => target !== '/' && path.resolve('/', target) === wanted,
+  );
   const text = mount === undefined ? '' : await readEnd(mount.host_path);
   if (text !== '' || status.exitCode === 0 || status.annotations[messagePolicyAnnotation] !== 'FallbackToLogsOnError')
     return text;

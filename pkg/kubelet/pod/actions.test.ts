@@ -1,6 +1,7 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { SandboxStatus } from '../../cri/client/messages.ts';
-import { computeActions, type ProbeVerdicts } from './actions.ts';
+import { computeActions } from './actions.ts';
+import type { ProbeVerdicts } from './container-kill.ts';
 import { containerHash } from '../contracts/labels.ts';
 import { emptyRuntimeState, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';
 

@@ -1,21 +1,22 @@
 import { formatTime } from '../../api/meta/time.ts';
 import { isSidecar } from '../../api/pod.ts';
+import { mayRestartAll } from '../../api/restart-rules.ts';
 import type { Container, ContainerStatus, Pod, PodCondition } from '../../generated/types/core-v1.ts';
 import type { PodPhase } from './phase.ts';
 import { resizeConditionTypes } from './resize-conditions.ts';
 import { observedGeneration } from '../contracts/labels.ts';
 
-/** Merges the kubelet's conditions from `own` with all other conditions from the API server. */
+/** Merges the kubelet's conditions from `own` with all other conditions from the API server, which come first. */
 export function withForeignConditions(
   own: readonly PodCondition[] | undefined,
   api: readonly PodCondition[] | undefined,
 ): readonly PodCondition[] {
   const ours = (own ?? []).filter(isKubeletCondition);
   return [
-    ...ours,
     ...(api ?? []).filter(
       (condition) => !isKubeletCondition(condition) && !ours.some(({ type }) => type === condition.type),
     ),
+    ...ours,
   ];
 }
 
@@ -31,6 +32,8 @@ export interface ConditionInputs {
   readonly sandboxReady: boolean;
   /** The message for a sandbox that is not ready. */
   readonly sandboxProblem?: string | undefined;
+  /** Whether containers remain to be removed for a RestartAllContainers rule. */
+  readonly restartsAll?: boolean;
   /** The disruption message, if the pod has failed because of node pressure or shutdown. */
   readonly disruption?: string | undefined;
   readonly nowMs: number;
@@ -49,64 +52,63 @@ const owned: readonly string[] = [
   'Ready',
   'ContainersReady',
   'PodScheduled',
+  'AllContainersRestarting',
   ...resizeConditionTypes,
 ];
-/** Owned by the kubelet, but not set by `podConditions`. */
-const ownedElsewhere = ['AllContainersRestarting'];
 
 const disruptionTarget = { type: 'DisruptionTarget', reason: 'TerminationByKubelet' } as const;
 
 /** Whether the kubelet owns this condition of a pod. The API server and controllers set DisruptionTarget, too. */
 export function isKubeletCondition({ type, reason }: Pick<PodCondition, 'type' | 'reason'>): boolean {
-  return (
-    owned.includes(type) ||
-    ownedElsewhere.includes(type) ||
-    (type === disruptionTarget.type && reason === disruptionTarget.reason)
-  );
+  return owned.includes(type) || (type === disruptionTarget.type && reason === disruptionTarget.reason);
 }
 
 export function podConditions(inputs: ConditionInputs): readonly PodCondition[] {
-  const { pod, phase, previous, nowMs } = inputs;
-  const initialized = initializedCondition(inputs);
-  const containers = containersReady(inputs);
-  const ready = podReady(inputs, containers);
-  const hasSandbox = inputs.sandboxReady && phase !== 'Succeeded' && phase !== 'Failed';
-  const message = hasSandbox ? undefined : inputs.sandboxProblem;
-  const sandbox = {
-    type: 'PodReadyToStartContainers',
-    status: hasSandbox ? 'True' : 'False',
-    ...(message !== undefined && { reason: 'PodSandboxNotReady', message }),
-  } as const;
-  const verdicts: readonly Verdict[] = [
-    sandbox,
-    initialized,
-    ready,
-    containers,
-    { type: 'PodScheduled', status: 'True' },
-    ...(inputs.disruption === undefined
-      ? []
-      : [{ ...disruptionTarget, status: 'True', message: inputs.disruption } as const]),
-  ];
-  const ours = verdicts.map((verdict): PodCondition => {
+  const { pod, previous, nowMs, sandboxReady, sandboxProblem, disruption } = inputs;
+  const stamped = (verdict: Verdict): PodCondition => {
     const old = previous.find(({ type }) => type === verdict.type);
     return {
-      type: verdict.type,
-      ...observedGeneration(pod),
-      status: verdict.status,
-      lastTransitionTime:
-        old?.status === verdict.status && old.lastTransitionTime !== undefined
-          ? old.lastTransitionTime
-          : formatTime(nowMs),
-      ...(verdict.reason === undefined ? {} : { reason: verdict.reason }),
-      ...(verdict.message === undefined ? {} : { message: verdict.message }),
+      ...verdict,
+      ...(verdict.type !== 'AllContainersRestarting' && observedGeneration(pod)),
+      lastTransitionTime: (old?.status === verdict.status ? old.lastTransitionTime : undefined) ?? formatTime(nowMs),
     };
-  });
-  const others = previous.filter(
-    (condition) =>
-      ownedElsewhere.includes(condition.type) ||
-      (!isKubeletCondition(condition) && !ours.some(({ type }) => type === condition.type)),
+  };
+  const sandbox: Verdict = {
+    type: 'PodReadyToStartContainers',
+    status: sandboxReady ? 'True' : 'False',
+    ...(!sandboxReady && sandboxProblem !== undefined && { reason: 'PodSandboxNotReady', message: sandboxProblem }),
+  };
+  // Readiness gates can refer to any of these.
+  const first = withForeignConditions(
+    [
+      ...(disruption === undefined ? [] : [stamped({ ...disruptionTarget, status: 'True', message: disruption })]),
+      ...inputs.resize,
+      stamped(sandbox),
+      stamped(initializedCondition(inputs)),
+    ],
+    previous,
   );
-  return [...ours, ...inputs.resize, ...others];
+  const containers = containersReady(inputs);
+  const rest: readonly Verdict[] = [
+    podReady(pod, first, containers),
+    containers,
+    { type: 'PodScheduled', status: 'True' },
+    ...(mayRestartAll(pod) ? [restartingCondition(inputs)] : []),
+  ];
+  return [...first, ...rest.map(stamped)];
+}
+
+function restartingCondition({ phase, restartsAll }: ConditionInputs): Verdict {
+  const type = 'AllContainersRestarting';
+  if (phase === 'Succeeded') return { type, status: 'False', reason: 'PodCompleted' };
+  if (phase === 'Failed') return { type, status: 'False', reason: 'PodFailed' };
+  if (restartsAll !== true) return { type, status: 'False' };
+  return {
+    type,
+    status: 'True',
+    reason: 'RestartAllContainersStarted',
+    message: 'container exited with restart policy rule',
+  };
 }
 
 /** Describes the containers with an unknown or incomplete status, or returns undefined if there are none. */
@@ -146,7 +148,9 @@ function initializedCondition(inputs: ConditionInputs): Verdict {
       (state?.running !== undefined || state?.terminated !== undefined) &&
       containers.some((container) => container.name === name),
   );
-  if (started === true || message === undefined) return { type, status: 'True' };
+  // It stays true while init containers run again, for a RestartAllContainers rule or in a new sandbox.
+  const wasTrue = inputs.previous.some((condition) => condition.type === type && condition.status === 'True');
+  if (started === true || wasTrue || message === undefined) return { type, status: 'True' };
   return { type, status: 'False', reason: 'ContainersNotInitialized', message };
 }
 
@@ -168,10 +172,10 @@ function containersReady(inputs: ConditionInputs): Verdict {
     : { type, status: 'False', reason: 'ContainersNotReady', message };
 }
 
-function podReady({ pod, previous }: ConditionInputs, containers: Verdict): Verdict {
+function podReady(pod: Pod, conditions: readonly PodCondition[], containers: Verdict): Verdict {
   if (containers.status === 'False') return { ...containers, type: 'Ready' };
   const missing = (pod.spec.readinessGates ?? []).flatMap(({ conditionType }) => {
-    const found = previous.find(({ type }) => type === conditionType);
+    const found = conditions.find(({ type }) => type === conditionType);
     if (found === undefined)
       return [`corresponding condition of pod readiness gate "${conditionType}" does not exist.`];
     return found.status === 'True'

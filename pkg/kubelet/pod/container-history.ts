@@ -7,12 +7,7 @@ import type {
   PodStatus,
 } from '../../generated/types/core-v1.ts';
 import { latestContainer, type PodRuntimeState, readySandbox, type RuntimeContainer } from './runtime-state.ts';
-
-const unknownEnd: ContainerStateTerminated = {
-  exitCode: 137,
-  reason: 'ContainerStatusUnknown',
-  message: 'The container could not be located when the pod was deleted.  The container used to be Running',
-};
+import { lostEnd } from './terminated-statuses.ts';
 
 /**
  * Remembers which containers of a pod have run. A container can disappear from the runtime, for example through `crictl
@@ -23,13 +18,14 @@ export class ContainerHistory {
   readonly #last = new Map<string, ContainerStatus>();
   /** Exited containers that stand in for lost ones, by container name. */
   readonly #lost = new Map<string, RuntimeContainer>();
+  readonly #nextRestartCounts = new Map<string, number>();
   constructor(status: PodStatus | undefined) {
     this.note(status);
   }
 
   note(status: PodStatus | undefined): void {
-    const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
-    for (const one of [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses]) {
+    this.noteRestartCounts(status);
+    for (const one of statusesOf(status)) {
       if (one.containerID === undefined) continue;
       // The kubelet has already decided to restart it.
       if (one.state?.waiting !== undefined) this.#last.delete(one.name);
@@ -37,8 +33,18 @@ export class ContainerHistory {
     }
   }
 
-  lastInstance(name: string): ContainerStatus | undefined {
-    return this.#last.get(name);
+  noteRestartCounts(status: PodStatus | undefined): void {
+    // In a status without an id, the count already refers to the next instance.
+    for (const { name, restartCount, containerID } of statusesOf(status))
+      this.#nextRestartCounts.set(
+        name,
+        Math.max(this.nextRestartCount(name), restartCount + (containerID === undefined ? 0 : 1)),
+      );
+  }
+
+  /** Returns the restart count of the container's next instance, even if the runtime has lost the earlier ones. */
+  nextRestartCount(name: string): number {
+    return this.#nextRestartCounts.get(name) ?? 0;
   }
 
   /**
@@ -58,7 +64,7 @@ export class ContainerHistory {
       const { name } = container;
       const last = this.#last.get(name);
       if (last === undefined || this.#lost.has(name) || latestContainer(state, name) !== undefined) continue;
-      const end = last.state?.terminated ?? { ...unknownEnd, ...last.state?.running };
+      const end = last.state?.terminated ?? { ...lostEnd, ...last.state?.running };
       // An init container that has completed runs again in a new sandbox.
       if (initContainers.includes(container) && end.exitCode === 0) continue;
       const stays = ephemeral.includes(container) || afterExit(pod, container, end.exitCode) === 'stay';
@@ -72,6 +78,11 @@ export class ContainerHistory {
     const lost = [...this.#lost.values()].filter(({ name }) => latestContainer(state, name) === undefined);
     return lost.length === 0 ? state : { ...state, containers: [...state.containers, ...lost] };
   }
+}
+
+function statusesOf(status: PodStatus | undefined): readonly ContainerStatus[] {
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = status ?? {};
+  return [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
 }
 
 function standIn(

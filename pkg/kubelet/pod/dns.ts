@@ -2,18 +2,24 @@ import { checkDns1123Label, checkDns1123Subdomain, type NameCheck } from '../../
 import { quoteAsGo } from '../../api/text.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
+import { formatPod } from '../contracts/labels.ts';
 import type { DnsConfig } from './sandbox-config.ts';
 
 /** The limits of glibc's resolv.conf; the rest is dropped. */
 const serversMax = 3;
 const searchesMax = 32;
+const searchLengthMax = 253;
+const searchLineLengthMax = 2048;
 
 export interface ClusterDns {
   readonly servers: readonly string[];
   readonly domain: string;
-  /** The node's resolv.conf. */
-  readonly node: DnsConfig;
+  /** The node's resolv.conf, or undefined if the kubelet is configured without one. */
+  readonly node: DnsConfig | undefined;
 }
+
+/** Receives the Warning events about a pod's DNS settings. */
+type Warn = (reason: 'DNSConfigForming' | 'MissingClusterDNS', message: string) => void;
 
 export function parseResolvConf(text: string): DnsConfig {
   let searches: readonly string[] = [];
@@ -22,40 +28,63 @@ export function parseResolvConf(text: string): DnsConfig {
   for (const line of text.split('\n')) {
     const [word, ...rest] = line.trim().split(/\s+/);
     if (word === 'nameserver' && rest[0] !== undefined) servers.push(rest[0]);
-    if (word === 'search') searches = rest.map((domain) => (domain === '.' ? domain : domain.replace(/\.$/, '')));
+    if (word === 'search')
+      searches = rest.filter((domain) => domain !== '.').map((domain) => domain.replace(/\.$/, ''));
     if (word === 'options') options.push(...rest);
   }
-  return { servers: servers.slice(0, serversMax), searches, options };
+  return { servers, searches, options: lastOfEachOption(options) };
+}
+
+function lastOfEachOption(options: readonly string[]): readonly string[] {
+  return [...new Map(options.map((option) => [option.split(':')[0], option])).values()];
 }
 
 /** Returns the content of the pod's resolv.conf from its dnsPolicy and dnsConfig. */
-export function podDns(pod: Pod, cluster: ClusterDns): DnsConfig {
-  const { spec } = pod;
-  const policy = spec.dnsPolicy ?? 'ClusterFirst';
-  const base = policyDns(policy, spec.hostNetwork === true, pod.metadata.namespace ?? 'default', cluster);
-  const extra = spec.dnsConfig;
-  if (extra === undefined) return base;
-  const options = new Map(base.options.map((option) => [option.split(':')[0] as string, option]));
-  for (const { name = '', value } of extra.options ?? [])
-    options.set(name, value === undefined || value === '' ? name : `${name}:${value}`);
+export function podDns(pod: Pod, cluster: ClusterDns, warn: Warn = () => undefined): DnsConfig {
+  const base = policyDns(pod, cluster, warn);
+  const { nameservers = [], searches = [], options = [] } = pod.spec.dnsConfig ?? {};
+  const own = options.map(({ name = '', value = '' }) => (value === '' ? name : `${name}:${value}`));
   return {
-    servers: unique([...base.servers, ...(extra.nameservers ?? [])]).slice(0, serversMax),
-    searches: unique([...base.searches, ...(extra.searches ?? [])]).slice(0, searchesMax),
-    options: [...options.values()],
+    servers: limitServers(unique([...base.servers, ...nameservers]), warn),
+    searches: limitSearches(unique([...base.searches, ...searches]), warn),
+    options: lastOfEachOption([...base.options, ...own]),
   };
 }
 
-function policyDns(policy: string, hostNetwork: boolean, namespace: string, cluster: ClusterDns): DnsConfig {
-  if (policy === 'None') return { servers: [], searches: [], options: [] };
-  const useCluster = policy === 'ClusterFirstWithHostNet' || (policy === 'ClusterFirst' && !hostNetwork);
-  if (!useCluster || cluster.servers.length === 0) return cluster.node;
-  const { domain } = cluster;
-  const own = domain === '' ? [] : [`${namespace}.svc.${domain}`, `svc.${domain}`, domain];
-  return {
-    servers: cluster.servers.slice(0, serversMax),
-    searches: unique([...own, ...cluster.node.searches]).slice(0, searchesMax),
-    options: ['ndots:5'],
-  };
+function policyDns(pod: Pod, { servers, domain, node }: ClusterDns, warn: Warn): DnsConfig {
+  const { dnsPolicy = 'ClusterFirst', hostNetwork } = pod.spec;
+  if (dnsPolicy === 'None') return { servers: [], searches: [], options: [] };
+  if (dnsPolicy === 'ClusterFirstWithHostNet' || (dnsPolicy === 'ClusterFirst' && hostNetwork !== true)) {
+    const own = domain === '' ? [] : [`${pod.metadata.namespace ?? 'default'}.svc.${domain}`, `svc.${domain}`, domain];
+    if (servers.length > 0) return { servers, searches: [...own, ...(node?.searches ?? [])], options: ['ndots:5'] };
+    warn(
+      'MissingClusterDNS',
+      `pod: "${formatPod(pod)}". kubelet does not have ClusterDNS IP configured and cannot create Pod using "ClusterFirst" policy. Falling back to "Default" policy.`,
+    );
+  }
+  // With empty settings, the runtime would copy the node's file after all.
+  return node ?? { servers: ['127.0.0.1'], searches: ['.'], options: [] };
+}
+
+function limitServers(all: readonly string[], warn: Warn): readonly string[] {
+  const kept = all.slice(0, serversMax);
+  if (kept.length < all.length)
+    warn(
+      'DNSConfigForming',
+      `Nameserver limits were exceeded, some nameservers have been omitted, the applied nameserver line is: ${kept.join(' ')}`,
+    );
+  return kept;
+}
+
+function limitSearches(all: readonly string[], warn: Warn): readonly string[] {
+  const kept = all.slice(0, searchesMax).filter(({ length }) => length <= searchLengthMax);
+  while (kept.join(' ').length > searchLineLengthMax) kept.pop();
+  if (kept.length < all.length)
+    warn(
+      'DNSConfigForming',
+      `Search Line limits were exceeded, some search paths have been omitted, the applied search line is: ${kept.join(' ')}`,
+    );
+  return kept;
 }
 
 function unique(words: readonly string[]): readonly string[] {
@@ -88,7 +117,9 @@ export function podHostname(pod: Pod, clusterDomain: string): PodNames {
   if (subdomain !== '') check('Subdomain', subdomain, checkDns1123Label, 'label');
   const hostname = truncate(own === '' ? (pod.metadata.name ?? '') : own);
   const domain = subdomain === '' ? '' : `${subdomain}.${pod.metadata.namespace ?? 'default'}.svc.${clusterDomain}`;
-  if (setHostnameAsFQDN !== true || domain === '') return { hostname, domain, kernelName: hostname };
+  // A pod with the host's network has the host's name.
+  if (setHostnameAsFQDN !== true || domain === '' || pod.spec.hostNetwork === true)
+    return { hostname, domain, kernelName: hostname };
   const full = `${hostname}.${domain}`;
   if (full.length > fullNameLengthMax)
     throw new KubeletError(

@@ -4,6 +4,7 @@ import { quoteAsGo } from '../../api/text.ts';
 import type { Container, ObjectFieldSelector, Pod, ResourceFieldSelector } from '../../generated/types/core-v1.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podName, podNamespace } from '../contracts/labels.ts';
+import { sortPodIps } from './pod-ips.ts';
 
 /** Values for fieldRef that are known only on the node. */
 export interface NodeFacts {
@@ -21,7 +22,7 @@ export function podFieldValue(pod: Pod, selector: ObjectFieldSelector, facts: No
   const path = selector.fieldPath;
   const [, base, key = ''] = subscripted.exec(path) ?? [];
   if (base !== undefined) return keyValue(pod, path, base, key);
-  const podIps = pod.spec.hostNetwork === true ? facts.hostIps : facts.podIps;
+  const podIps = pod.spec.hostNetwork === true ? facts.hostIps : sortPodIps(facts.podIps, facts.hostIps);
   switch (path) {
     case 'metadata.name':
       return podName(pod);
@@ -58,7 +59,7 @@ function keyValue({ metadata }: Pod, path: string, base: string, key: string): s
   if (!maps.has(base)) throw new KubeletError('configError', `fieldPath ${quoteAsGo(path)} does not support subscript`);
   const faults = checkLabelKey(base === 'metadata.annotations' ? key.toLowerCase() : key);
   if (faults.length > 0) throw new KubeletError('configError', `invalid key subscript in ${path}: ${faults.join(';')}`);
-  return maps.get(base)?.[key] ?? '';
+  return Object.entries(maps.get(base) ?? {}).find(([name]) => name === key)?.[1] ?? '';
 }
 
 /** Formats key="value" lines, sorted by key. */

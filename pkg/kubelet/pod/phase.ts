@@ -11,6 +11,8 @@ export interface PhaseFacts {
   readonly isInitialized: boolean;
   /** Whether a waiting container restarts regardless of its policy, such as after an image change. */
   readonly isRestarting?: boolean;
+  /** Whether all containers are about to restart for a RestartAllContainers rule. */
+  readonly restartsAll?: boolean;
 }
 
 interface Exit {
@@ -29,13 +31,15 @@ const isExit = (activity: Activity): activity is Exit => typeof activity === 'ob
 export function podPhase(
   pod: Pod,
   statuses: readonly ContainerStatus[],
-  { isTerminal, isInitialized, isRestarting = false }: PhaseFacts,
+  { isTerminal, isInitialized, isRestarting = false, restartsAll = false }: PhaseFacts,
 ): PodPhase {
   const { initContainers = [], containers } = pod.spec;
   const statusOf = ({ name }: Container): ContainerStatus | undefined => statuses.find((one) => one.name === name);
   const activityOf = (container: Container): Activity => {
     const found = activity(pod, container, statusOf(container));
-    return isRestarting && isExit(found) && found.isWaiting ? { ...found, startsAgain: true } : found;
+    return isExit(found) && (restartsAll || (isRestarting && found.isWaiting))
+      ? { ...found, startsAgain: true }
+      : found;
   };
   const init = initContainers.filter((container) => !isSidecar(container)).map(activityOf);
   if (init.some((one) => isExit(one) && one.exitCode !== 0 && !one.startsAgain)) return 'Failed';

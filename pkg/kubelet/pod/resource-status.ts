@@ -93,10 +93,14 @@ export function containerResourceStatus(
 }
 
 /**
- * Returns the allocated and actual resources of the pod, including overhead. Limits are included only if the pod's
- * cgroup has them.
+ * Returns the allocated and actual resources of the pod, including overhead. While the pod is running, the actual
+ * ones are those of its cgroup.
  */
-export function podResourceStatus(pod: Pod, held: PodAmounts): Pick<PodStatus, 'allocatedResources' | 'resources'> {
+export function podResourceStatus(
+  pod: Pod,
+  held: PodAmounts,
+  phase: PodStatus['phase'],
+): Pick<PodStatus, 'allocatedResources' | 'resources'> {
   const allocatedResources = podRequests(pod);
   const present = withAmounts(pod, {
     ...(held.pod === undefined ? {} : { pod: held.pod }),
@@ -104,7 +108,9 @@ export function podResourceStatus(pod: Pod, held: PodAmounts): Pick<PodStatus, '
   });
   const [requests, limits] = [podRequests(present), podLimits(present)];
   const some = (list: ResourceList, keep: (name: string) => boolean): ResourceList | undefined => {
-    const rows = Object.entries(list).filter(([name]) => keep(name));
+    const rows = Object.entries(list).filter(
+      ([name]) => phase !== 'Running' || Object.hasOwn(pod.spec.resources?.limits ?? {}, name) || keep(name),
+    );
     return rows.length === 0 ? undefined : Object.fromEntries(rows);
   };
   return {

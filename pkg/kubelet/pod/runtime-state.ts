@@ -1,4 +1,5 @@
 import type { ContainerStatus, SandboxStatus } from '../../cri/client/messages.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** One container in the runtime, with the kubelet's annotations. */
 export interface RuntimeContainer extends ContainerStatus {
@@ -28,6 +29,16 @@ export function emptyRuntimeState(uid: string, name: string, namespace: string):
 /** Returns the newest container with this name. */
 export function latestContainer(state: PodRuntimeState, name: string): RuntimeContainer | undefined {
   return state.containers.find((container) => container.name === name);
+}
+
+/** Returns the state without the containers of other sandboxes. */
+export function inSandbox(state: PodRuntimeState, id: string | undefined): PodRuntimeState {
+  return { ...state, containers: state.containers.filter(({ sandboxId }) => sandboxId === id) };
+}
+
+/** Whether a main container was created, which shows that all init containers had passed. */
+export function hasMainContainer(pod: Pod, state: PodRuntimeState): boolean {
+  return pod.spec.containers.some(({ name }) => latestContainer(state, name) !== undefined);
 }
 
 export function isRunning(

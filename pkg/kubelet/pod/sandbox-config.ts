@@ -9,6 +9,7 @@ import type {
   UserNamespace,
 } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
+import { dotted } from './sysctls.ts';
 
 export interface DnsConfig {
   readonly servers: readonly string[];
@@ -76,9 +77,10 @@ export function sandboxConfig({
 }: SandboxInputs): SandboxConfig {
   const { spec } = pod;
   const security = spec.securityContext;
-  const containers = [...(spec.initContainers ?? []), ...spec.containers];
+  // containerd checks a privileged container against the sandbox configuration that is sent with it.
+  const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const privileged = containers.some(({ securityContext }) => securityContext?.privileged === true);
-  const ports = containers
+  const ports = spec.containers
     .flatMap(({ ports: list }) => list ?? [])
     .filter(({ hostPort }) => (hostPort ?? 0) > 0 && spec.hostNetwork !== true);
   return {
@@ -99,7 +101,7 @@ export function sandboxConfig({
       ...(security?.sysctls === undefined
         ? {}
         : {
-            sysctls: Object.fromEntries(security.sysctls.map(({ name, value }) => [name.replaceAll('/', '.'), value])),
+            sysctls: Object.fromEntries(security.sysctls.map(({ name, value }) => [dotted(name), value])),
           }),
       security_context: {
         namespace_options: { ...namespaceOptions(pod), userns_options: userNamespace },

@@ -22,12 +22,16 @@ const maskedPaths = [
 ];
 const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
 
+const uidMax = 2 ** 31 - 1;
+
 /** Node-level security settings. */
 export interface SecurityRules {
   /** The directory of Localhost seccomp profiles. */
   readonly seccompRoot: string;
   /** Whether containers without a profile get the runtime's own. */
   readonly seccompDefault: boolean;
+  /** Paths to mask that exist only on some hosts. */
+  readonly hostMaskedPaths?: readonly string[];
 }
 
 /** The user of an image: a uid or a name. */
@@ -44,7 +48,7 @@ export function containerSecurity(
   pod: Pod,
   container: Container,
   image: ImageUser,
-  { seccompRoot, seccompDefault }: SecurityRules,
+  { seccompRoot, seccompDefault, hostMaskedPaths = [] }: SecurityRules,
 ): ContainerSecurityContext {
   const own = container.securityContext;
   const whole = pod.spec.securityContext;
@@ -65,7 +69,7 @@ export function containerSecurity(
           seccompRoot,
         ),
     ...labels({
-      appArmorProfile: own?.appArmorProfile ?? whole?.appArmorProfile,
+      appArmorProfile: own?.appArmorProfile ?? annotatedAppArmor(pod, container) ?? whole?.appArmorProfile,
       seLinuxOptions: own?.seLinuxOptions ?? whole?.seLinuxOptions,
     }),
     ...supplementalGroups(pod),
@@ -75,7 +79,7 @@ export function containerSecurity(
     },
     ...(runAsUser === undefined ? imageUser(image) : { run_as_user: { value: runAsUser } }),
     ...(runAsGroup === undefined ? {} : { run_as_group: { value: runAsGroup } }),
-    ...(unmasked ? {} : { masked_paths: maskedPaths, readonly_paths: readonlyPaths }),
+    ...(unmasked ? {} : { masked_paths: [...maskedPaths, ...hostMaskedPaths], readonly_paths: readonlyPaths }),
   };
 }
 
@@ -109,6 +113,16 @@ function labels({
   };
 }
 
+/** The API server copies this deprecated annotation to the field, but not for static pods or ephemeral containers. */
+function annotatedAppArmor({ metadata }: Pod, { name }: Container): AppArmorProfile | undefined {
+  const value = metadata.annotations?.[`container.apparmor.security.beta.kubernetes.io/${name}`] ?? '';
+  if (value === 'runtime/default') return { type: 'RuntimeDefault' };
+  if (value === 'unconfined') return { type: 'Unconfined' };
+  return value.startsWith('localhost/')
+    ? { type: 'Localhost', localhostProfile: value.slice('localhost/'.length) }
+    : undefined;
+}
+
 function appArmor({ type, localhostProfile = '' }: AppArmorProfile): SecurityProfile {
   if (type === 'Localhost' && localhostProfile === '')
     throw new KubeletError('configError', 'localhostProfile must be set if appArmorProfile type is Localhost.');
@@ -138,4 +152,10 @@ function assertNotRoot(pod: Pod, container: Container, runAsUser: number | undef
       `container has runAsNonRoot and image has non-numeric user (${image.username}), cannot verify user is non-root ${where}`,
     );
   }
+  // The runtime truncates it to 32 bits, which can give 0.
+  if (image.uid < 0 || image.uid > uidMax)
+    throw new KubeletError(
+      'configError',
+      `container has runAsNonRoot and image has an invalid user id (${image.uid}). (Must be 1-(${uidMax})): must be between 0 and ${uidMax}, inclusive ${where}`,
+    );
 }

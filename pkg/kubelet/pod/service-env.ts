@@ -10,7 +10,7 @@ export function serviceEnvironment(services: readonly Service[]): ReadonlyMap<st
     const host = service.spec?.clusterIP ?? '';
     const ports = service.spec?.ports ?? [];
     const [first] = ports;
-    if (host === '' || host === 'None' || first === undefined) continue;
+    if (!hasClusterIp(service) || first === undefined) continue;
     const prefix = (service.metadata.name ?? '').toUpperCase().replaceAll('-', '_');
     values.set(`${prefix}_SERVICE_HOST`, host);
     values.set(`${prefix}_SERVICE_PORT`, String(first.port));
@@ -40,9 +40,13 @@ export function serviceEnvironment(services: readonly Service[]): ReadonlyMap<st
  * `links`.
  */
 export function servicesForPod(services: readonly Service[], namespace: string, links: boolean): readonly Service[] {
-  return services.filter(
-    ({ metadata }) =>
-      (metadata.namespace === 'default' && metadata.name === 'kubernetes') ||
-      (links && metadata.namespace === namespace),
-  );
+  const own = links ? services.filter(({ metadata }) => metadata.namespace === namespace) : [];
+  const isApi = ({ metadata }: Service): boolean => metadata.name === 'kubernetes';
+  // A service of that name in the pod's namespace takes its place.
+  if (own.some((service) => isApi(service) && hasClusterIp(service))) return own;
+  return [...services.filter((service) => isApi(service) && service.metadata.namespace === 'default'), ...own];
+}
+
+function hasClusterIp({ spec }: Service): boolean {
+  return !['', 'None'].includes(spec?.clusterIP ?? '');
 }

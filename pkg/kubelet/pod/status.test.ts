@@ -278,7 +278,7 @@ describe('podStatus', () => {
     const later = status({ state: state([container({})]), previous, nowMs: nowMs + 60_000 });
     expect(later.startTime).toBe('2026-01-01T00:00:00Z');
     expect(later.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime).toBe('2026-11-20T14:00:00Z');
-    expect(later.conditions?.at(-1)).toMatchObject({ type: 'example.com/gate' });
+    expect(later.conditions?.[0]).toMatchObject({ type: 'example.com/gate' });
   });
 
   test('a pod is Pending with PodInitializing until its init containers have finished', () => {

@@ -29,7 +29,7 @@ const patternForm = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*([a-z0-9][-_a-z0-9]*)
 const lengthMax = 253;
 
 /** Normalizes kernel/shmmax to kernel.shmmax. If the first separator is a slash, dots are part of names. */
-function dotted(name: string): string {
+export function dotted(name: string): string {
   const first = /[./]/.exec(name)?.[0];
   return first === '/' ? name.replace(/[./]/g, (character) => (character === '/' ? '.' : '/')) : name;
 }

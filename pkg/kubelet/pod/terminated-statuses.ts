@@ -1,5 +1,5 @@
 import { isSidecar } from '../../api/pod.ts';
-import type { ContainerState, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
+import type { ContainerState, ContainerStateTerminated, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 
 /** The limit for all termination messages of a pod, so that its status stays within etcd's size limit. */
 const messageBytesMax = 12 * 1024;
@@ -11,6 +11,13 @@ export const unknownEnd: ContainerState = {
     reason: 'ContainerStatusUnknown',
     message: 'The container could not be located when the pod was terminated',
   },
+};
+
+/** The end of a running container that has disappeared from the runtime. */
+export const lostEnd: ContainerStateTerminated = {
+  exitCode: 137,
+  reason: 'ContainerStatusUnknown',
+  message: 'The container could not be located when the pod was deleted.  The container used to be Running',
 };
 
 const hasRun = ({ state, lastState }: ContainerStatus): boolean =>

@@ -9,3 +9,9 @@ export interface PodTermination extends PodRejection {
   /** Shortens the pod's own grace period. */
   readonly graceSecondsMax?: number;
 }
+
+/** The end of a pod that has exceeded its `activeDeadlineSeconds`. */
+export const deadlineExceeded: PodTermination = {
+  reason: 'DeadlineExceeded',
+  message: 'Pod was active on the node longer than the specified deadline',
+};

@@ -74,7 +74,15 @@ function failureResult(
   if (err.code === status.UNIMPLEMENTED)
     return {
       outcome: 'failure',
-      output: 'error: this server does not implement the grpc health protocol (grpc.health.v1.Health)',
+      output: `error: this server does not implement the grpc health protocol (grpc.health.v1.Health): ${err.details}`,
     };
-  return { outcome: 'failure', output: `error: health rpc probe failed: ${address}: ${err.details}` };
+  // NOT_FOUND is NotFound in Go.
+  const code = status[err.code].replace(
+    /([A-Z])([A-Z]*)_?/g,
+    (_, first: string, rest: string) => first + rest.toLowerCase(),
+  );
+  return {
+    outcome: 'failure',
+    output: `error: health rpc probe failed: rpc error: code = ${code} desc = ${err.details}`,
+  };
 }

@@ -14,6 +14,9 @@ export interface HttpGet {
   readonly userAgent: string;
   /** The timeout for the request, including redirects. */
   readonly timeoutMs: number;
+  /** Hooks follow redirects to other hosts, and probes do not. */
+  readonly followsOtherHosts?: boolean;
+  readonly signal?: AbortSignal;
 }
 
 /** The request failed before a response's headers were complete. */
@@ -39,10 +42,12 @@ interface Request {
 type Own = <T extends { destroy(error?: Error): unknown }>(connection: T) => T;
 
 const redirects = new Set([301, 302, 303, 307, 308]);
+/** Not sent to another host after a redirect. */
+const credentialHeaders = ['Authorization', 'Www-Authenticate', 'Cookie', 'Cookie2', 'Proxy-Authorization'];
 const requestsMax = 10;
 
 /**
- * Sends the GET request of a probe or lifecycle hook, as upstream's client does. Follows redirects on the same host,
+ * Sends the GET request of a probe or lifecycle hook, as upstream's client does. Follows redirects,
  * and does not verify certificates. `body` is an Error if it could not be read. Rejects with HttpGetError.
  */
 export async function httpGet(
@@ -58,25 +63,30 @@ export async function httpGet(
     return connection;
   };
   const closeAll = (): void => connections.splice(0).forEach((connection) => connection.destroy(late));
-  const timer = clock.after(get.timeoutMs, () => {
+  const giveUp = (): void => {
     late = new DOMException('too late', 'TimeoutError');
     closeAll();
-  });
+  };
+  const timer = clock.after(get.timeoutMs, giveUp);
+  get.signal?.addEventListener('abort', giveUp);
   try {
     for (let count = 1; ; count++) {
       const { status, location, body } = await send(request, own);
       const url = redirects.has(status) && location !== undefined ? new URL(location, request.url) : undefined;
-      if (url?.hostname !== request.url.hostname)
+      const isSameHost = url?.hostname === request.url.hostname;
+      if (url === undefined || !(isSameHost || get.followsOtherHosts === true))
         return { status, body: await body().catch((err: Error) => (late === undefined ? err : slowBody())) };
       if (count === requestsMax) throw new Error(`stopped after ${requestsMax} redirects`);
       closeAll();
       const host = URL.canParse(location ?? '') ? url.host : request.host;
-      request = { ...request, url, target: `${url.pathname}${url.search}`, host };
+      const headers = request.headers.filter(({ name }) => isSameHost || !credentialHeaders.includes(name));
+      request = { url, target: `${url.pathname}${url.search}`, host, headers };
     }
   } catch (err) {
     throw new HttpGetError(get.url, dialError(late ?? (err as Error), request.url));
   } finally {
     timer.cancel();
+    get.signal?.removeEventListener('abort', giveUp);
     closeAll();
   }
 }
@@ -158,7 +168,7 @@ async function sendHttp1(socket: Socket, { target, host, headers }: Request): Pr
 async function sendHttp2(socket: TLSSocket, { url, target, host, headers }: Request, own: Own): Promise<ProbeResponse> {
   const http2 = await import('node:http2');
   const session = own(http2.connect(url, { createConnection: () => socket }).on('error', ignore));
-  const fields: Record<string, string[]> = {};
+  const fields = Object.create(null) as Record<string, string[]>;
   for (const { name, value } of headers) if (name !== 'Connection') (fields[name.toLowerCase()] ??= []).push(value);
   const stream = session.request({ ...fields, ':path': target, ':authority': host });
   const response = await new Promise<IncomingHttpHeaders>((resolve, reject) => {

@@ -1,6 +1,7 @@
 import type { Clock } from '../../base/clock.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ContainerPort, HTTPGetAction } from '../../generated/types/core-v1.ts';
+import { KubeletError } from '../contracts/kubelet-error.ts';
 import { httpGet, HttpGetError } from './http-get.ts';
 
 /** The result of one probe. `warning` counts as success and is reported as an event. */
@@ -9,11 +10,12 @@ export interface ProbeResult {
   readonly output: string;
 }
 
-/** Returns the number of a named port, or undefined if the container does not have it. */
-export function resolvePort(port: number | string, ports: readonly ContainerPort[] | undefined): number | undefined {
-  if (typeof port === 'number') return port;
-  if (/^\d+$/.test(port)) return Number(port);
-  return ports?.find(({ name }) => name === port)?.containerPort;
+/** Returns the number of a port. Throws KubeletError if the container has no port with that name. */
+export function resolvePort(port: number | string, ports: readonly ContainerPort[] | undefined): number {
+  if (/^\d+$/.test(String(port))) return Number(port);
+  const found = ports?.find(({ name }) => name === port);
+  if (found === undefined) throw new KubeletError('configError', `strconv.Atoi: parsing "${port}": invalid syntax`);
+  return found.containerPort;
 }
 
 /**

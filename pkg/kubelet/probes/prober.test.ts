@@ -111,7 +111,7 @@ test('ten minutes of three probes: each runs once in its period, and a change is
   await rig.advanceSeconds(10 * minute);
   const calls = rig.takeCalls();
   expect(Object.keys(calls).filter((call) => !call.startsWith('c2 '))).toEqual([]);
-  expect(calls).toEqual({ 'c2 startup': 1, 'c2 readiness': 121, 'c2 liveness': 55 });
+  expect(calls).toEqual({ 'c2 startup': 1, 'c2 readiness': 121, 'c2 liveness': 54 });
   rig.prober.forgetPod('u');
   expect(rig.clock.pendingTimers).toBe(0);
 });

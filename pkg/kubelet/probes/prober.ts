@@ -1,8 +1,9 @@
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { Random } from '../../base/random.ts';
 import type { Container, ContainerStatus, Pod, Probe } from '../../generated/types/core-v1.ts';
-import type { ProbeVerdicts } from '../pod/actions.ts';
+import type { ProbeVerdicts } from '../pod/container-kill.ts';
 import { podUid } from '../contracts/labels.ts';
+import { sortPodIps } from '../pod/pod-ips.ts';
 import { latestContainer, type PodRuntimeState, readySandbox } from '../pod/runtime-state.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import type { ProbeResult } from './http-probe.ts';
@@ -20,6 +21,8 @@ const kindNames: Readonly<Record<ProbeKind, string>> = {
 };
 /** Attempts for a probe with an unknown result, which may be caused by the prober itself. */
 const attemptsMax = 3;
+/** Upstream notices a new container within this time, and then runs its readiness probe. */
+const readinessRetryMs = 1000;
 
 /** The number of times that a running container's probe had a given result. */
 export interface ProbeCount {
@@ -44,7 +47,10 @@ interface Watched {
   pod: Pod;
   container: Container;
   podIp: string;
+  /** Undefined while an attempt is running. */
   timer: Timer | undefined;
+  /** Whether the next attempt comes before the regular schedule, so that only a success counts. */
+  isEarly: boolean;
   /** When the next probe is due; 0 before the first one. */
   tickMs: number;
   /** The number of consecutive attempts with the same result. */
@@ -67,6 +73,9 @@ interface Watched {
  *   liveness   `failureThreshold` consecutive failures kill the container
  *   startup    like liveness, and blocks the other two until it succeeds
  *   readiness  starts as failed, uses both thresholds, and never kills the container
+ *
+ * Periods count from when the pod was first seen, so a new container usually has most of a period before a failure
+ * counts against it. Startup and readiness probes also run at once, so that a healthy container does not wait.
  */
 export class Prober implements ProbeVerdicts {
   readonly #runProbe: RunProbe;
@@ -76,6 +85,8 @@ export class Prober implements ProbeVerdicts {
   readonly #hostIp: () => string;
   readonly #onChange: (uid: string) => void;
   readonly #watched = new Map<string, Watched>();
+  /** When each pod was first seen, on the monotonic clock. */
+  readonly #seenMs = new Map<string, number>();
   readonly #startedAtMs: number;
   constructor(deps: {
     readonly runProbe: RunProbe;
@@ -126,11 +137,12 @@ export class Prober implements ProbeVerdicts {
    */
   follow(pod: Pod, state: PodRuntimeState, before: (reference: string) => KnownContainer, isEnding = false): void {
     const uid = podUid(pod);
+    if (!this.#seenMs.has(uid)) this.#seenMs.set(uid, this.#clock.monotonicMs());
     const wanted = new Set<string>();
     for (const container of [...(pod.spec.initContainers ?? []), ...pod.spec.containers]) {
       const last = latestContainer(state, container.name);
       if (last?.state !== 'CONTAINER_RUNNING') continue;
-      const podIp = readySandbox(state)?.ips[0] ?? this.#hostIp();
+      const podIp = sortPodIps(readySandbox(state)?.ips ?? [], [this.#hostIp()])[0] ?? this.#hostIp();
       for (const kind of kinds) {
         const probe = container[`${kind}Probe`];
         if (probe === undefined || (isEnding && kind !== 'readiness')) continue;
@@ -149,7 +161,20 @@ export class Prober implements ProbeVerdicts {
     for (const [key, watched] of this.#watched) if (watched.uid === uid && !wanted.has(key)) this.#end(key, watched);
   }
 
+  /** Runs the readiness probes of the pod's unready containers now, and starts their periods again. */
+  probeUnready(uid: string): void {
+    for (const watched of this.#watched.values()) {
+      if (watched.uid !== uid || watched.kind !== 'readiness' || watched.verdict === 'success') continue;
+      // Skip a probe that is running, or that still waits for its first attempt.
+      if (watched.timer === undefined || watched.tickMs === 0) continue;
+      watched.timer.cancel();
+      watched.tickMs = 0;
+      this.#schedule(watched, 0);
+    }
+  }
+
   forgetPod(uid: string): void {
+    this.#seenMs.delete(uid);
     for (const [key, watched] of this.#watched) if (watched.uid === uid) this.#end(key, watched);
   }
 
@@ -165,7 +190,7 @@ export class Prober implements ProbeVerdicts {
 
   #begin(
     key: string,
-    what: Omit<Watched, 'timer' | 'tickMs' | 'results' | 'streak' | 'last' | 'verdict' | 'stopped'>,
+    what: Omit<Watched, 'timer' | 'isEarly' | 'tickMs' | 'results' | 'streak' | 'last' | 'verdict' | 'stopped'>,
     { ready: wasReady, started: wasStarted }: KnownContainer,
   ): void {
     const adopted = what.startedMs < this.#startedAtMs;
@@ -180,6 +205,7 @@ export class Prober implements ProbeVerdicts {
     const watched: Watched = {
       ...what,
       timer: undefined,
+      isEarly: false,
       tickMs: 0,
       streak: 0,
       results: { successful: 0, failed: 0, unknown: 0 },
@@ -189,8 +215,23 @@ export class Prober implements ProbeVerdicts {
     };
     this.#watched.set(key, watched);
     const periodMs = (what.probe.periodSeconds ?? 10) * 1000;
+    if (adopted) this.#schedule(watched, Math.max(this.#initialDelayMs(watched), periodMs * this.#random.next()));
+    else this.#scheduleFirst(watched);
+  }
+
+  #scheduleFirst(watched: Watched): void {
     const initialMs = this.#initialDelayMs(watched);
-    this.#schedule(watched, adopted ? Math.max(initialMs, periodMs * this.#random.next()) : initialMs);
+    const regularMs = this.#regularDelayMs(watched, initialMs);
+    watched.isEarly =
+      watched.kind === 'readiness' ? initialMs === 0 : watched.kind === 'startup' && initialMs < regularMs;
+    this.#schedule(watched, watched.kind === 'liveness' ? regularMs : initialMs);
+  }
+
+  /** Returns the time until the first of the pod's periods that begins after at least `leastMs`. */
+  #regularDelayMs({ uid, probe }: Watched, leastMs: number): number {
+    const periodMs = (probe.periodSeconds ?? 10) * 1000;
+    const ageMs = this.#clock.monotonicMs() - (this.#seenMs.get(uid) ?? 0);
+    return Math.ceil((ageMs + leastMs) / periodMs) * periodMs - ageMs;
   }
 
   /** Returns the remaining initial delay of the probe. */
@@ -209,9 +250,16 @@ export class Prober implements ProbeVerdicts {
     const periodMs = (watched.probe.periodSeconds ?? 10) * 1000;
     // Other probes are scheduled when the container has started.
     if (watched.kind === 'startup' ? watched.verdict === 'success' : !this.started(watched.containerId)) return;
+    const { isEarly } = watched;
+    Object.assign(watched, { timer: undefined, isEarly: false });
     if (watched.tickMs === 0) watched.tickMs = this.#clock.monotonicMs() + periodMs;
     const result = await this.#attempt(watched);
     if (watched.stopped) return;
+    if (isEarly && resultNames[result.outcome] !== 'successful') {
+      watched.tickMs = 0;
+      this.#schedule(watched, watched.kind === 'readiness' ? readinessRetryMs : this.#regularDelayMs(watched, 1));
+      return;
+    }
     watched.results[resultNames[result.outcome]]++;
     if (result.outcome === 'warning')
       this.#report(watched, 'ProbeWarning', `${kindNames[watched.kind]} probe warning: ${result.output}`);
@@ -267,7 +315,7 @@ export class Prober implements ProbeVerdicts {
       const waiting = this.#watched.get(`${containerId}/${kind}`);
       if (waiting?.timer === undefined) continue;
       waiting.timer.cancel();
-      this.#schedule(waiting, this.#initialDelayMs(waiting));
+      this.#scheduleFirst(waiting);
     }
   }
 }

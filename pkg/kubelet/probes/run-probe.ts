@@ -42,11 +42,10 @@ async function request(
 ): Promise<ProbeResult> {
   const timeoutSeconds = probe.timeoutSeconds ?? 1;
   if (probe.exec !== undefined)
-    return execProbe(cri, containerId, commandOf(container, probe.exec.command ?? []), timeoutSeconds);
+    return execProbe(cri, containerId, probeCommand(container, probe.exec.command ?? []), timeoutSeconds);
   const action = probe.httpGet ?? probe.tcpSocket;
   if (action !== undefined) {
     const port = resolvePort(action.port, container.ports);
-    if (port === undefined) return { outcome: 'unknown', output: `couldn't find port: ${String(action.port)}` };
     if (probe.httpGet !== undefined)
       return httpProbe(
         httpTarget(probe.httpGet, podIp, port),
@@ -65,10 +64,9 @@ async function request(
   return { outcome: 'unknown', output: `missing probe handler for ${container.name}` };
 }
 
-function commandOf(container: Container, command: readonly string[]): readonly string[] {
-  const values = new Map(
-    (container.env ?? []).flatMap(({ name, value }) => (value === undefined ? [] : [[name, value] as const])),
-  );
+/** Expands $(NAME) with the values in the spec. A variable with `valueFrom` has none there, and expands to nothing. */
+export function probeCommand({ env = [] }: Container, command: readonly string[]): readonly string[] {
+  const values = new Map(env.map(({ name, value = '' }) => [name, value]));
   return command.map((word) => expand(word, values));
 }
 
@@ -97,15 +95,16 @@ async function execProbe(
 function tcpProbe(host: string, port: number, timeoutMs: number): Promise<ProbeResult> {
   return new Promise((resolve) => {
     const socket = connect({ host, port });
+    const hostname = host.includes(':') ? `[${host}]` : host;
     socket.setTimeout(timeoutMs);
     const finish = (result: ProbeResult): void => {
       socket.destroy();
       resolve(result);
     };
     socket.once('connect', () => finish({ outcome: 'success', output: '' }));
-    socket.once('timeout', () => finish({ outcome: 'failure', output: `dial tcp ${host}:${port}: i/o timeout` }));
+    socket.once('timeout', () => finish({ outcome: 'failure', output: `dial tcp ${hostname}:${port}: i/o timeout` }));
     socket.once('error', (err) =>
-      finish({ outcome: 'failure', output: dialError(err, { hostname: host, port: String(port) }).message }),
+      finish({ outcome: 'failure', output: dialError(err, { hostname, port: String(port) }).message }),
     );
   });
 }

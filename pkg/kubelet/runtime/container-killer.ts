@@ -4,9 +4,9 @@ import type { Logger } from '../../base/log.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import { isCriError } from '../../cri/client/cri-error.ts';
 import type { Container, LifecycleHandler, Pod } from '../../generated/types/core-v1.ts';
-import { isSidecar } from '../../api/pod.ts';
 import { podGraceAnnotation, portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
+import { stopInOrder } from '../pod/stop-order.ts';
 import { signalNumber } from '../pod/stop-signal.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { runHook, type HookDeps } from './hooks.ts';
@@ -14,15 +14,15 @@ import { runHook, type HookDeps } from './hooks.ts';
 type Runtime = Pick<ContainerRuntime, 'containerPid' | 'containerStatus' | 'execSync' | 'stopContainer'>;
 
 const graceSecondsDefault = 30;
-/** The minimum time after the stop signal if the hook used up the grace period. */
+/** The minimum time between the stop signal and SIGKILL, whatever the grace period is. */
 const stopSecondsMin = 2;
-/** The minimum grace period, also for force-deleted pods. */
+/** The minimum grace period of a whole pod, also for force-deleted pods. */
 const forcedSecondsMin = 1;
 /** 68 years. The API accepts any 64-bit number, but the runtime's timeouts do not. */
 const graceSecondsMax = 2 ** 31 - 1;
 
-function boundedGrace(seconds: number): number {
-  return Math.min(Math.max(forcedSecondsMin, Number(seconds)), graceSecondsMax);
+function boundedGrace(seconds: number, secondsMin = forcedSecondsMin): number {
+  return Math.min(Math.max(secondsMin, Number(seconds)), graceSecondsMax);
 }
 
 /** Interval between checks whether a container exited after our own signal. */
@@ -42,6 +42,11 @@ export interface KillRequest {
   readonly pod: Pod | undefined;
   readonly graceSeconds?: number | undefined;
   readonly message?: string;
+}
+
+function graceSecondsOf({ pod, graceSeconds }: KillRequest, container: RuntimeContainer | undefined): number {
+  const fromPod = pod?.metadata.deletionGracePeriodSeconds ?? pod?.spec.terminationGracePeriodSeconds;
+  return Number(graceSeconds ?? fromPod ?? container?.annotations[podGraceAnnotation] ?? graceSecondsDefault);
 }
 
 /**
@@ -80,26 +85,11 @@ export class ContainerKiller {
    * reverse order, each after the main containers and later sidecars have exited. Rejects if one could not be stopped.
    */
   async killAll(uid: string, state: PodRuntimeState, request: KillRequest): Promise<void> {
-    const graceSeconds = this.graceSeconds(request, state.containers[0]);
-    const sidecarNames = (request.pod?.spec.initContainers ?? []).filter(isSidecar).map(({ name }) => name);
-    const running = runningContainers(state);
+    const graceSeconds = boundedGrace(graceSecondsOf(request, state.containers[0]));
     const podIp = readySandbox(state)?.ips[0] ?? '127.0.0.1';
-    const exits: Promise<void>[] = [];
-    const stop = (containers: readonly RuntimeContainer[]): void => {
-      const before = Promise.allSettled(exits);
-      exits.push(...containers.map((one) => this.kill(uid, one, { ...request, graceSeconds }, podIp, before)));
-    };
-    stop(running.filter(({ name }) => !sidecarNames.includes(name)));
-    for (const name of [...sidecarNames].reverse()) stop(running.filter((container) => container.name === name));
-    await Promise.all(exits);
-  }
-
-  graceSeconds(request: KillRequest, container: RuntimeContainer | undefined): number {
-    const fromPod = request.pod?.metadata.deletionGracePeriodSeconds ?? request.pod?.spec.terminationGracePeriodSeconds;
-    const fromContainer = container?.annotations[podGraceAnnotation];
-    const seconds =
-      request.graceSeconds ?? fromPod ?? (fromContainer === undefined ? graceSecondsDefault : Number(fromContainer));
-    return boundedGrace(seconds);
+    await stopInOrder(request.pod, runningContainers(state), (one, turn) =>
+      this.kill(uid, one, { ...request, graceSeconds }, podIp, turn),
+    );
   }
 
   /** Stops one container, with its stop signal after `turn`. Resolves when it has exited. */
@@ -111,7 +101,7 @@ export class ContainerKiller {
     turn?: Promise<unknown>,
   ): Promise<void> {
     const { pod } = request;
-    const grace = this.graceSeconds(request, container);
+    const grace = boundedGrace(graceSecondsOf(request, container), 0);
     if (pod !== undefined)
       this.#events.container(
         pod,
@@ -132,12 +122,13 @@ export class ContainerKiller {
       if (turn !== undefined) await this.#inTime(turn, ending);
       if (await this.#ownSignal(container, pod)) {
         ending.signalled = true;
+        ending.deadlineMs = Math.max(ending.deadlineMs, this.#clock.monotonicMs() + stopSecondsMin * 1000);
         await this.#waitForExit(ending);
         await this.#cri.stopContainer(container.id, 0);
         return;
       }
       const left = Math.ceil((ending.deadlineMs - this.#clock.monotonicMs()) / 1000);
-      await this.#cri.stopContainer(container.id, Math.max(Math.min(grace, stopSecondsMin), left));
+      await this.#cri.stopContainer(container.id, Math.max(stopSecondsMin, left));
     } finally {
       set.delete(ending);
       if (set.size === 0) this.#ending.delete(uid);
@@ -155,9 +146,9 @@ export class ContainerKiller {
     };
     const hook = JSON.parse(text) as LifecycleHandler;
     const running = runHook(
-      { cri: this.#cri, clock: this.#clock, stopping: this.#stopping, version: this.#version },
+      { cri: this.#cri, clock: this.#clock, events: this.#events, stopping: this.#stopping, version: this.#version },
       hook,
-      { containerId: container.id, container: spec, podIp },
+      { containerId: container.id, container: spec, podIp, pod },
       // A hook command that times out keeps running until its container is killed.
       hook.exec === undefined ? leftMs : leftMs + 2 * stopSecondsMin * 1000,
     ).catch((err: unknown) => {
@@ -230,7 +221,7 @@ export class ContainerKiller {
       ending.deadlineMs = deadlineMs;
       ending.onDeadline?.();
       if (ending.signalled || ending.onDeadline !== undefined) continue;
-      this.#cri.stopContainer(ending.containerId, boundedGrace(graceSeconds)).catch((err: unknown) => {
+      this.#cri.stopContainer(ending.containerId, boundedGrace(graceSeconds, stopSecondsMin)).catch((err: unknown) => {
         this.#logger.warn(
           { container: ending.containerId, cause: errorMessage(err) },
           "failed to shorten the container's grace period",

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Random } from '../../base/random.ts';
-import type { Container, Pod } from '../../generated/types/core-v1.ts';
+import type { Container, Pod, VolumeMount } from '../../generated/types/core-v1.ts';
 import type { ContainerConfig, Mount, MountPropagation } from '../../cri/client/messages.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podUid } from '../contracts/labels.ts';
@@ -79,6 +79,16 @@ export function blockDevices({
   });
 }
 
+/** The API server cannot validate the result of an expression. */
+function subPathOf({ subPath = '', subPathExpr = '' }: VolumeMount, environment: MountInputs['environment']): string {
+  const found = subPathExpr === '' ? subPath : expandSubPath(subPathExpr, environment);
+  if (path.isAbsolute(found))
+    throw new KubeletError('configError', `error SubPath \`${found}\` must not be an absolute path`);
+  if (found.split('/').includes('..'))
+    throw new KubeletError('configError', `unable to provision SubPath \`${found}\`: must not contain '..'`);
+  return found;
+}
+
 /** Returns all mounts of one container: its volumes, /etc/hosts, and the file for its termination message. */
 export async function containerMounts(inputs: MountInputs): Promise<readonly Mount[]> {
   const { pod, container, podDir, seLinux } = inputs;
@@ -91,8 +101,7 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
         'configError',
         `cannot find volume "${mount.name}" to mount into container "${container.name}"`,
       );
-    const subPath =
-      mount.subPathExpr === undefined ? (mount.subPath ?? '') : expandSubPath(mount.subPathExpr, inputs.environment);
+    const subPath = subPathOf(mount, inputs.environment);
     const image = inputs.images.get(mount.name);
     if (image !== undefined) {
       mounts.push({
@@ -126,12 +135,8 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
       ...(seLinux?.needsRelabel(podUid(pod), volume) === true && relabel),
     });
   }
-  if (
-    !mounts.some((mount) => mount.container_path === '/etc/hosts') &&
-    (pod.spec.hostNetwork !== true || (pod.spec.hostAliases ?? []).length > 0)
-  ) {
+  if (!mounts.some((mount) => mount.container_path === '/etc/hosts'))
     mounts.push({ container_path: '/etc/hosts', host_path: inputs.hostsFile, ...relabel });
-  }
   const messagePath = container.terminationMessagePath ?? messagePathDefault;
   if (messagePath !== '') {
     const directory = path.join(podDir, 'containers', container.name);
@@ -139,7 +144,7 @@ export async function containerMounts(inputs: MountInputs): Promise<readonly Mou
     await mkdir(directory, { recursive: true, mode: 0o750 });
     await writeFile(file, '');
     await chmod(file, 0o666);
-    mounts.push({ container_path: messagePath, host_path: file, ...relabel });
+    mounts.push({ container_path: path.resolve('/', messagePath), host_path: file, ...relabel });
   }
   return mounts;
 }

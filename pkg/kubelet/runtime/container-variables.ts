@@ -122,7 +122,9 @@ async function fileValue(
 ): Promise<string | undefined> {
   const text = await readFile(volumeName, path);
   const value = text === undefined ? undefined : envFileValue(text, key);
-  if (value !== undefined || optional === true) return value;
+  // An empty value counts as a missing key.
+  if (value !== undefined && value !== '') return value;
+  if (optional === true) return undefined;
   throw new KubeletError(
     'configError',
     text === undefined

@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
@@ -14,6 +14,7 @@ import type { PodPlacement } from '../placement/pod-placement.ts';
 import { type ClusterDns, hostsFile, podHostname } from '../pod/dns.ts';
 import type { DeviceProvider } from '../pod/device-provider.ts';
 import type { NodeFacts } from '../pod/downward.ts';
+import { sortPodIps } from '../pod/pod-ips.ts';
 import { formatPod, podUid } from '../contracts/labels.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
 import { containerAmounts, containerResources, requirementsOf, type ResourceRules } from '../pod/resources.ts';
@@ -28,7 +29,7 @@ import { blockDevices, containerMounts } from './container-mounts.ts';
 import type { ContainerKiller } from './container-killer.ts';
 import { containerEnvironment } from './environment.ts';
 import type { PodEvents } from '../contracts/events.ts';
-import { runHook, type HookDeps } from './hooks.ts';
+import { hookFailureMessage, runHook, type HookDeps } from './hooks.ts';
 import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { unlessAborted } from '../contracts/unless-aborted.ts';
 import { StartError, startRetryMs } from './start-error.ts';
@@ -181,9 +182,17 @@ async function writeHosts(deps: CreateContainerDeps, inputs: ContainerInputs, ip
   const target = path.join(inputs.podDir, 'etc-hosts');
   const { hostname, domain } = podHostname(inputs.pod, deps.dns().domain);
   await mkdir(inputs.podDir, { recursive: true, mode: 0o750 });
-  await writeFile(target, hostsFile(inputs.pod, { ips, hostname, domain, nodeHosts: deps.nodeHosts() }), {
-    mode: 0o644,
-  });
+  await writeFile(
+    target,
+    hostsFile(inputs.pod, {
+      ips: sortPodIps(ips, inputs.facts(ips).hostIps),
+      hostname,
+      domain,
+      nodeHosts: deps.nodeHosts(),
+    }),
+  );
+  // Every user must be able to read it, whatever the kubelet's umask is.
+  await chmod(target, 0o644);
   return target;
 }
 
@@ -197,7 +206,8 @@ export async function runPostStart(
   podIp: string,
 ): Promise<void> {
   try {
-    await unlessAborted(runHook(deps, hook, { containerId: id, container, podIp }), signal);
+    const stopping = AbortSignal.any([deps.stopping, signal]);
+    await unlessAborted(runHook({ ...deps, stopping }, hook, { containerId: id, container, podIp, pod }), signal);
   } catch (err) {
     signal.throwIfAborted();
     deps.events.container(pod, container.name, 'Warning', 'FailedPostStartHook', 'PostStartHook failed');
@@ -208,6 +218,8 @@ export async function runPostStart(
     const state = await deps.cache.refresh(podUid(pod));
     const made = state.containers.find((candidate) => candidate.id === id);
     if (made !== undefined) await deps.killer.kill(podUid(pod), made, { pod, message: 'FailedPostStartHook' }, podIp);
-    throw new StartError('PostStartHookError', errorMessage(err), startRetryMs, { cause: err });
+    throw new StartError('PostStartHookError', hookFailureMessage(hook, pod, container, err), startRetryMs, {
+      cause: err,
+    });
   }
 }

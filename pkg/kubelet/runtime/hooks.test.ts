@@ -41,7 +41,9 @@ test('an httpGet hook calls the named port within the remaining grace period, ev
     4999.123456,
   );
   expect(seen).toEqual(['GET /bye b']);
-  await expect(runHook(deps, { httpGet: { port: 'admin' } }, target)).rejects.toThrow("couldn't find port: admin");
+  await expect(runHook(deps, { httpGet: { port: 'admin' } }, target)).rejects.toThrow(
+    'strconv.Atoi: parsing "admin": invalid syntax',
+  );
 });
 
 test('an httpGet hook supports a grace period of more than 24 days', async () => {

@@ -13,10 +13,11 @@ import {
   startedPods,
 } from '../contracts/instruments.ts';
 import { ImageError } from '../images/image-puller.ts';
-import { computeActions, type PodActions, type ProbeVerdicts } from '../pod/actions.ts';
-import { CrashBackoff, crashBackoffFirstMs, goDuration } from '../pod/crash-backoff.ts';
+import { computeActions, type PodActions } from '../pod/actions.ts';
+import { probeGraceSeconds, type ProbeVerdicts } from '../pod/container-kill.ts';
+import { CrashBackoff, crashBackoffFirstMs } from '../pod/crash-backoff.ts';
 import { podDns, podHostname } from '../pod/dns.ts';
-import { containerHash, formatPod, podUid } from '../contracts/labels.ts';
+import { formatPod, podUid } from '../contracts/labels.ts';
 import { requirementsOf } from '../pod/resources.ts';
 import {
   latestContainer,
@@ -26,9 +27,10 @@ import {
   runningContainers,
 } from '../pod/runtime-state.ts';
 import { podLogDirectory, sandboxConfig } from '../pod/sandbox-config.ts';
-import type { WaitingReason } from '../pod/status.ts';
+import type { WaitingReason } from '../pod/container-status.ts';
 import { nextInstance } from '../logs/log-files.ts';
 import { linkLog } from '../logs/log-links.ts';
+import { assertNoBackoff } from './assert-no-backoff.ts';
 import { containerLogPath } from './container-config.ts';
 import type { PodResizer } from './pod-resizer.ts';
 import { runtimeHandler } from './runtime-handler.ts';
@@ -53,7 +55,7 @@ export interface PodRuntimeDeps extends CreateContainerDeps {
 
 export interface SyncInputs extends ContainerInputs {
   readonly cgroupParent: string;
-  /** Returns the highest known restart count of a container, from the pod's status. */
+  /** Returns the restart count for a container's next instance, according to the pod's status. */
   readonly restartCount: (name: string) => number;
 }
 
@@ -68,8 +70,6 @@ const resizeRetryMs = 10_000;
 export class PodRuntime {
   readonly #deps: PodRuntimeDeps;
   readonly #backoff: CrashBackoff;
-  /** The restart counts to continue with after all containers were removed, by pod and container name. */
-  readonly #restarts = new Map<string, Map<string, number>>();
   readonly #waiting = new Map<string, Map<string, WaitingReason>>();
   constructor(deps: PodRuntimeDeps) {
     this.#deps = deps;
@@ -84,7 +84,6 @@ export class PodRuntime {
 
   forgetPod(uid: string): void {
     this.#waiting.delete(uid);
-    this.#restarts.delete(uid);
     this.#backoff.forget(`${uid}/`);
   }
 
@@ -113,17 +112,12 @@ export class PodRuntime {
         return { retryAfterMs: undefined };
       }
     }
-    if (actions.createSandbox) await this.#releaseNetwork(pod, state);
     if (actions.restartAll !== undefined) return this.#restartAll(pod, state, actions.restartAll, onProgress);
     const podIp = readySandbox(state)?.ips[0] ?? '127.0.0.1';
     await Promise.all(
-      actions.containersToKill.map(async ({ container, message, cause }) => {
-        await this.#deps.killer.kill(
-          uid,
-          container,
-          { pod, message, graceSeconds: probeGrace(pod, container.name, cause) },
-          podIp,
-        );
+      (actions.killPod ? [] : actions.containersToKill).map(async (kill) => {
+        const request = { pod, message: kill.message, graceSeconds: probeGraceSeconds(pod, kill) };
+        await this.#deps.killer.kill(uid, kill.container, request, podIp);
       }),
     );
     const config = await this.#forSandbox(pod, async () => this.#sandboxConfig(inputs, actions));
@@ -133,7 +127,7 @@ export class PodRuntime {
     if (changed) onProgress(current);
     const retries = (await this.#resize(pod, actions)) ? [] : [resizeRetryMs];
     for (const container of [...actions.ephemeralToStart, ...actions.initToStart, ...actions.containersToStart]) {
-      const retryMs = await this.#tryStart(inputs, container, { sandboxId, config, state: current });
+      const retryMs = await this.#tryStart(inputs, container, { sandboxId, config, state: current }, state);
       if (retryMs !== undefined) retries.push(retryMs);
     }
     if (
@@ -151,13 +145,13 @@ export class PodRuntime {
   }
 
   /** A sandbox whose pause process has died keeps its address and its host ports until it is stopped. */
-  async #releaseNetwork(pod: Pod, { sandboxes: [last] }: PodRuntimeState): Promise<void> {
+  async #releaseNetwork(pod: Pod | undefined, { name, sandboxes: [last] }: PodRuntimeState): Promise<void> {
     if (last?.state !== 'SANDBOX_NOTREADY' || last.hostNetwork || last.ips.length === 0) return;
     const { cri, gate, logger } = this.#deps;
     await gate
       .run(pod, async () => cri.stopPodSandbox(last.id))
       .catch((err: unknown) =>
-        logger.warn({ pod: formatPod(pod), cause: errorMessage(err) }, 'failed to stop the previous sandbox'),
+        logger.warn({ pod: name, cause: errorMessage(err) }, 'failed to stop the previous sandbox'),
       );
   }
 
@@ -186,7 +180,7 @@ export class PodRuntime {
 
   /**
    * Removes all non-ephemeral containers, so that the next sync finds an empty sandbox and starts with the first init
-   * container. Preserves the restart counts, and no container counts as finished.
+   * container. There is no grace period and no back-off. The logs remain.
    */
   async #restartAll(
     pod: Pod,
@@ -195,39 +189,20 @@ export class PodRuntime {
     onProgress: (state: PodRuntimeState) => void,
   ): Promise<SyncOutcome> {
     const uid = podUid(pod);
-    const own = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
-    const backoff = own.find(({ name }) => name === cause.name);
-    const waiting = this.#waiting.get(uid) ?? new Map<string, WaitingReason>();
-    this.#waiting.set(uid, waiting);
-    try {
-      if (backoff !== undefined) this.#assertNoBackoff(pod, backoff, state);
-    } catch (err) {
-      if (!(err instanceof StartError)) throw err;
-      waiting.set(cause.name, { reason: err.code, message: err.message });
-      onProgress(state);
-      return { retryAfterMs: err.retryAfterMs };
-    }
-    const message = `Container ${cause.name} exited with code ${cause.exitCode}: all containers will be restarted`;
-    this.#deps.events.pod(pod, 'Normal', 'RestartAllContainers', message);
-    await this.#deps.killer.killAll(uid, state, { pod, message });
-    const ended = await this.#deps.cache.refresh(uid);
-    onProgress(ended);
-    const counts = new Map<string, number>();
-    for (const { name } of own) {
-      const last = latestContainer(ended, name);
-      if (last !== undefined) counts.set(name, last.restartCount + 1);
-      waiting.set(name, {
-        reason: (pod.spec.initContainers ?? []).length > 0 ? 'PodInitializing' : 'ContainerCreating',
-        message: '',
-      });
-    }
-    this.#restarts.set(uid, counts);
+    const { killer, cache, cri } = this.#deps;
+    const names = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map(({ name }) => name);
+    const doomed = state.containers.filter(({ name }) => names.includes(name));
+    await Promise.all(
+      runningContainers({ ...state, containers: doomed }).map(async (container) =>
+        killer.kill(uid, container, { pod, message: 'killing', graceSeconds: 0 }, ''),
+      ),
+    );
     // Remove the triggering container last. Without it, a restarted kubelet would not know to remove the others.
     const isCause = ({ id }: RuntimeContainer): boolean => id === cause.id;
-    const doomed = ended.containers.filter(({ name }) => counts.has(name));
     for (const some of [doomed.filter((each) => !isCause(each)), doomed.filter(isCause)])
-      await Promise.all(some.map(async ({ id }) => this.#deps.cri.removeContainer(id)));
-    onProgress(await this.#deps.cache.refresh(uid));
+      await Promise.all(some.map(async ({ id }) => cri.removeContainer(id)));
+    this.#waiting.delete(uid);
+    onProgress(await cache.refresh(uid));
     return { retryAfterMs: 1 };
   }
 
@@ -246,6 +221,7 @@ export class PodRuntime {
         .filter(({ state: sandbox }) => sandbox === 'SANDBOX_READY')
         .map(async ({ id }) => this.#deps.gate.run(pod, async () => this.#deps.cri.stopPodSandbox(id))),
     );
+    await this.#releaseNetwork(pod, state);
   }
 
   /** Removes containers, sandboxes and logs of a terminated pod. */
@@ -264,14 +240,16 @@ export class PodRuntime {
   }
 
   async #sandboxConfig(inputs: SyncInputs, actions: PodActions): Promise<SandboxConfig> {
-    const { userNamespaces, objects } = this.#deps;
+    const { userNamespaces, objects, events } = this.#deps;
     const dns = this.#deps.dns();
     return sandboxConfig({
       pod: inputs.pod,
       attempt: actions.attempt,
       cgroupParent: inputs.cgroupParent,
       logDirectory: path.join(this.#deps.logsDir, podLogDirectory(inputs.pod)),
-      dns: podDns(inputs.pod, dns),
+      dns: podDns(inputs.pod, dns, (reason, message) => {
+        if (actions.createSandbox) events.containerWaits(inputs.pod, '', 'Warning', reason, message);
+      }),
       hostname: podHostname(inputs.pod, dns.domain).kernelName,
       userNamespace: await userNamespaces.of(inputs.pod, async () => runtimeHandler(inputs.pod, objects)),
     });
@@ -308,12 +286,13 @@ export class PodRuntime {
 
   /**
    * Starts one container. On failure, stores the reason and returns the retry delay. Rejects with the signal's reason
-   * if the pod must terminate.
+   * if the pod must terminate. `before` is the state before this sync killed any container.
    */
   async #tryStart(
     inputs: SyncInputs,
     container: Container,
     where: { readonly sandboxId: string; readonly config: SandboxConfig; readonly state: PodRuntimeState },
+    before: PodRuntimeState,
   ): Promise<number | undefined> {
     // Start nothing in a terminating pod.
     inputs.signal.throwIfAborted();
@@ -321,7 +300,7 @@ export class PodRuntime {
     const waiting = this.#waiting.get(uid) ?? new Map<string, WaitingReason>();
     this.#waiting.set(uid, waiting);
     try {
-      this.#assertNoBackoff(inputs.pod, container, where.state);
+      assertNoBackoff(inputs.pod, container, before, { ...this.#deps, backoff: this.#backoff });
       await this.#start(inputs, container, where);
       waiting.delete(container.name);
       return undefined;
@@ -338,33 +317,6 @@ export class PodRuntime {
     }
   }
 
-  #backoffKey(pod: Pod, container: Container): string {
-    // The resources are part of the key: a container that crashed with other resources starts without delay.
-    return `${podUid(pod)}/${container.name}/${containerHash(container)}/${JSON.stringify(container.resources ?? {})}`;
-  }
-
-  #assertNoBackoff(pod: Pod, container: Container, state: PodRuntimeState): void {
-    const last = latestContainer(state, container.name);
-    if (last?.state !== 'CONTAINER_EXITED') return;
-    const key = this.#backoffKey(pod, container);
-    const endedMs = last.finishedAtNs / 1e6;
-    const nowMs = this.#deps.clock.nowMs();
-    const waitMs = this.#backoff.remainingMs(key, endedMs, nowMs);
-    if (waitMs === 0) {
-      this.#backoff.next(key, endedMs, nowMs);
-      return;
-    }
-    this.#deps.events.containerWaits(
-      pod,
-      container.name,
-      'Warning',
-      'BackOff',
-      `Back-off restarting failed container ${container.name} in pod ${formatPod(pod)}`,
-    );
-    const message = `back-off ${goDuration(this.#backoff.delayMs(key))} restarting failed container=${container.name} pod=${formatPod(pod)}`;
-    throw new StartError('CrashLoopBackOff', message, waitMs);
-  }
-
   async #start(
     inputs: SyncInputs,
     container: Container,
@@ -377,14 +329,10 @@ export class PodRuntime {
     const { pod } = inputs;
     const { events, cri, gate } = this.#deps;
     const last = latestContainer(state, container.name);
-    const restartCount =
-      last === undefined
-        ? (this.#restarts.get(podUid(pod))?.get(container.name) ??
-          Math.max(
-            inputs.restartCount(container.name),
-            await nextInstance(path.join(config.log_directory, container.name)),
-          ))
-        : last.restartCount + 1;
+    const restartCount = Math.max(
+      inputs.restartCount(container.name),
+      last === undefined ? await nextInstance(path.join(config.log_directory, container.name)) : last.restartCount + 1,
+    );
     const type = containerTypeOf(pod, container.name);
     const id = await createContainer(this.#deps, inputs, container, { sandboxId, config, state, restartCount }).catch(
       (err: unknown) => {
@@ -392,13 +340,13 @@ export class PodRuntime {
         throw err;
       },
     );
-    this.#restarts.get(podUid(pod))?.delete(container.name);
     try {
       await gate.run(pod, async () => cri.startContainer(id));
       startedContainers.add([type]);
     } catch (err) {
       const message = errorMessage(err);
-      events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
+      // With the id, the events of repeated attempts could not be combined.
+      events.container(pod, container.name, 'Warning', 'Failed', `Error: ${message.replaceAll(id, container.name)}`);
       startedContainerErrors.add([type, 'RunContainerError']);
       throw new StartError('RunContainerError', message, startRetryMs, { cause: err });
     }
@@ -420,14 +368,4 @@ function replacedBy(actions: PodActions, state: PodRuntimeState): readonly Runti
   if (actions.createSandbox) return runningContainers(state);
   const toStart = new Set([...actions.initToStart, ...actions.containersToStart].map(({ name }) => name));
   return actions.containersToKill.map(({ container }) => container).filter(({ name }) => toStart.has(name));
-}
-
-/** Returns the grace period of the failed probe, if it has one. */
-function probeGrace(pod: Pod, name: string, cause: 'liveness' | 'startup' | undefined): number | undefined {
-  const container = [...(pod.spec.initContainers ?? []), ...pod.spec.containers].find(
-    (candidate) => candidate.name === name,
-  );
-  const probe =
-    cause === 'liveness' ? container?.livenessProbe : cause === 'startup' ? container?.startupProbe : undefined;
-  return probe?.terminationGracePeriodSeconds;
 }

@@ -173,7 +173,7 @@ export class MemoryRuntime implements ContainerRuntime {
   stopPodSandbox(id: string): Promise<void> {
     return this.#call('stopPodSandbox', () => {
       const sandbox = this.#sandboxes.get(id);
-      if (sandbox !== undefined) sandbox.state = 'SANDBOX_NOTREADY';
+      if (sandbox !== undefined) Object.assign(sandbox, { state: 'SANDBOX_NOTREADY', ips: [] });
     });
   }
   removePodSandbox(id: string): Promise<void> {

@@ -181,7 +181,7 @@ export class ApiSession implements Runnable {
       workers.remove(podUid(pod), pod);
       return;
     }
-    workers.update(pod);
+    workers.updateFromApi(pod);
     statuses.recheck(podUid(pod));
   }
 }

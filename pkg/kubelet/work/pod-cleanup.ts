@@ -61,7 +61,10 @@ export class PodCleanup {
         : undefined;
     const graceMax = record.verdict?.graceSecondsMax;
     const grace = graceMax === undefined ? ownGrace : Math.min(graceMax, ownGrace ?? wantedGrace(record.pod));
-    await runtime.stop(uid, state, record.pod, undefined, grace);
+    await runtime.stop(uid, state, record.pod, undefined, grace).catch((err: unknown) => {
+      this.#deps.events.pod(record.pod, 'Warning', 'FailedToKillPod', `error killing pod: ${errorMessage(err)}`);
+      throw err;
+    });
     state = await cache.refresh(uid);
     if (runningContainers(state).length > 0)
       throw new Error(`containers of ${formatPod(record.pod)} are still running`);

@@ -3,6 +3,7 @@ import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import type { PodTermination } from '../pod/termination.ts';
 import { podKey, podNamespace, podUid } from '../contracts/labels.ts';
 import { ContainerHistory } from '../pod/container-history.ts';
+import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import type { PodProgress, PodStage } from './pod-reporter.ts';
 
 /** The kubelet's state for a pod from one of its sources, or for one that it is still removing. */
@@ -21,6 +22,8 @@ export interface WorkRecord extends PodProgress {
   verdict: PodTermination | undefined;
   /** The last computed status, or undefined before the first one. */
   status: PodStatus | undefined;
+  /** The runtime's state in that status. */
+  shown?: PodRuntimeState;
   /** Aborted when the pod must terminate, so that its sync stops waiting for image pulls and hooks. */
   readonly ending: AbortController;
   /** When the next periodic sync and live volume refresh is due. */

@@ -1,4 +1,5 @@
 import type { Features } from '../../api/features/features.ts';
+import { isPodTerminal, isStaticPod } from '../../api/pod.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { Pod, PodStatus } from '../../generated/types/core-v1.ts';
 import { rejectedStatus } from '../pod/admission.ts';
@@ -6,7 +7,6 @@ import { withForeignConditions } from '../pod/conditions.ts';
 import type { ContainerHistory } from '../pod/container-history.ts';
 import type { DeviceProvider } from '../pod/device-provider.ts';
 import type { PodTermination } from '../pod/termination.ts';
-import { configSourceAnnotation } from '../contracts/labels.ts';
 import type { PodRuntimeState } from '../pod/runtime-state.ts';
 import { podStatus } from '../pod/status.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
@@ -54,27 +54,14 @@ export class PodReporter {
     this.#deps = deps;
   }
 
-  /** Returns the restart count from the API for a container that the runtime no longer knows. */
-  knownRestarts({ pod, history }: PodProgress, name: string): number {
-    const last = history.lastInstance(name);
-    if (last !== undefined) return last.restartCount + 1;
-    const previous = pod.status ?? this.#deps.api.statusOf(pod);
-    const found = [...(previous?.containerStatuses ?? []), ...(previous?.initContainerStatuses ?? [])].find(
-      (status) => status.name === name,
-    );
-    return found?.containerID === undefined ? 0 : found.restartCount + 1;
-  }
-
   /**
    * Returns the kubelet's view of the status. The API server may learn of termination only later. Starts and stops the
    * pod's probes first, since the status includes their results.
    */
   report(record: PodProgress, state: PodRuntimeState): PodStatus {
     const { prober, statuses, node, runtime, clock, allocations } = this.#deps;
-    const apiStatus =
-      record.pod.metadata.annotations?.[configSourceAnnotation] === undefined
-        ? record.pod.status
-        : this.#deps.api.statusOf(record.pod);
+    const apiStatus = isStaticPod(record.pod) ? this.#deps.api.statusOf(record.pod) : record.pod.status;
+    if (record.status === undefined) record.history.noteRestartCounts(apiStatus);
     const known =
       record.status === undefined
         ? apiStatus
@@ -115,9 +102,18 @@ export class PodReporter {
    * A terminal phase is reported only after the containers have stopped, because the pod's devices and capacity are
    * reused from then on.
    */
-  #reported({ uid, stage, admitted, verdict }: PodProgress, status: PodStatus, known: PodStatus['phase']): PodStatus {
+  #reported(
+    { uid, pod, stage, admitted, verdict }: PodProgress,
+    status: PodStatus,
+    known: PodStatus['phase'],
+  ): PodStatus {
     const isRefused = !admitted && verdict !== undefined;
-    if (stage === 'terminated' || isRefused || (status.phase !== 'Succeeded' && status.phase !== 'Failed'))
+    if (
+      stage === 'terminated' ||
+      isRefused ||
+      isPodTerminal(pod) ||
+      (status.phase !== 'Succeeded' && status.phase !== 'Failed')
+    )
       return status;
     const { reason: _, message: __, ...rest } = status;
     return { ...rest, phase: this.#deps.statuses.get(uid)?.phase ?? known ?? 'Running' };

@@ -75,7 +75,7 @@ test('a pod is deleted on time although its liveness probe has a long grace peri
   await rig.until('it is told to stop', () => rig.runtime.graceSeconds.length === 1);
   await rig.delete('web');
   await rig.advanceSeconds(1);
-  expect(rig.runtime.graceSeconds).toEqual([600, 1]);
+  expect(rig.runtime.graceSeconds).toEqual([600, 2]);
   rig.runtime.exit('web', 137);
   await rig.until('it is gone', () => rig.pod('web') === undefined);
   expect(rig.runtime.starts).toEqual(['web']);
@@ -89,7 +89,7 @@ test('a pod evicted twice keeps the first reason and the shorter grace period', 
     rig.kubelet.parts.workers.end(uid, { reason: 'Evicted', message, graceSecondsMax });
   expect([end('soft', 60), end('hard', 1)]).toEqual([true, false]);
   await rig.until('it has failed', () => rig.pod('web')?.status?.phase === 'Failed');
-  expect([rig.runtime.graceSeconds, rig.pod('web')?.status?.message]).toEqual([[1], 'soft']);
+  expect([rig.runtime.graceSeconds, rig.pod('web')?.status?.message]).toEqual([[2], 'soft']);
 });
 
 test('a running pod sees a changed ConfigMap within a second, also after an API server outage', async () => {

@@ -2,6 +2,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
+import { sameJson } from '../../base/same-json.ts';
 import type { StepRecorder } from '../../base/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
@@ -12,7 +13,8 @@ import { podPullSecrets } from '../images/pull-secrets.ts';
 import { admissionRejections, podWork } from '../contracts/instruments.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
-import type { PodTermination } from '../pod/termination.ts';
+import { withSourceAnnotations } from '../pod/source-annotations.ts';
+import { deadlineExceeded, type PodTermination } from '../pod/termination.ts';
 import { podNamespace, podUid } from '../contracts/labels.ts';
 import { type PodRuntimeState, sameStates } from '../pod/runtime-state.ts';
 import { traceSync } from './trace-sync.ts';
@@ -66,6 +68,15 @@ export interface PodWorkerDeps extends PodReporterDeps, NodeCapacityDeps, PodCle
   readonly api: Pick<ApiPods, 'statusOf' | 'deleteNow'>;
 }
 
+/** Whether more than the status has changed. */
+function isEdited({ metadata: before }: Pod, { metadata: after }: Pod): boolean {
+  return (
+    before.generation !== after.generation ||
+    !sameJson(before.labels, after.labels) ||
+    !sameJson(before.annotations, after.annotations)
+  );
+}
+
 /** Syncs all pods of this node: one step at a time for each pod, independently of the others. */
 export class PodWorkers implements Runnable, TriggerReceiver {
   readonly name = 'pod workers';
@@ -97,6 +108,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     await this.#queue.run(async (uid) => this.#step(uid), signal);
   }
 
+  /** Adds or updates a pod from the API server. */
+  updateFromApi(pod: Pod): void {
+    this.update(withSourceAnnotations(pod, this.#records.get(podUid(pod))?.pod, this.#deps.clock.nowMs()));
+  }
+
   /** Adds or updates a pod from its source. */
   update(pod: Pod): void {
     const uid = podUid(pod);
@@ -104,6 +120,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (record === undefined) {
       this.#records.add(pod, this.#deps.clock.monotonicMs() + volumesFollowMs);
     } else {
+      if (isEdited(record.pod, pod)) this.#deps.prober.probeUnready(uid);
       record.pod = pod;
       const grace = pod.metadata.deletionGracePeriodSeconds;
       // A container may already be stopping after a failed probe, with a longer grace period than the pod now has.
@@ -121,7 +138,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   remove(uid: string, last?: Pod): void {
     const record = this.#records.get(uid);
     if (record === undefined) return;
-    if (last !== undefined) record.pod = last;
+    if (last !== undefined) record.pod = withSourceAnnotations(last, record.pod, this.#deps.clock.nowMs());
     record.removed = true;
     record.ending.abort(endingError);
     if (record.stage === 'terminating')
@@ -188,8 +205,9 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
   probeChanged(uid: string): void {
     const record = this.#records.get(uid);
-    // Its sync may be blocked on an image pull or on another container's exit.
-    if (record?.stage === 'syncing' && record.status !== undefined) this.#publish(record, this.#deps.cache.get(uid));
+    // Its sync may be blocked on an image pull, a hook or another container's exit. Newer state must wait for that
+    // sync: a container does not count as running before its postStart hook has finished.
+    if (record?.stage === 'syncing' && record.shown !== undefined) this.#publish(record, record.shown);
     this.syncSoon(uid);
   }
   syncAllSoon(): void {
@@ -278,12 +296,8 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (hasEnded(record)) return this.#end(record);
     const deadlineMs = this.#deadlineMs(record);
     if (deadlineMs !== undefined && deadlineMs <= 0) {
-      const verdict = {
-        reason: 'DeadlineExceeded',
-        message: 'Pod was active on the node longer than the specified deadline',
-      };
-      this.#deps.events.pod(pod, 'Normal', verdict.reason, verdict.message);
-      return this.#end(record, verdict);
+      this.#deps.events.pod(pod, 'Normal', deadlineExceeded.reason, deadlineExceeded.message);
+      return this.#end(record, deadlineExceeded);
     }
     const problem = pod.spec.hostNetwork === true ? undefined : node.networkProblem();
     if (problem !== undefined) {
@@ -324,7 +338,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const { volumes, cgroups, node, runtime, events, allocations } = this.#deps;
     const pod = allocations.granted(record.pod);
     const settingUp = [
-      cgroups.ensure(pod),
+      cgroups.ensure(pod).catch((err: unknown) => {
+        const message = `unable to ensure pod container exists: ${errorMessage(err)}`;
+        events.pod(pod, 'Warning', 'FailedToCreatePodContainer', message);
+        throw err;
+      }),
       volumes.setUp(pod, node.facts(state.sandboxes[0]?.ips ?? [])).catch((err: unknown) => {
         events.pod(pod, 'Warning', 'FailedMount', errorMessage(err));
         throw err;
@@ -341,7 +359,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
         facts: node.facts,
         podDir: volumes.podDir(uid),
         ...podPullSecrets(pod, this.#deps.objects, events, this.#deps.settings.features),
-        restartCount: (name) => this.#reporter.knownRestarts(record, name),
+        restartCount: (name) => record.history.nextRestartCount(name),
         signal: record.ending.signal,
       },
       record.history.withLost(state),
@@ -367,6 +385,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
   }
 
   #publish(record: WorkRecord, state: PodRuntimeState): void {
+    record.shown = state;
     record.status = this.#reporter.report(record, state);
     this.#records.changed(record.uid);
   }
