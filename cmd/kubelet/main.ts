@@ -42,6 +42,7 @@ import {
   processIds,
   readHostInfo,
 } from '../../pkg/kubelet/host/host-info.ts';
+import { externalCloud } from '../../pkg/kubelet/node/external-cloud.ts';
 import { assertKernelFlags } from '../../pkg/kubelet/node/kernel-flags.ts';
 import { networkCounters } from '../../pkg/kubelet/host/network-counters.ts';
 import type { NodeIdentity } from '../../pkg/kubelet/node/node-registration.ts';
@@ -88,6 +89,7 @@ function identity(options: Options, config: KubeletSettings): NodeIdentity {
     name,
     hostname: name,
     providerId: config.providerId,
+    externalCloud: externalCloud(options.string('cloud-provider'), options.list('node-ip')),
     register: options.bool('register-node') && config.registerNode,
     labels: {
       'beta.kubernetes.io/arch': arch,

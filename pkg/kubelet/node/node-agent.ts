@@ -17,6 +17,7 @@ import type { RuntimeCache } from '../observed/runtime-cache.ts';
 import { writeStatus } from '../contracts/status-patch.ts';
 import type { Mounter } from '../volumes/mounts.ts';
 import { type HostInfo, swapCapacityBytes } from '../host/host-info.ts';
+import { hostIpsOf } from './external-cloud.ts';
 import { nodeChanges } from './node-changes.ts';
 import { reconcileHostLabels, nodeStatusPatch, registerNode, type NodeIdentity } from './node-registration.ts';
 import { networkProblem, nodeStatus } from './node-status.ts';
@@ -86,6 +87,12 @@ export class NodeAgent implements Runnable {
   get node(): Node | undefined {
     return this.#node;
   }
+  /** The addresses that pods get as `status.hostIPs`. A cloud provider can choose others than the kubelet's. */
+  get hostIps(): readonly string[] {
+    const { identity, addresses } = this.#deps;
+    const chosen = identity.externalCloud === undefined ? [] : hostIpsOf(this.#node?.status.addresses ?? []);
+    return chosen.length > 0 ? chosen : addresses;
+  }
   get uid(): string {
     return this.#node?.metadata.uid ?? '';
   }
@@ -96,6 +103,7 @@ export class NodeAgent implements Runnable {
       hostInfo,
       hostname: identity.hostname,
       addresses,
+      externalCloud: identity.externalCloud,
       runtime: this.#runtime,
       runtimeStatus: this.#runtimeStatus,
       pleg: cache.health(),

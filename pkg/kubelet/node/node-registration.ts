@@ -9,6 +9,7 @@ import { hasCode } from '../../client/client-error.ts';
 import { csiNodes, nodes } from '../../client/resources.ts';
 import type { Node, NodeCondition, NodeStatus, Taint } from '../../generated/types/core-v1.ts';
 import { sameJson } from '../../base/same-json.ts';
+import { type ExternalCloud, providedIpAnnotation, providedIps, uninitializedTaint } from './external-cloud.ts';
 
 export interface NodeIdentity {
   readonly name: string;
@@ -17,6 +18,8 @@ export interface NodeIdentity {
   readonly taints: readonly Taint[];
   readonly providerId: string;
   readonly register: boolean;
+  /** Present if a cloud controller manager initializes the node and owns its addresses. */
+  readonly externalCloud?: ExternalCloud | undefined;
 }
 
 const retryMsFirst = 100;
@@ -61,21 +64,26 @@ async function tryRegister(client: ApiClient, identity: NodeIdentity, status: No
     return made;
   } catch (err) {
     if (!hasCode(err, 'alreadyExists')) throw err;
-    return reconcileLabels(client, identity, await client.get(nodes, { name: identity.name }));
+    return reconcileMetadata(client, identity, await client.get(nodes, { name: identity.name }));
   }
 }
 
 function newNode(identity: NodeIdentity, status: NodeStatus): Node {
+  const taints = [...identity.taints, ...(identity.externalCloud === undefined ? [] : [uninitializedTaint])];
+  const provided = providedIps(identity.externalCloud);
   return {
     apiVersion: 'v1',
     kind: 'Node',
     metadata: {
       name: identity.name,
       labels: identity.labels,
-      annotations: { 'volumes.kubernetes.io/controller-managed-attach-detach': 'true' },
+      annotations: {
+        'volumes.kubernetes.io/controller-managed-attach-detach': 'true',
+        ...(provided !== undefined && { [providedIpAnnotation]: provided }),
+      },
     },
     spec: {
-      ...(identity.taints.length === 0 ? {} : { taints: identity.taints }),
+      ...(taints.length === 0 ? {} : { taints }),
       ...(identity.providerId === '' ? {} : { providerID: identity.providerId }),
     },
     status,
@@ -85,21 +93,23 @@ function newNode(identity: NodeIdentity, status: NodeStatus): Node {
 /** Scheduling labels whose values come from the host. */
 const hostLabels = ['kubernetes.io/arch', 'kubernetes.io/os'];
 
-/** Restores the OS and architecture labels of a registered node. */
+/** Restores the OS and architecture labels of a registered node, and the annotation with its node IPs. */
 export async function reconcileHostLabels(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
   const labels = Object.entries(identity.labels).filter(([key]) => hostLabels.includes(key));
-  return reconcileLabels(client, { ...identity, labels: Object.fromEntries(labels) }, node);
+  return reconcileMetadata(client, { ...identity, labels: Object.fromEntries(labels) }, node);
 }
 
-/** Updates only our own labels of an existing node; its taints and all other fields are kept. */
-async function reconcileLabels(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
+/** Updates only our own labels and annotation of an existing node; its taints and all other fields are kept. */
+async function reconcileMetadata(client: ApiClient, identity: NodeIdentity, node: Node): Promise<Node> {
   const stale = Object.entries(identity.labels).filter(([key, value]) => node.metadata.labels?.[key] !== value);
-  if (stale.length === 0) return node;
-  return client.patch(
-    nodes,
-    { name: identity.name },
-    { type: 'merge', body: { metadata: { labels: Object.fromEntries(stale) } } },
-  );
+  const provided = providedIps(identity.externalCloud);
+  const isProvided = node.metadata.annotations?.[providedIpAnnotation] === provided;
+  if (stale.length === 0 && isProvided) return node;
+  const metadata = {
+    labels: Object.fromEntries(stale),
+    ...(!isProvided && { annotations: { [providedIpAnnotation]: provided ?? null } }),
+  };
+  return client.patch(nodes, { name: identity.name }, { type: 'merge', body: { metadata } });
 }
 
 /**

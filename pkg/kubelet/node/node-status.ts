@@ -5,6 +5,7 @@ import { type NodeSettings, reserved } from './node-settings.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { hugePagesName } from '../pod/resources.ts';
 import type { HostInfo } from '../host/host-info.ts';
+import type { ExternalCloud } from './external-cloud.ts';
 import type { Pressure } from './node-pressure.ts';
 import { type Signal, thresholdAmount } from './thresholds.ts';
 
@@ -13,6 +14,7 @@ export interface NodeStatusInputs {
   readonly hostInfo: HostInfo;
   readonly hostname: string;
   readonly addresses: readonly string[];
+  readonly externalCloud?: ExternalCloud | undefined;
   readonly runtime: RuntimeVersion | undefined;
   readonly runtimeStatus: RuntimeStatus;
   readonly pleg: string | undefined;
@@ -114,10 +116,7 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
   return {
     ...nodeResources(settings, hostInfo),
     conditions: nodeConditions(inputs),
-    addresses: [
-      ...inputs.addresses.map((address) => ({ type: 'InternalIP', address })),
-      { type: 'Hostname', address: inputs.hostname },
-    ],
+    addresses: statusAddresses(inputs),
     daemonEndpoints: { kubeletEndpoint: { Port: settings.port } },
     nodeInfo: {
       ...hostInfo.info,
@@ -140,6 +139,13 @@ export function nodeStatus(inputs: NodeStatusInputs): NodeStatus {
     volumesInUse: inputs.volumesInUse ?? inputs.previous?.volumesInUse,
     declaredFeatures,
   };
+}
+
+/** With a cloud provider, the kubelet reports only the first addresses, and only those that it was told to use. */
+function statusAddresses({ addresses, hostname, externalCloud, previous }: NodeStatusInputs): NodeStatus['addresses'] {
+  if (externalCloud !== undefined && (previous?.addresses?.length ?? 0) > 0) return previous?.addresses;
+  const own = externalCloud?.nodeIps.length === 0 ? [] : addresses;
+  return [...own.map((address) => ({ type: 'InternalIP', address })), { type: 'Hostname', address: hostname }];
 }
 
 const limitsCondition = 'LimitsNotEnforced';
