@@ -14,7 +14,9 @@ import type { Node } from '../../generated/types/core-v1.ts';
 import { ClaimDirectories } from './claim-directories.ts';
 
 let root: string;
+let mounts: readonly string[];
 beforeEach(async () => {
+  mounts = [];
   root = await mkdtemp(path.join(tmpdir(), 'folders-'));
 });
 afterEach(async () => rm(root, { recursive: true, force: true }));
@@ -35,7 +37,8 @@ async function answersTo(
     spec: {},
     status: {},
   } as unknown as Node);
-  const [directories, client] = [new ClaimDirectories(silentLogger, root), new MemoryTransport(server).client(deps)];
+  const directories = new ClaimDirectories(silentLogger, root, async () => Promise.resolve([...mounts]));
+  const client = new MemoryTransport(server).client(deps);
   if (first !== undefined) directories.observe(client, { ...node, metadata: { ...node.metadata, annotations: first } });
   directories.observe(client, node);
   const annotations = (): Readonly<Record<string, string>> => server.get(nodes, 'w1')?.metadata.annotations ?? {};
@@ -120,4 +123,11 @@ test('a removal cancels a copy in progress', async () => {
   );
   expect(responses).toEqual({ [removalAnnotation('snapshot-1')]: 'done' });
   expect(await readdir(root)).toEqual(['pvc-1']);
+});
+
+test('does not delete through a mount in the directory of a claim', async () => {
+  mounts = [path.join(root, 'pvc-1/mounted')];
+  await mkdir(path.join(root, 'pvc-1/mounted/canary'), { recursive: true });
+  expect(await request('pvc-1')).toEqual([expect.stringContaining('pvc-1/mounted is a mount point')]);
+  expect(existsSync(path.join(root, 'pvc-1/mounted/canary'))).toBe(true);
 });

@@ -23,6 +23,7 @@ import { nodes } from '../../client/resources.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { copyDirectory, makeClaimDirectory, partOf } from './copy-directory.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
+import { mountPointsBelow } from './mounts.ts';
 
 interface RunningCopy {
   readonly stop: AbortController;
@@ -41,7 +42,9 @@ export class ClaimDirectories {
   readonly #removing = new Set<string>();
   readonly #copying = new Map<string, RunningCopy>();
   readonly #turns = new KeyedMutex();
-  constructor(logger: Logger, root = claimDirectoriesRoot) {
+  readonly #mountsBelow: (directory: string) => Promise<readonly string[]>;
+  constructor(logger: Logger, root = claimDirectoriesRoot, mountsBelow = async (at: string) => mountPointsBelow(at)) {
+    this.#mountsBelow = mountsBelow;
     this.#logger = logger;
     this.#root = root;
   }
@@ -81,6 +84,9 @@ export class ClaimDirectories {
     if (!isDirectoryName(name)) return { kind: 'failed', message: `"${name}" is not a valid claim directory name` };
     try {
       const directory = path.join(this.#root, name);
+      // A privileged pod with bidirectional propagation can leave a mount here. Its files are not the claim's.
+      const [mount] = await this.#mountsBelow(directory);
+      if (mount !== undefined) return { kind: 'failed', message: `${mount} is a mount point; unmount it on the node` };
       for (const each of [partOf(directory), directory]) await removeTree(each);
       return { kind: 'done' };
     } catch (err) {

@@ -1,4 +1,7 @@
-import { formatArguments, readMountinfo, SystemMounter } from './mounts.ts';
+import { mkdir, mkdtemp, realpath, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { formatArguments, mountPointsBelow, readMountinfo, SystemMounter } from './mounts.ts';
 
 test('mountinfo is read with escapes, flags and propagation', () => {
   const lines = [
@@ -42,4 +45,18 @@ test.each([
 test('a formatted disk reserves no blocks for root', () => {
   expect(formatArguments('ext4')).toContain('-m0');
   expect(formatArguments('btrfs')).toEqual([]);
+});
+
+test('finds the mounts of a pod if the root directory is a symbolic link', async () => {
+  const work = await realpath(await mkdtemp(path.join(tmpdir(), 'mounts-')));
+  try {
+    await mkdir(path.join(work, 'disk/pods'), { recursive: true });
+    await symlink('disk', path.join(work, 'kubelet'));
+    const table = ['u/nfs', 'u/nfs/deep', 'u2/nfs'].map((at) => `2 1 0:5 / ${work}/disk/pods/${at} rw - nfs s:/ rw`);
+    const pod = path.join(work, 'kubelet/pods/u');
+    const found = await mountPointsBelow(pod, async () => Promise.resolve(readMountinfo(table.join('\n'))));
+    expect(found).toEqual([`${pod}/nfs/deep`, `${pod}/nfs`]);
+  } finally {
+    await rm(work, { recursive: true });
+  }
 });

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rmdir, stat } from 'node:fs/promises';
+import { mkdtemp, readFile, realpath, rmdir, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
+import { isNotFound } from '../../base/errors.ts';
 import type { LayerMount } from '../../cri/client/snapshot-client.ts';
 import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
@@ -73,6 +74,31 @@ async function mounts(): Promise<readonly MountPoint[]> {
   return readMountinfo(await readFile('/proc/self/mountinfo', 'utf8'));
 }
 
+/**
+ * Returns the path as the kernel lists it, which differs if the kubelet's root directory is behind a symbolic link. The
+ * last component is not resolved, because that would block on the mount of an unreachable server.
+ */
+async function listedPath(target: string): Promise<string> {
+  const parent = path.dirname(target);
+  const real = await realpath(parent).catch((err: unknown) => {
+    if (isNotFound(err)) return parent;
+    throw err;
+  });
+  return path.join(real, path.basename(target));
+}
+
+/** Returns the mount points at or under `directory`, deepest first. They start with `directory` as it is written. */
+export async function mountPointsBelow(
+  directory: string,
+  table: () => Promise<readonly MountPoint[]> = mounts,
+): Promise<readonly string[]> {
+  const listed = await listedPath(directory);
+  return (await table())
+    .filter(isInside(listed))
+    .map((mount) => path.join(directory, path.relative(listed, mount.path)))
+    .reverse();
+}
+
 const withOptions = (options: readonly string[]): readonly string[] =>
   options.length === 0 ? [] : ['-o', options.join(',')];
 
@@ -106,10 +132,7 @@ export class SystemMounter implements Mounter {
   }
 
   async below(directory: string): Promise<readonly string[]> {
-    return (await mounts())
-      .filter(isInside(directory))
-      .map(({ path }) => path)
-      .reverse();
+    return mountPointsBelow(directory);
   }
   async hasOwnFileSystem(directory: string): Promise<boolean> {
     const [own, parent] = await Promise.all([stat(directory), stat(path.dirname(directory))]);
@@ -149,14 +172,15 @@ export class SystemMounter implements Mounter {
     await this.#shell.run('mount', ['--no-canonicalize', '--rbind', source, target]);
     await this.#shell.run('mount', ['--make-rprivate', target]);
     // The other flags of a mount have to be repeated, or the kernel clears them.
-    for (const { path, options } of (await mounts()).filter(isInside(target)))
+    for (const { path, options } of (await mounts()).filter(isInside(await listedPath(target))))
       await this.#shell.run('mount', [
         '-o',
         ['remount', 'bind', 'ro', ...options.filter((each) => /^(nosuid|nodev|noexec|\w*atime)$/.test(each))].join(','),
         path,
       ]);
   }
-  async share(directory: string): Promise<void> {
+  async share(given: string): Promise<void> {
+    const directory = await realpath(given);
     const nearest = (await mounts())
       .filter(({ path }) => isInside(path)({ path: directory, options: [], isShared: false }))
       .sort((a, b) => a.path.length - b.path.length)
