@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { type Payload, writeAtomically } from './atomic-writer.ts';
+import { cleanPath, type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 import { symlinkSync, mkdirSync } from 'node:fs';
 
@@ -36,8 +36,21 @@ test('a change of the mode alone is written', async () => {
   expect(statSync(path.join(directory, 'a')).mode & 0o777).toBe(0o400);
 });
 
-test.each(['../a', '/a', 'a/../../b', '..data', ''])('path %j is rejected', async (name) => {
-  await expect(write(payload({ [name]: '1' }))).rejects.toThrow('invalid path');
+test.each([
+  ['../a', "must not contain '..'"],
+  ['a/../../b', "must not contain '..'"],
+  ['/a', 'must be relative path'],
+  ['..data', "must not start with '..'"],
+  ['', 'must not be empty'],
+  [`a/${'é'.repeat(128)}`, 'filenames must be less than or equal to 255 characters'],
+  ['a/'.repeat(2049), 'must be less than or equal to 4096 characters'],
+])('invalid path %# is rejected', (name, problem) => {
+  expect(() => cleanPath(name)).toThrow(`invalid path: ${problem}`);
+});
+
+test('a write that fails leaves nothing behind', async () => {
+  await expect(write(payload({ a: '1', 'a/b': '2' }))).rejects.toThrow();
+  expect(readdirSync(directory)).toEqual([]);
 });
 
 test('a subPath that leaves its volume through a link is rejected', async () => {

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync, readlinkSync, statSync, type Dirent } from '
 import {
   chmod,
   chown,
+  lchown,
   mkdir,
   readdir,
   readFile,
@@ -15,7 +16,7 @@ import {
 } from 'node:fs/promises';
 import path from 'node:path';
 import { removeTree } from '../../base/file-tree.ts';
-import { isNotFound } from '../../base/errors.ts';
+import { errorCode, isNotFound } from '../../base/errors.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 
 export interface ProjectedFile {
@@ -35,6 +36,10 @@ export interface AtomicWriteOptions {
 }
 
 const dataLink = '..data';
+const nextLink = '..data_tmp';
+const dataDirectory = /^\.\.\d{4}(_\d\d){5}\.\w+$/;
+const pathBytesMax = 4096;
+const nameBytesMax = 255;
 
 /**
  * Replaces all files of a volume atomically, so that a container sees either the old files or the new ones:
@@ -44,24 +49,28 @@ const dataLink = '..data';
  *   volume/a -> ..data/a                       the path that the container opens
  *
  * Returns false without changing anything if the volume already has these files. An update that was interrupted by a
- * killed kubelet is completed or cleaned up. Paths must be relative and inside the volume.
+ * killed kubelet is completed or cleaned up. Entries that this function did not create, such as the mount points of
+ * nested mounts, are left alone. Paths must come from `cleanPath`.
  */
 export async function writeAtomically(
   directory: string,
   payload: Payload,
   options: AtomicWriteOptions,
 ): Promise<boolean> {
-  for (const name of payload.keys()) assertInside(name);
   const old = await currentDirectory(directory);
   if (old !== undefined && (await sameFiles(path.join(directory, old), payload))) {
-    if (isComplete(await readdir(directory), old, payload)) return false;
+    if (isComplete(await readdir(directory, { withFileTypes: true }), old, payload)) return false;
     await linkNames(directory, payload);
     await removeOthers(directory, old);
     return true;
   }
   const fresh = `..${new Date(options.nowMs).toISOString().slice(0, 19).replace(/[-T:]/g, '_')}.${options.suffix}`;
-  await writeFiles(path.join(directory, fresh), payload, options.group);
-  const temporary = path.join(directory, `${dataLink}_tmp`);
+  await writeFiles(path.join(directory, fresh), payload, options.group).catch(async (err: unknown) => {
+    // Otherwise every retry would leave another copy.
+    await removeTree(path.join(directory, fresh));
+    throw err;
+  });
+  const temporary = path.join(directory, nextLink);
   await rm(temporary, { force: true });
   await symlink(fresh, temporary);
   await rename(temporary, path.join(directory, dataLink));
@@ -80,14 +89,22 @@ export async function isWritten(directory: string): Promise<boolean> {
   return names.every((name) => linked.has(name));
 }
 
-function assertInside(name: string): void {
+/** Returns the shortest form of a path in a volume: `./a//b/` is `a/b`. Throws KubeletError `volume` if it is invalid. */
+export function cleanPath(name: string): string {
+  const problem = pathProblem(name);
+  if (problem !== undefined) throw new KubeletError('volume', `invalid path: ${problem}`);
+  return path.posix.normalize(name).replace(/\/$/, '');
+}
+
+function pathProblem(name: string): string | undefined {
   const parts = name.split('/');
-  if (name === '' || path.isAbsolute(name) || parts.includes('..') || (parts[0] as string).startsWith('..')) {
-    throw new KubeletError(
-      'volume',
-      `invalid path in a volume: ${JSON.stringify(name)} must be relative and must not contain ".."`,
-    );
-  }
+  if (name === '') return 'must not be empty: ""';
+  if (name.startsWith('/')) return `must be relative path: ${name}`;
+  if (Buffer.byteLength(name) > pathBytesMax) return `must be less than or equal to ${pathBytesMax} characters`;
+  if (parts.includes('..')) return `must not contain '..': ${name}`;
+  if (parts.some((part) => Buffer.byteLength(part) > nameBytesMax))
+    return `filenames must be less than or equal to ${nameBytesMax} characters`;
+  return name.startsWith('..') ? `must not start with '..': ${name}` : undefined;
 }
 
 async function currentDirectory(directory: string): Promise<string | undefined> {
@@ -107,7 +124,7 @@ export function holdsInMemory(directory: string, payload: Payload): boolean {
   try {
     if (statSync(directory).dev === statSync(path.dirname(directory)).dev) return false;
     const target = readlinkSync(path.join(directory, dataLink));
-    if (!isComplete(readdirSync(directory), target, payload)) return false;
+    if (!isComplete(readdirSync(directory, { withFileTypes: true }), target, payload)) return false;
     const current = path.join(directory, target);
     if (!hasNames(readdirSync(current, { recursive: true, withFileTypes: true }), payload)) return false;
     return [...payload].every(([name, file]) => {
@@ -139,39 +156,63 @@ async function sameFiles(directory: string, payload: Payload): Promise<boolean> 
   }
 }
 
+/** Creates a directory that everyone can read, regardless of the umask. With a group, it passes that group on. */
+export async function makeVolumeDirectory(directory: string, group: number | undefined): Promise<void> {
+  try {
+    await mkdir(directory);
+  } catch (err) {
+    if (errorCode(err) === 'EEXIST') return;
+    if (!isNotFound(err)) throw err;
+    await makeVolumeDirectory(path.dirname(directory), group);
+    await mkdir(directory);
+  }
+  if (group !== undefined) await chown(directory, -1, group);
+  await chmod(directory, group === undefined ? 0o755 : 0o2755);
+}
+
 async function writeFiles(directory: string, payload: Payload, group: number | undefined): Promise<void> {
-  await mkdir(directory, { recursive: true });
-  await chmod(directory, 0o755);
+  await makeVolumeDirectory(directory, group);
   for (const [name, file] of payload) {
     const target = path.join(directory, name);
-    await mkdir(path.dirname(target), { recursive: true });
-    await writeFile(target, file.content);
+    if (name.includes('/')) await makeVolumeDirectory(path.dirname(target), group);
+    await writeFile(target, file.content, { mode: file.mode });
     await chmod(target, file.mode);
     if (group !== undefined || file.user !== undefined) await chown(target, file.user ?? -1, group ?? -1);
   }
 }
 
-/** Returns the top-level names that containers see in the volume. */
-function topNames(payload: Payload): ReadonlySet<string> {
-  return new Set([...payload.keys()].map((name) => name.split('/')[0] as string));
+/** Returns the top-level names that containers see in the volume, each with its owner. */
+function topNames(payload: Payload): ReadonlyMap<string, number | undefined> {
+  return new Map([...payload].map(([name, { user }]) => [name.split('/')[0] as string, user]));
 }
 
-/** Whether these are exactly the entries of a volume whose files are in the directory `current`. */
-function isComplete(entries: readonly string[], current: string, payload: Payload): boolean {
-  const wanted = new Set([dataLink, current, ...topNames(payload)]);
-  return entries.length === wanted.size && entries.every((name) => wanted.has(name));
+/** Whether a volume with these entries has every name of the payload, and nothing from an earlier write. */
+function isComplete(entries: readonly Dirent[], current: string, payload: Payload): boolean {
+  const missing = new Set([dataLink, current, ...topNames(payload).keys()]);
+  const others = entries.filter(({ name }) => !missing.delete(name));
+  return missing.size === 0 && !others.some((entry) => entry.isSymbolicLink() || dataDirectory.test(entry.name));
 }
 
 /** Removes old and unfinished data directories, because containers can read hidden directories too. */
 async function removeOthers(directory: string, current: string): Promise<void> {
   for (const name of await readdir(directory))
-    if (name.startsWith('..') && name !== dataLink && name !== current) await removeTree(path.join(directory, name));
+    if (name === nextLink || (dataDirectory.test(name) && name !== current))
+      await removeTree(path.join(directory, name));
 }
 
+/** Removing a mount point would detach its mount in every container, so this removes only links into `..data`. */
 async function linkNames(directory: string, payload: Payload): Promise<void> {
   const wanted = topNames(payload);
-  const present = new Set((await readdir(directory)).filter((name) => !name.startsWith('..')));
-  for (const name of wanted)
-    if (!present.has(name)) await symlink(path.join(dataLink, name), path.join(directory, name));
-  for (const name of present) if (!wanted.has(name)) await unlink(path.join(directory, name));
+  const entries = await readdir(directory, { withFileTypes: true });
+  const present = new Set(entries.map(({ name }) => name));
+  for (const [name, user] of wanted) {
+    if (present.has(name)) continue;
+    await symlink(path.join(dataLink, name), path.join(directory, name));
+    if (user !== undefined) await lchown(path.join(directory, name), user, -1);
+  }
+  for (const entry of entries) {
+    if (!entry.isSymbolicLink() || wanted.has(entry.name)) continue;
+    const link = path.join(directory, entry.name);
+    if ((await readlink(link)) === path.join(dataLink, entry.name)) await unlink(link);
+  }
 }

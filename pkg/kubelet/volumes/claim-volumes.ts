@@ -1,4 +1,5 @@
 import { mkdir, stat } from 'node:fs/promises';
+import { isIPv6 } from 'node:net';
 import path from 'node:path';
 import { isDirectoryVolume } from '../../api/claim-directories.ts';
 import type { Features } from '../../api/features/features.ts';
@@ -62,6 +63,8 @@ export class ClaimVolumes {
   readonly #deps: ClaimVolumesDeps;
   readonly #turns = new KeyedMutex();
   readonly #singles: SinglePodVolumes;
+  /** The groups that the annotations of each pod's PersistentVolumes grant, by pod UID. */
+  readonly #groups = new Map<string, readonly number[]>();
   constructor(deps: ClaimVolumesDeps) {
     this.#deps = deps;
     this.#singles = new SinglePodVolumes(deps.rootDir);
@@ -73,7 +76,9 @@ export class ClaimVolumes {
     const name = claim.spec.volumeName ?? '';
     const volume = await this.#deps.objects.volume(name);
     if (volume === undefined) throw new KubeletError('volume', `persistentvolume "${name}" not found`);
-    const { hostPath, local, nfs, mountOptions = [], volumeMode = 'Filesystem' } = volume.spec;
+    const { hostPath, local, nfs, volumeMode = 'Filesystem' } = volume.spec;
+    const mountOptions = mountOptionsOf(volume);
+    if (!use.isSetUp) assertBoundTo(volume, claim);
     assertMode(pod, use.name, volumeMode);
     const required = volume.spec.nodeAffinity?.required;
     // Pods with nodeName bypass the scheduler. A pod that already has the volume keeps it when labels change.
@@ -83,6 +88,8 @@ export class ClaimVolumes {
       );
     const seLinuxLabel = this.#deps.seLinux?.mountLabel(pod, use.name, volume);
     await this.#singles.take(pod, volume);
+    const group = volume.metadata.annotations?.['pv.beta.kubernetes.io/gid'] ?? '';
+    if (/^\d+$/.test(group)) this.#groups.set(podUid(pod), [...new Set([...this.groups(podUid(pod)), Number(group)])]);
     if (hostPath !== undefined) {
       if (mountOptions.length > 0)
         throw new KubeletError('volume', 'Mount options are not supported for this volume type');
@@ -97,14 +104,20 @@ export class ClaimVolumes {
         await this.#deps.sizes.add(pod, { claim, path: found, ...(hasFileSystem ? { device: local.path } : {}) });
       return found;
     }
-    if (nfs !== undefined)
-      return this.nfs(pod, use.name, { ...nfs, readOnly: nfs.readOnly || use.readOnly }, mountOptions);
+    if (nfs !== undefined) return this.nfs(pod, name, { ...nfs, readOnly: nfs.readOnly || use.readOnly }, mountOptions);
     const source = persistentSource(volume, claim, use.readOnly);
     if (source !== undefined) return this.#deps.csi.setUp(pod, { ...source, seLinuxLabel }, use.isSetUp);
     throw new KubeletError(
       'unsupported',
       `persistent volume "${name}" is of kind ${kindOf(volume)}, which this kubelet does not support`,
     );
+  }
+
+  groups(uid: string): readonly number[] {
+    return this.#groups.get(uid) ?? [];
+  }
+  forget(uid: string): void {
+    this.#groups.delete(uid);
   }
 
   async #claim(pod: Pod, { claimName, isEphemeral }: ClaimUse): Promise<PersistentVolumeClaim> {
@@ -129,7 +142,7 @@ export class ClaimVolumes {
     const { mounter, rootDir } = this.#deps;
     const { path: source } = local;
     const name = volume.metadata.name ?? '';
-    const options = [...(volume.spec.mountOptions ?? []), ...(readOnly ? ['ro'] : [])];
+    const options = withReadOnly(mountOptionsOf(volume), readOnly);
     if (isDirectoryVolume(volume)) await this.#turns.take(source, async () => makeClaimDirectory(source));
     const found = await stat(source).catch((err: unknown) => {
       if (isNotFound(err)) throw new KubeletError('volume', `path "${source}" does not exist`);
@@ -178,10 +191,31 @@ export class ClaimVolumes {
     const { mounter, rootDir } = this.#deps;
     const directory = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~nfs', name);
     await mkdir(directory, { recursive: true });
+    const host = isIPv6(server) ? `[${server}]` : server;
     if (!(await mounter.below(directory)).includes(directory))
-      await mounter.nfs(`${server}:${source}`, directory, [...mountOptions, ...(readOnly === true ? ['ro'] : [])]);
+      await mounter.nfs(`${host}:${source}`, directory, withReadOnly(mountOptions, readOnly === true));
     return directory;
   }
+}
+
+/** The annotation is older than the field, and takes precedence. It does not apply to CSI volumes. */
+function mountOptionsOf({ metadata, spec }: PersistentVolume): readonly string[] {
+  const options = metadata.annotations?.['volume.beta.kubernetes.io/mount-options']?.split(',') ?? spec.mountOptions;
+  return (options ?? []).filter((option) => option !== '');
+}
+
+function withReadOnly(options: readonly string[], readOnly: boolean): readonly string[] {
+  return [...new Set([...options, ...(readOnly ? ['ro'] : [])])];
+}
+
+/** A claim that names a volume of another claim must not get its data. */
+function assertBoundTo({ metadata, spec }: PersistentVolume, claim: PersistentVolumeClaim): void {
+  const uid = spec.claimRef?.uid ?? claim.metadata.uid;
+  if (uid === claim.metadata.uid) return;
+  throw new KubeletError(
+    'volume',
+    `found PV object ${metadata.name ?? ''} but its pv.Spec.ClaimRef.UID ${uid ?? ''} does not point to claim.UID ${claim.metadata.uid ?? ''}`,
+  );
 }
 
 /** Returns the file system type of a local device. Go clients send an empty string if it is unset. */

@@ -21,6 +21,8 @@ test.each([
 test('huge pages have the size that the pod requests', () => {
   const one = pod({ 'hugepages-2Mi': '4Mi' });
   expect([pageBytes(one, 'HugePages'), pageBytes(one, 'HugePages-2Mi')]).toEqual([2 * mi, 2 * mi]);
-  expect(() => pageBytes(one, 'HugePages-1Gi')).toThrow('requires a request for hugepages-1Gi');
-  expect(() => pageBytes(pod({}), 'HugePages')).toThrow('it requests 0');
+  expect(() => pageBytes(one, 'HugePages-1Gi')).toThrow('there is no resource request for huge pages');
+  expect(() => pageBytes(pod({}), 'HugePages')).toThrow('there is no resource request for huge pages');
+  expect(pageBytes(one, 'HugePages-2048Ki')).toBe(2 * mi);
+  expect(() => pageBytes(pod({ 'hugepages-2Mi': '4Mi', 'hugepages-1Gi': '1Gi' }), 'HugePages')).toThrow('multiple');
 });

@@ -29,13 +29,12 @@ export async function setUpEmptyDir(directory: string, inputs: EmptyDirInputs): 
     medium === '' ? exists(directory) : (await mounter.below(directory)).includes(directory);
   if (isSetUp && (await isThere())) return;
   await mkdir(directory, { recursive: true });
-  await chmod(directory, 0o777);
   if (medium !== '' && !(await mounter.below(directory)).includes(directory)) {
     if (medium === 'Memory') await mounter.tmpfs(directory, memoryVolumeBytes(pod, source, facts));
-    else if (medium.startsWith('HugePages')) await mounter.hugePages(directory, pageBytes(pod, medium));
-    else throw new KubeletError('unsupported', `emptyDir medium ${medium} is not supported by this kubelet`);
-    await chmod(directory, 0o777);
+    else if (/^HugePages(-|$)/.test(medium)) await mounter.hugePages(directory, pageBytes(pod, medium));
+    else throw new KubeletError('unsupported', `unknown storage medium ${JSON.stringify(medium)}`);
   }
+  await chmod(directory, medium === 'Memory' ? 0o1777 : 0o777);
   await ownVolume(pod, directory);
 }
 
@@ -58,13 +57,15 @@ export function pageBytes(pod: Pod, medium: string): number {
   const sizes = Object.keys(podRequests(pod))
     .filter((name) => name.startsWith(hugePages))
     .map((name) => name.slice(hugePages.length));
+  const bytesOf = (size: string): number => Number(quantityToInteger(size));
   const named = medium.slice('HugePages-'.length);
-  if (named !== '' && !sizes.includes(named))
-    throw new KubeletError('volume', `medium ${medium} requires a request for hugepages-${named} in the pod`);
-  if (named === '' && sizes.length !== 1)
+  const [bytes, other] = new Set(sizes.map(bytesOf).filter((each) => named === '' || each === bytesOf(named)));
+  if (other !== undefined)
+    throw new KubeletError('volume', `medium: ${medium} can't be used if container requests multiple huge page sizes`);
+  if (bytes === undefined)
     throw new KubeletError(
       'volume',
-      `medium HugePages requires the pod to request exactly one huge page size, but it requests ${sizes.length}`,
+      `medium ${medium}: hugePages storage requested, but there is no resource request for huge pages`,
     );
-  return Number(quantityToInteger(named === '' ? (sizes[0] as string) : named));
+  return bytes;
 }

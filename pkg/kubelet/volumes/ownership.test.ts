@@ -1,4 +1,4 @@
-import { lchown, lstat, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
+import { chmod, lchown, lstat, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
@@ -41,4 +41,16 @@ test('applies fsGroup to files with non-UTF-8 names or paths beyond PATH_MAX', a
   const modes: number[] = [];
   await walkTree(work, { enter: ({ stats }) => void modes.push(stats.mode & 0o060) });
   expect(modes).toEqual(Array(49).fill(0o060));
+});
+
+test.each([
+  [0o2770, '600'],
+  [0o2570, '660'],
+  [0o770, '660'],
+])('with OnRootMismatch and a root of mode %d, a file has the mode %s', async (rootMode, expected) => {
+  await writeFile(path.join(work, 'file'), '', { mode: 0o600 });
+  await lchown(work, -1, group);
+  await chmod(work, rootMode);
+  await giveToGroup(work, group, true);
+  expect(await modeOf(path.join(work, 'file'))).toBe(expected);
 });

@@ -18,7 +18,7 @@ export async function ownVolume({ spec }: Pod, directory: string): Promise<void>
 export async function giveToGroup(volume: string, group: number, onlyOnMismatch: boolean): Promise<void> {
   const directory = await realpath(volume);
   const root = await lstat(directory);
-  if (onlyOnMismatch && root.gid === group && (root.mode & 0o2070) === 0o2070) return;
+  if (onlyOnMismatch && root.gid === group && (root.mode & 0o2770) === 0o2770) return;
   // Change the root last, because OnRootMismatch treats it as proof that the rest is done.
   await walkTree(directory, {
     enter: async (entry) => (entry.stats.isDirectory() ? undefined : giveOne(entry, group)),

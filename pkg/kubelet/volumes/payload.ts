@@ -1,8 +1,9 @@
 import type { ConfigMap, KeyToPath, Pod, Secret } from '../../generated/types/core-v1.ts';
+import { errorMessage } from '../../base/errors.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podFieldValue, resourceValue, type NodeFacts } from '../pod/downward.ts';
 import type { DownwardAPIVolumeFile } from '../../generated/types/core-v1.ts';
-import type { Payload, ProjectedFile } from './atomic-writer.ts';
+import { cleanPath, type Payload, type ProjectedFile } from './atomic-writer.ts';
 
 export const modeDefault = 0o644;
 
@@ -16,7 +17,7 @@ export function keyFiles(
   const contents = kind === 'configmap' ? configMapContents(source as ConfigMap) : secretContents(source as Secret);
   const files = new Map<string, ProjectedFile>();
   if (items === undefined || items.length === 0) {
-    for (const [key, content] of contents) files.set(key, { content, mode: options.mode });
+    for (const [key, content] of contents) files.set(cleanPath(key), { content, mode: options.mode });
     return files;
   }
   for (const item of items) {
@@ -30,7 +31,7 @@ export function keyFiles(
           : `references non-existent secret key: ${item.key}`,
       );
     }
-    files.set(item.path, { content, mode: item.mode ?? options.mode });
+    files.set(cleanPath(item.path), { content, mode: item.mode ?? options.mode });
   }
   return files;
 }
@@ -62,7 +63,17 @@ export function downwardFiles(
           : item.resourceFieldRef !== undefined
             ? resourceValue(pod, item.resourceFieldRef, undefined, facts)
             : '';
-      return [item.path, { content: Buffer.from(text, 'utf8'), mode: item.mode ?? mode }];
+      return [cleanPath(item.path), { content: Buffer.from(text, 'utf8'), mode: item.mode ?? mode }];
     }),
   );
+}
+
+/** Merges the sources of a projected volume. A later file replaces an earlier one. Rejects with all distinct errors. */
+export async function mergePayloads(sources: readonly Promise<Payload>[]): Promise<Payload> {
+  const results = await Promise.allSettled(sources);
+  const errors = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
+  const messages = [...new Set(errors.map((err) => errorMessage(err)))];
+  if (messages.length > 1) throw new KubeletError('volume', `[${messages.join(', ')}]`);
+  if (errors.length > 0) throw errors[0];
+  return new Map(results.flatMap((result) => (result.status === 'fulfilled' ? [...result.value] : [])));
 }

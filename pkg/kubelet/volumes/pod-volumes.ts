@@ -1,35 +1,27 @@
-import { chmod, chown, mkdir, readdir } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import path from 'node:path';
-import type { Clock } from '../../base/clock.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { removeTree } from '../../base/file-tree.ts';
-import type { Random } from '../../base/random.ts';
-import type { Pod, Volume, VolumeProjection } from '../../generated/types/core-v1.ts';
-import type { CertificateSources } from '../certificates/certificate-sources.ts';
+import type { Pod, Volume } from '../../generated/types/core-v1.ts';
 import { objectAgeMsMax, objectFreshMs } from '../cluster/cluster-objects.ts';
 import { storageLabels, storageWork, volumePluginName } from '../contracts/instruments.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import type { NodeFacts } from '../pod/downward.ts';
 import { podName, podNamespace, podUid } from '../contracts/labels.ts';
-import { holdsInMemory, isWritten, type Payload, type ProjectedFile, writeAtomically } from './atomic-writer.ts';
+import { isWritten } from './atomic-writer.ts';
 import { ClaimVolumes, type ClaimVolumesDeps, NodeAffinityError } from './claim-volumes.ts';
 import { inlineSource } from './csi/csi-source.ts';
 import { isMountedDevice, unlinkLocalDevices } from './device-links.ts';
 import { setUpEmptyDir } from './empty-dir.ts';
 import { prepareHostPath } from './host-path.ts';
 import { ImageVolumes } from './image-volumes.ts';
-import { tokenOwner } from './ownership.ts';
+import { livePlugin, LiveVolumes, type LiveVolumesDeps } from './live-volumes.ts';
+import { fitFileMountPoints } from './nested-mounts.ts';
 import { isOlderThanMarks, isSetUp, markSetUp } from './ready-markers.ts';
-import { downwardFiles, keyFiles, modeDefault } from './payload.ts';
 import type { MountedClaim, OwnVolume } from './volume-usage.ts';
 
-const tokenSecondsDefault = 3600;
-
-export interface PodVolumesDeps extends ClaimVolumesDeps {
+export interface PodVolumesDeps extends ClaimVolumesDeps, LiveVolumesDeps {
   readonly images: ImageVolumes;
-  readonly certificates: Pick<CertificateSources, 'files'>;
-  readonly clock: Clock;
-  readonly random: Random;
   /** Called when a pod's directory has been removed. */
   readonly onRemoved: (uid: string) => void;
 }
@@ -40,12 +32,7 @@ function claimNameOf(pod: Pod, { name, persistentVolumeClaim, ephemeral }: Volum
 
 /** Whether the volume's content comes from API objects and is updated while the pod runs. */
 export function isLive(volume: Volume): boolean {
-  return (
-    volume.configMap !== undefined ||
-    volume.secret !== undefined ||
-    volume.projected !== undefined ||
-    volume.downwardAPI !== undefined
-  );
+  return livePlugin(volume) !== undefined;
 }
 
 /** Returns the volumes that containers use. Like upstream, skips the others, whose sources may not exist. */
@@ -68,10 +55,12 @@ function isTheirs({ emptyDir, persistentVolumeClaim, ephemeral, csi }: Volume): 
 export class PodVolumes {
   readonly #deps: PodVolumesDeps;
   readonly #claims: ClaimVolumes;
+  readonly #live: LiveVolumes;
   readonly #ready = new Map<string, Map<string, string>>();
   constructor(deps: PodVolumesDeps) {
     this.#deps = deps;
     this.#claims = new ClaimVolumes(deps);
+    this.#live = new LiveVolumes(deps);
   }
 
   podDir(uid: string): string {
@@ -106,6 +95,7 @@ export class PodVolumes {
       },
     );
     if (problems[0] !== undefined) throw new KubeletError('volume', problems[0]);
+    await fitFileMountPoints(pod, usedVolumes(pod).filter(isLive), ready);
     return ready;
   }
 
@@ -152,14 +142,7 @@ export class PodVolumes {
    * the API server is unreachable.
    */
   async #reuseWritten(pod: Pod, volume: Volume, err: unknown): Promise<string> {
-    const plugin =
-      volume.configMap !== undefined
-        ? 'configmap'
-        : volume.secret !== undefined
-          ? 'secret'
-          : volume.projected !== undefined
-            ? 'projected'
-            : undefined;
+    const plugin = livePlugin(volume);
     const directory = plugin === undefined ? undefined : this.#directory(pod, plugin, volume.name);
     if (directory === undefined || !(await isWritten(directory))) throw err;
     return directory;
@@ -177,42 +160,11 @@ export class PodVolumes {
   ): Promise<string> {
     if (volume.hostPath !== undefined) return prepareHostPath(volume.hostPath, this.#deps.features);
     if (volume.emptyDir !== undefined) return this.#emptyDir(pod, volume, facts, isAgain);
-    if (volume.configMap !== undefined) {
-      const mode = volume.configMap.defaultMode ?? modeDefault;
-      return this.#write(
-        pod,
-        volume.name,
-        'configmap',
-        await this.#objectFiles('configMap', pod, volume.configMap, { mode, ageMs }),
-        false,
-      );
-    }
-    if (volume.secret !== undefined) {
-      const { secretName = '', ...rest } = volume.secret;
-      return this.#write(
-        pod,
-        volume.name,
-        'secret',
-        await this.#objectFiles(
-          'secret',
-          pod,
-          { name: secretName, ...rest },
-          { mode: volume.secret.defaultMode ?? modeDefault, ageMs },
-        ),
-        true,
-      );
-    }
-    if (volume.downwardAPI !== undefined) {
-      return this.#write(
-        pod,
-        volume.name,
-        'downward-api',
-        downwardFiles(pod, volume.downwardAPI.items, volume.downwardAPI.defaultMode ?? modeDefault, facts),
-        true,
-      );
-    }
-    if (volume.projected !== undefined) {
-      return this.#write(pod, volume.name, 'projected', await this.#projected(pod, volume, facts, ageMs), true);
+    const plugin = livePlugin(volume);
+    if (plugin !== undefined) {
+      const directory = this.#directory(pod, plugin, volume.name);
+      await this.#live.write(directory, { pod, volume, facts, ageMs });
+      return directory;
     }
     if (volume.nfs !== undefined) return this.#claims.nfs(pod, volume.name, volume.nfs);
     if (volume.csi !== undefined) return this.#deps.csi.setUp(pod, inlineSource(pod, volume.name, volume.csi), isAgain);
@@ -254,77 +206,13 @@ export class PodVolumes {
     return directory;
   }
 
-  async #write(pod: Pod, name: string, plugin: string, payload: Payload, memory: boolean): Promise<string> {
-    const directory = this.#directory(pod, plugin, name);
-    const group = pod.spec.securityContext?.fsGroup;
-    const files: Payload =
-      group === undefined
-        ? payload
-        : new Map(
-            [...payload].map(([key, file]): [string, ProjectedFile] => [key, { ...file, mode: file.mode | 0o440 }]),
-          );
-    if (memory && holdsInMemory(directory, files)) return directory;
-    await mkdir(directory, { recursive: true });
-    if (memory && !(await this.#deps.mounter.hasOwnFileSystem(directory))) await this.#deps.mounter.tmpfs(directory);
-    if (group !== undefined) await chown(directory, -1, group);
-    await chmod(directory, (memory ? 0o1777 : 0o777) | (group === undefined ? 0 : 0o2000));
-    await writeAtomically(directory, files, {
-      nowMs: this.#deps.clock.nowMs(),
-      suffix: this.#deps.random.bytes(4).toString('hex'),
-      group,
-    });
-    return directory;
-  }
-
-  /** The files of a ConfigMap or a Secret. */
-  async #objectFiles(
-    kind: 'configMap' | 'secret',
-    pod: Pod,
-    source: {
-      readonly name?: string | undefined;
-      readonly items?: Parameters<typeof keyFiles>[2];
-      readonly optional?: boolean | undefined;
-    },
-    { mode, ageMs }: { readonly mode: number; readonly ageMs: number },
-  ): Promise<Payload> {
-    const { name = '', items, optional = false } = source;
-    const word = kind === 'secret' ? 'secret' : 'configmap';
-    const found = await this.#deps.objects[kind](podNamespace(pod), name, ageMs);
-    if (found !== undefined) return keyFiles(word, found, items, { mode, optional });
-    if (optional) return new Map();
-    throw new KubeletError('volume', `${word} "${name}" not found`);
-  }
-
-  async #projected(pod: Pod, volume: Volume, facts: NodeFacts, ageMs: number): Promise<Payload> {
-    const mode = volume.projected?.defaultMode ?? modeDefault;
-    const payloads = await Promise.all(
-      (volume.projected?.sources ?? []).map(async (source, index) =>
-        this.#projection(pod, source, { mode, facts, ageMs, volume: volume.name, index }),
-      ),
-    );
-    return new Map(payloads.flatMap((payload) => [...payload]));
-  }
-
-  async #projection(
-    pod: Pod,
-    source: VolumeProjection,
-    { mode, facts, ageMs, ...place }: { mode: number; facts: NodeFacts; ageMs: number; volume: string; index: number },
-  ): Promise<Payload> {
-    if (source.configMap !== undefined) return this.#objectFiles('configMap', pod, source.configMap, { mode, ageMs });
-    if (source.secret !== undefined) return this.#objectFiles('secret', pod, source.secret, { mode, ageMs });
-    if (source.downwardAPI !== undefined) return downwardFiles(pod, source.downwardAPI.items, mode, facts);
-    if (source.serviceAccountToken !== undefined) {
-      const { audience, expirationSeconds, path: name } = source.serviceAccountToken;
-      const token = await this.#deps.objects.token(pod, audience, expirationSeconds ?? tokenSecondsDefault);
-      return new Map([[name, { content: Buffer.from(token, 'utf8'), ...tokenOwner(pod, mode) }]]);
-    }
-    const files = await this.#deps.certificates.files(pod, place, source);
-    if (files !== undefined)
-      return new Map(files.map(([name, pem]) => [name, { content: Buffer.from(pem), ...tokenOwner(pod, mode) }]));
-    throw new KubeletError(
-      'unsupported',
-      `projected sources of kind ${Object.keys(source)[0] ?? 'nothing'} are not supported by this kubelet`,
-    );
+  /** Returns the pod with the supplemental groups that its PersistentVolumes grant. Call `setUp` first. */
+  withVolumeGroups(pod: Pod): Pod {
+    const groups = this.#claims.groups(podUid(pod));
+    if (groups.length === 0) return pod;
+    const { securityContext } = pod.spec;
+    const supplementalGroups = [...(securityContext?.supplementalGroups ?? []), ...groups];
+    return { ...pod, spec: { ...pod.spec, securityContext: { ...securityContext, supplementalGroups } } };
   }
 
   /** Returns the PVCs that the pod has mounted as file systems. */
@@ -372,6 +260,7 @@ export class PodVolumes {
     await unlinkLocalDevices(this.#deps.rootDir, uid);
     await removeTree(directory);
     this.#ready.delete(uid);
+    this.#claims.forget(uid);
     this.#deps.sizes.forget(uid);
     this.#deps.seLinux?.forget(uid);
     this.#deps.onRemoved(uid);

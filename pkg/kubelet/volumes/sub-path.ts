@@ -81,7 +81,8 @@ async function makeTarget(target: string, directory: boolean): Promise<void> {
  */
 async function makeMissing(base: string, wanted: string, mode: number): Promise<void> {
   try {
-    await stat(wanted);
+    // With fs.protected_symlinks, even root cannot stat through another user's link in a sticky directory.
+    await realpath(wanted);
   } catch (err) {
     if (!isNotFound(err)) throw err;
     const parent = path.dirname(wanted);
