@@ -9,7 +9,7 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { parseKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { services } from '../../pkg/client/resources.ts';
 import { startControlPlane } from '../../pkg/embedded/control-plane.ts';
-import { diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
+import { diagnose, diagnoseOnFailure } from '../../pkg/recording/diagnose-on-failure.ts';
 import { main } from './main.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'diagnose-'));
@@ -48,13 +48,26 @@ async function run(...args: readonly string[]) {
   }
 }
 
-test('exits with 1 if there are findings', async () => {
-  const { code, stdout } = await run('-o', 'json');
+test('exits with 1 only for findings of the given severity', async () => {
+  expect((await run()).code).toBe(0);
+  const { code, stdout } = await run('-o', 'json', '--fail-on=warning');
   expect(code).toBe(1);
   expect(JSON.parse(stdout)).toMatchObject({
-    findings: [{ reason: 'No endpoints', object: 'services/web', namespace: 'default' }],
+    findings: [{ severity: 'warning', reason: 'No endpoints', object: 'services/web', namespace: 'default' }],
   });
 });
+
+test.each([{}, { nodes: 2 }, { nodes: 2, containers: 'simulated' as const }])(
+  'a new control plane with %j has no findings',
+  async (options) => {
+    const fresh = await startControlPlane(options);
+    try {
+      expect(await diagnose(fresh)).toMatchObject({ findings: [], unchecked: [] });
+    } finally {
+      await fresh.stop();
+    }
+  },
+);
 
 test('exits with 0 for a healthy namespace', async () => {
   expect(await run('-n', 'kube-system')).toEqual({

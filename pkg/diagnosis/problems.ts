@@ -1,11 +1,14 @@
+import { explainFailure } from './causes/explain-failure.ts';
 import { servicesFor, type Model, type ServiceView } from './model/model.ts';
+import { relatedIn } from './model/related.ts';
 import { severities } from './model/severity.ts';
 import type { Workload } from './model/workloads.ts';
 import { autoscalerProblems } from './rules/autoscalers.ts';
 import { containerConfig } from './rules/container-config.ts';
 import { containersOf } from './rules/containers.ts';
 import { crashLoop } from './rules/crash-loop.ts';
-import { failedCreate } from './rules/failed-create.ts';
+import { conditionProblems } from './rules/custom-resources.ts';
+import { failedCreate, missingPods } from './rules/failed-create.ts';
 import { imagePull } from './rules/image-pull.ts';
 import { ingressProblems } from './rules/ingresses.ts';
 import { blockedCronJob, failedJob, failedPod } from './rules/jobs.ts';
@@ -13,6 +16,7 @@ import { policyProblems } from './rules/network-policies.ts';
 import { nodeProblems } from './rules/nodes.ts';
 import { notReady } from './rules/not-ready.ts';
 import { oomKilled } from './rules/oom-killed.ts';
+import { withOutdatedPod } from './rules/outdated-pods.ts';
 import { podSetup } from './rules/pod-setup.ts';
 import { probeFailure } from './rules/probes.ts';
 import { joined, text, type Context, type Problem, type WorkloadRule } from './rules/problem.ts';
@@ -23,6 +27,7 @@ import { terminatingObjects, terminatingPod } from './rules/terminating.ts';
 import { unschedulable } from './rules/unschedulable.ts';
 import { unboundClaims, unboundVolume } from './rules/volumes.ts';
 import { warningEvents } from './rules/warning-events.ts';
+import { webhookProblems } from './rules/webhooks.ts';
 
 export type { Problem } from './rules/problem.ts';
 
@@ -39,7 +44,14 @@ const causes: readonly WorkloadRule[] = [
 ];
 
 /** General rules, of which the first match applies if no specific cause was found. */
-const symptoms: readonly WorkloadRule[] = [podSetup, notReady, stalledRollout, emptyDaemonSet, blockedCronJob];
+const symptoms: readonly WorkloadRule[] = [
+  podSetup,
+  notReady,
+  stalledRollout,
+  missingPods,
+  emptyDaemonSet,
+  blockedCronJob,
+];
 
 /** Rules for pods that no longer run, which are independent of the others. */
 const outcomes: readonly WorkloadRule[] = [failedJob, failedPod, terminatingPod];
@@ -66,7 +78,9 @@ function workloadProblems(workload: Workload, context: Context): readonly Proble
   if (isHealthy(workload)) return [];
   const apply = (rules: readonly WorkloadRule[]): Problem[] => rules.flatMap((rule) => rule(workload, context) ?? []);
   const found = apply(causes);
-  return [...(found.length > 0 ? found : apply(symptoms).slice(0, 1)), ...apply(outcomes)];
+  return [...(found.length > 0 ? found : apply(symptoms).slice(0, 1)), ...apply(outcomes)].map(
+    (problem) => withOutdatedPod(problem, workload) ?? explainFailure(problem, workload, context),
+  );
 }
 
 /** Notes on a workload's first problem that its Service has no endpoints. */
@@ -86,11 +100,17 @@ function withImpact(
   return [{ ...first, reasoning: joined(first.reasoning, impact) }, ...others];
 }
 
-export type DiagnosisOptions = Pick<Context, 'now'> & Partial<Pick<Context, 'graceMs' | 'unlisted' | 'isPartial'>>;
+export type DiagnosisOptions = Pick<Context, 'now'> &
+  Partial<Pick<Context, 'graceMs' | 'unlisted' | 'isPartial' | 'related'>>;
+
+export function contextOf(model: Model, options: DiagnosisOptions): Context {
+  const { unlisted = new Set(), isPartial = false, related = relatedIn(model.cluster, unlisted, isPartial) } = options;
+  return { ...model, graceMs: 60_000, ...options, unlisted, isPartial, related };
+}
 
 /** Returns all problems of a cluster, including silenced ones, with one entry per cause rather than per pod. */
 export function allProblemsOf(model: Model, options: DiagnosisOptions): readonly Problem[] {
-  const context: Context = { ...model, graceMs: 60_000, unlisted: new Set(), isPartial: false, ...options };
+  const context = contextOf(model, options);
   const namespaces = groupByNamespace(model);
   const knowsEndpoints = !context.unlisted.has('endpointslices.discovery.k8s.io');
   const ofWorkloads = model.workloads.flatMap((workload) => {
@@ -103,10 +123,12 @@ export function allProblemsOf(model: Model, options: DiagnosisOptions): readonly
     ...serviceProblems(context, namespaces),
     ...missingHeadlessServices(context),
     ...ingressProblems(context),
-    ...policyProblems(context, namespaces),
+    ...policyProblems(context, namespaces, ofWorkloads),
     ...[...unboundClaims(context), ...terminatingObjects(context)].filter(({ workload }) => !explained.has(workload)),
     ...autoscalerProblems(context),
     ...nodeProblems(context),
+    ...conditionProblems(context),
+    ...webhookProblems(context),
   ];
   return [...problems, ...warningEvents(context, problems)].sort(
     (a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity),

@@ -1,21 +1,20 @@
 import { checkDns1123Label } from '../../api/names.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { Transport } from '../../client/transport.ts';
-import type { Pod } from '../../generated/types/core-v1.ts';
 import { partsOf } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { logOf } from '../causes/explain-failure.ts';
 import { modelOf } from '../model/model.ts';
+import type { Related } from '../model/related.ts';
 import { allProblemsOf, type Problem } from '../problems.ts';
 import { withFlags } from '../rules/kubectl-command.ts';
-import { logHint } from '../rules/log-hint.ts';
-import { joined } from '../rules/problem.ts';
 import { isSilenced } from '../rules/silence.ts';
+import { condenseLog } from './condense-log.ts';
 import type { Diagnosis, Finding } from './findings.ts';
 import { ClusterReader } from './read-cluster.ts';
+import { RelatedReader } from './related-reader.ts';
 
-/** Logs are read for this many findings, in batches, so that a broken cluster is not flooded with requests. */
-const logsMax = 100;
-const logBatchSize = 20;
+/** Each round reads what the rules asked for in the last one, such as a log, a binding and then its role. */
+const roundsMax = 6;
 
 export interface DiagnoseRequest {
   /** Defaults to all namespaces. */
@@ -33,21 +32,12 @@ export class NamespaceError extends Error {
   override readonly name = 'NamespaceError';
 }
 
-async function logOf(
-  reader: ClusterReader,
-  cluster: ClusterState,
+function findingOf(
   problem: Problem,
-): Promise<readonly string[] | undefined> {
-  const { pod, container, previousLog = false } = problem;
-  if (pod === undefined || container === undefined) return undefined;
-  const { namespace = '', name = '' } = (cluster.get(pod) as Pod | undefined)?.metadata ?? {};
-  const log = await reader.logTail(namespace, name, container, previousLog);
-  // A crashing container may have been restarted since its status was read.
-  if (log?.length !== 0 || previousLog || !problem.reason.endsWith('CrashLoopBackOff')) return log;
-  return (await reader.logTail(namespace, name, container, true)) ?? log;
-}
-
-function findingOf(problem: Problem, log: Finding['log'], { kubectlFlags = {} }: DiagnoseRequest): Finding {
+  log: Finding['log'],
+  related: Related,
+  { kubectlFlags = {} }: DiagnoseRequest,
+): Finding {
   const { resource, namespace, name } = partsOf(problem.workload);
   return {
     severity: problem.severity,
@@ -57,9 +47,9 @@ function findingOf(problem: Problem, log: Finding['log'], { kubectlFlags = {} }:
     pod: problem.pod && partsOf(problem.pod).name,
     container: problem.container,
     summary: problem.sentence.en,
-    explanation: joined(problem.reasoning, logHint(log ?? [])).en,
-    message: problem.message || undefined,
-    log,
+    explanation: problem.reasoning.en,
+    message: related.redact(namespace, problem.message) || undefined,
+    log: log && condenseLog(log),
     fix: withFlags(problem.command, kubectlFlags),
     possibleFix: withFlags(problem.suggestion, kubectlFlags),
     nextStep: withFlags(problem.nextStep, kubectlFlags),
@@ -74,8 +64,9 @@ async function diagnoseScope(
 ): Promise<Diagnosis> {
   if (namespace !== undefined && checkDns1123Label(namespace).length > 0)
     throw new NamespaceError(`"${namespace}" is not a valid namespace name`);
-  const { cluster, ...known } = await reader.snapshot(namespace);
-  if (namespace !== undefined && !known.unlisted.has('namespaces') && !cluster.has(`namespaces//${namespace}`))
+  const snapshot = await reader.snapshot(namespace);
+  const { cluster } = snapshot;
+  if (namespace !== undefined && !snapshot.unlisted.has('namespaces') && !cluster.has(`namespaces//${namespace}`))
     throw new NamespaceError(`namespace "${namespace}" not found`);
   const isInScope = (id: string): boolean => {
     const parts = partsOf(id);
@@ -84,16 +75,19 @@ async function diagnoseScope(
   };
   const model = modelOf(cluster);
   const { graceMs } = request;
-  const all = allProblemsOf(model, { ...known, ...(graceMs !== undefined && { graceMs }) }).filter(({ workload }) =>
-    isInScope(workload),
-  );
-  const problems = all.filter((problem) => !isSilenced(problem, cluster));
-  const logs = new Map<Problem, Finding['log']>();
-  const withLog = problems.filter(({ container }) => container !== undefined).slice(0, logsMax);
-  for (let start = 0; start < withLog.length; start += logBatchSize)
-    await Promise.all(
-      withLog.slice(start, start + logBatchSize).map(async (one) => logs.set(one, await logOf(reader, cluster, one))),
-    );
+  const related = new RelatedReader(reader, snapshot, namespace);
+  const { now, unlisted, isPartial } = snapshot;
+  const options = { now, unlisted, isPartial, related, ...(graceMs !== undefined && { graceMs }) };
+  const run = () => {
+    const all = allProblemsOf(model, options).filter(({ workload }) => isInScope(workload));
+    const findings = all
+      .filter((problem) => !isSilenced(problem, cluster))
+      .map((problem) => findingOf(problem, logOf(problem, { cluster, related }), related, request));
+    return { all, findings };
+  };
+  let result = run();
+  for (let round = 0; round < roundsMax && (await related.read()); round++) result = run();
+  const { all, findings } = result;
   const affected = new Set(all.map(({ workload }) => workload));
   const pending = model.workloads
     .filter(({ id }) => isInScope(id) && !affected.has(id))
@@ -102,10 +96,10 @@ async function diagnoseScope(
     );
   return {
     namespace,
-    findings: problems.map((problem) => findingOf(problem, logs.get(problem), request)),
-    unchecked: [...known.unlisted],
+    findings,
+    unchecked: [...unlisted],
     pendingPods: pending.length,
-    silenced: all.length - problems.length,
+    silenced: all.length - findings.length,
   };
 }
 

@@ -1,4 +1,5 @@
 import { severities, type Severity } from '../model/severity.ts';
+import { shortenLine } from './condense-log.ts';
 
 /** One cause of a failure in a cluster. */
 export interface Finding {
@@ -18,7 +19,7 @@ export interface Finding {
   readonly explanation: string;
   /** The message of the component that reported the problem. */
   readonly message?: string | undefined;
-  /** The last lines of the container's log. Absent if there is no container, or its log cannot be read. */
+  /** The last distinct lines of the container's log. Absent if there is no container, or its log cannot be read. */
   readonly log?: readonly string[] | undefined;
   /** A command that is certain to remove the cause. */
   readonly fix?: string | undefined;
@@ -70,7 +71,13 @@ function formatFinding(finding: Finding): string {
     ...field('Details', finding.explanation),
     ...field('Pod', finding.pod),
     ...field('Message', finding.message),
-    ...field('Log', container && (log === undefined ? '(unavailable)' : log.join('\n') || '(empty)')),
+    ...field(
+      'Log',
+      container &&
+        (log === undefined
+          ? '(unavailable)'
+          : log.map((line) => shortenLine(escapeControls(line))).join('\n') || '(empty)'),
+    ),
     ...field('Fix', finding.fix),
     ...field('Possible fix', finding.possibleFix),
     ...field('Next step', finding.nextStep),

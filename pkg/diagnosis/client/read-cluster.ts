@@ -1,5 +1,7 @@
+import { stripVTControlCharacters } from 'node:util';
 import { ClientError, errorFromResponse, hasCode } from '../../client/client-error.ts';
-import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../../client/resource.ts';
+import { discoverResources } from '../../client/discovery.ts';
+import { apiVersionOf, collectionPath, objectPath, type ApiObject, type Resource } from '../../client/resource.ts';
 import { pods } from '../../client/resources.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -8,15 +10,33 @@ import { ClusterState } from '../../recording/history/cluster-state.ts';
 import { watchedResources } from '../../recording/history/watched-resources.ts';
 import { objectsOf } from '../model/model.ts';
 import { policyResource } from '../model/network-policy.ts';
+import { isOtherResource, trimmed } from './other-resources.ts';
 
 const listTimeoutMs = 30_000;
-const logTimeoutMs = 5000;
+const objectTimeoutMs = 5000;
 const pageSize = 500;
+const batchSize = 20;
+
+/** The other resources share this budget. A resource that exceeds it is reported as not checked. */
+const otherBytesMax = 256 * 2 ** 20;
+
+const json = 'application/json, */*';
+const metadataOnly = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json';
+
+/** Limits the number of concurrent requests. */
+export async function inBatches<T, R>(items: readonly T[], read: (item: T) => Promise<R>): Promise<readonly R[]> {
+  const results: R[] = [];
+  for (let start = 0; start < items.length; start += batchSize)
+    results.push(...(await Promise.all(items.slice(start, start + batchSize).map(read))));
+  return results;
+}
 
 export interface ClusterSnapshot {
   readonly cluster: ClusterState;
   /** The server's time when the objects were read. */
   readonly now: number;
+  /** The resources that were listed. */
+  readonly listed: ReadonlySet<string>;
   /** The resources that are forbidden or not served. */
   readonly unlisted: ReadonlySet<string>;
   /** True if the pods of other namespaces were not read. */
@@ -47,10 +67,11 @@ function parseList(body: string, path: string): List {
   throw new ClientError('other', `the response to GET ${path} is not a Kubernetes list`, { status: 200, reason: '' });
 }
 
-/** Reads the objects and logs that a diagnosis needs. It sends only GET requests, and never reads Secrets. */
+/** Reads the objects and logs that a diagnosis needs. It sends only GET requests. */
 export class ClusterReader {
   readonly #transport: Transport;
   #serverTime: number | undefined;
+  #otherBytes = 0;
 
   constructor(transport: Transport) {
     this.#transport = transport;
@@ -58,19 +79,29 @@ export class ClusterReader {
 
   /** Reads one namespace, or all if it is undefined. Rejects with ClientError if pods cannot be listed. */
   async snapshot(namespace: string | undefined): Promise<ClusterSnapshot> {
-    const ownPods = await this.#list(pods, namespace);
-    const others = watchedResources.filter(({ plural }) => plural !== pods.plural);
-    const lists = await Promise.all(others.map((resource) => this.#listIfAllowed(resource, namespace)));
+    const ownPods = await this.list(pods, namespace);
+    const watched = watchedResources.filter(({ plural }) => plural !== pods.plural);
+    const [watchedLists, others] = await Promise.all([
+      Promise.all(watched.map((resource) => this.#listIfAllowed(resource, namespace))),
+      this.#otherResources(namespace),
+    ]);
+    // An aggregated API or a conversion webhook that is down must not fail the diagnosis.
+    const otherLists = await inBatches(others ?? [], (resource) =>
+      this.list(resource, namespace).catch(() => undefined),
+    );
+    const lists = [...watchedLists, ...otherLists];
+    const names = [...watched, ...(others ?? [])].map(resourceName);
     const cluster = new ClusterState([...ownPods, ...lists.flatMap((list) => list ?? [])]);
-    const unlisted = new Set(others.filter((_, index) => lists[index] === undefined).map(resourceName));
+    const listed = new Set([pods.plural, ...names.filter((_, index) => lists[index] !== undefined)]);
+    const unlisted = new Set([...names.filter((name) => !listed.has(name)), ...(others ? [] : ['custom resources'])]);
     const now = this.#serverTime ?? Date.now();
-    if (namespace === undefined) return { cluster, now, unlisted, isPartial: false };
+    if (namespace === undefined) return { cluster, now, listed, unlisted, isPartial: false };
     // Free node capacity and the peers of NetworkPolicies depend on the pods of other namespaces.
     const needsAllPods =
       cluster.of(policyResource).size > 0 || objectsOf<Pod>(cluster, 'pods').some(([, pod]) => !pod.spec?.nodeName);
     const allPods = needsAllPods ? await this.#listIfAllowed(pods, undefined) : undefined;
     const foreign = (allPods ?? []).filter(([, { metadata }]) => metadata.namespace !== namespace);
-    return { cluster: cluster.with(foreign), now, unlisted, isPartial: allPods === undefined };
+    return { cluster: cluster.with(foreign), now, listed, unlisted, isPartial: allPods === undefined };
   }
 
   /** Returns the last lines of a container's log, or undefined if it is unavailable. */
@@ -80,25 +111,54 @@ export class ClusterReader {
     container: string,
     previous: boolean,
   ): Promise<readonly string[] | undefined> {
-    const query = new URLSearchParams({ container, previous: String(previous), tailLines: '10', limitBytes: '16384' });
+    const query = new URLSearchParams({ container, previous: String(previous), tailLines: '50', limitBytes: '131072' });
     const path = `${collectionPath(pods, namespace)}/${encodeURIComponent(pod)}/log?${query}`;
-    const log = await this.#get(path, logTimeoutMs).catch(() => undefined);
-    return log?.split(/\r?\n/).filter((line) => line !== '');
+    const log = await this.#get(path, objectTimeoutMs).catch(() => undefined);
+    if (log === undefined) return undefined;
+    return stripVTControlCharacters(log)
+      .split(/\r?\n/)
+      .filter((line) => line !== '');
+  }
+
+  async object<T>(resource: Resource, namespace: string, name: string): Promise<(T & ApiObject) | 'missing'> {
+    const path = objectPath(resource, { namespace, name });
+    try {
+      return JSON.parse(await this.#get(path, objectTimeoutMs, resource.metadataOnly ? metadataOnly : json)) as T &
+        ApiObject;
+    } catch (err) {
+      if (hasCode(err, 'notFound')) return 'missing';
+      throw err;
+    }
+  }
+
+  /** Discovers the resources to check in addition to the watched ones. Returns undefined if discovery fails. */
+  async #otherResources(namespace: string | undefined): Promise<readonly Resource[] | undefined> {
+    const raw = async <T>(_: string, path: string, _body?: unknown, options?: { accept?: string }): Promise<T> =>
+      JSON.parse(await this.#get(path, listTimeoutMs, options?.accept)) as T;
+    const discovered = await discoverResources({ raw }).catch(() => undefined);
+    return discovered?.resources.filter(
+      (one) =>
+        one.preferred &&
+        one.verbs.includes('list') &&
+        isOtherResource(one) &&
+        (one.namespaced || namespace === undefined),
+    );
   }
 
   async #listIfAllowed(resource: Resource, namespace: string | undefined): Promise<readonly Entry[] | undefined> {
     try {
       const selectors = resource.plural === 'events' ? eventSelectors : [undefined];
-      return (await Promise.all(selectors.map((selector) => this.#list(resource, namespace, selector)))).flat();
+      return (await Promise.all(selectors.map((selector) => this.list(resource, namespace, selector)))).flat();
     } catch (err) {
       if (hasCode(err, 'forbidden', 'notFound')) return undefined;
       throw err;
     }
   }
 
-  async #list(resource: Resource, namespace: string | undefined, fieldSelector?: string): Promise<readonly Entry[]> {
+  async list(resource: Resource, namespace: string | undefined, fieldSelector?: string): Promise<readonly Entry[]> {
     const { plural, group, kind } = resource;
     const path = collectionPath(resource, namespace);
+    const isOther = isOtherResource(resource);
     const entries: Entry[] = [];
     let token: string | undefined;
     do {
@@ -107,26 +167,27 @@ export class ClusterReader {
         ...(fieldSelector && { fieldSelector }),
         ...(token && { continue: token }),
       });
-      const { items, metadata } = parseList(await this.#get(`${path}?${query}`, listTimeoutMs), path);
+      if (isOther && this.#otherBytes > otherBytesMax) throw new RangeError(`too many objects to list ${plural}`);
+      const body = await this.#get(`${path}?${query}`, listTimeoutMs);
+      if (isOther) this.#otherBytes += body.length;
+      const { items, metadata } = parseList(body, path);
       for (const item of items ?? []) {
         // The rules do not need managedFields, which can be half of an object's size.
         const { managedFields: _, ...kept } = item.metadata;
-        entries.push([
-          idOf(plural, group, item),
-          { ...item, apiVersion: apiVersionOf(resource), kind, metadata: kept },
-        ]);
+        const object = { ...item, apiVersion: apiVersionOf(resource), kind, metadata: kept };
+        entries.push([idOf(plural, group, item), isOther ? trimmed(object) : object]);
       }
       token = metadata?.continue;
     } while (token);
     return entries;
   }
 
-  async #get(path: string, timeoutMs: number): Promise<string> {
+  async #get(path: string, timeoutMs: number, accept = json): Promise<string> {
     const signal = AbortSignal.timeout(timeoutMs);
     const response = await this.#transport.send({
       method: 'GET',
       path,
-      headers: { accept: 'application/json, */*' },
+      headers: { accept },
       signal,
     });
     let body = '';

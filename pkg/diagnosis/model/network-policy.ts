@@ -157,5 +157,8 @@ export function policiesBlockingDns(cluster: ClusterState, pod: Pod): readonly N
   return verdicts.some((policies) => policies.length === 0) ? [] : (verdicts[0] ?? []);
 }
 
+export const policyIds = (policies: readonly NetworkPolicy[]): readonly string[] =>
+  policies.map(({ metadata }) => `${policyResource}/${metadata.namespace}/${metadata.name}`);
+
 export const policyNames = (policies: readonly NetworkPolicy[]): string =>
   policies.map(({ metadata }) => metadata.name).join(', ');

@@ -12,6 +12,7 @@ export interface PodOwner extends ApiObject {
     readonly completions?: number;
     readonly parallelism?: number;
     readonly template?: PodTemplateSpec;
+    readonly jobTemplate?: { readonly spec?: { readonly template?: PodTemplateSpec } };
   };
   readonly status?: { readonly desiredNumberScheduled?: number };
 }

@@ -122,7 +122,10 @@ function buildWorkload(
 ): Workload {
   pods.sort((a, b) => (a.name < b.name ? -1 : 1));
   const object = top?.object ?? (pods.length === 1 ? pods[0]?.pod : undefined);
-  const template = top?.object.spec?.template ?? (pods[0]?.pod as PodTemplateSpec | undefined);
+  const template =
+    top?.object.spec?.template ??
+    top?.object.spec?.jobTemplate?.spec?.template ??
+    (pods[0]?.pod as PodTemplateSpec | undefined);
   const own = top?.versions ?? [];
   const versions = own.length > 0 ? own : [{ number: 1, images: imagesOf(template) }];
   if (

@@ -1,3 +1,4 @@
+import type { NetworkPolicy } from '../../generated/types/networking-v1.ts';
 import { partsOf, type ObjectId } from '../../recording/history/change.ts';
 import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
@@ -24,6 +25,25 @@ export function patchTemplateCommand(workload: Workload, spec: object): string |
   if (!rollsOut(workload)) return undefined;
   const flags = { patch: JSON.stringify({ spec: { template: { spec } } }) };
   return kubectlCommand({ verb: 'patch', operands: [target(workload)], flags, namespace: workload.namespace });
+}
+
+export const restartCommand = (workload: Workload): string | undefined =>
+  rollsOut(workload)
+    ? kubectlCommand({ verb: 'rollout restart', operands: [target(workload)], namespace: workload.namespace })
+    : undefined;
+
+const dnsRule = { ports: ['UDP', 'TCP'].map((protocol) => ({ port: 53, protocol })) };
+
+export function allowDnsCommand(policy: NetworkPolicy | undefined): string | undefined {
+  const operation = policy?.spec?.egress
+    ? { path: '/spec/egress/-', value: dnsRule }
+    : { path: '/spec/egress', value: [dnsRule] };
+  return kubectlCommand({
+    verb: 'patch networkpolicy',
+    operands: [policy?.metadata.name ?? ''],
+    flags: { type: 'json', patch: JSON.stringify([{ op: 'add', ...operation }]) },
+    namespace: policy?.metadata.namespace,
+  });
 }
 
 export function setResourcesCommand(workload: Workload, flags: Readonly<Record<string, string>>): string | undefined {

@@ -1,6 +1,8 @@
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import { sourcesOf } from '../causes/mounts.ts';
 import { eventsAbout } from '../model/events-about.ts';
+import { similarName } from '../model/similar-name.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, listCommand, patchTemplateCommand } from './commands.ts';
 import {
@@ -13,6 +15,9 @@ import {
 } from './containers.ts';
 import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
 import {
+  codeList,
+  hasLasted,
+  readinessChangedAt,
   joined,
   podFields,
   summary,
@@ -72,13 +77,19 @@ function missingReference(
   pod: PodOfWorkload,
   reason: string,
   message: string,
+  context: Context,
+  missing = parseMissing(message, pod.pod),
 ): Problem | undefined {
-  const missing = parseMissing(message, pod.pod);
   if (missing === undefined) return undefined;
   const { kind, name, key } = missing;
   const { namespace } = workload;
   const resource = `${kind.toLowerCase()}s`;
   const korean = kind === 'Secret' ? '시크릿' : '컨피그맵';
+  const data = context.related.data(namespace, missing);
+  // The kubelet retries with a delay, so its message can be outdated.
+  if (typeof data === 'object' && (key === undefined || data.entries.has(key))) return undefined;
+  const keys = typeof data === 'object' ? [...data.entries.keys()] : [];
+  const similar = key && similarName(key, keys);
   const common = {
     key: `config/${kind}/${name}/${workload.id}`,
     ...podFields(pod, workload),
@@ -90,6 +101,8 @@ function missingReference(
       ...common,
       ...summary(reason, `${kind} ${name} has no key ${key}`, `${name} ${korean}에 ${key} 키가 없습니다`),
       reasoning: joined(
+        keys.length > 0 &&
+          text(similar ? `It has the similar key \`${similar}\`.` : `It has ${codeList(keys.slice(0, 8))}.`),
         text(
           'Add the key, or correct the reference. Keys are case-sensitive.',
           '키를 추가하거나 참조를 고치세요. 키는 대소문자를 구분합니다.',
@@ -159,23 +172,40 @@ function createFailure(workload: Workload, view: ContainerView, reason: string, 
   };
 }
 
-function problemOfPod(workload: Workload, pod: PodOfWorkload, { cluster }: Context): Problem | undefined {
+/** Finds a missing ConfigMap, Secret or key of a pod's volumes without the help of events. */
+function missingVolumeSource({ metadata, spec }: Pod, { related }: Context): MissingReference | undefined {
+  for (const { kind, name, items = [], optional } of (spec?.volumes ?? []).flatMap(sourcesOf)) {
+    const data = optional ? undefined : related.data(metadata.namespace ?? '', { kind, name });
+    if (data === 'missing') return { kind, name };
+    const key = data && items.find((item) => !data.entries.has(item.key))?.key;
+    if (key !== undefined) return { kind, name, key };
+  }
+  return undefined;
+}
+
+function problemOfPod(workload: Workload, pod: PodOfWorkload, context: Context): Problem | undefined {
   const containers = containersOf(pod);
   for (const view of containers) {
     const { reason = '', message = '' } = view.status.state?.waiting ?? {};
     if (!/^CreateContainer(Config)?Error$/.test(reason)) continue;
     const shown = statusReason(view, reason);
-    return missingReference(workload, pod, shown, message) ?? createFailure(workload, view, shown, message);
+    return parseMissing(message, pod.pod)
+      ? missingReference(workload, pod, shown, message, context)
+      : createFailure(workload, view, shown, message);
   }
   // Volumes are mounted before any container is created, so FailedMount events are stale after that.
   if (
     !containers.every(({ status }) => /^(ContainerCreating|PodInitializing)$/.test(status.state?.waiting?.reason ?? ''))
   )
     return undefined;
-  return eventsAbout(cluster, pod.pod)
+  const reported = eventsAbout(context.cluster, pod.pod)
     .filter(({ reason }) => reason === 'FailedMount')
-    .map(({ message = '' }) => missingReference(workload, pod, 'FailedMount', message))
+    .map(({ message = '' }) => missingReference(workload, pod, 'FailedMount', message, context))
     .find((problem) => problem !== undefined);
+  if (reported !== undefined || containers.length === 0 || !hasLasted(context, readinessChangedAt(pod)))
+    return reported;
+  const missing = missingVolumeSource(pod.pod, context);
+  return missing && missingReference(workload, pod, 'FailedMount', '', context, missing);
 }
 
 /** Finds a container that cannot be created, for example because a ConfigMap or Secret is missing. */

@@ -8,11 +8,11 @@ import {
   activeContainers,
   commandLine,
   containerName,
+  runTimeMs,
   statusReason,
   unexpectedExit,
   type ContainerView,
 } from './containers.ts';
-import { dependencyHint } from './dependencies.ts';
 import { restartingProbe } from './probes.ts';
 import {
   joined,
@@ -28,9 +28,11 @@ import { availabilityNote, rollbackCommand } from './rollback.ts';
 
 type Exit = ContainerStateTerminated;
 
+const batchMsMin = 10_000;
+
 const failedToStart = ({ reason }: Exit): boolean => reason === 'StartError' || reason === 'ContainerCannotRun';
 
-function adviceFor({ spec, pod }: ContainerView, { exitCode }: Exit): Text | undefined {
+function adviceFor({ spec }: ContainerView, { exitCode }: Exit): Text | undefined {
   if (exitCode === 0)
     return joined(
       commandLine(spec) === '' &&
@@ -43,19 +45,7 @@ function adviceFor({ spec, pod }: ContainerView, { exitCode }: Exit): Text | und
         'kubelet은 그래도 재시작합니다. 계속 실행되는 포그라운드 프로세스를 쓰거나, 끝나는 작업이라면 잡을 쓰세요.',
       ),
     );
-  if (exitCode === 126 || exitCode === 127)
-    return text('Check `command` and `args` against the image.', '`command`와 `args`가 이미지에 맞는지 확인하세요.');
-  if (spec.securityContext?.readOnlyRootFilesystem === true)
-    return text(
-      'It has `readOnlyRootFilesystem`. If the log shows a failed write, mount an emptyDir at that path.',
-      '`readOnlyRootFilesystem` 설정이 있습니다. 로그에 쓰기 오류가 있다면 그 경로에 emptyDir 볼륨을 마운트하세요.',
-    );
-  const user = spec.securityContext?.runAsUser ?? pod.pod.spec?.securityContext?.runAsUser ?? 0;
-  if (user === 0) return undefined;
-  return text(
-    `It runs as user ${user}. If the log shows "Permission denied", check \`runAsUser\` and \`fsGroup\`.`,
-    `사용자 ${user} 권한으로 실행됩니다. 로그에 "Permission denied"가 있다면 \`runAsUser\`와 \`fsGroup\`을 확인하세요.`,
-  );
+  return undefined;
 }
 
 function explain(view: ContainerView, exit: Exit): Explanation {
@@ -64,16 +54,9 @@ function explain(view: ContainerView, exit: Exit): Explanation {
   if (failedToStart(exit))
     return {
       ...summary(reason, `${name.en} cannot start`, `${name.ko} 시작에 실패합니다`),
-      reasoning: joined(
-        text(
-          'The container runtime could not run its command. Check `command` and `volumeMounts` against the message.',
-          '컨테이너 런타임이 명령을 실행하지 못했습니다. 메시지를 보고 `command`와 `volumeMounts`를 확인하세요.',
-        ),
-        view.spec.command?.[0]?.includes(' ') === true &&
-          text(
-            'The first element of `command` contains a space. Give the executable and each argument an element of its own.',
-            '`command`의 첫 요소에 공백이 있습니다. 실행 파일과 각 인수를 별도의 요소로 나누세요.',
-          ),
+      reasoning: text(
+        'The container runtime could not run its command.',
+        '컨테이너 런타임이 명령을 실행하지 못했습니다.',
       ),
     };
   const { exitCode } = exit;
@@ -111,6 +94,7 @@ function postStartFailure(workload: Workload, view: ContainerView, { cluster }: 
       ),
       availabilityNote(workload, pod),
     ),
+    explains: 'mechanism',
     container: spec.name,
     command: rollbackCommand(workload, pod),
     nextStep: describeCommand(pod.id),
@@ -134,11 +118,10 @@ export const crashLoop: WorkloadRule = (workload, context) => {
       key: `crash/${workload.id}`,
       ...podFields(pod, workload),
       ...explanation,
-      reasoning: joined(
-        explanation.reasoning,
-        !failedToStart(exit) && dependencyHint(view, context),
-        availabilityNote(workload, pod),
-      ),
+      reasoning: joined(explanation.reasoning, availabilityNote(workload, pod)),
+      // Some workers exit after each batch, and rely on the restart.
+      ...(exit.exitCode === 0 && (runTimeMs(exit) ?? 0) >= batchMsMin && { severity: 'warning' }),
+      explains: exit.exitCode === 0 ? 'mechanism' : 'symptom',
       container: spec.name,
       previousLog: isRunning,
       command: rollbackCommand(workload, pod),

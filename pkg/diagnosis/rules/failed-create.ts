@@ -1,17 +1,21 @@
 import { checkDns1123Subdomain } from '../../api/names.ts';
 import { addQuantities, compareQuantities, formatQuantity, isQuantity, parseQuantity } from '../../api/quantity.ts';
 import type { ApiObject } from '../../client/resource.ts';
+import type { Job } from '../../generated/types/batch-v1.ts';
 import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { Condition } from '../../generated/types/meta-v1.ts';
 import type { ClusterState } from '../../recording/history/cluster-state.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import { lookup } from '../model/lookup.ts';
+import type { PodOwner } from '../model/owners.ts';
+import { relatedResources } from '../model/related.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, setResourcesCommand } from './commands.ts';
 import { activePods } from './containers.ts';
 import { jobOutcome, jobsOf } from './jobs.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { summary, text, timeOf, type Explanation, type WorkloadRule } from './problem.ts';
+import { blockedSurge } from './surge.ts';
+import { hasLasted, summary, text, timeOf, type Explanation, type WorkloadRule } from './problem.ts';
 
 const reason = 'FailedCreate';
 
@@ -89,6 +93,7 @@ function exceededQuota(message: string, workload: Workload): Cause | undefined {
       `파드를 더 만들면 \`${limited}\` 한도를 넘습니다. 레플리카나 요청량을 줄이거나 쿼터를 높이세요.`,
     ),
     suggestion: kubectlCommand({ verb: 'patch resourcequota', operands: [quota], flags, namespace }),
+    ...(activePods(workload).length > 0 && blockedSurge(workload, `all of \`${limited}\` in the quota`)),
     nextStep: describeCommand(`resourcequotas/${namespace}/${quota}`),
   };
 }
@@ -204,6 +209,43 @@ function wasQuotaRaised(message: string, namespace: string, cluster: ClusterStat
     return hard !== undefined && compareQuantities(hard, addQuantities(used.get(resource) ?? '0', amount)) >= 0;
   });
 }
+
+/** Finds a controller that has no pods, after the event with the reason has expired. */
+export const missingPods: WorkloadRule = (workload, context) => {
+  const { id, kind, name, namespace, object, pods, wanted } = workload;
+  const { metadata, spec, status } = (object ?? { metadata: {} }) as PodOwner & {
+    status?: { observedGeneration?: number };
+  };
+  const since = timeOf(metadata.creationTimestamp);
+  const isWaiting =
+    kind === 'Job'
+      ? (object as Job).status?.startTime && !jobOutcome(object as Job) && !(object as Job).spec?.suspend
+      : kind === 'StatefulSet' || kind === 'DaemonSet';
+  if (!isWaiting || pods.length > 0 || wanted === 0 || !hasLasted(context, since)) return undefined;
+  const account = spec?.template?.spec?.serviceAccountName ?? 'default';
+  const isMissing = context.related.get(relatedResources.serviceAccounts, namespace, account) === 'missing';
+  // A controller that has seen the current spec may only be between two pods.
+  if (!isMissing && (kind === 'Job' || status?.observedGeneration === metadata.generation)) return undefined;
+  const { cause: _, ...explanation } = (isMissing
+    ? missingServiceAccount(`serviceaccount "${account}" not found`, workload)
+    : undefined) ?? {
+    cause: '',
+    ...summary('No pods', `${kind} ${name} has created no pods`),
+    severity: 'warning' as const,
+    reasoning: text(
+      'The cause is unknown. Its controller has not processed the current spec, and no event gives a reason.',
+    ),
+  };
+  return {
+    key: `no-pods/${id}`,
+    workload: id,
+    evidence: [id],
+    ...explanation,
+    nextStep: describeCommand(id),
+    message: '',
+    since,
+  };
+};
 
 /** Finds a controller whose pods the API server rejects. */
 export const failedCreate: WorkloadRule = (workload, { cluster }) => {

@@ -129,7 +129,7 @@ function typoHint(image: string): Text | undefined {
 }
 
 /** Finds a container whose image cannot be pulled. */
-export const imagePull: WorkloadRule = (workload, { cluster }) => {
+export const imagePull: WorkloadRule = (workload, { cluster, related }) => {
   const view = activeContainers(workload).find(({ status }) => waitingReasons.has(status.state?.waiting?.reason ?? ''));
   if (view === undefined) return undefined;
   const { pod, spec, status } = view;
@@ -143,10 +143,14 @@ export const imagePull: WorkloadRule = (workload, { cluster }) => {
   const message = pullError ?? stateMessage;
   const { outcome, advice, blamesName } =
     failures.find(([pattern]) => pattern.test(`${reason} ${message}`))?.[1] ?? otherFailure;
-  const secrets = events.some((event) => event.reason === 'FailedToRetrieveImagePullSecret')
-    ? codeList((pod.pod.spec?.imagePullSecrets ?? []).map(({ name = '' }) => name))
-    : '';
   const { namespace } = workload;
+  const names = (pod.pod.spec?.imagePullSecrets ?? []).map(({ name = '' }) => name);
+  const stored = names.map((name) => related.data(namespace, { kind: 'Secret', name }));
+  const isReported = events.some((event) => event.reason === 'FailedToRetrieveImagePullSecret');
+  const secrets = codeList(names.filter((_, index) => stored[index] === 'missing' || (isReported && !stored[index])));
+  const mistyped = names.find(
+    (_, index) => typeof stored[index] === 'object' && !stored[index].type?.startsWith('kubernetes.io/docker'),
+  );
   const setImage = kubectlCommand({ verb: 'set image', operands: [target(workload)], namespace });
   return {
     key: `image/${workload.id}`,
@@ -164,6 +168,8 @@ export const imagePull: WorkloadRule = (workload, { cluster }) => {
           `The kubelet cannot find an image pull Secret: ${secrets}.`,
           `kubelet이 이미지 풀 시크릿을 찾지 못합니다: ${secrets}.`,
         ),
+      mistyped !== undefined &&
+        text(`The kubelet ignores Secret \`${mistyped}\`, because its type is not \`kubernetes.io/dockerconfigjson\`.`),
       typoHint(image) ?? advice,
       availabilityNote(workload, pod),
     ),

@@ -3,7 +3,7 @@ import type { Service } from '../../generated/types/core-v1.ts';
 import type { Ingress, IngressServiceBackend } from '../../generated/types/networking-v1.ts';
 import { objectsOf } from '../model/model.ts';
 import { describeCommand, listCommand } from './commands.ts';
-import { kubectlCommand } from './kubectl-command.ts';
+import { kubectlCommand, withPlaceholders } from './kubectl-command.ts';
 import { codeList, hasLasted, summary, text, timeOf, type Context, type Explanation, type Problem } from './problem.ts';
 
 type Finding = Explanation & Pick<Problem, 'nextStep'>;
@@ -68,6 +68,25 @@ function brokenBackend(
   };
 }
 
+function missingCertificate({ metadata, spec }: Ingress, context: Context): Finding | undefined {
+  const { name, namespace = '', annotations = {}, creationTimestamp } = metadata;
+  const isIssued = Object.keys(annotations).some((key) => /^cert-manager\.io\/|tls-acme$/.test(key));
+  if (isIssued && !hasLasted(context, timeOf(creationTimestamp), context.graceMs)) return undefined;
+  const secret = spec?.tls?.find(
+    ({ secretName }) => secretName && context.related.hasSecret(namespace, secretName) === false,
+  )?.secretName;
+  if (secret === undefined) return undefined;
+  const create = kubectlCommand({ verb: 'create secret tls', operands: [secret], namespace });
+  return {
+    ...summary('SecretNotFound', `Ingress ${name} uses the TLS Secret ${secret}, which does not exist`),
+    reasoning: text(
+      `Clients do not get its certificate. ${isIssued ? 'cert-manager has not issued it.' : `The Secret must be in namespace \`${namespace}\`.`}`,
+    ),
+    suggestion: isIssued ? undefined : withPlaceholders(create, ['--cert=', '--key='], 'PATH'),
+    nextStep: listCommand('secrets', namespace),
+  };
+}
+
 const classResource = 'ingressclasses.networking.k8s.io';
 
 /** Explains why an Ingress has no address. An address proves that a controller serves it, whatever its class. */
@@ -97,6 +116,7 @@ function unserved({ metadata, spec, status }: Ingress, context: Context): Findin
   if ((isListed && wanted !== undefined) || !hasLasted(context, timeOf(metadata.creationTimestamp))) return undefined;
   return {
     ...summary('Pending', `Ingress ${name} has no address`, `${name} 인그레스에 주소가 없습니다`),
+    severity: 'warning',
     reasoning: text(
       'Check that an ingress controller is running, and that `ingressClassName` names its class.',
       '인그레스 컨트롤러가 실행 중인지, `ingressClassName`이 그 클래스를 가리키는지 확인하세요.',
@@ -110,7 +130,7 @@ export function ingressProblems(context: Context): readonly Problem[] {
   return objectsOf<Ingress>(context.cluster, 'ingresses.networking.k8s.io').flatMap(([id, ingress]) => {
     const backends = context.unlisted.has('services') ? [] : backendsOf(ingress);
     const [broken] = backends.flatMap(([pointer, backend]) => brokenBackend(ingress, pointer, backend, context) ?? []);
-    const finding = broken ?? unserved(ingress, context);
+    const finding = broken ?? missingCertificate(ingress, context) ?? unserved(ingress, context);
     const since = timeOf(ingress.metadata.creationTimestamp);
     return finding === undefined
       ? []

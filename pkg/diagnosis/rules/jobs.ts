@@ -52,6 +52,9 @@ export const jobOutcome = ({ status }: Job) =>
 const failedContainer = (pod: PodOfWorkload): ContainerView | undefined =>
   containersOf(pod).find(({ status }) => (status.state?.terminated?.exitCode ?? 0) !== 0);
 
+const explainsOf = (view: ContainerView | undefined): Problem['explains'] =>
+  view?.status.state?.terminated?.reason === 'OOMKilled' ? undefined : 'symptom';
+
 function exitText(view: ContainerView | undefined): Text | undefined {
   const exit = view?.status.state?.terminated;
   if (view === undefined || exit === undefined) return undefined;
@@ -88,6 +91,7 @@ function jobProblem(workload: Workload, [id, job]: JobEntry): Problem | undefine
     workload: workload.id,
     pod: pod?.id,
     container: view?.spec.name,
+    explains: explainsOf(view),
     evidence: [id, ...(pod === undefined ? [] : [pod.id])],
     nextStep: view === undefined ? describeCommand(id) : logsCommand(view.pod, view.spec.name),
     message: view?.status.state?.terminated?.message ?? outcome?.message ?? pod?.pod.status?.message ?? '',
@@ -123,6 +127,7 @@ function jobProblem(workload: Workload, [id, job]: JobEntry): Problem | undefine
   return {
     ...common,
     ...summary('Error', `a pod of Job ${name} failed`, `${name} 잡의 파드가 실패했습니다`),
+    severity: 'warning',
     reasoning: joined(
       exitText(view),
       text(
@@ -169,6 +174,7 @@ export const blockedCronJob: WorkloadRule = (workload, context) => {
       `Job ${job.metadata.name} keeps CronJob ${workload.name} from running`,
       `${job.metadata.name} 잡 때문에 ${workload.name} 크론잡이 실행되지 않습니다`,
     ),
+    severity: 'warning',
     reasoning: text(
       'With `concurrencyPolicy: Forbid`, runs are skipped until this Job ends. If it hangs, delete it and set `activeDeadlineSeconds`.',
       '`concurrencyPolicy: Forbid`이면 이 잡이 끝날 때까지 실행을 건너뜁니다. 잡이 멈췄다면 삭제하고 `activeDeadlineSeconds`를 설정하세요.',
@@ -201,6 +207,7 @@ export const failedPod: WorkloadRule = (workload, context) => {
           `${pod.nodeName} 노드의 kubelet이 파드를 축출했습니다`,
         )
       : summary(reason ?? exit?.reason ?? 'Failed', 'the pod failed', '파드가 실패했습니다')),
+    ...(!isBare && workload.ready >= workload.wanted && { severity: 'warning' }),
     reasoning: joined(
       exitText(view),
       reason === 'Evicted' &&
@@ -213,6 +220,7 @@ export const failedPod: WorkloadRule = (workload, context) => {
         : text('Its controller creates a replacement.', '컨트롤러가 대체 파드를 만듭니다.'),
     ),
     container: view?.spec.name,
+    explains: explainsOf(view),
     nextStep: view === undefined ? describeCommand(pod.id) : logsCommand(pod, view.spec.name),
     message: message ?? exit?.message ?? '',
   };

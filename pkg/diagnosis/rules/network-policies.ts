@@ -1,27 +1,32 @@
 import { selectorMatches } from '../../api/selectors/label-selector.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer } from '../../generated/types/networking-v1.ts';
+import { blockedByPolicy } from '../causes/connections.ts';
+import { configuredAddresses, isIp, serviceAt } from '../causes/destinations.ts';
+import { isLoopback } from '../causes/listeners.ts';
+import type { Address } from '../causes/symptoms.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf, servicesFor, type ServiceView } from '../model/model.ts';
 import {
   isolatingPolicies,
   policiesBlockingDns,
   policiesIn,
+  policyIds,
   policyNames,
   policyResource,
   portOf,
   rulesForPort,
   type Port,
 } from '../model/network-policy.ts';
+import { relatedIn, type Related } from '../model/related.ts';
 import type { Workload } from '../model/workloads.ts';
-import { describeCommand } from './commands.ts';
+import { allowDnsCommand, describeCommand } from './commands.ts';
 import { activePods } from './containers.ts';
-import { kubectlCommand } from './kubectl-command.ts';
-import { summary, text, timeOf, type Context, type Problem } from './problem.ts';
+import { joined, summary, text, timeOf, type Context, type PodOfWorkload, type Problem } from './problem.ts';
 import type { Neighbors } from './services.ts';
 
 function policyFields(workload: Workload, policies: readonly NetworkPolicy[]) {
-  const ids = policies.map(({ metadata }) => `${policyResource}/${workload.namespace}/${metadata.name}`);
+  const ids = policyIds(policies);
   return {
     workload: workload.id,
     evidence: [...ids, workload.id],
@@ -31,32 +36,62 @@ function policyFields(workload: Workload, policies: readonly NetworkPolicy[]) {
   };
 }
 
-const dnsRule = { ports: ['UDP', 'TCP'].map((protocol) => ({ port: 53, protocol })) };
+const addressesOf = (pod: PodOfWorkload, related: Related): readonly Address[] =>
+  (pod.pod.spec?.containers ?? []).flatMap((spec) => configuredAddresses({ spec, pod }, related));
 
-function blockedDns(workload: Workload, { cluster }: Context): Problem | undefined {
+function blockedDns(workload: Workload, { cluster, related }: Context): Problem | undefined {
   const [pod] = activePods(workload);
   const policies = pod === undefined ? [] : policiesBlockingDns(cluster, pod.pod);
-  const [policy] = policies;
-  if (policy === undefined) return undefined;
+  if (pod === undefined || policies.length === 0) return undefined;
   const names = policyNames(policies);
-  const operation = policy.spec?.egress
-    ? { path: '/spec/egress/-', value: dnsRule }
-    : { path: '/spec/egress', value: [dnsRule] };
+  const host = addressesOf(pod, related).find((one) => !isIp(one.host) && !isLoopback(one.host))?.host;
+  // A pod that may connect to nothing, or only to IP ranges, needs no names.
+  const isIsolated =
+    host === undefined &&
+    policies.every(({ spec }) =>
+      (spec?.egress ?? []).every(({ to }) => to?.length && to.every(({ ipBlock }) => ipBlock)),
+    );
   return {
     key: `policy-dns/${workload.id}`,
     ...policyFields(workload, policies),
     ...summary('NetworkPolicy', `${names} blocks DNS`, `${names} 정책이 DNS를 차단합니다`),
-    reasoning: text(
-      'No egress rule allows UDP port 53 to cluster DNS, so the pods cannot resolve any name.',
-      '클러스터 DNS의 UDP 53 포트를 허용하는 이그레스 규칙이 없어 파드가 이름을 조회할 수 없습니다.',
+    severity: isIsolated ? 'note' : 'warning',
+    reasoning: joined(
+      text(
+        'No egress rule allows UDP port 53 to cluster DNS, so the pods cannot resolve any name.',
+        '클러스터 DNS의 UDP 53 포트를 허용하는 이그레스 규칙이 없어 파드가 이름을 조회할 수 없습니다.',
+      ),
+      host !== undefined && text(`Their spec refers to \`${host}\`.`),
     ),
-    suggestion: kubectlCommand({
-      verb: 'patch networkpolicy',
-      operands: [policy.metadata.name ?? ''],
-      flags: { type: 'json', patch: JSON.stringify([{ op: 'add', ...operation }]) },
-      namespace: workload.namespace,
-    }),
+    suggestion: isIsolated ? undefined : allowDnsCommand(policies[0]),
   };
+}
+
+/** Finds a Service in a pod's spec that a policy keeps it from reaching. */
+function blockedClient(workload: Workload, context: Context): Problem | undefined {
+  const { related } = context;
+  const pod = activePods(workload).find(({ state }) => state === 'ready');
+  for (const { host, port } of pod === undefined ? [] : addressesOf(pod, related)) {
+    const service = serviceAt(host, workload.namespace, related);
+    const servicePort = service?.spec?.ports?.find((one) => one.port === (port ?? one.port));
+    const cause = pod && service && servicePort && blockedByPolicy(pod.pod, service, servicePort, context);
+    if (cause?.evidence === undefined) continue;
+    return {
+      key: `policy-client/${workload.id}`,
+      workload: workload.id,
+      evidence: [...cause.evidence, workload.id],
+      ...summary(
+        'NetworkPolicy',
+        `the pods cannot reach Service ${service?.metadata.name}, which their spec refers to`,
+      ),
+      severity: 'warning',
+      reasoning: text(cause.details),
+      nextStep: describeCommand(cause.evidence[0] ?? ''),
+      message: '',
+      since: undefined,
+    };
+  }
+  return undefined;
 }
 
 /** Explains why no client can reach a port of an isolated pod, if that is so. */
@@ -115,19 +150,31 @@ function blockedService(workload: Workload, neighbors: Neighbors, context: Conte
         `${names} blocks all traffic to Service ${name}`,
         `${names} 정책이 ${name} 서비스로 가는 모든 트래픽을 차단합니다`,
       ),
+      // Its clients may not exist yet, or may use a port-forward.
+      severity: 'warning',
       reasoning,
     };
   }
   return undefined;
 }
 
-/** Finds workloads that NetworkPolicies cut off from DNS or from all clients. */
-export function policyProblems(context: Context, namespaces: ReadonlyMap<string, Neighbors>): readonly Problem[] {
+/** Finds workloads that NetworkPolicies cut off from DNS, a Service or all clients, unless a `known` problem says so. */
+export function policyProblems(
+  context: Context,
+  namespaces: ReadonlyMap<string, Neighbors>,
+  known: readonly Problem[],
+): readonly Problem[] {
+  const explained = new Set(known.flatMap(({ evidence }) => evidence).filter((id) => id.startsWith(policyResource)));
+  // These workloads are not failing, so nothing more is read for them.
+  const related = relatedIn(context.cluster, context.unlisted, context.isPartial);
   return [...namespaces]
     .filter(([namespace]) => policiesIn(context.cluster, namespace).length > 0)
     .flatMap(([, neighbors]) =>
-      neighbors.workloads.flatMap((workload) =>
-        [blockedDns(workload, context) ?? [], blockedService(workload, neighbors, context) ?? []].flat(),
-      ),
-    );
+      neighbors.workloads.flatMap((workload) => [
+        blockedDns(workload, { ...context, related }) ?? blockedClient(workload, { ...context, related }),
+        blockedService(workload, neighbors, context),
+      ]),
+    )
+    .filter((problem) => problem !== undefined)
+    .filter(({ evidence }) => !evidence.some((id) => explained.has(id)));
 }

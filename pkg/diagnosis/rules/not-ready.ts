@@ -16,12 +16,13 @@ import {
   type PodOfWorkload,
   type WorkloadRule,
 } from './problem.ts';
-import { dependencyHint } from './dependencies.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
+import { standby } from './standby.ts';
 
 interface Blocker extends Explanation {
   /** The running container that the pod waits for. */
   readonly container?: string;
+  readonly explains?: 'symptom';
 }
 
 /** Returns the start-up time that a container's probes explicitly allow. */
@@ -46,6 +47,7 @@ function unscheduled({ pod }: PodOfWorkload): Blocker {
         `the pod waits for scheduling gate ${gates}`,
         `파드가 스케줄링 게이트(${gates})를 기다립니다`,
       ),
+      severity: 'note',
       reasoning: text(
         'The scheduler ignores a pod until all `schedulingGates` are removed.',
         '`schedulingGates`가 모두 제거되어야 스케줄링됩니다.',
@@ -84,7 +86,7 @@ function unavailableNode({ nodeName }: PodOfWorkload, { nodes, unlisted }: Conte
       };
 }
 
-function blockingContainer(containers: readonly ContainerView[], context: Context): Blocker | undefined {
+function blockingContainer(containers: readonly ContainerView[]): Blocker | undefined {
   // Containers that wait for an init container report PodInitializing.
   const view = containers.find(({ status }) => !status.ready && status.state?.terminated?.exitCode !== 0);
   if (view === undefined) return undefined;
@@ -114,15 +116,19 @@ function blockingContainer(containers: readonly ContainerView[], context: Contex
         'Its startup or readiness probe has not succeeded.',
         '스타트업 또는 준비성 프로브가 성공하지 않았습니다.',
       ),
+      explains: 'symptom',
       container,
     };
   const progress = `Init:${containers.indexOf(view)}/${containers.filter(({ isInit }) => isInit).length}`;
   return {
     ...summary(progress, `${name.en} has not finished`, `${name.ko} 실행이 끝나지 않았습니다`),
-    reasoning: joined(
-      text('The other containers start only after it exits.', '이 컨테이너가 종료되어야 다른 컨테이너가 시작됩니다.'),
-      dependencyHint(view, context),
+    reasoning: text(
+      'The other containers start only after it exits.',
+      '이 컨테이너가 종료되어야 다른 컨테이너가 시작됩니다.',
     ),
+    // A migration or a download can take long.
+    severity: 'warning',
+    explains: 'symptom',
     container,
   };
 }
@@ -143,6 +149,8 @@ function lingeringContainer(containers: readonly ContainerView[]): Blocker | und
       'Another container has already exited. If this one is a sidecar, move it to `initContainers` with `restartPolicy: Always`.',
       '다른 컨테이너는 이미 종료되었습니다. 사이드카라면 `initContainers`로 옮기고 `restartPolicy: Always`를 지정하세요.',
     ),
+    // The containers of a Job may also just finish at different times.
+    severity: 'warning',
     container: name,
   };
 }
@@ -170,7 +178,7 @@ function blockerOf(pod: PodOfWorkload, context: Context): Blocker {
   const containers = containersOf(pod);
   return (
     unavailableNode(pod, context) ??
-    blockingContainer(containers, context) ??
+    blockingContainer(containers) ??
     lingeringContainer(containers) ??
     readinessGate(pod) ?? {
       ...summary(
@@ -206,6 +214,7 @@ export const notReady: WorkloadRule = (workload: Workload, context) => {
     ...podFields(pod, workload),
     ...blocker,
     reasoning: joined(blocker.reasoning, availabilityNote(workload, pod)),
+    ...(blocker.reason === 'NotReady' && blocker.explains && standby(workload, pod, context)),
     // The pod may only be slow.
     suggestion: rollbackCommand(workload, pod),
     nextStep: blocker.container === undefined ? describeCommand(pod.id) : logsCommand(pod, blocker.container),

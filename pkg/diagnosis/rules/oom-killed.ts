@@ -1,7 +1,15 @@
 import { quantityOfInteger, quantityToNumber } from '../../api/quantity.ts';
+import { mountsOf } from '../causes/mounts.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, setResourcesCommand } from './commands.ts';
-import { activeContainers, containerName, statusReason, unexpectedExit } from './containers.ts';
+import {
+  activeContainers,
+  commandLine,
+  containerName,
+  statusReason,
+  unexpectedExit,
+  type ContainerView,
+} from './containers.ts';
 import { joined, podFields, summary, text, type Problem, type WorkloadRule } from './problem.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
 
@@ -35,6 +43,25 @@ function tinyLimit(workload: Workload): Problem | undefined {
     };
   }
   return undefined;
+}
+
+const heapOption = /(?:-Xm[xs]|--max[-_]old[-_]space[-_]size=)(\d+)([kmg]?)/i;
+
+/** Returns the settings that explain why a limit is too low. */
+function memoryUsers(view: ContainerView, limitBytes: number): readonly string[] {
+  const { spec, pod } = view;
+  const [option, amount, unit] =
+    heapOption.exec([commandLine(spec), ...(spec.env ?? []).map(({ value }) => value)].join(' ')) ?? [];
+  const heapBytes = Number(amount) * 1024 ** ('kmg'.indexOf((unit || 'm').toLowerCase()) + 1);
+  const inMemory = mountsOf(view).find(({ volume }) => volume.emptyDir?.medium === 'Memory');
+  const defaulted = pod.pod.metadata.annotations?.['kubernetes.io/limit-ranger']?.split(';');
+  return [
+    heapBytes >= limitBytes && `\`${option}\` allows a heap that alone reaches the limit.`,
+    inMemory !== undefined &&
+      `The files in volume \`${inMemory.volume.name}\` count as memory, because it has \`medium: Memory\`.`,
+    defaulted?.some((part) => part.includes('memory') && part.endsWith(`limit for container ${spec.name}`)) === true &&
+      "The limit is the default of the namespace's LimitRange.",
+  ].filter((one) => one !== false);
 }
 
 /** Finds a container that the kernel killed for lack of memory. */
@@ -77,6 +104,7 @@ export const oomKilled: WorkloadRule = (workload, context) => {
       `${name.ko}의 메모리 제한(${limit})을 초과했습니다`,
     ),
     reasoning: joined(
+      ...memoryUsers(view, quantityToNumber(limit)).map((one) => text(one)),
       text(
         "Raise the limit, or reduce the application's memory usage.",
         '제한을 높이거나 애플리케이션의 메모리 사용량을 줄이세요.',

@@ -5,6 +5,7 @@ import { describeCommand } from './commands.ts';
 import { activePods, containersOf } from './containers.ts';
 import { hasLasted, joined, podFields, readinessChangedAt, summary, text, type WorkloadRule } from './problem.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
+import { blockedSurge } from './surge.ts';
 
 /** The kubelet retries these steps, and one failure is often transient. */
 const failuresMin = 3;
@@ -51,6 +52,7 @@ export const podSetup: WorkloadRule = (workload, context) => {
     const step = lookup(steps, event?.reason);
     if (event === undefined || step === undefined) continue;
     const { reason = '', message = '' } = event;
+    const surge = message.includes('Multi-Attach') ? blockedSurge(workload, 'the ReadWriteOnce volume') : undefined;
     return {
       key: `setup/${workload.id}`,
       ...podFields(pod, workload),
@@ -60,7 +62,7 @@ export const podSetup: WorkloadRule = (workload, context) => {
         advice.find(([pattern]) => pattern.test(message))?.[1],
         availabilityNote(workload, pod),
       ),
-      command: rollbackCommand(workload, pod),
+      ...(surge ?? { command: rollbackCommand(workload, pod) }),
       nextStep: describeCommand(pod.id),
       message,
     };

@@ -1,4 +1,5 @@
 import type { Probe } from '../../generated/types/core-v1.ts';
+import { announcedListeners, isLoopback, listenersOf, servingContainers, type Listener } from '../causes/listeners.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import type { Workload } from '../model/workloads.ts';
@@ -26,6 +27,7 @@ import {
   type WorkloadRule,
 } from './problem.ts';
 import { availabilityNote, rollbackCommand } from './rollback.ts';
+import { standby } from './standby.ts';
 
 const kinds = {
   startup: { en: 'Startup', ko: '스타트업' },
@@ -42,20 +44,41 @@ interface FailedProbe {
   /** The message and time of the latest event. */
   readonly message: string;
   readonly at: number;
+  /** Where the pod's containers seem to listen. Empty if that is unknown, or the connection was not refused. */
+  readonly listeners: readonly Listener[];
+}
+
+const otherContainer = 'another container';
+
+function podListeners(view: ContainerView, { related }: Context): readonly Listener[] {
+  const { pod } = view;
+  const announced = announcedListeners(view, related);
+  const own = announced.length > 0 ? announced : listenersOf(view, related);
+  const others = servingContainers(pod.pod).filter((spec) => spec !== view.spec);
+  return own.length === 0
+    ? []
+    : [
+        ...own,
+        ...others.flatMap((spec) =>
+          listenersOf({ spec, pod }, related).map((one) => ({ ...one, origin: otherContainer })),
+        ),
+      ];
 }
 
 /** Returns a probe that has failed at least `failureThreshold` times. Only events record probe failures. */
-function failedProbe(view: ContainerView, kind: Kind, { cluster }: Context): FailedProbe | undefined {
+function failedProbe(view: ContainerView, kind: Kind, context: Context): FailedProbe | undefined {
   const probe = view.spec[`${kind}Probe`];
   if (probe === undefined) return undefined;
-  const events = eventsAbout(cluster, view.pod.pod).filter(({ reason, message = '', involvedObject }) => {
+  const events = eventsAbout(context.cluster, view.pod.pod).filter(({ reason, message = '', involvedObject }) => {
     const container = /\{(.+)\}$/.exec(involvedObject?.fieldPath ?? '')?.[1] ?? view.spec.name;
     return reason === 'Unhealthy' && container === view.spec.name && message.includes(`${kinds[kind].en} probe `);
   });
   const failures = events.reduce((sum, { series, count = 1 }) => sum + (series?.count ?? count), 0);
   const [latest] = events;
   if (latest === undefined || failures < (probe.failureThreshold ?? 3)) return undefined;
-  return { kind, view, probe, message: latest.message?.trim() ?? '', at: timeOf(lastSeen(latest)) ?? 0 };
+  const message = latest.message?.trim() ?? '';
+  const listeners = message.includes('connection refused') ? podListeners(view, context) : [];
+  return { kind, view, probe, message, at: timeOf(lastSeen(latest)) ?? 0, listeners };
 }
 
 /** Returns the least time in which a probe can reach its failure threshold. */
@@ -88,10 +111,18 @@ const portOf = ({ httpGet, tcpSocket, grpc }: Probe): string | number | undefine
 
 const isRefused = ({ message }: FailedProbe): boolean => message.includes('connection refused');
 
-/** Reports whether the probe uses a port that nothing else in the pod spec refers to. */
+/** Returns the listeners on the probe's port. */
+function probedListeners({ probe, view, listeners }: FailedProbe): readonly Listener[] {
+  const port = portOf(probe);
+  const number = view.spec.ports?.find(({ name }) => name === port)?.containerPort ?? port;
+  return listeners.filter((one) => one.port === number);
+}
+
+/** Reports whether the probe uses a port on which the pod does not listen, or that nothing else in its spec refers to. */
 function hasWrongPort(failed: FailedProbe): boolean {
   const port = portOf(failed.probe);
   const { spec, pod } = failed.view;
+  if (failed.listeners.length > 0) return probedListeners(failed).length === 0;
   if (typeof port === 'string') return !spec.ports?.some(({ name }) => name === port);
   if (port === undefined || !isRefused(failed) || (spec.ports ?? []).length === 0) return false;
   return !(pod.pod.spec?.containers ?? []).some(
@@ -130,8 +161,30 @@ function resultText({ probe, message }: FailedProbe): Text {
   return text('fails', '실패');
 }
 
+/** Explains a probe that connects to an address on which the container does not listen. */
+function wrongAddress(failed: FailedProbe): Text | undefined {
+  const { host } = failed.probe.httpGet ?? failed.probe.tcpSocket ?? {};
+  if (host && failed.view.pod.pod.spec?.hostNetwork !== true && /dial tcp/.test(failed.message))
+    return text(
+      `The kubelet connects to \`host: ${host}\` from the node, not from the pod. Remove \`host\`, or send a Host header with \`httpHeaders\`.`,
+    );
+  const listeners = probedListeners(failed);
+  if (listeners.length === 0 || !listeners.every(({ address }) => isLoopback(address))) return undefined;
+  return text(
+    `According to ${listeners[0]?.origin}, it listens only on \`${listeners[0]?.address}\`, but the kubelet connects to the pod's IP. Listen on \`0.0.0.0\`.`,
+  );
+}
+
 function adviceFor(failed: FailedProbe): Text | undefined {
-  const { kind, probe, view, message } = failed;
+  const { kind, probe, view, message, listeners } = failed;
+  const address = wrongAddress(failed);
+  if (address !== undefined) return address;
+  if (
+    hasWrongPort(failed) &&
+    listeners.length > 0 &&
+    !view.spec.ports?.some(({ containerPort }) => containerPort === listeners[0]?.port)
+  )
+    return text(`According to ${listeners[0]?.origin}, it listens on port \`${listeners[0]?.port}\`.`);
   const declared = codeList((view.spec.ports ?? []).map(({ containerPort }) => containerPort));
   if (hasWrongPort(failed))
     return declared === ''
@@ -145,22 +198,15 @@ function adviceFor(failed: FailedProbe): Text | undefined {
       '프로브의 `scheme` 값을 해당 포트의 프로토콜에 맞추세요.',
     );
   if (!isRefused(failed)) return undefined;
-  const address = text(
-    'Check that it listens on that port, and on 0.0.0.0 rather than 127.0.0.1.',
-    '127.0.0.1이 아닌 0.0.0.0의 해당 포트에서 수신하는지 확인하세요.',
-  );
-  if (kind === 'readiness') return address;
+  if (kind === 'readiness') return text("Nothing listens on that port of the pod's IP.");
   const seconds = secondsToFail(probe) + (probe.periodSeconds ?? 10);
   const remedy =
     kind === 'startup'
       ? text('raise `failureThreshold`', '`failureThreshold` 값을 높이세요')
       : text('add a `startupProbe`', '`startupProbe`를 추가하세요');
-  return joined(
-    text(
-      `The container is killed if it does not listen within about ${seconds} seconds. If it starts slowly, ${remedy.en}.`,
-      `약 ${seconds}초 안에 수신을 시작하지 않으면 컨테이너가 종료됩니다. 시작이 느리다면 ${remedy.ko}.`,
-    ),
-    address,
+  return text(
+    `The container is killed if it does not listen within about ${seconds} seconds. If it starts slowly, ${remedy.en}.`,
+    `약 ${seconds}초 안에 수신을 시작하지 않으면 컨테이너가 종료됩니다. 시작이 느리다면 ${remedy.ko}.`,
   );
 }
 
@@ -168,25 +214,29 @@ function adviceFor(failed: FailedProbe): Text | undefined {
 function patchFor(failed: FailedProbe): object | undefined {
   const { kind, probe, view } = failed;
   const { httpGet, tcpSocket, grpc } = probe;
+  if (wrongAddress(failed) !== undefined) return undefined;
   if (!hasWrongPort(failed)) {
     if (kind === 'readiness' || !isRefused(failed)) return undefined;
     return containerPatch(view, {
       startupProbe: { httpGet, tcpSocket, grpc, periodSeconds: 5, failureThreshold: 120 },
     });
   }
-  const [only, ...others] = view.spec.ports ?? [];
+  const own = failed.listeners.filter(({ origin }) => origin !== otherContainer).map(({ port }) => port);
+  const ports = own.length > 0 ? own : view.spec.ports?.map(({ containerPort }) => containerPort);
+  const [only, ...others] = new Set(ports);
   if (only === undefined || others.length > 0) return undefined;
   const handler = httpGet ? 'httpGet' : tcpSocket ? 'tcpSocket' : 'grpc';
-  return containerPatch(view, { [`${kind}Probe`]: { [handler]: { port: only.containerPort } } });
+  return containerPatch(view, { [`${kind}Probe`]: { [handler]: { port: only } } });
 }
 
-function problemOf(workload: Workload, failed: FailedProbe): Problem {
+function problemOf(workload: Workload, failed: FailedProbe, context: Context): Problem {
   const { kind, view, probe, message } = failed;
   const { pod, spec, status } = view;
   const [name, check, result, patch] = [containerName(view), checkText(probe), resultText(failed), patchFor(failed)];
   const reason = `${kinds[kind].en} probe failed`;
   const patchCommand = patch && patchTemplateCommand(workload, patch);
-  const isCertain = hasWrongPort(failed);
+  // A log may have announced only the first of several ports so far.
+  const isCertain = hasWrongPort(failed) && failed.listeners[0]?.origin !== 'its log';
   const previous = kind !== 'readiness' && status.state?.running !== undefined && status.restartCount > 0;
   return {
     key: `probe/${workload.id}`,
@@ -203,6 +253,13 @@ function problemOf(workload: Workload, failed: FailedProbe): Problem {
       adviceFor(failed),
       availabilityNote(workload, pod),
     ),
+    explains:
+      isCertain || wrongAddress(failed)
+        ? undefined
+        : probe.exec && !/timed? ?out/.test(message)
+          ? 'symptom'
+          : 'mechanism',
+    ...(kind === 'readiness' && standby(workload, pod, context)),
     container: spec.name,
     previousLog: previous,
     command: (isCertain ? patchCommand : undefined) ?? rollbackCommand(workload, pod),
@@ -216,7 +273,7 @@ function problemOf(workload: Workload, failed: FailedProbe): Problem {
 export const probeFailure: WorkloadRule = (workload, context) => {
   for (const view of activeContainers(workload)) {
     const failed = restartingProbe(view, context) ?? readinessFailure(view, context);
-    if (failed !== undefined) return problemOf(workload, failed);
+    if (failed !== undefined) return problemOf(workload, failed, context);
   }
   return undefined;
 };

@@ -1,9 +1,12 @@
 import { podCondition } from '../../api/pod.ts';
+import type { ContainerStatus } from '../../generated/types/core-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 import type { Text } from '../model/language.ts';
 import type { Model } from '../model/model.ts';
+import type { Related } from '../model/related.ts';
 import type { Severity } from '../model/severity.ts';
 import type { Workload } from '../model/workloads.ts';
+import { crashingSince } from './failing-since.ts';
 
 /** One root cause, regardless of how many pods it affects. Commands are built by `kubectlCommand`. */
 export interface Problem {
@@ -17,6 +20,11 @@ export interface Problem {
   readonly container?: string | undefined;
   /** True if the relevant log is that of the container's previous run. */
   readonly previousLog?: boolean;
+  /**
+   * Set if the container's log and spec may show more. The rule explains only a `symptom`, such as an exit code, or a
+   * `mechanism`, such as a probe that fails.
+   */
+  readonly explains?: 'symptom' | 'mechanism' | undefined;
   /** The Kubernetes term for the problem, such as CrashLoopBackOff. */
   readonly reason: string;
   readonly severity: Severity;
@@ -51,6 +59,7 @@ export interface Context extends Model {
   readonly unlisted: ReadonlySet<string>;
   /** True if the pods of other namespaces are unknown. */
   readonly isPartial: boolean;
+  readonly related: Related;
 }
 
 /** Checks one workload for one cause. */
@@ -97,6 +106,18 @@ export const isRecent = ({ now }: Context, time: number | undefined, windowMs = 
 export const readinessChangedAt = ({ pod }: PodOfWorkload): number | undefined =>
   timeOf(podCondition(pod, 'Ready')?.lastTransitionTime ?? pod.metadata.creationTimestamp);
 
+/** Returns when a pod began to fail. A crashing container is ready after each restart, which resets the condition. */
+function failingSince(pod: PodOfWorkload): number | undefined {
+  const { initContainerStatuses = [], containerStatuses = [] } = pod.pod.status ?? {};
+  const changedAt = readinessChangedAt(pod);
+  const lastExitAt = ({ state, lastState }: ContainerStatus): number =>
+    timeOf((state?.terminated ?? lastState?.terminated)?.finishedAt) ?? 0;
+  const crashes = [...initContainerStatuses, ...containerStatuses]
+    .filter((status) => status.restartCount > 0 && lastExitAt(status) >= (changedAt ?? 0) - 600_000)
+    .flatMap((status) => crashingSince(status, pod.pod) ?? []);
+  return crashes.length === 0 ? changedAt : Math.min(changedAt ?? Infinity, ...crashes);
+}
+
 /** Returns the fields that are common to all problems of a pod. */
 export function podFields(
   pod: PodOfWorkload,
@@ -106,5 +127,5 @@ export function podFields(
     .filter(({ kind }) => kind === 'ReplicaSet')
     .map(({ name }) => `replicasets.apps/${pod.pod.metadata.namespace ?? ''}/${name}`);
   const evidence = [pod.id, ...sets, ...(id === pod.id ? [] : [id])];
-  return { workload: id, pod: pod.id, evidence, since: readinessChangedAt(pod) };
+  return { workload: id, pod: pod.id, evidence, since: failingSince(pod) };
 }

@@ -23,6 +23,7 @@ export const stalledRollout: WorkloadRule = (workload, context) => {
     return {
       ...common,
       ...summary('DeploymentPaused', 'the rollout is paused', '롤아웃이 일시 중지되었습니다'),
+      severity: 'note',
       reasoning: text(
         'A paused Deployment creates no new ReplicaSet.',
         '일시 중지된 디플로이먼트는 새 레플리카셋을 만들지 않습니다.',
@@ -30,15 +31,18 @@ export const stalledRollout: WorkloadRule = (workload, context) => {
       suggestion: rollout('rollout resume'),
     };
   if (condition?.reason !== 'ProgressDeadlineExceeded') return undefined;
+  // The rules for pods have found nothing, so a pod that is starting is within the time that its probes allow.
+  const isStarting = workload.pods.some(({ state }) => state === 'starting');
   const seconds = spec?.progressDeadlineSeconds ?? 600;
   return {
     ...common,
     ...summary(condition.reason, 'the rollout has stalled', '롤아웃이 멈췄습니다'),
+    ...(isStarting && { severity: 'warning' }),
     reasoning: text(
       `No new pod became available for ${seconds} seconds. Ready replicas: ${ready} of ${wanted}.`,
       `${seconds}초 동안 새로 준비된 파드가 없습니다. 준비된 레플리카: ${wanted}개 중 ${ready}개.`,
     ),
-    suggestion: workload.versions.length > 1 && ready > 0 ? rollout('rollout undo') : undefined,
+    suggestion: workload.versions.length > 1 && ready > 0 && !isStarting ? rollout('rollout undo') : undefined,
   };
 };
 
@@ -60,6 +64,7 @@ export const emptyDaemonSet: WorkloadRule = ({ id, kind, name, namespace, object
     workload: id,
     evidence: [id],
     ...summary('No pods', `DaemonSet ${name} matches no node`, `${name} 데몬셋에 맞는 노드가 없습니다`),
+    severity: 'warning',
     reasoning: text(
       "Compare its `nodeSelector`, affinity and tolerations with the nodes' labels and taints.",
       '`nodeSelector`, 어피니티, 톨러레이션을 노드의 레이블 및 테인트와 비교하세요.',

@@ -2,6 +2,7 @@ import { matchesLabels, requirementsOfMap, type Labels } from '../../api/selecto
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { objectsOf, servicesFor, type ServiceView } from '../model/model.ts';
+import type { Related } from '../model/related.ts';
 import { sameItems } from '../model/reuse.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand, listCommand } from './commands.ts';
@@ -71,12 +72,14 @@ function unmatchedSelector(view: ServiceView, neighbors: Neighbors): Problem {
     `It selects \`${pairs(selector)}\` in its own namespace.`,
     `같은 네임스페이스에서 \`${pairs(selector)}\` 레이블을 찾습니다.`,
   );
-  if (workload === undefined) return { ...common, reasoning: selects };
+  if (workload === undefined) return { ...common, severity: 'warning', reasoning: selects };
   const shared = Object.entries(workload.labels).filter(([key]) => Object.hasOwn(selector, key));
   const labels = pairs(shared.length > 0 ? Object.fromEntries(shared) : workload.labels);
   const command = kubectlCommand({ verb: 'set selector service', operands: [name, labels], namespace });
   return {
     ...common,
+    // The pods that it is meant for may not exist yet, as with the preview Service of a blue-green deployment.
+    ...(workload.name !== name && shared.length === 0 && { severity: 'warning' }),
     workload: workload.id,
     evidence: [view.id, workload.id],
     reasoning: joined(
@@ -112,9 +115,9 @@ function scaledToZero(view: ServiceView, workloads: readonly Workload[]): Proble
   };
 }
 
-function selectorProblem(view: ServiceView, neighbors: Neighbors): Problem | undefined {
+function selectorProblem(view: ServiceView, neighbors: Neighbors, related: Related): Problem | undefined {
   const workloads = neighbors.workloads.filter((workload) => servicesFor(workload, [view]).length > 0);
-  if (workloads.length > 0) return scaledToZero(view, workloads) ?? targetPortProblem(view, workloads);
+  if (workloads.length > 0) return scaledToZero(view, workloads) ?? targetPortProblem(view, workloads, related);
   // Pods can have labels that their template lacks, such as the StatefulSet pod name or a leader role.
   const selector = requirementsOfMap(view.service.spec?.selector ?? {});
   const matches = neighbors.workloads.some(({ pods }) =>
@@ -123,14 +126,21 @@ function selectorProblem(view: ServiceView, neighbors: Neighbors): Problem | und
   return matches ? undefined : unmatchedSelector(view, neighbors);
 }
 
-const cache = new WeakMap<ServiceView, Neighbors & { readonly problem: Problem | undefined }>();
+const cache = new WeakMap<
+  ServiceView,
+  Neighbors & { readonly version: number; readonly problem: Problem | undefined }
+>();
 
-function cachedSelectorProblem(view: ServiceView, neighbors: Neighbors): Problem | undefined {
+function cachedSelectorProblem(view: ServiceView, neighbors: Neighbors, { related }: Context): Problem | undefined {
   const cached = cache.get(view);
-  if (cached && sameItems(cached.workloads, neighbors.workloads) && sameItems(cached.services, neighbors.services))
+  if (
+    cached?.version === related.version &&
+    sameItems(cached.workloads, neighbors.workloads) &&
+    sameItems(cached.services, neighbors.services)
+  )
     return cached.problem;
-  const problem = selectorProblem(view, neighbors);
-  cache.set(view, { ...neighbors, problem });
+  const problem = selectorProblem(view, neighbors, related);
+  cache.set(view, { ...neighbors, version: related.version, problem });
   return problem;
 }
 
@@ -150,6 +160,7 @@ function withoutSelector(view: ServiceView, context: Context): Problem | undefin
       `Service ${name} has no selector and no ready endpoints`,
       `${name} 서비스에 셀렉터와 준비된 엔드포인트가 없습니다`,
     ),
+    severity: 'warning',
     reasoning: text(
       'Add a `selector`, or create an EndpointSlice for it.',
       '`selector`를 추가하거나 엔드포인트슬라이스를 만드세요.',
@@ -243,6 +254,7 @@ export function missingHeadlessServices(context: Context): readonly Problem[] {
         `StatefulSet ${metadata.name} uses Service ${serviceName}, which does not exist`,
         `${metadata.name} 스테이트풀셋이 참조하는 ${serviceName} 서비스가 없습니다`,
       ),
+      severity: 'warning',
       reasoning: text(
         'Its pods have no DNS names. Create a headless Service (`clusterIP: None`) with this name that selects them.',
         '파드에 DNS 이름이 없습니다. 이 파드를 선택하는 헤드리스 서비스(`clusterIP: None`)를 이 이름으로 만드세요.',
@@ -262,7 +274,7 @@ export function serviceProblems(context: Context, namespaces: ReadonlyMap<string
       if (spec?.type === 'ExternalName') return addressAsName(view) ?? [];
       const hasSelector = Object.keys(spec?.selector ?? {}).length > 0;
       if (!hasSelector) return withoutSelector(view, context) ?? unmatchedPortName(view, context) ?? [];
-      const problem = context.unlisted.has('pods') ? undefined : cachedSelectorProblem(view, neighbors);
+      const problem = context.unlisted.has('pods') ? undefined : cachedSelectorProblem(view, neighbors, context);
       return problem ?? pendingLoadBalancer(view, context) ?? [];
     }),
   );

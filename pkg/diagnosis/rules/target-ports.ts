@@ -1,47 +1,22 @@
-import { isSidecar } from '../../api/pod.ts';
-import type { Container, Pod, ServicePort } from '../../generated/types/core-v1.ts';
+import type { Container, ServicePort } from '../../generated/types/core-v1.ts';
+import { announcedListeners, isLoopback, listenersOf, mayUsePort, servingContainers } from '../causes/listeners.ts';
 import type { Text } from '../model/language.ts';
-import { lookup } from '../model/lookup.ts';
 import type { ServiceView } from '../model/model.ts';
+import { portOf } from '../model/network-policy.ts';
+import type { Related } from '../model/related.ts';
 import type { Workload } from '../model/workloads.ts';
 import { describeCommand } from './commands.ts';
-import { commandLine, mentionsPort } from './containers.ts';
 import { kubectlCommand } from './kubectl-command.ts';
-import { codeList, joined, summary, text, timeOf, type Explanation, type Problem } from './problem.ts';
-
-/** The ports of common Docker Official Images in their default configuration. */
-const defaultPorts: Readonly<Record<string, number>> = {
-  nginx: 80,
-  httpd: 80,
-  redis: 6379,
-  postgres: 5432,
-  mysql: 3306,
-  mariadb: 3306,
-  mongo: 27_017,
-  memcached: 11_211,
-  tomcat: 8080,
-};
-
-/** Matches a listen port in a command line, with its optional address. */
-const listenOption =
-  /(?:\b(?:httpd|nc)\b[^;&|]{0,40} -\w*p +|\s--?(?:port|listen|bind)[= ]|http\.server +)([\w.]*:)?(\d{2,5})\b/g;
-
-const servingContainers = ({ spec }: Pod): readonly Container[] => [
-  ...(spec?.containers ?? []),
-  ...(spec?.initContainers ?? []).filter(isSidecar),
-];
-
-/** Infers the ports of a container that declares none. Returns an empty list if they are unknown. */
-function inferredPorts(container: Container): readonly number[] {
-  const { image = '', env = [], envFrom = [], volumeMounts = [] } = container;
-  if (commandLine(container) !== '') return listenAddresses(container).map(([port]) => port);
-  const isConfigured =
-    envFrom.length > 0 ||
-    env.some(({ name }) => name.includes('PORT')) ||
-    volumeMounts.some(({ mountPath }) => /^\/etc\b|conf|entrypoint/.test(mountPath));
-  const port = lookup(defaultPorts, /^(?:docker\.io\/)?(?:library\/)?([a-z]+)(?:[:@]|$)/.exec(image)?.[1]);
-  return port === undefined || isConfigured ? [] : [port];
-}
+import {
+  codeList,
+  joined,
+  summary,
+  text,
+  timeOf,
+  type Explanation,
+  type PodOfWorkload,
+  type Problem,
+} from './problem.ts';
 
 const isProbed = ({ readinessProbe, livenessProbe, startupProbe }: Container, port: number): boolean =>
   [readinessProbe, livenessProbe, startupProbe].some(
@@ -52,67 +27,90 @@ interface Mismatch {
   readonly reasoning: Text;
   /** The ports that the Service could use instead. */
   readonly ports: readonly number[];
+  /** False if it rests only on the declared ports, which are documentation. */
+  readonly isConfirmed: boolean;
 }
 
-function mismatchOf({ port, targetPort = port, protocol = 'TCP' }: ServicePort, pod: Pod): Mismatch | undefined {
-  const containers = servingContainers(pod);
+/** Compares a port that no container is known to listen on with those that they do listen on. */
+function unusedPort(targetPort: number, pod: PodOfWorkload, related: Related): Mismatch | undefined {
+  const containers = servingContainers(pod.pod).map((spec) => ({ spec, pod }));
+  const inferred = containers.map((one) => listenersOf(one, related));
+  if (inferred.flat().some(({ port }) => port === targetPort)) return undefined;
+  if (containers.some((one) => isProbed(one.spec, targetPort))) return undefined;
+  const declared = containers.flatMap(({ spec }) => spec.ports ?? []).map(({ containerPort }) => containerPort);
+  const isKnown = inferred.every(({ length }) => length > 0);
+  if (!isKnown && (declared.length === 0 || declared.includes(targetPort))) return undefined;
+  if (containers.some((one) => mayUsePort(one, targetPort, related))) return undefined;
+  const listeners = isKnown ? inferred.flat() : containers.flatMap((one) => announcedListeners(one, related));
+  const ports = [...new Set(listeners.map(({ port }) => port))];
+  if (ports.includes(targetPort)) return undefined;
+  if (ports.length === 0)
+    return {
+      reasoning: text(
+        `The containers declare only ${codeList(declared)}. Ignore this if the application also listens on \`${targetPort}\`.`,
+      ),
+      ports: declared,
+      isConfirmed: false,
+    };
+  const remark = declared.includes(targetPort) ? ' `containerPort` does not change that.' : '';
+  return {
+    reasoning: text(`According to ${listeners[0]?.origin}, the pod listens on ${codeList(ports)}.${remark}`),
+    ports,
+    isConfirmed: isKnown,
+  };
+}
+
+function mismatchOf(
+  { port, targetPort = port, protocol = 'TCP' }: ServicePort,
+  pod: PodOfWorkload,
+  related: Related,
+): Mismatch | undefined {
+  const containers = servingContainers(pod.pod);
   const declared = containers.flatMap(({ ports = [] }) => ports);
   const usable = declared.filter((one) => (one.protocol ?? 'TCP') === protocol);
-  if (usable.some(({ name, containerPort }) => name === targetPort || containerPort === targetPort)) return undefined;
-  const ports = usable.map(({ containerPort }) => containerPort);
+  const match = usable.find(({ name, containerPort }) => name === targetPort || containerPort === targetPort);
+  if (match !== undefined) return protocol === 'TCP' ? unusedPort(match.containerPort, pod, related) : undefined;
   const list = codeList(
     declared.map(
       ({ name, containerPort, protocol: own = 'TCP' }) => `${name ? `${name}:` : ''}${containerPort}/${own}`,
     ),
   );
   const declares = text(`The containers declare ${list || 'no ports'}.`, `컨테이너가 선언한 포트: ${list || '없음'}.`);
-  if (typeof targetPort === 'string') return { reasoning: declares, ports };
-  const inferred = containers.map(inferredPorts);
-  const isTcpServer = (one: Container): boolean => commandLine(one) === '' && inferredPorts(one).includes(targetPort);
-  if (protocol !== 'TCP' && declared.length === 0 && containers.length > 0 && containers.every(isTcpServer))
+  if (typeof targetPort === 'string')
+    return { reasoning: declares, ports: usable.map(({ containerPort }) => containerPort), isConfirmed: true };
+  const isTcpServer = (spec: Container): boolean =>
+    listenersOf({ spec, pod }, related).some((one) => one.port === targetPort && one.origin === 'its image');
+  if (protocol !== 'TCP' && containers.length > 0 && containers.every(isTcpServer))
     return {
       reasoning: text(
         `The Service uses ${protocol}, but judging by its image, the pod listens on TCP.`,
         `서비스는 ${protocol} 프로토콜을 쓰지만, 이미지로 보아 파드는 TCP로 수신합니다.`,
       ),
       ports: [],
+      isConfirmed: true,
     };
-  const hasOtherProtocol = declared.some(({ containerPort }) => containerPort === targetPort);
-  if (hasOtherProtocol)
-    return {
-      reasoning: text(
-        `The Service uses ${protocol}. ${declares.en}`,
-        `서비스는 ${protocol} 프로토콜을 씁니다. ${declares.ko}`,
-      ),
-      ports: [],
-    };
-  if (
-    inferred.flat().includes(targetPort) ||
-    containers.some((one) => mentionsPort(one, targetPort) || isProbed(one, targetPort))
-  )
-    return undefined;
-  if (declared.length > 0 && !ports.some((one) => inferred.flat().includes(one)))
-    return {
-      reasoning: text(
-        `${declares.en} Ignore this if the application also listens on \`${targetPort}\`.`,
-        `${declares.ko} 애플리케이션이 \`${targetPort}\` 포트에서도 수신한다면 무시하세요.`,
-      ),
-      ports,
-    };
-  if (declared.length > 0) return { reasoning: declares, ports };
-  if (inferred.length === 0 || inferred.some((one) => one.length === 0)) return undefined;
-  const likely = codeList(inferred.flat());
+  if (!declared.some(({ containerPort }) => containerPort === targetPort))
+    return protocol === 'TCP' ? unusedPort(targetPort, pod, related) : undefined;
   return {
     reasoning: text(
-      `Judging by its image and command, the pod listens on ${likely}.`,
-      `이미지와 명령으로 보아 파드가 수신하는 포트는 ${likely}입니다.`,
+      `The Service uses ${protocol}. ${declares.en}`,
+      `서비스는 ${protocol} 프로토콜을 씁니다. ${declares.ko}`,
     ),
-    ports: inferred.flat(),
+    ports: [],
+    isConfirmed: false,
   };
 }
 
-function wrongPort({ service }: ServiceView, servicePort: ServicePort, pod: Pod): Explanation | undefined {
-  const mismatch = mismatchOf(servicePort, pod);
+const isManaged = ({ metadata }: ServiceView['service']): boolean =>
+  metadata.ownerReferences !== undefined || metadata.labels?.['gateway.networking.k8s.io/gateway-name'] !== undefined;
+
+function wrongPort(
+  { service }: ServiceView,
+  servicePort: ServicePort,
+  pod: PodOfWorkload,
+  related: Related,
+): Explanation | undefined {
+  const mismatch = mismatchOf(servicePort, pod, related);
   if (mismatch === undefined) return undefined;
   const { name = '', namespace } = service.metadata;
   const { port, targetPort = port } = servicePort;
@@ -121,18 +119,16 @@ function wrongPort({ service }: ServiceView, servicePort: ServicePort, pod: Pod)
     mismatch.ports.length === 1
       ? kubectlCommand({ verb: 'patch service', operands: [name], flags: { patch }, namespace })
       : undefined;
-  // A declared port is only documentation, and with several Service ports it may belong to another one.
-  const [only = 0] = mismatch.ports;
-  const isConfirmed =
-    typeof targetPort === 'string' ||
-    servingContainers(pod).some((one) => inferredPorts(one).includes(only) || isProbed(one, only));
-  const isCertain = isConfirmed && service.spec?.ports?.length === 1;
+  // A controller that creates a Service knows its ports, and with several ports, the known one may belong to another.
+  if (!mismatch.isConfirmed && isManaged(service)) return undefined;
+  const isCertain = mismatch.isConfirmed && service.spec?.ports?.length === 1;
   return {
     ...summary(
       'Wrong targetPort',
       `Service ${name} targets port ${targetPort}, which its pods do not expose`,
       `${name} 서비스가 파드에 없는 ${targetPort} 포트로 연결됩니다`,
     ),
+    severity: isCertain || (mismatch.isConfirmed && port === service.spec?.ports?.[0]?.port) ? 'error' : 'warning',
     reasoning: mismatch.reasoning,
     ...(isCertain ? { command } : { suggestion: command }),
   };
@@ -141,13 +137,14 @@ function wrongPort({ service }: ServiceView, servicePort: ServicePort, pod: Pod)
 function loopbackOnly(
   { service }: ServiceView,
   { port, targetPort = port }: ServicePort,
-  pod: Pod,
+  pod: PodOfWorkload,
+  related: Related,
 ): Explanation | undefined {
-  const [, address] =
-    servingContainers(pod)
-      .flatMap(listenAddresses)
-      .find(([number]) => number === targetPort) ?? [];
-  if (address !== '127.0.0.1' && address !== 'localhost') return undefined;
+  const listeners = servingContainers(pod.pod)
+    .flatMap((spec) => listenersOf({ spec, pod }, related))
+    .filter((one) => one.port === portOf(pod.pod, targetPort)?.number);
+  const address = listeners[0]?.address;
+  if (address === undefined || !listeners.every((one) => isLoopback(one.address))) return undefined;
   const { name } = service.metadata;
   return {
     ...summary(
@@ -162,13 +159,6 @@ function loopbackOnly(
   };
 }
 
-/** Returns each listen port in a container's command, with its address if the command names one. */
-function listenAddresses(container: Container): readonly (readonly [number, string | undefined])[] {
-  const command = commandLine(container);
-  const bound = /\s--(?:bind|host)[= ]([\w.]+)(?:\s|$)/.exec(command)?.[1];
-  return [...command.matchAll(listenOption)].map(([, address, port]) => [Number(port), address?.slice(0, -1) ?? bound]);
-}
-
 const severalWorkloads = (names: readonly string[]): Text =>
   text(
     `The selector matches the pods of ${codeList(names)}. Narrow it if the Service is meant for only some of them.`,
@@ -176,19 +166,25 @@ const severalWorkloads = (names: readonly string[]): Text =>
   );
 
 /** Finds a Service port that does not lead to a port on which the selected pods listen. */
-export function targetPortProblem(view: ServiceView, workloads: readonly Workload[]): Problem | undefined {
+export function targetPortProblem(
+  view: ServiceView,
+  workloads: readonly Workload[],
+  related: Related,
+): Problem | undefined {
   const { id, service } = view;
   const backends = workloads.flatMap((workload) => {
     const pod = workload.pods
       .filter(({ state }) => state !== 'done' && state !== 'stopping')
       .sort((a, b) => b.version - a.version)[0];
-    return pod === undefined ? [] : [{ workload, pod: pod.pod }];
+    return pod === undefined ? [] : [{ workload, pod }];
   });
   for (const port of service.spec?.ports ?? []) {
     const isNamed = typeof port.targetPort === 'string';
     // Clients of a headless Service connect to pods directly, so its port is often a placeholder.
     if (service.spec?.clusterIP === 'None' && !isNamed) continue;
-    const found = backends.map(({ pod }) => wrongPort(view, port, pod) ?? loopbackOnly(view, port, pod));
+    const found = backends.map(
+      ({ pod }) => wrongPort(view, port, pod, related) ?? loopbackOnly(view, port, pod, related),
+    );
     const index = found.findIndex((one) => one !== undefined);
     const [explanation, backend] = [found[index], backends[index]];
     // A pod without the named port is simply not an endpoint of it.

@@ -69,6 +69,8 @@ function stillRunning(view: ContainerView): Explanation {
   const seconds = view.pod.pod.metadata.deletionGracePeriodSeconds ?? 0;
   return {
     ...summary(reason, `${name.en} has not exited`, `${name.ko} 종료를 기다립니다`),
+    // The pod's grace period allows this.
+    severity: 'note',
     reasoning: joined(
       view.spec.lifecycle?.preStop === undefined
         ? text('It ignores SIGTERM or shuts down slowly.', 'SIGTERM을 무시하거나 종료가 느립니다.')

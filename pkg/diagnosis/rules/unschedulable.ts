@@ -1,6 +1,8 @@
 import { podCondition } from '../../api/pod.ts';
 import { quantityToNumber } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
+import { claimNames } from '../../api/volumes.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
 import type { Text } from '../model/language.ts';
 import type { NodeView } from '../model/model.ts';
 import type { Workload } from '../model/workloads.ts';
@@ -28,7 +30,8 @@ import {
   type PodOfWorkload,
   type WorkloadRule,
 } from './problem.ts';
-import { availabilityNote, rollbackCommand } from './rollback.ts';
+import { availabilityNote } from './rollback.ts';
+import { blockedSurge } from './surge.ts';
 import { mentionsVolume } from './volumes.ts';
 
 /** A pending pod, and the node that comes closest to accepting it. */
@@ -258,6 +261,19 @@ function explainByMessage(pod: PodOfWorkload, message: string): Explanation {
   );
 }
 
+/** Names what a pod lacks, if it would get it from an older pod of its own workload. */
+function heldByOldPods({ pods }: Workload, { pod, version }: PodOfWorkload, sentence: string): string | undefined {
+  const old = pods.find((one) => one.version < version && one.state === 'ready')?.pod;
+  if (old === undefined) return undefined;
+  const same = (part: (one: Pod) => unknown): boolean => JSON.stringify(part(old)) === JSON.stringify(part(pod));
+  if (sentence.includes('ReadWriteOncePod') && same(claimNames)) return 'the ReadWriteOncePod volume';
+  if (sentence.includes('hostPort') && same(({ spec }) => spec?.containers.map(({ ports }) => ports)))
+    return 'the hostPort';
+  if (sentence.includes('anti-affinity') && same(({ spec }) => spec?.affinity))
+    return 'every place that the anti-affinity allows';
+  return sentence.includes('insufficient') && same(podRequests) ? 'the capacity that it needs' : undefined;
+}
+
 /** Finds a pod that fits no node. */
 export const unschedulable: WorkloadRule = (workload, context) => {
   for (const pod of activePods(workload)) {
@@ -268,13 +284,16 @@ export const unschedulable: WorkloadRule = (workload, context) => {
     // During a rollout or a preemption, a pod may wait for a terminating pod to make room.
     const isWaiting = pod.pod.status?.nominatedNodeName || workload.pods.some(({ state }) => state === 'stopping');
     if (isWaiting && !hasLasted(context, since)) continue;
-    const found = explainByNodes(workload, pod, context) ?? explainByMessage(pod, message);
+    const direct = explainByNodes(workload, pod, context) ?? explainByMessage(pod, message);
+    const held = heldByOldPods(workload, pod, direct.sentence.en);
+    const found = { ...direct, ...(held !== undefined && blockedSurge(workload, held)) };
     return {
       key: `unschedulable/${workload.id}`,
       ...podFields(pod, workload),
       ...found,
       reasoning: joined(found.reasoning, availabilityNote(workload, pod)),
-      suggestion: found.suggestion ?? rollbackCommand(workload, pod),
+      // Pods with a negative priority are placeholders, which reserve capacity or make an autoscaler add nodes.
+      ...((pod.pod.spec?.priority ?? 0) < 0 && direct.sentence.en.includes('insufficient') && { severity: 'note' }),
       nextStep: describeCommand(pod.id),
       message,
       since,

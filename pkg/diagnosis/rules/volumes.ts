@@ -1,12 +1,15 @@
 import { podCondition } from '../../api/pod.ts';
-import { claimNames } from '../../api/volumes.ts';
+import { claimNames, classOf, selectedNodeAnnotation } from '../../api/volumes.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
+import type { StorageClass } from '../../generated/types/storage-v1.ts';
 import type { ObjectId } from '../../recording/history/change.ts';
 import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';
+import { relatedResources } from '../model/related.ts';
 import type { Workload } from '../model/workloads.ts';
+import { claimCause } from './claim-causes.ts';
 import { describeCommand, listCommand } from './commands.ts';
 import { activePods } from './containers.ts';
 import {
@@ -57,6 +60,12 @@ function causeText(message: string, { spec }: Claim): Text {
   );
 }
 
+function bindsAtOnce(claim: Claim, { related }: Context): boolean {
+  const name = classOf(claim);
+  const own = name === '' ? 'missing' : related.get<StorageClass>(relatedResources.storageClasses, '', name);
+  return own === 'missing' || (own !== undefined && own.volumeBindingMode !== 'WaitForFirstConsumer');
+}
+
 /** Explains a claim that is not bound. `isNeeded` is true if the scheduler has rejected a pod because of a claim. */
 function claimProblem(id: ObjectId, claim: Claim, isNeeded: boolean, context: Context): Problem | undefined {
   if (claim.status?.phase === 'Bound' || claim.metadata.deletionTimestamp !== undefined) return undefined;
@@ -65,7 +74,12 @@ function claimProblem(id: ObjectId, claim: Claim, isNeeded: boolean, context: Co
   const isProvisioning = events.some(({ reason = '' }) => reason.endsWith('Provisioning'));
   const since = timeOf(claim.metadata.creationTimestamp);
   // A claim with WaitForFirstConsumer is Pending by design until its pod is scheduled.
-  if (warning === undefined && !((isNeeded || isProvisioning) && hasLasted(context, since))) return undefined;
+  const isImmediate =
+    Boolean(claim.spec.volumeName) ||
+    claim.status?.phase === 'Lost' ||
+    (hasLasted(context, since) && bindsAtOnce(claim, context));
+  if (warning === undefined && !((isNeeded || isProvisioning || isImmediate) && hasLasted(context, since)))
+    return undefined;
   const { message = '' } = warning ?? events[0] ?? {};
   const { name } = claim.metadata;
   return {
@@ -77,7 +91,7 @@ function claimProblem(id: ObjectId, claim: Claim, isNeeded: boolean, context: Co
       `PersistentVolumeClaim ${name} is not bound`,
       `${name} 퍼시스턴트볼륨클레임이 바인딩되지 않았습니다`,
     ),
-    reasoning: causeText(message, claim),
+    ...(claimCause(claim, context.related) ?? { reasoning: causeText(message, claim) }),
     nextStep: missingClass(message) === undefined ? describeCommand(id) : listCommand('storageclasses'),
     message,
     since,
@@ -92,8 +106,17 @@ function podProblem(workload: Workload, pod: PodOfWorkload, name: string, contex
   const fields = podFields(pod, workload);
   const common = { ...fields, key: `volume/${name}/${workload.id}`, evidence: [id, ...fields.evidence] };
   if (claim !== undefined) {
-    const problem = claimProblem(id, claim, mentionsVolume(message), context);
-    const reasoning = joined(problem?.reasoning, availabilityNote(workload, pod));
+    const problem = claimProblem(id, claim, mentionsVolume(message) || pod.nodeName !== '', context);
+    const isBypassed =
+      problem &&
+      pod.nodeName !== '' &&
+      !claim.metadata.annotations?.[selectedNodeAnnotation] &&
+      !bindsAtOnce(claim, context) &&
+      !claim.spec.volumeName;
+    const bypassed = text(
+      'The claim waits for the scheduler to choose a node, but `nodeName` bypasses the scheduler. Use a `nodeSelector` instead.',
+    );
+    const reasoning = joined(isBypassed ? bypassed : problem?.reasoning, availabilityNote(workload, pod));
     return problem && { ...problem, ...common, reasoning, message: problem.message || message };
   }
   if (!mentionsVolume(message)) return undefined;
@@ -120,12 +143,13 @@ function podProblem(workload: Workload, pod: PodOfWorkload, name: string, contex
 export const unboundVolume: WorkloadRule = (workload, context) => {
   if (context.unlisted.has('persistentvolumeclaims')) return undefined;
   return activePods(workload)
-    .filter(({ nodeName, pod }) => nodeName === '' && pod.spec !== undefined)
+    .filter(({ pod }) => pod.status?.phase !== 'Running' && pod.spec !== undefined)
     .flatMap((pod) => claimNames(pod.pod).flatMap((name) => podProblem(workload, pod, name, context) ?? []))[0];
 };
 
-/** Finds the claims that cannot be bound, whether or not a pod uses them. */
+/** Finds the claims that cannot be bound. They are warnings, because `unboundVolume` reports those that a pod needs. */
 export const unboundClaims = (context: Context): readonly Problem[] =>
-  objectsOf<PersistentVolumeClaim>(context.cluster, 'persistentvolumeclaims').flatMap(
-    ([id, claim]) => claimProblem(id, claim, false, context) ?? [],
-  );
+  objectsOf<PersistentVolumeClaim>(context.cluster, 'persistentvolumeclaims').flatMap(([id, claim]) => {
+    const problem = claimProblem(id, claim, false, context);
+    return problem === undefined ? [] : { ...problem, severity: 'warning' as const };
+  });

@@ -3,6 +3,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Event, Node, PersistentVolumeClaim, Pod, Service } from '../../generated/types/core-v1.ts';
 import { resourceName, type ObjectId } from '../../recording/history/change.ts';
 import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { conditionsOf } from '../model/conditions.ts';
 import { lastSeen } from '../model/events-about.ts';
 import { objectsOf } from '../model/model.ts';
 import { ownersOf } from '../model/owners.ts';
@@ -54,7 +55,13 @@ function isSuperseded(object: ApiObject, event: StoredEvent): boolean {
         ((object as Service).status?.loadBalancer?.ingress ?? []).length > 0
       );
     default:
-      return covered.some((pattern) => pattern.test(`${object.kind} ${event.reason}`));
+      return (
+        covered.some((pattern) => pattern.test(`${object.kind} ${event.reason}`)) ||
+        conditionsOf(object).some(
+          ({ type, status, lastTransitionTime }) =>
+            type === 'Ready' && status === 'True' && (timeOf(lastTransitionTime) ?? 0) >= at,
+        )
+      );
   }
 }
 

@@ -25,7 +25,7 @@ async function save(): Promise<void> {
       log ? [[`${namespace}/${pod}/${container}`, log]] : [],
     );
     const recording: Recording = { now, objects: Object.fromEntries(cluster), logs: Object.fromEntries(logs) };
-    writeFileSync(recordingFile, gzipSync(JSON.stringify(recording)));
+    writeFileSync(recordingFile('cases'), gzipSync(JSON.stringify(recording)));
   } finally {
     transport.close();
   }

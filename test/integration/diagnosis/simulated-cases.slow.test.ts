@@ -42,9 +42,13 @@ const logs = (line: string): readonly Fields[] => [deployment(shell(`echo '${lin
 
 /** A name, the objects, and a pattern for the summary, explanation and possible fix of the only finding. */
 const broken: readonly (readonly [string, readonly Fields[], RegExp])[] = [
-  ['permission', logs('mkdir: cannot create directory /data/db: Permission denied'), /permission error.*fsGroup/],
+  [
+    'permission',
+    logs('mkdir: cannot create directory /data/db: Permission denied'),
+    /cause is unknown.*permission error/,
+  ],
   ['dns', logs('java.net.UnknownHostException: db.example.com'), /failed DNS lookup/],
-  ['architecture', logs('exec /app: exec format error'), /another CPU architecture/],
+  ['architecture', logs('exec /app: exec format error'), /this CPU architecture/],
   ['localhost', logs('Error: connect ECONNREFUSED 127.0.0.1:5432'), /localhost, which is this pod/],
   [
     'rbac',

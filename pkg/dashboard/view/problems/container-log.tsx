@@ -1,6 +1,7 @@
 import { partsOf } from '../../../recording/history/change.ts';
-import type { Problem } from '../../../diagnosis/problems.ts';
-import { logHint } from '../../../diagnosis/rules/log-hint.ts';
+import { logHint } from '../../../diagnosis/causes/explain-failure.ts';
+import { contextOf, type Problem } from '../../../diagnosis/problems.ts';
+import { diagnosisOptions } from '../lazy-problems.ts';
 import { richText } from '../rich-text.tsx';
 import type { Store } from '../store.ts';
 
@@ -74,7 +75,8 @@ export function ContainerLog({ store, problem }: { readonly store: Store; readon
   const lines = logOf(store, problem).map(({ text }) => text);
   if (lines.length === 0) return null;
   const shown = lines.slice(-linesMax);
-  const hint = logHint(shown);
+  const { model, time } = store.snapshot();
+  const hint = logHint(problem, lines, contextOf(model, diagnosisOptions(store.source.connection(), time)));
   return (
     <section>
       <h2>

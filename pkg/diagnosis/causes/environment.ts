@@ -1,0 +1,207 @@
+import { relatedResources, type Flaw } from '../model/related.ts';
+import { similarName } from '../model/similar-name.ts';
+import { patchTemplateCommand, restartCommand } from '../rules/commands.ts';
+import { timeOf } from '../rules/problem.ts';
+import { asGuess, firstCause, type Cause, type Failure, type Join } from './failure.ts';
+import { mountedFiles, mountsOf, referenceName, sourcesOf } from './mounts.ts';
+import type { Symptom } from './symptoms.ts';
+import { effectiveVariables, environmentOf, variableName, type Environment, type Variable } from './variables.ts';
+
+const flaws: Readonly<Record<Flaw, string>> = {
+  empty: 'is empty.',
+  newline: 'ends with a newline. Create it with `printf` or `echo -n`, or use `|-` in YAML.',
+  whitespace: 'starts or ends with a space.',
+  quoted: 'includes its quotation marks.',
+  base64: 'is still base64 after decoding. Encode it once in `data`, or not at all in `stringData`.',
+};
+
+const flawed = (variable: Variable): Cause | undefined =>
+  variable.flaw && { details: `The value of ${variableName(variable)} ${flaws[variable.flaw]}` };
+
+const referencePattern = /\$\(([A-Za-z_][\w.-]*)\)|\$\{([A-Za-z_]\w*)\}|\$([A-Z][A-Z0-9_]+)/g;
+
+/** Explains a reference in a variable's value that the kubelet leaves as it is. */
+function literalReference(variable: Variable, { variables }: Environment, line?: string): Cause | undefined {
+  for (const [reference, inParentheses, inBraces, bare] of variable.text?.matchAll(referencePattern) ?? []) {
+    const name = inParentheses ?? inBraces ?? bare ?? '';
+    const isDefined = variables.some((one) => one.name === name);
+    if (line === undefined ? !isDefined : !line.toLowerCase().includes(reference.toLowerCase())) continue;
+    const literal = `The value of ${variableName(variable)} keeps \`${reference}\` as text`;
+    if (variable.source !== undefined)
+      return {
+        details: `${literal}, because the values of a ConfigMap are never expanded. Build the value in \`env\`.`,
+      };
+    if (inParentheses === undefined)
+      return {
+        details: `${literal}, because Kubernetes expands only the form \`$(${name})\`, for variables that the pod defines.`,
+      };
+    if (isDefined)
+      return {
+        details: `${literal}, because \`${name}\` is defined after it. Move \`${name}\` before \`${variable.name}\` in \`env\`.`,
+      };
+    return { details: `${literal}, because the pod's spec defines no \`${name}\`.` };
+  }
+  return undefined;
+}
+
+/** The kubelet sets `NAME_PORT=tcp://IP:PORT` for each Service, which many programs read as their own setting. */
+function serviceLink({ line, variables }: Symptom, { view, workload, context }: Failure): Cause | undefined {
+  if (view.pod.pod.spec?.enableServiceLinks === false) return undefined;
+  for (const { service } of context.services) {
+    const { name = '', namespace } = service.metadata;
+    const variable = `${name.toUpperCase().replaceAll('-', '_')}_PORT`;
+    const isMentioned =
+      line.includes(`tcp://${service.spec?.clusterIP}:`) ||
+      (variables.includes(variable) && !/not set|required|missing/.test(line));
+    if (namespace !== workload.namespace || !isMentioned || view.spec.env?.some((one) => one.name === variable))
+      continue;
+    return {
+      details: `Service \`${name}\` makes the kubelet set \`${variable}\` to a \`tcp://\` URL, which the application reads as its own setting. Set \`enableServiceLinks: false\`, or define the variable.`,
+      suggestion: patchTemplateCommand(workload, { enableServiceLinks: false }),
+    };
+  }
+  return undefined;
+}
+
+function unsetVariable(
+  name: string,
+  environment: Environment,
+  { view, context, workload }: Failure,
+): Cause | undefined {
+  const defined = effectiveVariables(environment);
+  const own = defined.find((one) => one.name === name);
+  if (own !== undefined) {
+    const overrides = own.flaw === 'empty' && environment.variables.some((one) => one.name === name && one !== own);
+    return overrides ? { details: `An empty ${variableName(own)} overrides an earlier definition.` } : flawed(own);
+  }
+  const absent = environment.variables.find((one) => one.name === name);
+  if (absent !== undefined)
+    return {
+      details: `The source of ${variableName(absent)} does not exist. It is \`optional\`, so the pod starts without it.`,
+    };
+  if (!environment.isComplete) return undefined;
+  const unset = `The pod's spec does not define \`${name}\` for this container.`;
+  const assignment = new RegExp(`^(export )?${name} ?[=:]`, 'm');
+  const file = defined.find(
+    ({ text = '', source, key = '' }) => source && (assignment.test(text) || key.endsWith('.env')),
+  );
+  if (file?.source !== undefined)
+    return {
+      details: `${unset} Key \`${file.key}\` of ${referenceName(file.source)} holds a whole file, but \`envFrom\` needs one key for each variable. Create it with \`--from-env-file\`.`,
+    };
+  const similar = defined.find(
+    (one) =>
+      one.name ===
+      similarName(
+        name,
+        defined.map((other) => other.name),
+      ),
+  );
+  if (similar !== undefined) return { details: `${unset} It has the similar ${variableName(similar)}.` };
+  const [missing] = environment.missing;
+  if (missing !== undefined) return { details: `${unset} Its optional ${referenceName(missing)} does not exist.` };
+  const mounted = mountedFiles(view, context.related).find(
+    ({ key, text = '' }) => key === name || assignment.test(text),
+  );
+  if (mounted !== undefined)
+    return {
+      details: `${unset} It is in the file \`${mounted.location}\`, but a volume sets no variables. Use \`env\` or \`envFrom\`.`,
+    };
+  const { containers = [], initContainers = [] } = view.pod.pod.spec ?? {};
+  const other = [...containers, ...initContainers].find((spec) =>
+    environmentOf({ spec, pod: view.pod }, context.related).variables.some((one) => one.name === name),
+  );
+  if (other !== undefined)
+    return { details: `${unset} Only container \`${other.name}\` has it, and containers share no variables.` };
+  const service = /^(\w+)_SERVICE_(HOST|PORT)$/.exec(name)?.[1]?.toLowerCase().replaceAll('_', '-');
+  if (
+    service === undefined ||
+    typeof context.related.get(relatedResources.services, workload.namespace, service) !== 'object'
+  )
+    return { details: `${unset} Add it to \`env\`.` };
+  return {
+    details: `The kubelet sets \`${name}\` only with \`enableServiceLinks\`, for a Service with a cluster IP that existed when the container started. Use the DNS name \`${service}\`.`,
+  };
+}
+
+const credentialName = /pass|pwd|secret|token|key|user|auth|credential/i;
+
+function flawedCredential(environment: Environment, { view, context }: Failure): Cause | undefined {
+  const variables = effectiveVariables(environment).filter(
+    ({ name, source }) => source?.kind === 'Secret' || credentialName.test(name),
+  );
+  const found = firstCause(variables, (one) => (one.flaw === 'empty' ? asGuess(flawed(one)) : flawed(one)));
+  if (found !== undefined) return found;
+  const file = mountedFiles(view, context.related, 'Secret').find(({ flaw }) => flaw !== undefined);
+  // Most programs trim the files that they read.
+  return (
+    file?.flaw && {
+      details: `Key \`${file.key}\` of ${referenceName(file.source)} ${flaws[file.flaw]}`,
+      isGuess: file.flaw === 'newline',
+    }
+  );
+}
+
+/** Finds the variable whose name or value an error quotes. */
+function quotedVariable({ line, variables, kind }: Symptom, environment: Environment): Cause | undefined {
+  return firstCause(effectiveVariables(environment), (variable) => {
+    const value = variable.text?.trim().replace(/^["']|["']$/g, '') ?? '';
+    const isNamed = variables.includes(variable.name);
+    if (!isNamed && (value.length < 3 || !line.includes(value))) return undefined;
+    if (variable.flaw !== undefined && (variable.flaw !== 'base64' || kind === 'invalid')) return flawed(variable);
+    const overridden = environment.variables.find((one) => one.name === variable.name && one.text !== variable.text);
+    if (overridden !== undefined)
+      return {
+        details: `\`${variable.name}\` is defined twice, and the last definition overrides ${variableName(overridden)}.`,
+        isGuess: true,
+      };
+    if (kind !== 'invalid') return undefined;
+    const isQuoted = isNamed || [`"${value}"`, `'${value}'`].some((one) => line.includes(one));
+    return { details: `The rejected value is that of ${variableName(variable)}.`, isGuess: !isQuoted };
+  });
+}
+
+/** Joins the variables and values of an error with the container's environment. */
+export const environmentCause: Join = (symptom, failure) => {
+  const { kind, line, variables } = symptom;
+  const environment = environmentOf(failure.view, failure.context.related);
+  const steps = [
+    () => firstCause(effectiveVariables(environment), (one) => literalReference(one, environment, line)),
+    () => (['invalid', 'unresolved', 'unset'].includes(kind) ? serviceLink(symptom, failure) : undefined),
+    () => (kind === 'unset' ? firstCause(variables, (name) => unsetVariable(name, environment, failure)) : undefined),
+    () => (kind === 'credentials' || /header/i.test(line) ? flawedCredential(environment, failure) : undefined),
+    () => quotedVariable(symptom, environment),
+  ];
+  return firstCause(steps, (step) => step());
+};
+
+/** Finds a ConfigMap or Secret that changed after a running container took its variables or `subPath` files from it. */
+export function outdatedConfiguration({ view, context, workload }: Failure): Cause | undefined {
+  const startedAt = timeOf(view.status.state?.running?.startedAt);
+  if (startedAt === undefined) return undefined;
+  const source = [
+    ...environmentOf(view, context.related).variables.flatMap((one) => one.source ?? []),
+    ...mountsOf(view).flatMap(({ mount, volume }) => (mount.subPath ? sourcesOf(volume) : [])),
+  ].find((one) => {
+    const data = context.related.data(workload.namespace, one);
+    return typeof data === 'object' && (data.writtenAt ?? 0) > startedAt;
+  });
+  return (
+    source && {
+      details: `${referenceName(source)} changed after the container started. Variables and \`subPath\` mounts are updated only by a restart.`,
+      suggestion: restartCommand(workload),
+      isGuess: true,
+    }
+  );
+}
+
+/** Returns the likely accidents in a container's environment, whether or not an error mentions them. */
+export function environmentOddities({ view, context }: Failure): readonly Cause[] {
+  const environment = environmentOf(view, context.related);
+  return effectiveVariables(environment).flatMap(
+    (one) =>
+      literalReference(one, environment) ??
+      (one.flaw === 'newline' || one.flaw === 'whitespace' ? flawed(one) : undefined) ??
+      [],
+  );
+}

@@ -1,0 +1,133 @@
+import type { Pod } from '../../generated/types/core-v1.ts';
+import type { Text } from '../model/language.ts';
+import type { Workload } from '../model/workloads.ts';
+import { containersOf, type ContainerView } from '../rules/containers.ts';
+import { joined, text, type Context, type Problem } from '../rules/problem.ts';
+import { commandCause, earlyExit, shellSyntax } from './command-line.ts';
+import { brokenDependency, connectionCause } from './connections.ts';
+import { environmentCause, environmentOddities, outdatedConfiguration } from './environment.ts';
+import { asGuess, firstCause, type Cause, type Failure, type Join } from './failure.ts';
+import { fileCause } from './files.ts';
+import { unmatchedSubPath } from './missing-files.ts';
+import { mountsOf } from './mounts.ts';
+import { permissionCause } from './permissions.ts';
+import { privilegeCause } from './privileges.ts';
+import { symptomsOf, type Symptom } from './symptoms.ts';
+
+/** A wrong value also breaks the lookup or the file access that uses it, so the environment comes first. */
+const joins: readonly Join[] = [
+  permissionCause,
+  environmentCause,
+  commandCause,
+  privilegeCause,
+  fileCause,
+  connectionCause,
+];
+
+/** Returns the log that belongs to a problem, or undefined if it is unknown. */
+export function logOf(
+  { pod, container, previousLog = false, reason }: Problem,
+  { cluster, related }: Pick<Context, 'cluster' | 'related'>,
+): readonly string[] | undefined {
+  const object = pod === undefined ? undefined : (cluster.get(pod) as Pod | undefined);
+  if (object === undefined || container === undefined) return undefined;
+  const log = related.log(object, container, previousLog);
+  // A crashing container may have been restarted since its status was read.
+  if (log?.length !== 0 || previousLog || !reason.endsWith('CrashLoopBackOff')) return log;
+  return related.log(object, container, true) ?? log;
+}
+
+const exitCodeOf = ({ status }: ContainerView): number | undefined =>
+  (status.state?.terminated ?? status.lastState?.terminated)?.exitCode;
+
+/** Returns a cause that the spec shows without any error message. */
+function silentCause(problem: Problem, failure: Failure, symptoms: readonly Symptom[]): Cause | undefined {
+  const { view } = failure;
+  if (problem.key.startsWith('crash/') && exitCodeOf(view) === 0) return earlyExit(failure);
+  const isWaiting = view.isInit && view.status.state?.running !== undefined && view.status.restartCount === 0;
+  const dependency = brokenDependency(failure);
+  return isWaiting || symptoms.some(({ line }) => /connect|reach/i.test(line)) ? dependency : asGuess(dependency);
+}
+
+const odditiesMax = 3;
+
+function odditiesOf(failure: Failure): readonly Cause[] {
+  const { command = [], args = [] } = failure.view.spec;
+  return [
+    ...mountsOf(failure.view).map((mount) => unmatchedSubPath(mount, failure)),
+    ...environmentOddities(failure),
+    command.length > 0 ? shellSyntax([...command, ...args], '`command`') : undefined,
+    outdatedConfiguration(failure),
+  ].filter((cause) => cause !== undefined);
+}
+
+function unknownCause(symptoms: readonly Symptom[], guesses: readonly Cause[], isClaimed: boolean): Text | undefined {
+  const description = symptoms.find((symptom) => symptom.description !== '')?.description;
+  const details = [...new Set(guesses.map((guess) => guess.details))].slice(0, odditiesMax);
+  const sentences = [
+    isClaimed && 'The cause is unknown.',
+    description && `The error is ${description}.`,
+    details.length > 0 && `Possibly related: ${details.join(' ')}`,
+  ].filter(Boolean);
+  return sentences.length === 0 ? undefined : text(sentences.join(' '));
+}
+
+/** Returns the confirmed cause of a failure, or else the best guess. */
+function causeOf(problem: Problem, failure: Failure, symptoms: readonly Symptom[]): Cause | undefined {
+  const steps = [
+    () => firstCause(symptoms, (symptom) => firstCause(joins, (join) => join(symptom, failure))),
+    () => silentCause(problem, failure, symptoms),
+  ];
+  return firstCause(steps, (step) => step());
+}
+
+function failureOf(problem: Problem, workload: Workload | undefined, context: Context): Failure | undefined {
+  const pod = workload?.pods.find(({ id }) => id === problem.pod);
+  const view = pod && containersOf(pod).find(({ spec }) => spec.name === problem.container);
+  return workload && view && problem.explains && { workload, view, context };
+}
+
+/**
+ * Looks for the cause of a container's failure: it extracts what the log and the message mention, and joins that with
+ * the pod's spec and related objects. Only a cause that the cluster confirms becomes advice.
+ */
+export function explainFailure(problem: Problem, workload: Workload, context: Context): Problem {
+  const failure = failureOf(problem, workload, context);
+  if (failure === undefined) return problem;
+  const log = logOf(problem, context);
+  // The kubelet's own connection errors say nothing about the connections of the container.
+  const message = /probe failed: (Get|dial|HTTP probe|timeout|command timed)/.test(problem.message)
+    ? ''
+    : problem.message;
+  const symptoms = symptomsOf([...(log ?? []), ...context.related.redact(workload.namespace, message).split('\n')]);
+  const cause = causeOf(problem, failure, symptoms);
+  if (cause === undefined || cause.isGuess === true) {
+    const guesses = [...odditiesOf(failure), ...(cause === undefined ? [] : [cause])];
+    const isClaimed = log !== undefined && problem.explains === 'symptom';
+    return { ...problem, reasoning: joined(problem.reasoning, unknownCause(symptoms, guesses, isClaimed)) };
+  }
+  return {
+    ...problem,
+    severity: 'error',
+    explains: undefined,
+    reasoning: joined(text(cause.details), problem.reasoning),
+    command: cause.command,
+    // A rollback is no longer the only known way out.
+    suggestion: cause.suggestion ?? (cause.command === undefined ? problem.command : undefined),
+    evidence: [...problem.evidence, ...(cause.evidence ?? [])],
+  };
+}
+
+/** Explains a log that was read after the rules ran, with the objects of the model alone. */
+export function logHint(problem: Problem, lines: readonly string[], context: Context): Text | undefined {
+  const failure = failureOf(
+    problem,
+    context.workloads.find(({ id }) => id === problem.workload),
+    context,
+  );
+  const symptoms = symptomsOf(lines);
+  const cause = failure && causeOf(problem, failure, symptoms);
+  return cause === undefined || cause.isGuess
+    ? unknownCause(symptoms, cause ? [cause] : [], false)
+    : text(cause.details);
+}

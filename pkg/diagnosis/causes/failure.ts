@@ -1,0 +1,46 @@
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { Workload } from '../model/workloads.ts';
+import type { ContainerView } from '../rules/containers.ts';
+import type { Context } from '../rules/problem.ts';
+import type { Symptom } from './symptoms.ts';
+
+/** A container that does not work. */
+export interface Failure {
+  readonly workload: Workload;
+  readonly view: ContainerView;
+  readonly context: Context;
+}
+
+/** The field or object that explains a symptom. */
+export interface Cause {
+  /** What is wrong, followed by what to change. */
+  readonly details: string;
+  readonly command?: string | undefined;
+  readonly suggestion?: string | undefined;
+  readonly evidence?: readonly ObjectId[];
+  /** True if the cluster allows this explanation, but does not confirm it. */
+  readonly isGuess?: boolean;
+}
+
+/** Returns the cause of a symptom, if the pod's spec or a related object has it. */
+export type Join = (symptom: Symptom, failure: Failure) => Cause | undefined;
+
+/** Returns the first confirmed cause for any of the items, or else the first guess. */
+export function firstCause<T>(items: Iterable<T>, explain: (item: T) => Cause | undefined): Cause | undefined {
+  let guess: Cause | undefined;
+  for (const item of items) {
+    const cause = explain(item);
+    if (cause !== undefined && cause.isGuess !== true) return cause;
+    guess ??= cause;
+  }
+  return guess;
+}
+
+export const asGuess = (cause: Cause | undefined): Cause | undefined => cause && { ...cause, isGuess: true };
+
+/** Returns the UID that the pod's spec sets. If it is undefined, the image decides. */
+export const userOf = ({ spec, pod }: ContainerView): number | undefined =>
+  spec.securityContext?.runAsUser ?? pod.pod.spec?.securityContext?.runAsUser;
+
+/** Returns the UID of the container's process, if the spec or the runtime reports it. */
+export const effectiveUser = (view: ContainerView): number | undefined => userOf(view) ?? view.status.user?.linux?.uid;

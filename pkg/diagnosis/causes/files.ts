@@ -1,0 +1,262 @@
+import type { Volume } from '../../generated/types/core-v1.ts';
+import { similarName } from '../model/similar-name.ts';
+import { patchTemplateCommand } from '../rules/commands.ts';
+import { commandLine, containerPatch } from '../rules/containers.ts';
+import { codeList } from '../rules/problem.ts';
+import { effectiveUser, firstCause, userOf, type Cause, type Failure, type Join } from './failure.ts';
+import {
+  defaultModeOf,
+  filesOf,
+  mountAt,
+  mountedFiles,
+  pathInVolume,
+  referenceName,
+  sourcesOf,
+  volumeName,
+  type Mount,
+} from './mounts.ts';
+import { missingFile, wrongFileType } from './missing-files.ts';
+import { lacksCapability } from './privileges.ts';
+import type { Symptom } from './symptoms.ts';
+
+const octal = (mode: number): string => `0${mode.toString(8).padStart(3, '0')}`;
+
+const isProjection = (volume: Volume): boolean =>
+  Boolean(volume.configMap ?? volume.secret ?? volume.projected ?? volume.downwardAPI);
+
+/** Returns the mode of a file in a ConfigMap or Secret volume, and the field that sets it. */
+function modeAt(at: Mount, path: string): { readonly mode: number; readonly field: string } {
+  const items = sourcesOf(at.volume).flatMap((source) => source.items ?? []);
+  const mode = items.find((item) => item.path === pathInVolume(at, path))?.mode;
+  return mode === undefined ? { mode: defaultModeOf(at.volume), field: 'defaultMode' } : { mode, field: 'mode' };
+}
+
+function modeCommand({ workload }: Failure, at: Mount, path: string, defaultMode: number): string | undefined {
+  const type = Object.keys(at.volume).find((key) => key !== 'name') ?? '';
+  if (modeAt(at, path).field !== 'defaultMode') return undefined;
+  return patchTemplateCommand(workload, { volumes: [{ name: at.volume.name, [type]: { defaultMode } }] });
+}
+
+function modeText(at: Mount, path: string): string {
+  const { mode, field } = modeAt(at, path);
+  const decimal = /^[4-7][04-7]{2}$/.test(String(mode)) && ![0o644, 0o744, 0o755, 0o775].includes(mode);
+  const remark = decimal ? ` (\`${field}: ${mode}\` is a decimal number)` : '';
+  return `\`${path}\` comes from ${volumeName(at.volume)} with mode ${octal(mode)}${remark}`;
+}
+
+function deniedProjection(at: Mount, path: string, { kind, line }: Symptom, failure: Failure): Cause | undefined {
+  const { mode, field } = modeAt(at, path);
+  const { view } = failure;
+  const isRun =
+    kind === 'not-executable' ||
+    /\bexec\b|\bsh: |: line \d+: /.test(line) ||
+    commandLine(view.spec).split(/[\s;]+/)[0] === path;
+  if (path !== at.root || at.mount.subPath) {
+    if ((mode & 0o111) === 0 && isRun && !/can't (create|open)/.test(line))
+      return {
+        details: `${modeText(at, path)}, which is not executable. Set \`${field}: 0755\`.`,
+        command: modeCommand(failure, at, path, 0o755),
+      };
+  } else if (isRun) return undefined;
+  const user = effectiveUser(view);
+  if (user === 0 || (mode & 0o004) !== 0 || view.pod.pod.spec?.securityContext?.fsGroup !== undefined) return undefined;
+  return {
+    details: `${modeText(at, path)} and belongs to root, but the container runs as ${user === undefined ? 'another user' : `user ${user}`}. Set \`fsGroup\`, or a mode that lets others read it.`,
+    suggestion: patchTemplateCommand(failure.workload, { securityContext: { fsGroup: user ?? 1000 } }),
+  };
+}
+
+/** Suggests an emptyDir for the directory of a path, unless that would hide the image's own files. */
+function emptyDirCommand({ workload, view }: Failure, path: string): string | undefined {
+  const mountPath = /^\/(tmp|run|var\/run|var\/tmp|var\/cache\/[\w.-]+)(?=\/|$)/.exec(path)?.[0];
+  if (mountPath === undefined) return undefined;
+  const name = mountPath.slice(1).replace(/[^a-z0-9]+/g, '-');
+  const patch = containerPatch(view, { volumeMounts: [{ name, mountPath }] });
+  return patchTemplateCommand(workload, { ...patch, volumes: [{ name, emptyDir: {} }] });
+}
+
+function denied(path: string, symptom: Symptom, failure: Failure): Cause | undefined {
+  const { view, workload } = failure;
+  const at = mountAt(view, path);
+  if (at !== undefined && isProjection(at.volume)) return deniedProjection(at, path, symptom, failure);
+  if (symptom.kind === 'not-executable')
+    return {
+      details: `\`${path}\` ${at ? `on ${volumeName(at.volume)}` : 'in the image'} is not an executable file for the container's user. Correct its mode, or run it with an interpreter.`,
+    };
+  const user = effectiveUser(view);
+  if (!user)
+    return lacksCapability(view, 'DAC_OVERRIDE')
+      ? {
+          details: `The container drops the capability \`DAC_OVERRIDE\`, so even root cannot use \`${path}\` if another user owns it. Add the capability, or run as that user.`,
+          isGuess: user === undefined,
+        }
+      : undefined;
+  const runs = `The container runs as user ${user}${userOf(view) === undefined ? '' : ' (`runAsUser`)'}`;
+  if (at === undefined)
+    return {
+      details: `${runs}, which has no access to \`${path}\` in the image. Run as the user that the image expects, or mount a writable volume there.`,
+      suggestion: emptyDirCommand(failure, path),
+    };
+  const where = `${runs}, and \`${path}\` is on ${volumeName(at.volume)}`;
+  if (at.volume.hostPath !== undefined || at.volume.nfs !== undefined)
+    return {
+      details: `${where}, to which \`fsGroup\` does not apply. Change the owner, for example in an init container.`,
+    };
+  if (view.pod.pod.spec?.securityContext?.fsGroup !== undefined || at.volume.emptyDir !== undefined)
+    return {
+      details: `${where}. Another user may own the file, for example that of an init container.`,
+      isGuess: true,
+    };
+  return {
+    details: `${where}, which belongs to another user. The pod sets no \`fsGroup\`.`,
+    suggestion: patchTemplateCommand(workload, { securityContext: { fsGroup: user } }),
+  };
+}
+
+function readOnly(path: string, failure: Failure): Cause | undefined {
+  const at = mountAt(failure.view, path);
+  if (at === undefined) {
+    if (/^\/(proc\/sys|sys)\//.test(path))
+      return {
+        details: `\`${path}\` is read-only without \`privileged\`. For a sysctl, use \`securityContext.sysctls\`.`,
+      };
+    if (failure.view.spec.securityContext?.readOnlyRootFilesystem !== true) return undefined;
+    return {
+      details: `It has \`readOnlyRootFilesystem\`, and no volume covers \`${path}\`. Mount an emptyDir for it.`,
+      suggestion: emptyDirCommand(failure, path),
+    };
+  }
+  const where = `\`${path}\` is on ${volumeName(at.volume)}`;
+  if (isProjection(at.volume))
+    return { details: `${where}, which is always read-only. Copy the files to an emptyDir, or write elsewhere.` };
+  if (at.mount.readOnly !== true && at.volume.persistentVolumeClaim?.readOnly !== true) return undefined;
+  return { details: `${where}, which is mounted with \`readOnly: true\`.` };
+}
+
+function tooOpen(path: string, failure: Failure): Cause | undefined {
+  const at = mountAt(failure.view, path);
+  if (at === undefined) return undefined;
+  if (failure.view.pod.pod.spec?.securityContext?.fsGroup !== undefined)
+    return {
+      details: `\`${path}\` is on ${volumeName(at.volume)}, and \`fsGroup\` adds group permissions to its files. Remove \`fsGroup\`, or correct the mode on a copy or before the application starts.`,
+    };
+  if (!isProjection(at.volume))
+    return path === at.root
+      ? {
+          details: `\`${path}\` is the root of ${volumeName(at.volume)}, whose mode is not yours to set. Use a subdirectory.`,
+        }
+      : undefined;
+  if ((modeAt(at, path).mode & 0o077) === 0) return undefined;
+  return {
+    details: `${modeText(at, path)}. Set \`${modeAt(at, path).field}: 0400\`.`,
+    suggestion: modeCommand(failure, at, path, 0o400),
+  };
+}
+
+function noSpace(path: string, { view }: Failure): Cause | undefined {
+  const at = mountAt(view, path);
+  if (at === undefined)
+    return path.startsWith('/dev/shm')
+      ? { details: '`/dev/shm` has only 64Mi. Mount an emptyDir with `medium: Memory` there.' }
+      : undefined;
+  const limit = at.volume.emptyDir?.sizeLimit;
+  return {
+    details: `\`${path}\` is on ${volumeName(at.volume)}, which is full${limit ? ` at its \`sizeLimit\` of ${limit}` : ''}.`,
+  };
+}
+
+function notEmpty(path: string, { view }: Failure): Cause | undefined {
+  const at = mountAt(view, path.replace(/\/lost\+found$/, ''));
+  if (!at?.volume.persistentVolumeClaim || at.mount.subPath || !`${at.root}/lost+found`.startsWith(path))
+    return undefined;
+  return {
+    details: `\`${at.root}\` is the root of ${volumeName(at.volume)}, which can contain \`lost+found\` or earlier data. Use a subdirectory, or \`subPath\`.`,
+  };
+}
+
+/** Explains why a script from a ConfigMap cannot run. */
+function brokenScript(path: string, { kind, line }: Symptom, { view, context }: Failure): Cause | undefined {
+  const file = mountedFiles(view, context.related, 'ConfigMap').find(({ location }) => location === path);
+  if (file?.text === undefined) return undefined;
+  const origin = `\`${path}\` (key \`${file.key}\` of ${referenceName(file.source)})`;
+  if (/^#![^\n]*\r\n/.test(file.text) || (path.endsWith('.sh') && file.text.includes('\r\n')))
+    return { details: `The script ${origin} has Windows line endings. Convert them to LF.` };
+  const interpreter = /^#! ?([\w./-]+)/.exec(file.text)?.[1];
+  if (kind === 'exec-format' && interpreter === undefined)
+    return { details: `The script ${origin} does not start with a \`#!\` line.` };
+  if (kind !== 'not-found' || interpreter === undefined || /: (line )?\d+: /.test(line)) return undefined;
+  return { details: `The script ${origin} exists, but the image lacks its interpreter \`${interpreter}\`.` };
+}
+
+/** Names the ConfigMap or Secret that provides a file which the application rejects. */
+function rejectedFile(path: string, { line }: Symptom, { view, context, workload }: Failure): Cause | undefined {
+  const at = mountAt(view, path);
+  const file =
+    at && filesOf(at.volume, workload.namespace, context.related)?.find((one) => one.path === pathInVolume(at, path));
+  if (file === undefined) return undefined;
+  const number = /^:(\d+)|\bline (\d+)/
+    .exec(line.slice(line.indexOf(path) + path.length))
+    ?.slice(1)
+    .find(Boolean);
+  const remark =
+    { empty: ' It is empty.', base64: ' It is encoded in base64 once too often.' }[file.flaw as string] ?? '';
+  return {
+    details: `The error is in \`${path}\`${number ? `, line ${number}` : ''}, which is key \`${file.key}\` of ${referenceName(file.source)}.${remark}`,
+    isGuess: number === undefined && remark === '' && !/pars|syntax|invalid|malformed/i.test(line),
+  };
+}
+
+function causeAt(path: string, symptom: Symptom, failure: Failure): Cause | undefined {
+  const explanations: Partial<Record<Symptom['kind'], () => Cause | undefined>> = {
+    denied: () => denied(path, symptom, failure),
+    'not-executable': () => denied(path, symptom, failure),
+    'read-only': () => readOnly(path, failure),
+    'too-open': () => tooOpen(path, failure),
+    'no-space': () => noSpace(path, failure),
+    'not-empty': () => notEmpty(path, failure),
+    directory: () => wrongFileType(path, failure),
+    'exec-format': () => brokenScript(path, symptom, failure),
+    'not-found': () => brokenScript(path, symptom, failure) ?? missingFile(path, failure),
+    unset: () => rejectedFile(path, symptom, failure),
+    invalid: () => brokenScript(path, symptom, failure) ?? rejectedFile(path, symptom, failure),
+  };
+  return explanations[symptom.kind]?.();
+}
+
+/** Finds a file that the error names without a directory among the mounted ones. */
+function relativeFile(name: string, { kind }: Symptom, { view, context }: Failure): Cause | undefined {
+  if (kind !== 'not-found') return undefined;
+  const files = mountedFiles(view, context.related);
+  const base = name.slice(name.lastIndexOf('/') + 1);
+  const names = files.map(({ path }) => path);
+  const file = files.find(({ path }) => path === base) ?? files.find(({ path }) => path === similarName(base, names));
+  return (
+    file && {
+      details: `It looks for \`${name}\` in its working directory, but the mounted file is ${codeList([file.location])}.`,
+    }
+  );
+}
+
+const isAboutFile = /is a directory|EISDIR|no space left|read-only file|exec format|no such file/i;
+
+function mountedArguments({ view }: Failure): readonly string[] {
+  const words = [commandLine(view.spec), ...(view.spec.env ?? []).map(({ value = '' }) => value)]
+    .join(' ')
+    .split(/[\s;='"<>]+/);
+  return words.filter(
+    (word) => word.startsWith('/') && (mountAt(view, word) !== undefined || word.startsWith('/dev/shm')),
+  );
+}
+
+/** Joins the paths of an error with the container's mounts, their modes and its user. */
+export const fileCause: Join = (symptom, failure) => {
+  const { workingDir } = failure.view.spec;
+  // Some programs do not name the file, so the mounted paths in the command are the candidates.
+  const candidates =
+    symptom.paths.length === 0 && isAboutFile.test(symptom.line) ? mountedArguments(failure) : symptom.paths;
+  return firstCause(candidates, (path) => {
+    if (path.startsWith('/')) return causeAt(path, symptom, failure);
+    if (workingDir === undefined) return relativeFile(path, symptom, failure);
+    return causeAt(`${workingDir.replace(/\/$/, '')}/${path.replace(/^\.\//, '')}`, symptom, failure);
+  });
+};

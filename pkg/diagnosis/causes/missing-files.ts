@@ -1,0 +1,151 @@
+import { similarName } from '../model/similar-name.ts';
+import { patchTemplateCommand } from '../rules/commands.ts';
+import { commandLine, containerPatch } from '../rules/containers.ts';
+import { codeList } from '../rules/problem.ts';
+import type { Cause, Failure } from './failure.ts';
+import {
+  filesOf,
+  isWithin,
+  mountAt,
+  mountedFiles,
+  mountsOf,
+  pathInVolume,
+  referenceName,
+  sourcesOf,
+  volumeName,
+  type Mount,
+} from './mounts.ts';
+
+const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
+
+const namesMax = 8;
+
+const nameList = (names: readonly string[]): string =>
+  names.length === 0 ? 'no files' : codeList(names.slice(0, namesMax)) + (names.length > namesMax ? ' and more' : '');
+
+/** The kubelet mounts an empty directory if `subPath` names no file of the volume. */
+export function unmatchedSubPath({ mount, volume, root }: Mount, failure: Failure): Cause | undefined {
+  const { subPath, name, mountPath } = mount;
+  const { workload, view, context } = failure;
+  const names = subPath ? filesOf(volume, workload.namespace, context.related)?.map(({ path }) => path) : undefined;
+  if (!subPath || names === undefined || names.some((path) => isWithin(path, subPath))) return undefined;
+  const meant = similarName(subPath, names) ?? (names.length === 1 ? names[0] : undefined);
+  return {
+    details: `\`subPath: ${subPath}\` is not a key of ${volumeName(volume)}, so an empty directory is mounted at \`${root}\`. The volume has ${nameList(names)}.`,
+    suggestion:
+      meant &&
+      patchTemplateCommand(workload, containerPatch(view, { volumeMounts: [{ name, mountPath, subPath: meant }] })),
+  };
+}
+
+/** Explains a directory where the container expects a file, or the reverse. */
+export function wrongFileType(path: string, failure: Failure): Cause | undefined {
+  const at = mountAt(failure.view, path);
+  if (at === undefined) return undefined;
+  const { mount, volume, root } = at;
+  const unmatched = unmatchedSubPath(at, failure);
+  if (unmatched !== undefined) return unmatched;
+  if (volume.hostPath !== undefined && root === path)
+    return {
+      details: `\`${path}\` is the hostPath \`${volume.hostPath.path}\`, which has another type on the node. A missing hostPath is created as a directory.`,
+    };
+  if (root !== path && !mount.subPath) return undefined;
+  if (!mount.subPath)
+    return {
+      details: `The mount of ${volumeName(volume)} at \`${path}\` is a directory. To mount one file, set \`subPath\` to its name.`,
+    };
+  if (sourcesOf(volume).length === 0)
+    return root === path
+      ? {
+          details: `\`subPath: ${mount.subPath}\` did not exist on ${volumeName(volume)}, so the kubelet created it as a directory.`,
+        }
+      : undefined;
+  // Without the keys, it is unknown whether the subPath is a file.
+  if (filesOf(volume, failure.workload.namespace, failure.context.related) === undefined) return undefined;
+  return {
+    details: `\`subPath\` mounts a single file at \`${root}\`. The \`mountPath\` must include the file's name.`,
+  };
+}
+
+/** Finds the file in another place: at another path, or in a volume that this container does not mount. */
+function misplacedFile(path: string, { view, context, workload }: Failure): Cause | undefined {
+  const name = baseName(path);
+  const file = mountedFiles(view, context.related).find((one) => baseName(one.path) === name && one.location !== path);
+  if (file !== undefined)
+    return {
+      details: `It looks for \`${path}\`, but ${referenceName(file.source)} provides that file at \`${file.location}\`. Correct the path or the \`mountPath\`.`,
+    };
+  const { volumes = [], containers = [], initContainers = [] } = view.pod.pod.spec ?? {};
+  const own = mountsOf(view);
+  const unmounted = volumes.find(
+    (volume) =>
+      !own.some((one) => one.volume === volume) &&
+      filesOf(volume, workload.namespace, context.related)?.some((one) => baseName(one.path) === name),
+  );
+  if (unmounted !== undefined)
+    return {
+      details: `\`${name}\` is in ${volumeName(unmounted)}, which this container does not mount. Add it to \`volumeMounts\`.`,
+    };
+  const here = mountAt(view, path);
+  for (const spec of [...initContainers, ...containers].filter((one) => one !== view.spec)) {
+    const written = commandLine(spec)
+      .split(/[\s;'"<>]+/)
+      .find((word) => word.startsWith('/') && baseName(word) === name);
+    const there = mountAt({ spec, pod: view.pod }, written ?? path);
+    const other = `Container \`${spec.name}\``;
+    if (there === undefined) {
+      if (written !== undefined && initContainers.includes(spec))
+        return {
+          details: `${other} uses \`${written}\` outside any volume, so this container cannot see the file. Mount one volume in both.`,
+        };
+      continue;
+    }
+    const mine = own.find(({ volume }) => volume === there.volume);
+    const uses = `${other} has \`${written ?? path}\` on ${volumeName(there.volume)}`;
+    if (mine === undefined && (written !== undefined || here === undefined))
+      return { details: `${uses}, which this container does not mount.` };
+    if (mine && written && (here !== mine || pathInVolume(mine, path) !== pathInVolume(there, written)))
+      return { details: `${uses}, which this container mounts at \`${mine.root}\`. The file is not at \`${path}\`.` };
+  }
+  return undefined;
+}
+
+function missingKey(path: string, at: Mount, failure: Failure): Cause | undefined {
+  const { namespace } = failure.workload;
+  const { related } = failure.context;
+  const names = filesOf(at.volume, namespace, related)?.map((file) => file.path);
+  const wanted = pathInVolume(at, path);
+  if (names === undefined || wanted === '' || names.some((name) => isWithin(name, wanted))) return undefined;
+  for (const source of sourcesOf(at.volume)) {
+    const data = related.data(namespace, source);
+    if (data === 'missing')
+      return {
+        details: `${referenceName(source)} does not exist. It is \`optional\`, so the pod starts without \`${path}\`.`,
+      };
+    if (data?.entries.has(wanted))
+      return {
+        details: `${referenceName(source)} has the key \`${wanted}\`, but the \`items\` of volume \`${at.volume.name}\` omit or rename it.`,
+      };
+  }
+  const has = `The mount of ${volumeName(at.volume)} at \`${at.root}\` has ${nameList(names)}, but no \`${wanted}\`.`;
+  if (similarName(wanted, names) !== undefined) return { details: `${has} Correct the key or the path.` };
+  return {
+    details: `${has} A mount hides the image's files in its directory. Add the key, or mount single files with \`subPath\`.`,
+  };
+}
+
+/** Explains why a path does not exist. */
+export function missingFile(path: string, failure: Failure): Cause | undefined {
+  const at = mountAt(failure.view, path);
+  const found = (at && unmatchedSubPath(at, failure)) ?? misplacedFile(path, failure);
+  if (found !== undefined || at === undefined) return found;
+  if (sourcesOf(at.volume).length > 0) return missingKey(path, at, failure);
+  const { containers = [], initContainers = [] } = failure.view.pod.pod.spec ?? {};
+  const isShared = [...containers, ...initContainers].some(
+    (one) => one !== failure.view.spec && one.volumeMounts?.some(({ name }) => name === at.volume.name),
+  );
+  return {
+    details: `\`${path}\` is not on ${volumeName(at.volume)}, whose mount at \`${at.root}\` hides the image's files there. Mount it elsewhere, or fill it in an init container.`,
+    isGuess: isShared,
+  };
+}

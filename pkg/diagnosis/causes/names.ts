@@ -1,0 +1,133 @@
+import { isPodReady } from '../../api/pod.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import { policiesBlockingDns, policyIds, policyNames } from '../model/network-policy.ts';
+import { relatedResources } from '../model/related.ts';
+import { similarName } from '../model/similar-name.ts';
+import { allowDnsCommand, patchTemplateCommand } from '../rules/commands.ts';
+import { backendsOf, isIp, readingsOf, serviceAt, serviceId, type StoredService } from './destinations.ts';
+import type { Cause, Failure } from './failure.ts';
+
+/** Explains why a pod cannot resolve any name of the cluster. */
+export function brokenResolver({ view, context, workload }: Failure, isClusterName: boolean): Cause | undefined {
+  const { pod } = view.pod;
+  const { hostNetwork, dnsPolicy = 'ClusterFirst' } = pod.spec ?? {};
+  if (isClusterName && hostNetwork === true && dnsPolicy === 'ClusterFirst')
+    return {
+      details:
+        "A pod with `hostNetwork` uses the node's DNS, which knows no Services. Set `dnsPolicy: ClusterFirstWithHostNet`.",
+      command: patchTemplateCommand(workload, { dnsPolicy: 'ClusterFirstWithHostNet' }),
+    };
+  if (isClusterName && (dnsPolicy === 'Default' || dnsPolicy === 'None'))
+    return {
+      details: `With \`dnsPolicy: ${dnsPolicy}\`, the pod does not get the cluster's DNS server and search domains. Use \`ClusterFirst\`.`,
+      suggestion: patchTemplateCommand(workload, {
+        dnsPolicy: hostNetwork ? 'ClusterFirstWithHostNet' : 'ClusterFirst',
+      }),
+    };
+  const policies = policiesBlockingDns(context.cluster, pod);
+  if (policies.length > 0)
+    return {
+      details: `NetworkPolicy ${policyNames(policies)} blocks DNS: no egress rule allows UDP port 53 to cluster DNS.`,
+      suggestion: allowDnsCommand(policies[0]),
+      evidence: policyIds(policies),
+    };
+  const dns = context.related.get<Service>(relatedResources.services, 'kube-system', 'kube-dns');
+  if (typeof dns !== 'object' || backendsOf(dns, context.related)?.some(isPodReady) !== false) return undefined;
+  return { details: 'Cluster DNS is down: Service `kube-dns` in `kube-system` has no ready pods.' };
+}
+
+/** Explains why the name of an existing Service, or of one of its pods, has no record. */
+function missingRecord(host: string, service: StoredService, { context, workload, view }: Failure): Cause | undefined {
+  const { name, namespace } = service.metadata;
+  const { clusterIP, publishNotReadyAddresses, externalName } = service.spec ?? {};
+  const evidence = [serviceId(service)];
+  const domain = /\.svc\.(.+?)\.?$/.exec(host)?.[1];
+  if (domain !== undefined && domain !== 'cluster.local')
+    return {
+      details: `Service \`${name}\` exists, but \`${domain}\` is not the default cluster domain \`cluster.local\`. Use \`${name}.${namespace}.svc\`.`,
+    };
+  if (externalName !== undefined)
+    return {
+      details: `Service \`${name}\` is an alias for \`${externalName}\`, which must be a fully qualified name that resolves.`,
+      evidence,
+    };
+  const pods = backendsOf(service, context.related);
+  const wanted = readingsOf(host, workload.namespace).find(
+    (one) => one.service === name && one.namespace === namespace,
+  )?.pod;
+  const pod = pods?.find(({ spec, metadata }) => (spec?.hostname ?? metadata.name) === wanted);
+  if (pod !== undefined && pod.spec?.subdomain !== name)
+    return {
+      details: `Pod \`${wanted}\` has no name under Service \`${name}\`, because its \`subdomain\` (the \`serviceName\` of a StatefulSet) is \`${pod.spec?.subdomain ?? ''}\`.`,
+    };
+  if (wanted !== undefined && clusterIP !== 'None')
+    return {
+      details: `Service \`${name}\` is not headless, so its pods get no DNS names. Recreate it with \`clusterIP: None\`.`,
+    };
+  if (clusterIP === 'None' && pods !== undefined) {
+    const candidates = wanted === undefined ? pods : pods.filter((one) => one === pod);
+    if (candidates.length === 0)
+      return {
+        details: `The headless Service \`${name}\` selects no pod${wanted ? ` \`${wanted}\`` : 's'}, so the name has no record. If the pods of a StatefulSet wait for each other, use \`podManagementPolicy: Parallel\`.`,
+      };
+    if (!publishNotReadyAddresses && !candidates.some(isPodReady))
+      return {
+        details: `The headless Service \`${name}\` has records only for ready pods, and has none for this name. If pods must find each other to become ready, set \`publishNotReadyAddresses: true\`.`,
+      };
+  }
+  const dots = Number(view.pod.pod.spec?.dnsConfig?.options?.find((option) => option.name === 'ndots')?.value ?? 5);
+  if (domain === undefined && host.split('.').length > dots)
+    return {
+      details: `With \`ndots: ${dots}\`, \`${host}\` is looked up as an absolute name first. Use the fully qualified name.`,
+    };
+  return undefined;
+}
+
+function unknownName(host: string, { context, workload, view }: Failure): Cause | undefined {
+  const { related, cluster } = context;
+  const { namespace } = workload;
+  const [name] = readingsOf(host, namespace);
+  const [first = ''] = host.split('.');
+  const own = related.list<Service>(relatedResources.services, namespace);
+  if (own === undefined) return undefined;
+  if (view.pod.pod.spec?.containers.some((one) => one.name === host && one !== view.spec))
+    return {
+      details: `\`${host}\` is a container of this pod, and containers have no DNS names. Connect to \`localhost\`.`,
+    };
+  const all = related.list<Service>(relatedResources.services) ?? own;
+  const isClusterName =
+    !host.includes('.') ||
+    /\.svc(\.|$)|\.cluster\.local\.?$/.test(host) ||
+    cluster.has(`namespaces//${host.split('.')[1]}`);
+  const namesakes = all.filter(({ metadata }) => metadata.name === (name?.service ?? first));
+  const names = namesakes.slice(0, 3).map(({ metadata }) => `\`${metadata.name}.${metadata.namespace}\``);
+  if (!isClusterName && /^[^.]+\.[^.]+$/.test(host) && own.some((one) => namesakes.includes(one)))
+    return {
+      details: `\`${host}\` names no namespace of this cluster. Service \`${first}\` is in \`${namespace}\`.`,
+      isGuess: true,
+    };
+  if (!isClusterName) return undefined;
+  if (name === undefined || /^[^.]+\.[^.]+\.cluster\.local/.test(host))
+    return { details: `\`${host}\` does not have the form \`SERVICE.NAMESPACE.svc.cluster.local\`.` };
+  if (related.get(relatedResources.services, name.namespace, name.service) !== 'missing') return undefined;
+  const missing = `It uses the host \`${host}\`, but namespace \`${name.namespace}\` has no Service \`${name.service}\`.`;
+  const pod = workload.namespace === name.namespace && cluster.get(`pods/${namespace}/${host}`);
+  if (pod) return { details: `${missing} A pod's name resolves only as \`POD.SERVICE\`, with a headless Service.` };
+  const neighbors = all
+    .filter(({ metadata }) => metadata.namespace === name.namespace)
+    .map(({ metadata }) => metadata.name ?? '');
+  const similar = similarName(name.service, neighbors);
+  const hints = [
+    similar && ` It has the similar \`${similar}\`.`,
+    names.length > 0 && ` A Service of that name is in another namespace, and resolves as ${names.join(' or ')}.`,
+  ];
+  return { details: missing + (hints.filter(Boolean).join('') || ' Create it, or correct the name.') };
+}
+
+/** Explains why a host does not resolve. */
+export function unresolvedName(host: string, failure: Failure): Cause | undefined {
+  if (isIp(host) || host === 'localhost' || !/^[\w.-]+$/.test(host)) return undefined;
+  const service = serviceAt(host, failure.workload.namespace, failure.context.related);
+  if (service !== undefined) return brokenResolver(failure, true) ?? missingRecord(host, service, failure);
+  return brokenResolver(failure, false) ?? unknownName(host, failure);
+}

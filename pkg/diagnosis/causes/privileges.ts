@@ -1,0 +1,74 @@
+import { patchTemplateCommand } from '../rules/commands.ts';
+import { containerPatch, type ContainerView } from '../rules/containers.ts';
+import { codeList } from '../rules/problem.ts';
+import { effectiveUser, userOf, type Join } from './failure.ts';
+
+/** The capabilities that containerd and Docker grant by default, of those that the table below uses. */
+const defaults = 'CHOWN DAC_OVERRIDE FOWNER KILL MKNOD NET_BIND_SERVICE NET_RAW SETGID SETUID SYS_CHROOT'.split(' ');
+
+/** Operations as programs name them, and the capabilities that they need. */
+const operations: readonly (readonly [RegExp, readonly string[]])[] = [
+  // A server that changes the owner of its files also switches to that user.
+  [/chown|changing ownership/i, ['CHOWN', 'SETGID', 'SETUID']],
+  [/set(re?s?|e)?[ug]id|setgroups|set groups|initgroups|switching to|su-exec|gosu|\bsu: /i, ['SETGID', 'SETUID']],
+  [/chmod|changing permissions/i, ['FOWNER']],
+  [/\b(bind|listen)\b/i, ['NET_BIND_SERVICE']],
+  [/chroot/i, ['SYS_CHROOT']],
+  [/mknod/i, ['MKNOD']],
+  [/iptables|\bnft\b|RTNETLINK|SIOC[A-Z]+|TUNSETIFF|^ip: /i, ['NET_ADMIN']],
+  [/\bping\b|raw socket|tcpdump/i, ['NET_RAW']],
+  [/\bu?mount\b|sethostname|unshare/i, ['SYS_ADMIN']],
+  [/mlock|lock memory/i, ['IPC_LOCK']],
+  [/setrlimit|ulimit/i, ['SYS_RESOURCE']],
+  [/setpriority|\b(re)?nice\b/i, ['SYS_NICE']],
+  [/ptrace/i, ['SYS_PTRACE']],
+  [/set date|settime/i, ['SYS_TIME']],
+  [/\bkill\b/i, ['KILL']],
+];
+
+export function lacksCapability({ spec }: ContainerView, capability: string): boolean {
+  const { privileged, capabilities } = spec.securityContext ?? {};
+  const lists = (names: readonly string[] = []): boolean =>
+    names.some((name) => ['ALL', capability].includes(name.toUpperCase().replace(/^CAP_/, '')));
+  return !privileged && !lists(capabilities?.add) && (lists(capabilities?.drop) || !defaults.includes(capability));
+}
+
+/** Joins a forbidden operation with the container's capabilities and user. */
+export const privilegeCause: Join = ({ kind, line, paths }, { view, workload }) => {
+  if (kind === 'no-user' && userOf(view))
+    return {
+      details: `\`runAsUser: ${userOf(view)}\` has no entry in the image's \`/etc/passwd\`. Use a UID that the image defines.`,
+    };
+  if (kind !== 'not-permitted' && (kind !== 'denied' || paths.some((path) => path.startsWith('/')))) return undefined;
+  const [, needed] = operations.find(([pattern]) => pattern.test(line)) ?? [];
+  const user = effectiveUser(view);
+  const { drop = [], add = [] } = view.spec.securityContext?.capabilities ?? {};
+  if (needed === undefined)
+    return drop.length === 0
+      ? undefined
+      : { details: `The container drops the capabilities ${codeList(drop)}.`, isGuess: true };
+  const [first = ''] = needed;
+  if (first === 'NET_BIND_SERVICE' && Number(/:(\d+)\b(?![:.])/.exec(line.replace(/\d\d:\d\d:\d\d/, ''))?.[1]) >= 1024)
+    return undefined;
+  if (user) {
+    const remedy =
+      first === 'NET_BIND_SERVICE'
+        ? 'Listen on a port from 1024 up, or set the sysctl `net.ipv4.ip_unprivileged_port_start`.'
+        : 'Run it as root, or use an image that is built for a non-root user.';
+    const ineffective = add.length > 0 ? ' Added capabilities take effect only for root.' : '';
+    return {
+      details: `The operation needs the capability \`${first}\`, but the container runs as user ${user}.${ineffective} ${remedy}`,
+    };
+  }
+  const missing = needed.filter((capability) => lacksCapability(view, capability));
+  if (!missing.includes(first) && first !== 'SETGID') return undefined;
+  if (missing.length === 0) return undefined;
+  const why = defaults.includes(first)
+    ? `\`capabilities.drop\` has ${codeList(drop)}`
+    : 'containers lack it by default';
+  const securityContext = { capabilities: { add: [...add, ...missing] } };
+  return {
+    details: `The operation needs the capability \`${missing[0]}\`, but ${why}. Add ${codeList(missing)} to \`capabilities.add\`.`,
+    suggestion: patchTemplateCommand(workload, containerPatch(view, { securityContext })),
+  };
+};

@@ -1,0 +1,164 @@
+import { podReferences } from '../../api/pod-references.ts';
+import type { JsonObject } from '../../base/json.ts';
+import type { ApiObject, Resource } from '../../client/resource.ts';
+import { configMaps, secrets } from '../../client/resources.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import { resourceName } from '../../recording/history/change.ts';
+import { flawOf, relatedIn, type Data, type DataEntry, type DataReference, type Related } from '../model/related.ts';
+import { inBatches, type ClusterReader, type ClusterSnapshot } from './read-cluster.ts';
+
+/** These limits keep a broken cluster from being flooded with requests, and its answers from filling the memory. */
+const requestsMax = 1000;
+const dataBytesMax = 64 * 2 ** 20;
+
+/** Shorter values, such as `1` or `no`, would hide unrelated text. */
+const redactedCharsMin = 4;
+
+interface DataObject extends ApiObject {
+  readonly type?: string;
+  readonly data?: Readonly<Record<string, string>>;
+  readonly binaryData?: Readonly<Record<string, string>>;
+}
+
+/** Returns the forms in which a log may contain a Secret's value. */
+function formsOf(value: string): readonly string[] {
+  const lines = value.split('\n').map((line) => line.trim());
+  const assigned = lines.map((line) => /(?:pass|secret|token|key)\w*"? ?[=:] ?["']?([^\s"']+)/i.exec(line)?.[1] ?? '');
+  const password = /:\/\/[^\s:/]*:([^\s@]+)@/.exec(value)?.[1] ?? '';
+  return [...lines, ...assigned, password, Buffer.from(value).toString('base64')].filter(
+    ({ length }) => length >= redactedCharsMin,
+  );
+}
+
+/**
+ * Answers the rules' requests for related objects and logs. A first request returns undefined and is queued, and `read`
+ * fetches the queue. The values of Secrets stay in this class, which uses them only to hide them.
+ */
+export class RelatedReader implements Related {
+  version = 0;
+  readonly #reader: ClusterReader;
+  readonly #snapshot: ClusterSnapshot;
+  readonly #scope: string | undefined;
+  readonly #answers = new Map<string, unknown>();
+  readonly #queue = new Map<string, () => Promise<unknown>>();
+  readonly #secretValues = new Map<string, Set<string>>();
+  #dataBytes = 0;
+  #requests = 0;
+
+  /** `scope` is the namespace of the snapshot, if it has only one. */
+  constructor(reader: ClusterReader, snapshot: ClusterSnapshot, scope: string | undefined) {
+    this.#reader = reader;
+    this.#snapshot = snapshot;
+    this.#scope = scope;
+  }
+
+  /** Fetches what was requested. Returns false if nothing was. Whatever cannot be read stays unknown. */
+  async read(): Promise<boolean> {
+    const queued = [...this.#queue];
+    this.#queue.clear();
+    await inBatches(queued, async ([key, fetch]) => this.#answers.set(key, await fetch().catch(() => undefined)));
+    this.version++;
+    return queued.length > 0;
+  }
+
+  get<T>(resource: Resource, namespace: string, name: string): (T & ApiObject) | 'missing' | undefined {
+    if (this.#isListed(resource, namespace))
+      return (
+        (this.#snapshot.cluster.get(`${resourceName(resource)}/${namespace}/${name}`) as T & ApiObject) ?? 'missing'
+      );
+    return this.#ask(`get ${resourceName(resource)}/${namespace}/${name}`, () =>
+      this.#reader.object<T>(resource, namespace, name),
+    );
+  }
+
+  list<T>(resource: Resource, namespace?: string): readonly (T & ApiObject)[] | undefined {
+    const key = `list ${resourceName(resource)}/${namespace ?? ''}`;
+    if (this.#isListed(resource, namespace)) return this.#listed<T>(resource, namespace);
+    return this.#ask(key, async () =>
+      (await this.#reader.list(resource, namespace)).map(([, one]) => one as T & ApiObject),
+    );
+  }
+
+  data(namespace: string, { kind, name }: DataReference): Data | 'missing' | undefined {
+    return this.#ask(`data ${kind}/${namespace}/${name}`, async () => {
+      if (this.#dataBytes > dataBytesMax) return undefined;
+      const object = await this.#reader.object<DataObject>(kind === 'Secret' ? secrets : configMaps, namespace, name);
+      return object === 'missing' ? object : this.#dataOf(object, kind === 'Secret', namespace);
+    });
+  }
+
+  hasSecret(namespace: string, name: string): boolean | undefined {
+    const resource = { ...secrets, metadataOnly: true };
+    return this.#ask(
+      `has ${namespace}/${name}`,
+      async () => (await this.#reader.object(resource, namespace, name)) !== 'missing',
+    );
+  }
+
+  log(pod: Pod, container: string, previous: boolean): readonly string[] | undefined {
+    const { namespace = '', name = '' } = pod.metadata;
+    // The Secrets are queued first, so that the limit on requests never leaves a log without them.
+    for (const [kind, secret] of podReferences(pod as unknown as JsonObject))
+      if (kind === 'secret' && !pod.spec?.imagePullSecrets?.some((one) => one.name === secret))
+        this.data(namespace, { kind: 'Secret', name: secret });
+    const lines = this.#ask(`log ${namespace}/${name}/${container}/${previous}`, () =>
+      this.#reader.logTail(namespace, name, container, previous),
+    );
+    return this.#dataBytes > dataBytesMax ? undefined : lines?.map((line) => this.redact(namespace, line));
+  }
+
+  redact(namespace: string, text: string): string {
+    const values = [...(this.#secretValues.get(namespace) ?? [])].filter((value) => text.includes(value));
+    return values
+      .sort((a, b) => b.length - a.length)
+      .reduce(
+        // A value such as `postgres` is also part of ordinary words.
+        (rest, value) =>
+          rest.replaceAll(
+            /^[a-z]{1,12}$/.test(value) ? new RegExp(`(?<![a-z])${value}(?![a-z])`, 'g') : value,
+            '[redacted]',
+          ),
+        text,
+      );
+  }
+
+  #isListed(resource: Resource, namespace: string | undefined): boolean {
+    const isInScope = this.#scope === undefined || !resource.namespaced || namespace === this.#scope;
+    return isInScope && this.#snapshot.listed.has(resourceName(resource));
+  }
+
+  #listed<T>(resource: Resource, namespace: string | undefined): readonly (T & ApiObject)[] {
+    const key = `listed ${resourceName(resource)}/${namespace ?? ''}`;
+    if (!this.#answers.has(key))
+      this.#answers.set(key, relatedIn(this.#snapshot.cluster, new Set(), false).list(resource, namespace) ?? []);
+    return this.#answers.get(key) as readonly (T & ApiObject)[];
+  }
+
+  #ask<T>(key: string, fetch: () => Promise<T>): T | undefined {
+    if (!this.#answers.has(key) && this.#requests < requestsMax) {
+      this.#requests++;
+      this.#answers.set(key, undefined);
+      this.#queue.set(key, fetch);
+    }
+    return this.#answers.get(key) as T | undefined;
+  }
+
+  #dataOf({ data, binaryData, type, metadata }: DataObject, isSecret: boolean, namespace: string): Data {
+    const entries = Object.entries(data ?? {}).map(([key, stored]) => {
+      this.#dataBytes += stored.length;
+      if (!isSecret) return [key, { text: stored, flaw: flawOf(stored) }] as const;
+      const value = Buffer.from(stored, 'base64').toString();
+      const known = this.#secretValues.get(namespace) ?? new Set();
+      this.#secretValues.set(namespace, known);
+      for (const form of formsOf(value)) known.add(form);
+      return [key, { text: undefined, flaw: flawOf(value) }] as const;
+    });
+    const binary = Object.keys(binaryData ?? {}).map((key) => [key, { text: undefined, flaw: undefined }] as const);
+    const times = (metadata.managedFields ?? []).map(({ time }) => Date.parse(time ?? '') || 0);
+    return {
+      entries: new Map<string, DataEntry>([...entries, ...binary]),
+      type,
+      writtenAt: Math.max(0, ...times) || undefined,
+    };
+  }
+}

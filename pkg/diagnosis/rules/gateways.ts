@@ -1,0 +1,68 @@
+import type { ApiObject } from '../../client/resource.ts';
+import type { ObjectId } from '../../recording/history/change.ts';
+import type { NestedCondition } from '../model/conditions.ts';
+import { relatedResources } from '../model/related.ts';
+import { listCommand } from './commands.ts';
+import { codeList, summary, text, timeOf, type Context, type Problem } from './problem.ts';
+
+interface Reference {
+  readonly kind?: string;
+  readonly name: string;
+  readonly namespace?: string;
+}
+
+/** The fields of Gateways and routes that refer to other objects. */
+interface Spec {
+  readonly gatewayClassName?: string;
+  readonly listeners?: readonly { readonly tls?: { readonly certificateRefs?: readonly Reference[] } }[];
+  readonly parentRefs?: readonly Reference[];
+  readonly rules?: readonly { readonly backendRefs?: readonly Reference[] }[];
+}
+
+export const isGatewayApi = ({ apiVersion }: ApiObject): boolean =>
+  apiVersion.startsWith(`${relatedResources.gateways.group}/`);
+
+const specOf = (object: ApiObject): Spec => (isGatewayApi(object) ? (object as { spec?: Spec }).spec : undefined) ?? {};
+
+/** Explains a failing condition of a Gateway or route with the objects that it refers to. */
+export function gatewayCause(object: ApiObject, { reason }: NestedCondition, { related }: Context): string | undefined {
+  const { gatewayClassName, listeners = [], rules = [] } = specOf(object);
+  const { kind, metadata } = object;
+  if (gatewayClassName && related.get(relatedResources.gatewayClasses, '', gatewayClassName) === 'missing') {
+    const classes = related.list(relatedResources.gatewayClasses)?.map((one) => one.metadata.name ?? '') ?? [];
+    return `GatewayClass \`${gatewayClassName}\` does not exist. Available classes: ${codeList(classes) || 'none'}.`;
+  }
+  if (reason === 'NotAllowedByListeners' && isGatewayApi(object))
+    return "The `allowedRoutes` of the Gateway's listeners exclude this route. By default, they allow only the Gateway's namespace.";
+  const foreign = [
+    ...rules.flatMap(({ backendRefs = [] }) => backendRefs),
+    ...listeners.flatMap(({ tls }) => tls?.certificateRefs ?? []),
+  ].filter(({ namespace = metadata.namespace }) => namespace !== metadata.namespace);
+  if (reason !== 'RefNotPermitted' || foreign.length === 0) return undefined;
+  const names = codeList([...new Set(foreign.map(({ namespace, name }) => `${namespace}/${name}`))]);
+  return `It refers to ${names} in another namespace. That namespace needs a ReferenceGrant from kind \`${kind}\` in \`${metadata.namespace}\`.`;
+}
+
+/** Finds a route whose Gateway does not exist. No controller writes conditions for it. */
+export function orphanedRoute(id: ObjectId, object: ApiObject, { related }: Context): Problem | undefined {
+  const { kind, metadata } = object;
+  const parent = specOf(object).parentRefs?.find(
+    ({ kind: parentKind = 'Gateway', name, namespace = metadata.namespace ?? '' }) =>
+      parentKind === 'Gateway' && related.get(relatedResources.gateways, namespace, name) === 'missing',
+  );
+  if (parent === undefined) return undefined;
+  const { name, namespace = metadata.namespace } = parent;
+  const other = related.list(relatedResources.gateways)?.find((one) => one.metadata.name === name)?.metadata.namespace;
+  return {
+    key: `condition/${id}`,
+    workload: id,
+    evidence: [id],
+    ...summary('GatewayNotFound', `${kind} ${metadata.name} refers to Gateway ${name}, which does not exist`),
+    reasoning: text(
+      `Namespace \`${namespace}\` has no Gateway \`${name}\`. ${other === undefined ? 'Create it, or correct `parentRefs`.' : `To use the one in \`${other}\`, set \`namespace\` in \`parentRefs\`.`}`,
+    ),
+    nextStep: listCommand('gateways.gateway.networking.k8s.io', namespace),
+    message: '',
+    since: timeOf(metadata.creationTimestamp),
+  };
+}

@@ -1,0 +1,79 @@
+import type { DaemonSet, Deployment, StatefulSet } from '../../generated/types/apps-v1.ts';
+import type { Container, PodSpec } from '../../generated/types/core-v1.ts';
+import type { PodOwner } from '../model/owners.ts';
+import type { Workload } from '../model/workloads.ts';
+import { activePods } from './containers.ts';
+import { kubectlCommand } from './kubectl-command.ts';
+import { codeList, target, text, type PodOfWorkload, type Problem } from './problem.ts';
+
+const comparedFields = ['image', 'command', 'args', 'env', 'envFrom', 'readinessProbe', 'livenessProbe'] as const;
+
+/** Returns the fields in which a pod's containers differ from a template's. */
+function changedFields(pod: PodSpec | undefined, template: PodSpec | undefined): readonly string[] {
+  const all = (spec?: PodSpec): readonly Container[] => [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+  return comparedFields.filter((field) =>
+    all(template).some((wanted) => {
+      const actual = all(pod).find(({ name }) => name === wanted.name);
+      return JSON.stringify(wanted[field]) !== JSON.stringify(actual?.[field]);
+    }),
+  );
+}
+
+interface Obstacle {
+  readonly reason: string;
+  readonly command: string | undefined;
+}
+
+/** Returns why the controller does not replace a pod, if the pod is from an earlier template. */
+function obstacleOf(workload: Workload, { name, pod }: PodOfWorkload, isChanged: boolean): Obstacle | undefined {
+  const { kind, object, namespace } = workload;
+  const { labels = {} } = pod.metadata;
+  const command = kubectlCommand({ verb: 'delete pod', operands: [name], namespace });
+  const onDelete = { reason: 'With the `OnDelete` strategy, you must delete the pod yourself.', command };
+  if (kind === 'Deployment')
+    return isChanged && (object as Deployment).spec?.paused === true
+      ? {
+          reason: 'The rollout is paused.',
+          command: kubectlCommand({ verb: 'rollout resume', operands: [target(workload)], namespace }),
+        }
+      : undefined;
+  if (kind === 'DaemonSet') {
+    const { metadata, spec } = object as DaemonSet;
+    const isOld =
+      labels['pod-template-generation'] !== metadata?.annotations?.['deprecated.daemonset.template.generation'];
+    return isOld && spec?.updateStrategy?.type === 'OnDelete' ? onDelete : undefined;
+  }
+  if (kind !== 'StatefulSet') return undefined;
+  const { spec, status } = object as StatefulSet;
+  if (!status?.updateRevision || labels['controller-revision-hash'] === status.updateRevision) return undefined;
+  if (spec?.updateStrategy?.type === 'OnDelete') return onDelete;
+  const partition = spec?.updateStrategy?.rollingUpdate?.partition ?? 0;
+  if (Number(/\d+$/.exec(name)?.[0]) - (spec?.ordinals?.start ?? 0) < partition)
+    return {
+      reason: `\`partition: ${partition}\` excludes it from the update. Lower the partition.`,
+      command: undefined,
+    };
+  return { reason: 'A StatefulSet does not replace a pod that is not ready, so delete the pod.', command };
+}
+
+/** Replaces the advice for a pod whose template has changed since, because it would apply to the old template. */
+export function withOutdatedPod(problem: Problem, workload: Workload): Problem | undefined {
+  const pods = activePods(workload);
+  const pod = pods.find(({ id }) => id === problem.pod);
+  if (pod === undefined) return undefined;
+  const template = (workload.object as PodOwner | undefined)?.spec?.template?.spec;
+  const changed = changedFields(pod.pod.spec, template);
+  const obstacle = obstacleOf(workload, pod, changed.length > 0);
+  // If a pod of the new template fails too, replacing this one does not help.
+  const failsAnyway = pods.some((one) => one.state !== 'ready' && !obstacleOf(workload, one, changed.length > 0));
+  if (obstacle === undefined || failsAnyway) return undefined;
+  const isCertain = problem.key.startsWith('image/') && changed.includes('image');
+  return {
+    ...problem,
+    reasoning: text(
+      `Pod \`${pod.name}\` is from an earlier template${changed.length === 0 ? '' : `, whose ${codeList(changed)} has changed since`}. ${obstacle.reason}`,
+    ),
+    command: isCertain ? obstacle.command : undefined,
+    suggestion: isCertain ? undefined : obstacle.command,
+  };
+}

@@ -1,0 +1,22 @@
+import { servicesFor } from '../model/model.ts';
+import type { Workload } from '../model/workloads.ts';
+import { activePods } from './containers.ts';
+import { text, type Context, type PodOfWorkload, type Problem } from './problem.ts';
+
+const revisionOf = ({ pod, version }: PodOfWorkload): string =>
+  pod.metadata.labels?.['controller-revision-hash'] ?? String(version);
+
+/** Lowers the severity for a running pod that is not ready, if the same template works in another pod. */
+export function standby(workload: Workload, pod: PodOfWorkload, { services }: Context): Partial<Problem> | undefined {
+  const ready = activePods(workload).filter((one) => one.state === 'ready' && revisionOf(one) === revisionOf(pod));
+  if (ready.length === 0) return undefined;
+  const expectsUnready = servicesFor(workload, services).some(({ service }) => service.spec?.publishNotReadyAddresses);
+  if (ready.length > 1 || !expectsUnready) return { severity: 'warning' };
+  return {
+    severity: 'note',
+    explains: undefined,
+    reasoning: text(
+      'Exactly one replica is ready, and its Service also publishes the others. This looks like an active replica with standbys.',
+    ),
+  };
+}

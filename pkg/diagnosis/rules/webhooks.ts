@@ -1,0 +1,50 @@
+import { isPodReady } from '../../api/pod.ts';
+import type { ValidatingWebhookConfiguration } from '../../generated/types/admissionregistration-v1.ts';
+import type { Service } from '../../generated/types/core-v1.ts';
+import { backendsOf } from '../causes/destinations.ts';
+import { objectsOf } from '../model/model.ts';
+import { relatedResources } from '../model/related.ts';
+import { describeCommand } from './commands.ts';
+import { hasLasted, summary, text, timeOf, type Context, type Problem } from './problem.ts';
+
+const resources = ['validating', 'mutating'].map((type) => `${type}webhookconfigurations.admissionregistration.k8s.io`);
+
+function faultOf(namespace: string, name: string, port: number, { related }: Context): string | undefined {
+  const service = related.get<Service>(relatedResources.services, namespace, name);
+  if (typeof service !== 'object') return service && 'does not exist';
+  if (service.spec?.type === 'ExternalName') return undefined;
+  if (!service.spec?.ports?.some((one) => one.port === port)) return `has no port ${port}`;
+  return backendsOf(service, related)?.some(isPodReady) === false ? 'has no ready pods' : undefined;
+}
+
+/** Finds admission webhooks that the API server cannot call. */
+export function webhookProblems(context: Context): readonly Problem[] {
+  return resources
+    .flatMap((resource) => objectsOf<ValidatingWebhookConfiguration>(context.cluster, resource))
+    .flatMap(([id, { metadata, webhooks }]) => {
+      const since = timeOf(metadata.creationTimestamp);
+      for (const { name, clientConfig, failurePolicy } of hasLasted(context, since) ? (webhooks ?? []) : []) {
+        const { service } = clientConfig;
+        const fault = service && faultOf(service.namespace, service.name, service.port ?? 443, context);
+        if (service === undefined || fault === undefined) continue;
+        const isIgnored = failurePolicy === 'Ignore';
+        return {
+          key: `webhook/${id}`,
+          workload: id,
+          evidence: [id],
+          ...summary(
+            'WebhookUnavailable',
+            `webhook ${name} calls Service ${service.namespace}/${service.name}, which ${fault}`,
+          ),
+          ...(isIgnored && { severity: 'warning' as const }),
+          reasoning: text(
+            `The API server ${isIgnored ? 'skips it' : 'rejects every request that it matches'}. Repair the Service, or delete the configuration if the webhook was uninstalled.`,
+          ),
+          nextStep: describeCommand(id),
+          message: '',
+          since,
+        };
+      }
+      return [];
+    });
+}
