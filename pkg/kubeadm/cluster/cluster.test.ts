@@ -50,6 +50,8 @@ describe('tokens', () => {
       'system:bootstrappers:a',
     ]);
     expect(tokenFrom({ metadata: {} } as Secret)).toBeUndefined();
+    // Math.random, behind `next`, is not a source for secrets.
+    expect(randomToken({ bytes: (length) => Buffer.alloc(length) })).toBe('aaaaaa.aaaaaaaaaaaaaaaa');
     expect(randomToken(new SeededRandom(3))).toMatch(/^[a-z0-9]{6}\.[a-z0-9]{16}$/);
     expect([59_000, 3_599_000, 86_399_000, 364 * 86_400_000, 3650 * 86_400_000].map(shortDuration)).toEqual([
       '59s',

@@ -1,7 +1,7 @@
 import { formatTime, parseTime } from '../../api/meta/time.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
-import { randomInt, type Random } from '../../base/random.ts';
+import type { Random } from '../../base/random.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
 import type { BootstrapToken } from '../config/kinds.ts';
 import { shortDuration } from '../node/table-text.ts';
@@ -10,9 +10,10 @@ import { parseToken } from '../plan/control-plane-node.ts';
 const alphabet = 'abcdefghijklmnopqrstuvwxyz0123456789';
 const usagePrefix = 'usage-bootstrap-';
 
-export function randomToken(random: Random): string {
+/** Uses `bytes`, because the values of `next` are predictable. */
+export function randomToken(random: Pick<Random, 'bytes'>): string {
   const part = (length: number): string =>
-    Array.from({ length }, () => alphabet[randomInt(random, 0, alphabet.length)]).join('');
+    Array.from({ length }, () => alphabet[random.bytes(4).readUInt32BE() % alphabet.length]).join('');
   return `${part(6)}.${part(16)}`;
 }
 
