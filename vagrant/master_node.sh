@@ -6,7 +6,7 @@ set -euo pipefail
 # kubeadm keeps the progress file until init has finished, so an interrupted init is resumed.
 if [ ! -e /etc/kubernetes/admin.conf ] || [ -e /etc/kubernetes/tmp/kubeadm-progress.json ]; then
   # With a control plane endpoint, etcd has one member instead of three, and more control plane nodes can join.
-  kubeadm init --token 123456.1234567890123456 --token-ttl 0 \
+  kubeadm init --token-ttl 1h --skip-token-print \
     --pod-network-cidr=172.16.0.0/16 --apiserver-advertise-address="$1.10" \
     --control-plane-endpoint="$1.10" --timeout 30m ${2:+"--kubernetes-version=$2"}
 fi

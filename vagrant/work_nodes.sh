@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Usage: work_nodes.sh NETWORK
+# Usage: work_nodes.sh
 #
-# Joins this VM to the cluster.
+# Joins this VM to the cluster, with the command that lib/join_command.rb has left if the VM has not joined yet.
 set -euo pipefail
-# kubeadm keeps the progress file until join has finished, so an interrupted join is resumed.
-if [ ! -e /etc/kubernetes/kubelet.conf ] || [ -e /etc/kubernetes/tmp/kubeadm-progress.json ]; then
-  kubeadm join --token 123456.1234567890123456 \
-    --discovery-token-unsafe-skip-ca-verification "$1.10:6443" --timeout 30m
+file=/etc/kubernetes/join-command
+if [ -e $file ]; then
+  read -ra command <$file
+  rm $file
+  "${command[@]}" --timeout 30m
 fi

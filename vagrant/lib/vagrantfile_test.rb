@@ -64,6 +64,40 @@ class VagrantfileTest < Minitest::Test
     assert_equal ['127.0.0.1'], ports.map { |_, options| options[:host_ip] }.uniq
   end
 
+  # A VM whose commands succeed once its results allow it.
+  class FakeConnection
+    attr_reader :commands
+
+    def initialize(results)
+      @results = results
+      @commands = []
+    end
+
+    def test(*)
+      result = @results.shift
+      result.is_a?(Exception) ? raise(result) : result
+    end
+
+    def sudo(command)
+      @commands << command
+      yield :stdout, "kubeadm join 192.168.1.10:6443 --token abcdef.0123456789abcdef\n" if block_given?
+    end
+  end
+
+  def test_a_worker_waits_for_the_control_plane_and_gets_an_expiring_token
+    control = FakeConnection.new([Vagrant::Errors::VagrantError.new, false, true])
+    worker = FakeConnection.new([false])
+    JoinCommand.deliver(worker, pause: 0) { control }
+    assert_equal ['kubeadm token create --ttl 1h --print-join-command'], control.commands
+    assert_match(%r{umask 077.*abcdef\.0123456789abcdef.*/etc/kubernetes/join-command}m, worker.commands.join)
+  end
+
+  def test_a_worker_that_has_joined_gets_no_token
+    worker = FakeConnection.new([true])
+    JoinCommand.deliver(worker) { flunk 'connected to the control plane' }
+    assert_empty worker.commands
+  end
+
   def test_vms_have_no_public_network
     types = Vagrant::CONFIG.machines.values.flat_map(&:networks).map(&:first).uniq
     assert_equal %w[forwarded_port private_network], types.sort

@@ -36,7 +36,23 @@ test('a complete control plane is left alone, and an interrupted one is finished
   writeFileSync(at('etc/kubernetes/tmp/kubeadm-progress.json'), '{}');
   expect(provision('master_node.sh')).toBe(2);
   writeFileSync(at('etc/kubernetes/kubelet.conf'), '');
+  writeFileSync(at('etc/kubernetes/join-command'), 'kubeadm join 192.168.1.10:6443 --token abcdef.0123456789abcdef\n');
   expect(provision('work_nodes.sh')).toBe(3);
+  expect(existsSync(at('etc/kubernetes/join-command'))).toBe(false);
+});
+
+test.each([
+  ['is deleted', '123456.1234567890123456', 'token list\ntoken delete 123456\n'],
+  ["is not confused with the user's", '123456.0123456789abcdef', 'token list\n'],
+])('the fixed token of an earlier release %s, and is not looked for again', (_, token, commands) => {
+  writeFileSync(at('etc/kubernetes/admin.conf'), '');
+  writeFileSync(
+    at('bin/kubeadm'),
+    `#!/bin/sh\necho "$1 $2\${3:+ $3}" | sed 's/ --.*//' >> ${root}/ran\necho '${token} <forever>'\n`,
+  );
+  provision('revoke_token.sh');
+  provision('revoke_token.sh');
+  expect(readFileSync(at('ran'), 'utf8')).toBe(commands);
 });
 
 test("a working kubeconfig keeps the user's changes", () => {
