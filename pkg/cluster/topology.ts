@@ -37,8 +37,6 @@ export const podNetworkCidr = '172.16.0.0/16';
 export const balancerPool = (nodeIp: string): string =>
   `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
 export const apiPort = 6443;
-/** A fixed token that never expires, so that a worker can join with a command that is known in advance. */
-export const joinToken = '123456.1234567890123456';
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 /** The Docker image of a node. It is built locally. */
 export const nodeImage = `coxswain/node:${imageTag}`;

@@ -3,10 +3,12 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
+import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
 import type { NodeDriver } from '../node.ts';
 import { Progress } from '../progress.ts';
 import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
+import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { defaultNodeSpecs } from '../topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
 
@@ -86,9 +88,12 @@ test("init runs before the workers join, and the kubeconfig is private and point
   const { options, nodes, downs, lines } = rig();
   const cluster = await startOn(options, all);
   const [w2, w1, control] = nodes;
-  expect(control?.commands[0]).toMatch(/^kubeadm init --apiserver-advertise-address=192\.168\.1\.10 /);
-  for (const worker of [w1, w2])
-    expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join 192\.168\.1\.10:6443 /)]);
+  expect(control?.commands[0]).toMatch(/^kubeadm init --config=/);
+  expect(control?.files.get(kubeadmConfigFile)).toContain('advertiseAddress: 192.168.1.10');
+  for (const worker of [w1, w2]) {
+    expect(worker?.commands).toEqual([expect.stringMatching(/^kubeadm join --config=/)]);
+    expect(worker?.files.get(kubeadmConfigFile)).toContain('apiServerEndpoint: 192.168.1.10:6443');
+  }
   expect(cluster.kubeconfig).toContain('server: https://127.0.0.1:7443');
   expect(statSync(cluster.kubeconfigFile).mode & 0o777).toBe(0o600);
   expect(cluster.nodes).toHaveLength(3);
@@ -110,7 +115,61 @@ test('a running cluster is left unchanged, and a worker that never joined is joi
   await startOn(options, all);
   expect(nodes.flatMap(({ commands }) => commands).filter((command) => command.startsWith('kubeadm'))).toEqual([
     expect.stringContaining('kubeadm join'),
+    expect.stringContaining('kubeadm token create --ttl=1h'),
   ]);
+});
+
+test('each cluster gets its own expiring token, which no command line shows', async () => {
+  const tokens = new Set<string>();
+  for (const { options, nodes } of [rig(), rig()]) {
+    await startOn(options, all);
+    const configs = nodes.map(({ files }) => files.get(kubeadmConfigFile) ?? '');
+    const [token = '', ...others] = new Set(configs.map((text) => /token: (\w{6}\.\w{16})/.exec(text)?.[1]));
+    expect(others).toEqual([]);
+    expect(configs.at(-1)).toContain('ttl: 1h');
+    expect(nodes.flatMap(({ commands }) => commands).join()).not.toContain(token);
+    tokens.add(token);
+  }
+  expect(tokens.size).toBe(2);
+});
+
+test.each([
+  ['the fixed token', '123456.1234567890123456', '', true],
+  [
+    'the token of an earlier start or of the source of a snapshot',
+    'abcdef.0123456789abcdef',
+    joinTokenFields.description,
+    true,
+  ],
+  ["the user's token", 'abcdef.0123456789abcdef', 'mine', false],
+  ["the user's token with the ID of the fixed one", '123456.0123456789abcdef', '', false],
+])('starting a cluster that has %s', async (_, token, description, isRevoked) => {
+  const { options } = rig();
+  await startOn(options, all);
+  const items = [tokenSecret({ token, description, usages: [], groups: [] }, 0)];
+  const api = all.api(options.stateDirectory, options.clock);
+  const writes: unknown[] = [];
+  const raw = <T>(method: string, place: string, body?: unknown): Promise<T> => {
+    if (method !== 'GET') writes.push([method, path.basename(place), body]);
+    return place.includes('/secrets?') ? Promise.resolve({ items } as T) : api.raw<T>(method, place);
+  };
+  await startOn(options, { ...all, api: () => ({ ...api, raw }) });
+  const id = token.slice(0, 6);
+  const revocation = [
+    ['DELETE', `bootstrap-token-${id}`, undefined],
+    ['PATCH', 'cluster-info', { data: { [`jws-kubeconfig-${id}`]: null } }],
+  ];
+  expect(writes).toEqual(isRevoked ? revocation : []);
+});
+
+test("the fixed token is removed from every node's kubeadm configuration", async () => {
+  const { options, nodes } = rig();
+  await startOn(options, all);
+  for (const { files } of nodes)
+    files.set(kubeadmConfigFile, 'bootstrapTokens:\n- token: "123456.1234567890123456"\n  ttl: 0s\nkind: Init\n');
+  await startOn(options, all);
+  for (const { files } of nodes)
+    expect(files.get(kubeadmConfigFile)).toMatch(/token: "(?!123456)\w{6}\.\w{16}"\n {2}ttl: 1h\nkind: Init\n$/);
 });
 
 test('the load balancer address pool is created once, and not recreated after the user deletes it', async () => {
@@ -135,9 +194,8 @@ test('nodes need not be Ready if the pod network add-on is skipped', async () =>
     { ...options, skipPhases: ['addon/node-network', 'addon/ingress'], podNetworkCidr: '10.244.0.0/16' },
     { ...all, api: () => ({ raw, close: () => undefined }) },
   );
-  const init = nodes[2]?.commands[0]?.split(' ');
-  expect(init).toContain('--skip-phases=addon/node-network,addon/ingress');
-  expect(init).toContain('--pod-network-cidr=10.244.0.0/16');
+  expect(nodes[2]?.commands[0]?.split(' ')).toContain('--skip-phases=addon/node-network,addon/ingress');
+  expect(nodes[2]?.files.get(kubeadmConfigFile)).toContain('podSubnet: 10.244.0.0/16');
   expect(lines.at(-1)).toContain('nodes registered');
 });
 

@@ -18,11 +18,12 @@ import { type PodRow, waitForPods } from './wait-for-pods.ts';
 import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
 import { releaseLeases } from './release-leases.ts';
 import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
-import { resumeHint, initControlPlane, join, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
+import { resumeHint, initControlPlane, join, type KubeadmOptions } from './run-kubeadm.ts';
 import { buildImages } from '../rootfs/build-images.ts';
 import { apiPort, balancerPool, isControlPlane } from '../topology.ts';
 import type { Progress } from '../progress.ts';
 import { type ApiPoller, waitForNodes } from './wait-for-nodes.ts';
+import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
 import { WorkerJoiner } from './join-workers.ts';
 import { hasFile } from './node-commands.ts';
 import { pathExists } from '../host/path-exists.ts';
@@ -122,7 +123,8 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
       'run "coxswain delete", then "coxswain create"',
     );
   let isExisting = false;
-  const joining = new WorkerJoiner(workers, (worker) => join(worker, endpoint, options));
+  const token = new JoinToken(control);
+  const joining = new WorkerJoiner(workers, (worker) => join(worker, endpoint, token, options));
   const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
     const onInitLine = (line: string): void => {
       detail(line);
@@ -130,7 +132,7 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
       if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.start();
     };
     try {
-      isExisting = await initControlPlane(control, options, onInitLine);
+      isExisting = await initControlPlane(control, options, token, onInitLine);
     } catch (err) {
       await joining.cancel();
       throw err;
@@ -147,11 +149,13 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
   const listPods = async (): Promise<readonly PodRow[] | undefined> =>
     (await poll<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
   try {
+    await token.revokeEarlier(client, clock);
+    if (isExisting) await Promise.all(nodes.map(removeFixedTokenFromConfig));
     const initialPods = isExisting ? await listPods() : undefined;
     const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
     if (others.length > 0)
       await progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
-        joinControlPlanes(others, control, endpoint, (node, args) => kubeadm(node, args, detail), options),
+        joinControlPlanes(others, control, { endpoint, token }, options, detail),
       );
     if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
     // Only once, because the user may have restored the taint.

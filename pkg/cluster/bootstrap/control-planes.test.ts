@@ -1,5 +1,6 @@
 import { keepalivedConfig } from '../config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
+import { JoinToken, kubeadmConfigFile } from './join-token.ts';
 import { nodeSpecsOf } from '../topology.ts';
 import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 
@@ -15,19 +16,19 @@ test('three control-plane nodes and a worker get fixed names and addresses', () 
 });
 
 test("nodes that have not joined yet join one at a time, with the first node's certificates", async () => {
-  const output: string[] = [];
-  const whole = node('m2-k8s');
+  const [whole, missing, key] = [node('m2-k8s'), node('m3-k8s'), 'ab'.repeat(32)];
   whole.files.set('/var/lib/kubelet/config.yaml', '');
-  const missing = node('m3-k8s');
-  await joinControlPlanes([whole, missing], node('m-k8s'), '192.168.1.100:6443', ({ name }, args) => {
-    output.push(`${name} ${args.join(' ')}`);
-    return Promise.resolve();
-  });
-  const key = /--certificate-key=([0-9a-f]{64})$/.exec(output[0] ?? '')?.[1];
-  expect(output).toEqual([
-    `m-k8s init phase upload-certs --upload-certs --certificate-key=${key}`,
-    expect.stringMatching(new RegExp(`^m3-k8s join 192.168.1.100:6443 .* --control-plane .*${key} `)),
-  ]);
+  const first = new FakeNode('m-k8s', (command) => ({
+    stdout: command.includes('upload-certs')
+      ? `[upload-certs] Using certificate key:\n${key}\n`
+      : 'abcdef.0123456789abcdef\n',
+  }));
+  await joinControlPlanes([whole, missing], first, { endpoint: '192.168.1.100:6443', token: new JoinToken(first) }, {});
+  expect(first.commands[0]).toBe('kubeadm init phase upload-certs --upload-certs');
+  expect(whole.commands).toEqual([]);
+  expect(missing.commands).toEqual([`kubeadm join --config=${kubeadmConfigFile} --node-name=m3-k8s`]);
+  for (const line of [`certificateKey: ${key}`, 'token: abcdef.0123456789abcdef', '192.168.1.100:6443'])
+    expect(missing.files.get(kubeadmConfigFile)).toContain(`${line}\n`);
 });
 
 test.each([

@@ -1,12 +1,11 @@
-import { randomBytes } from 'node:crypto';
+import { must } from '../../base/assert.ts';
+import type { JoinToken } from './join-token.ts';
 import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../node.ts';
 import { isControlPlane } from '../topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { listObjects, mustExec } from './node-commands.ts';
-import { hasJoined } from './run-kubeadm.ts';
-
-type Kubeadm = (node: ClusterNode, args: readonly string[]) => Promise<void>;
+import { hasJoined, kubeadm } from './run-kubeadm.ts';
 
 /**
  * Joins control-plane nodes one at a time, because etcd adds only one member at a time. `first` uploads the shared
@@ -15,16 +14,17 @@ type Kubeadm = (node: ClusterNode, args: readonly string[]) => Promise<void>;
 export async function joinControlPlanes(
   nodes: readonly ClusterNode[],
   first: ClusterNode,
-  endpoint: string,
-  kubeadm: Kubeadm,
-  settings: KubeadmSettings = {},
+  { endpoint, token }: { readonly endpoint: string; readonly token: JoinToken },
+  settings: KubeadmSettings,
+  onLine?: (line: string) => void,
 ): Promise<void> {
   const missing: ClusterNode[] = [];
   for (const node of nodes) if (!(await hasJoined(node))) missing.push(node);
   if (missing.length === 0) return;
-  const key = randomBytes(32).toString('hex');
-  await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs', `--certificate-key=${key}`]);
-  for (const node of missing) await kubeadm(node, await joinArguments(node, endpoint, settings, key));
+  const uploaded = await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs']);
+  const certificateKey = must(/^[0-9a-f]{64}$/m.exec(uploaded)?.[0], 'kubeadm prints the certificate key');
+  const credentials = { endpoint, token: await token.forJoin(), certificateKey };
+  for (const node of missing) await kubeadm(node, await joinArguments(node, credentials, settings), onLine);
 }
 
 /**

@@ -11,6 +11,7 @@ function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf
   };
 }
 
+const token = 'abcdef.0123456789abcdef';
 const settings: KubeadmSettings = {
   featureGates: { DRADeviceTaintRules: true, MemoryQoS: false },
   extraArgs: [
@@ -24,7 +25,7 @@ const settings: KubeadmSettings = {
 test('init gets feature gates, their API versions, extra flags, and the mounts that the flags refer to', async () => {
   const { node, fieldsOf } = fakeNode('m-k8s');
   const gates = { name: 'feature-gates', value: 'DRADeviceTaintRules=true,MemoryQoS=false' };
-  expect(await initArguments(node, undefined, settings)).toContainEqual(expect.stringMatching(/^--config=/));
+  expect(await initArguments(node, undefined, settings, token)).toContainEqual(expect.stringMatching(/^--config=/));
   expect(fieldsOf('ClusterConfiguration')).toMatchObject({
     apiServer: {
       extraArgs: [
@@ -44,8 +45,8 @@ test('init gets feature gates, their API versions, extra flags, and the mounts t
 
 test("join gets the kubelet's flags for that node", async () => {
   const [worker, control] = [fakeNode('w1-k8s'), fakeNode('m2-k8s')];
-  await joinArguments(worker.node, '192.168.1.100:6443', settings);
-  await joinArguments(control.node, '192.168.1.100:6443', settings, 'key');
+  await joinArguments(worker.node, { endpoint: '192.168.1.100:6443', token }, settings);
+  await joinArguments(control.node, { endpoint: '192.168.1.100:6443', token, certificateKey: 'key' }, settings);
   expect(worker.fieldsOf('JoinConfiguration')).toMatchObject({
     nodeRegistration: { kubeletExtraArgs: [{ name: 'feature-gates' }, { value: '50' }, { value: 'tier=web' }] },
   });

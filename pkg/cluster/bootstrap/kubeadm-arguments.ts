@@ -5,7 +5,8 @@ import type { HostMount } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
 import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
-import { apiPort, joinToken, podNetworkCidr } from '../topology.ts';
+import { apiPort, podNetworkCidr } from '../topology.ts';
+import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 
 /** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */
 export interface KubeadmSettings extends ComponentSettings {
@@ -21,23 +22,20 @@ export interface KubeadmSettings extends ComponentSettings {
 }
 
 const apiVersion = 'kubeadm.k8s.io/v1beta4';
-const configFile = '/etc/kubernetes/kubeadm-config.yaml';
 const extraSans = ['127.0.0.1', 'localhost'];
 
-/** kubeadm's flags cannot express these settings: they split values at commas, and none configures the kubelet. */
-function needsConfigFile({ featureGates = {}, extraArgs = [] }: ComponentSettings): boolean {
-  return Object.keys(featureGates).length > 0 || extraArgs.length > 0;
-}
-
+/** A file keeps tokens and keys off the command line, which every user of the host can read. */
 async function configFlag(node: ClusterNode, documents: readonly object[]): Promise<string> {
-  // The round trip through JSON drops undefined fields.
-  const plain = (document: object): JsonValue => JSON.parse(JSON.stringify({ apiVersion, ...document })) as JsonValue;
+  // The round trip through JSON drops undefined fields and empty lists.
+  const used = (_: string, value: unknown): unknown => (Array.isArray(value) && value.length === 0 ? undefined : value);
+  const plain = (document: object): JsonValue =>
+    JSON.parse(JSON.stringify({ apiVersion, ...document }, used)) as JsonValue;
   const text = documents.map((document) => yamlText(plain(document))).join('---\n');
-  await node.writeFile(configFile, text, 0o600);
-  return `--config=${configFile}`;
+  await node.writeFile(kubeadmConfigFile, text, 0o600);
+  return `--config=${kubeadmConfigFile}`;
 }
 
-/** The flags that kubeadm accepts with and without --config. */
+/** The flags that kubeadm accepts beside --config. */
 async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
   return [
     `--node-name=${node.name}`,
@@ -62,79 +60,61 @@ export async function initArguments(
   control: ClusterNode,
   sharedAddress: string | undefined,
   settings: KubeadmSettings,
+  token: string,
 ): Promise<readonly string[]> {
   const { allInOne = false, skipPhases = [] } = settings;
   const { kubernetesVersion: version = defaultKubernetesVersion } = settings;
   const kubernetesVersion = version === defaultKubernetesVersion ? undefined : gitVersionOf(version);
   const podSubnet = settings.podNetworkCidr ?? podNetworkCidr;
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
-  const cluster = needsConfigFile(settings)
-    ? [
-        await configFlag(control, [
-          {
-            kind: 'InitConfiguration',
-            localAPIEndpoint: { advertiseAddress: control.ip },
-            bootstrapTokens: [{ token: joinToken, ttl: '0s' }],
-            nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', control.name) },
-          },
-          {
-            kind: 'ClusterConfiguration',
-            kubernetesVersion,
-            controlPlaneEndpoint,
-            networking: { podSubnet },
-            featureGates: allInOne ? { AllInOne: true } : undefined,
-            apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
-            controllerManager: staticPod(settings, 'kube-controller-manager'),
-            scheduler: staticPod(settings, 'kube-scheduler'),
-            etcd: { local: { extraArgs: argsOf(settings, 'etcd') } },
-          },
-        ]),
-      ]
-    : [
-        `--apiserver-advertise-address=${control.ip}`,
-        `--pod-network-cidr=${podSubnet}`,
-        `--token=${joinToken}`,
-        '--token-ttl=0',
-        `--apiserver-cert-extra-sans=${extraSans.join(',')}`,
-        ...(controlPlaneEndpoint === undefined ? [] : [`--control-plane-endpoint=${controlPlaneEndpoint}`]),
-        ...(kubernetesVersion === undefined ? [] : [`--kubernetes-version=${kubernetesVersion}`]),
-        ...(allInOne ? ['--feature-gates=AllInOne=true'] : []),
-      ];
+  const config = await configFlag(control, [
+    {
+      kind: 'InitConfiguration',
+      localAPIEndpoint: { advertiseAddress: control.ip },
+      bootstrapTokens: [{ token, ...joinTokenFields }],
+      nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', control.name) },
+    },
+    {
+      kind: 'ClusterConfiguration',
+      kubernetesVersion,
+      controlPlaneEndpoint,
+      networking: { podSubnet },
+      featureGates: allInOne ? { AllInOne: true } : undefined,
+      apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
+      controllerManager: staticPod(settings, 'kube-controller-manager'),
+      scheduler: staticPod(settings, 'kube-scheduler'),
+      etcd: { local: { extraArgs: argsOf(settings, 'etcd') } },
+    },
+  ]);
   const skipped = skipPhases.length === 0 ? [] : [`--skip-phases=${skipPhases.join(',')}`];
-  return ['init', ...cluster, ...skipped, ...(await nodeFlags(control))];
+  return ['init', config, '--skip-token-print', ...skipped, ...(await nodeFlags(control))];
 }
 
-/** Returns the arguments of `kubeadm join`. With `certificateKey`, the node joins the control plane. */
+/** What a node needs to join a cluster. */
+export interface JoinCredentials {
+  /** The API server, as HOST:PORT. */
+  readonly endpoint: string;
+  readonly token: string;
+  /** If set, the node joins the control plane. */
+  readonly certificateKey?: string;
+}
+
+/** Returns the arguments of `kubeadm join`, and writes the file that they refer to on the node. */
 export async function joinArguments(
   node: ClusterNode,
-  endpoint: string,
+  { endpoint, token, certificateKey }: JoinCredentials,
   settings: KubeadmSettings,
-  certificateKey?: string,
 ): Promise<readonly string[]> {
-  const kubeletExtraArgs = argsOf(settings, 'kubelet', node.name);
-  const cluster =
-    kubeletExtraArgs.length > 0
-      ? [
-          await configFlag(node, [
-            {
-              kind: 'JoinConfiguration',
-              discovery: {
-                bootstrapToken: { apiServerEndpoint: endpoint, token: joinToken, unsafeSkipCAVerification: true },
-              },
-              nodeRegistration: { kubeletExtraArgs },
-              ...(certificateKey !== undefined && {
-                controlPlane: { localAPIEndpoint: { advertiseAddress: node.ip }, certificateKey },
-              }),
-            },
-          ]),
-        ]
-      : [
-          endpoint,
-          `--token=${joinToken}`,
-          '--discovery-token-unsafe-skip-ca-verification',
-          ...(certificateKey === undefined
-            ? []
-            : ['--control-plane', `--apiserver-advertise-address=${node.ip}`, `--certificate-key=${certificateKey}`]),
-        ];
-  return ['join', ...cluster, ...(await nodeFlags(node))];
+  const config = await configFlag(node, [
+    {
+      kind: 'JoinConfiguration',
+      // Workers start to join before the CA exists. The token's signature of cluster-info authenticates the CA.
+      discovery: { bootstrapToken: { apiServerEndpoint: endpoint, token, unsafeSkipCAVerification: true } },
+      nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', node.name) },
+      ...(certificateKey !== undefined && {
+        controlPlane: { localAPIEndpoint: { advertiseAddress: node.ip }, certificateKey },
+      }),
+    },
+  ]);
+  return ['join', config, ...(await nodeFlags(node))];
 }

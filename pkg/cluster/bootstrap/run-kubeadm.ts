@@ -1,4 +1,5 @@
 import { argsOf } from '../config/component-settings.ts';
+import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import type { ClusterNode, NodeDriver } from '../node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
@@ -14,15 +15,16 @@ export const resumeHint = 'run "coxswain start" to resume, or "coxswain delete" 
 /** Exists while an init or a join is unfinished. */
 const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
 
-async function bootstrapExec(
+function bootstrapExec(
   node: ClusterNode,
   command: readonly string[],
   onLine?: (line: string) => void,
-): Promise<void> {
-  await mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, onLine });
+): Promise<string> {
+  return mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, onLine });
 }
 
-export function kubeadm(node: ClusterNode, args: readonly string[], onLine?: (line: string) => void): Promise<void> {
+/** Runs kubeadm on a node, and returns its output. */
+export function kubeadm(node: ClusterNode, args: readonly string[], onLine?: (line: string) => void): Promise<string> {
   return bootstrapExec(node, ['kubeadm', ...args], onLine);
 }
 
@@ -46,18 +48,25 @@ async function addProxyFlags(control: ClusterNode, settings: KubeadmSettings): P
 export async function initControlPlane(
   control: ClusterNode,
   options: KubeadmOptions,
+  token: JoinToken,
   detail: (text: string) => void,
 ): Promise<boolean> {
   if ((await hasFile(control, '/etc/kubernetes/admin.conf')) && !(await hasFile(control, progressFile))) {
     await renewIfExpiring(control);
     return true;
   }
-  await kubeadm(control, await initArguments(control, options.driver.sharedAddress, options), detail);
+  await kubeadm(control, await initArguments(control, options.driver.sharedAddress, options, token.forInit()), detail);
   await addProxyFlags(control, options);
   return false;
 }
 
 /** Runs `kubeadm join` unless the worker has joined already. */
-export async function join(worker: ClusterNode, endpoint: string, settings: KubeadmSettings): Promise<void> {
-  if (!(await hasJoined(worker))) await kubeadm(worker, await joinArguments(worker, endpoint, settings));
+export async function join(
+  worker: ClusterNode,
+  endpoint: string,
+  token: JoinToken,
+  settings: KubeadmSettings,
+): Promise<void> {
+  if (await hasJoined(worker)) return;
+  await kubeadm(worker, await joinArguments(worker, { endpoint, token: await token.forJoin() }, settings));
 }

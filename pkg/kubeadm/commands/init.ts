@@ -58,13 +58,11 @@ export function initDocuments(options: GivenOptions): readonly ConfigDocument[] 
   ];
 }
 
-/** Returns the settings that must match when an interrupted run is resumed. */
+/** Returns the settings that must match when an interrupted run is resumed. No file depends on the tokens. */
 function comparable({ init, cluster, kubelet, proxy }: InitSettings): JsonObject {
-  const { bootstrapTokens, nodeRegistration, localAPIEndpoint } = init;
+  const { nodeRegistration, localAPIEndpoint } = init;
   const { ignorePreflightErrors: _, ...registration } = nodeRegistration;
-  return JSON.parse(
-    JSON.stringify({ bootstrapTokens, registration, localAPIEndpoint, cluster, kubelet, proxy }),
-  ) as JsonObject;
+  return JSON.parse(JSON.stringify({ registration, localAPIEndpoint, cluster, kubelet, proxy })) as JsonObject;
 }
 
 function skippedPhases(options: GivenOptions, { init }: InitSettings): readonly string[] {

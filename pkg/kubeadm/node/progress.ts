@@ -44,8 +44,9 @@ export function checkSameRun(
   settings: JsonObject,
 ): void {
   if (before === undefined) return;
-  const found =
-    before.command === command ? differences(before.settings, settings) : [`the command, "${before.command}"`];
+  // Earlier releases also recorded the tokens.
+  const { bootstrapTokens: _, ...recorded } = before.settings;
+  const found = before.command === command ? differences(recorded, settings) : [`the command, "${before.command}"`];
   if (found.length > 0)
     throw new KubeadmError(
       'preflight',
