@@ -22,8 +22,10 @@ export interface NodeImageOptions {
   readonly layout: string;
   /** Whether the cluster contacts no registry. */
   readonly offline: boolean;
-  /** The endpoint from which the kubelet gets the host's registry credentials, and the key that it sends. */
-  readonly credentials?: { readonly url: string; readonly key: string } | undefined;
+  /** The endpoint from which the kubelet gets the host's registry credentials, and the keys for it. */
+  readonly credentials?:
+    | { readonly url: string; readonly key: string; readonly encryptionKey?: string | undefined }
+    | undefined;
   /** The file's current content. A node keeps the images of the release that created it. */
   readonly previous?: string | undefined;
 }

@@ -1,4 +1,4 @@
-import { createCipheriv, createDecipheriv } from 'node:crypto';
+import { decryptText, encryptText, nonceBytes } from '../../base/aes-gcm.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { hasCode } from '../../client/client-error.ts';
@@ -19,26 +19,16 @@ import { defaultNodeTokenGroup } from '../config/constants.ts';
  * A bootstrap token with a two-hour TTL owns the Secret, so it is garbage collected when the token expires.
  */
 const secretName = 'kubeadm-certs';
-const nonceBytes = 12;
-const tagBytes = 16;
 const lifetime = '2h0m0s';
 
 export function newCertificateKey(random: Random): string {
   return random.bytes(32).toString('hex');
 }
 
-export function encrypt(text: string, keyHex: string, nonce: Uint8Array): Buffer {
-  const cipher = createCipheriv('aes-256-gcm', Buffer.from(keyHex, 'hex'), nonce);
-  return Buffer.concat([nonce, cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()]);
-}
-
 /** Throws KubeadmError if the key is wrong. */
 export function decrypt(data: Buffer, keyHex: string): string {
   try {
-    const decipher = createDecipheriv('aes-256-gcm', Buffer.from(keyHex, 'hex'), data.subarray(0, nonceBytes));
-    decipher.setAuthTag(data.subarray(data.length - tagBytes));
-    const body = data.subarray(nonceBytes, data.length - tagBytes);
-    return Buffer.concat([decipher.update(body), decipher.final()]).toString('utf8');
+    return decryptText(data, keyHex);
   } catch (cause) {
     throw new KubeadmError(
       'bad-input',
@@ -85,7 +75,7 @@ export async function uploadCertificates(
   const data: Record<string, string> = {};
   for (const [entry, file] of copiedFiles(cluster)) {
     const text = file === '' ? undefined : await context.files.readIfExists(file);
-    data[entry] = text === undefined ? '' : encrypt(text, key, context.random.bytes(nonceBytes)).toString('base64');
+    data[entry] = text === undefined ? '' : encryptText(text, key, context.random.bytes(nonceBytes)).toString('base64');
   }
   const secret: JsonObject = {
     apiVersion: 'v1',

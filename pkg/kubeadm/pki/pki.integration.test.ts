@@ -6,7 +6,8 @@ import { keyPairErrors } from '../../base/key-pair.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { createFixture, nodeOf, settingsOf, startMs, type NodeFixture } from '../testing/fixture.ts';
-import { decrypt, encrypt } from '../cluster/certificate-copies.ts';
+import { encryptText } from '../../base/aes-gcm.ts';
+import { decrypt } from '../cluster/certificate-copies.ts';
 import {
   caSpecs,
   ensureCa,
@@ -219,7 +220,7 @@ test('uploaded certificates can be decrypted only with their key', () => {
   fixture = createFixture();
   const key = 'ab'.repeat(32);
   // The nonce precedes the ciphertext, because Go's cipher.AEAD appends to its destination.
-  const data = encrypt('secret', key, Buffer.alloc(12, 7));
+  const data = encryptText('secret', key, Buffer.alloc(12, 7));
   expect(data.subarray(0, 12)).toEqual(Buffer.alloc(12, 7));
   expect(data).toHaveLength(12 + 6 + 16);
   expect(decrypt(data, key)).toBe('secret');

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { encryptText } from '../../base/aes-gcm.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { Image } from '../../cri/client/messages.ts';
@@ -73,4 +74,15 @@ test('fetches registry credentials from the host, and continues without them on 
   server.close();
   rmSync(file);
   expect(await hostImages.credentials('r.test:5000/app:1')).toEqual([]);
+});
+
+test('decrypts the registry credentials', async () => {
+  const encryptionKey = 'ab'.repeat(32);
+  const body = encryptText('{"auths":{"r.test":{"username":"u","password":"p"}}}', encryptionKey, Buffer.alloc(12));
+  const server = createServer((_, response) => response.end(body.toString('base64'))).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/credentials`;
+  writeFileSync(file, JSON.stringify({ credentials: { url, key: 'k', encryptionKey } }));
+  expect(await hostImages.credentials('r.test/app:1')).toEqual([{ username: 'u', password: 'p' }]);
+  server.close();
 });

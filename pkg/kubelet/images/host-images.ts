@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { get } from 'node:http';
 import { text } from 'node:stream/consumers';
+import { decryptText } from '../../base/aes-gcm.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import type { Logger } from '../../base/log.ts';
 import type { AuthConfig } from '../../cri/client/messages.ts';
@@ -11,7 +12,8 @@ interface Settings {
   readonly offline?: boolean;
   /** Image IDs by full name. */
   readonly builtIn?: Readonly<Record<string, readonly string[]>>;
-  readonly credentials?: { readonly url: string; readonly key: string };
+  /** The response is encrypted with `encryptionKey`, which nodes that an earlier release booted lack. */
+  readonly credentials?: { readonly url: string; readonly key: string; readonly encryptionKey?: string };
 }
 
 /** Longer than the host's timeout for a credential helper. */
@@ -47,7 +49,7 @@ export class HostImages {
     if (credentials === undefined) return [];
     const [registry = ''] = fullName.split('/');
     try {
-      const config = await new Promise<string>((resolve, reject) => {
+      const body = await new Promise<string>((resolve, reject) => {
         const url = `${credentials.url}?registry=${encodeURIComponent(registry)}`;
         const headers = { 'x-coxswain-machine': credentials.key };
         get(url, { headers, agent: false, signal: AbortSignal.timeout(askMsMax) }, (response) => {
@@ -55,6 +57,8 @@ export class HostImages {
           else response.destroy(new Error(`the host responded with status ${response.statusCode}`)).on('error', reject);
         }).on('error', reject);
       });
+      const { encryptionKey } = credentials;
+      const config = encryptionKey === undefined ? body : decryptText(Buffer.from(body, 'base64'), encryptionKey);
       return lookUp(dockerConfigEntries(config, true) ?? [], fullName).map(({ auth }) => auth);
     } catch (err) {
       this.#logger.warn({ registry, cause: errorMessage(err) }, "cannot get the host's registry credentials");

@@ -22,6 +22,11 @@ export interface RegistryConfig {
   readonly runtime: 'containerd' | 'docker';
   /** Authenticates nodes, as opposed to pods. Offline nodes that an earlier release started may have none. */
   readonly key?: string | undefined;
+  /**
+   * Encrypts registry logins. Unlike `key`, it never crosses the network, where a pod with `hostNetwork` can capture
+   * packets. Nodes that an earlier release started have none.
+   */
+  readonly encryptionKey?: string | undefined;
 }
 
 /** `root` is the directory of a cluster's namespaces and nodes. */

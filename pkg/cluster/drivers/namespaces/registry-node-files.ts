@@ -77,7 +77,7 @@ async function previousHostsFiles(etc: string): Promise<readonly string[]> {
 /** Writes what a stopped node needs to pull images. `etc` is the directory that becomes its /etc. */
 export async function writeRegistryFiles(
   etc: string,
-  { network, layout, runtime, key = '' }: RegistryConfig,
+  { network, layout, runtime, key = '', encryptionKey }: RegistryConfig,
   { node, nodes }: { readonly node: string; readonly nodes: readonly string[] },
 ): Promise<void> {
   const isPulling = pullsFromOutside(network);
@@ -95,7 +95,7 @@ export async function writeRegistryFiles(
     [nodeImageSettingsFile]: nodeImageSettings({
       layout,
       offline: !isPulling,
-      credentials: isPulling ? { url: `${registryUrl}/credentials`, key } : undefined,
+      credentials: isPulling ? { url: `${registryUrl}/credentials`, key, encryptionKey } : undefined,
       previous: await readFile(path.join(etc, nodeImageSettingsFile), 'utf8').catch(() => undefined),
     }),
   };

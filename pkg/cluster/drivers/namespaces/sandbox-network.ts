@@ -152,7 +152,10 @@ export class SandboxNetwork {
     const network = this.#wanted;
     await this.check();
     await this.#withListeners(network, async (listeners) => {
-      await this.#writeConfig(network, images, randomBytes(16).toString('hex'));
+      await this.#writeConfig(network, images, {
+        key: randomBytes(16).toString('hex'),
+        encryptionKey: randomBytes(32).toString('hex'),
+      });
       await createNamespaces();
       await rm(this.#file('network-notice'), { force: true });
       if (pullsFromOutside(network)) this.#startUplink();
@@ -166,7 +169,7 @@ export class SandboxNetwork {
     const [network, legacyKeyFile] = [this.#wanted, this.#file('registry.key')];
     if (readRegistryConfig(this.#paths.root) === undefined) {
       const key = existsSync(legacyKeyFile) ? readFileSync(legacyKeyFile, 'utf8') : undefined;
-      await this.#writeConfig(network, images, key);
+      await this.#writeConfig(network, images, { key });
     }
     if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`)))
       this.#startUplink();
@@ -176,8 +179,12 @@ export class SandboxNetwork {
     await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
   }
 
-  async #writeConfig(network: NetworkSettings, layout: string, key: string | undefined): Promise<void> {
-    const config: RegistryConfig = { network, layout, runtime: this.#options.cluster().runtime, key };
+  async #writeConfig(
+    network: NetworkSettings,
+    layout: string,
+    keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>,
+  ): Promise<void> {
+    const config: RegistryConfig = { network, layout, runtime: this.#options.cluster().runtime, ...keys };
     await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
   }
 

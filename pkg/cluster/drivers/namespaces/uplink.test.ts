@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { decryptText } from '../../../base/aes-gcm.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { writeSampleLayout } from '../../testing/sample-images.ts';
 import { Uplink } from './uplink.ts';
@@ -13,6 +14,7 @@ import { Uplink } from './uplink.ts';
 const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
 const [socket, stop] = [path.join(root, 'socket'), new AbortController()];
 const large = Buffer.alloc(8 * 2 ** 20, 'layer');
+const encryptionKey = 'ab'.repeat(32);
 const received: string[] = [];
 const mirror = createServer(({ url = '', headers }, response) => {
   received.push(`${url} ${Object.keys(headers).join(',')}`);
@@ -31,7 +33,7 @@ beforeAll(async () => {
     mirrors: [{ registry: 'r.test', url: `http://127.0.0.1:${port}/base` }],
     caFiles: [],
   };
-  const config = { network, layout, runtime: 'containerd', key: 'k1' } as const;
+  const config = { network, layout, runtime: 'containerd', key: 'k1', encryptionKey } as const;
   running = new Uplink({ root, config, socket, env: { HOME: root, XDG_CACHE_HOME: root }, logger: silentLogger }).run(
     stop.signal,
   );
@@ -70,8 +72,10 @@ test('only a node gets logins, mirrors and the proxy, and its key is not passed 
   expect(String(await tunnel(`127.0.0.1:${port}`, 'guessed'))).toMatch(/^HTTP\/1.1 407/);
   expect(received).toEqual([]);
   const headers = { 'x-coxswain-machine': 'k1', 'proxy-authorization': `Basic ${btoa('node:k1')}`, authorization: 'a' };
-  const answers = await Promise.all(urls.map((url) => get(url, headers)));
-  expect(answers).toEqual(['{"auths":{}}', 'from the mirror', 'from the mirror']);
+  const [logins = '', ...answers] = await Promise.all(urls.map((url) => get(url, headers)));
+  // A pod on the node's network can capture the key and the response.
+  expect(decryptText(Buffer.from(logins, 'base64'), encryptionKey)).toBe('{"auths":{}}');
+  expect(answers).toEqual(['from the mirror', 'from the mirror']);
   expect(received.sort()).toEqual([
     '/base/v2/app/manifests/1?ns=r.test authorization,host,connection',
     '/x authorization,host,connection',

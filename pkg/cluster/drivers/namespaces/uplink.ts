@@ -1,7 +1,9 @@
+import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import path from 'node:path';
 import type { Duplex } from 'node:stream';
+import { encryptText, nonceBytes } from '../../../base/aes-gcm.ts';
 import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
@@ -84,7 +86,9 @@ class UplinkRoutes {
     const { offline, mirrors } = config.network;
     const isPulled = !offline || mirrors.some((mirror) => mirror.registry === registry);
     const login = isPulled ? await hostCredentials(registry, invokingUser(env)) : undefined;
-    response.end(JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } }));
+    const text = JSON.stringify({ auths: login === undefined ? {} : { [registry]: login } });
+    const { encryptionKey: key } = config;
+    response.end(key === undefined ? text : encryptText(text, key, randomBytes(nonceBytes)).toString('base64'));
   }
 
   /** Serves a request from the layer cache, or from a registry on the host's loopback interface. */
