@@ -49,8 +49,8 @@ up: check-host dist/coxswain.cjs ## Create or start the cluster (KUBERNETES_VERS
 status: dist/coxswain.cjs ## Show nodes, pods and published ports
 	@$(COXSWAIN) cluster status $(CLUSTER)
 
-stop: dist/coxswain.cjs ## Stop the cluster and keep its data
-	@$(COXSWAIN) cluster stop $(CLUSTER)
+stop: dist/coxswain.cjs ## Stop the cluster and keep its data (FORCE=1 does not wait for pods to exit)
+	@$(COXSWAIN) cluster stop $(CLUSTER) $(if $(filter command line,$(origin FORCE)),$(call switch_flag,FORCE,force))
 
 down: dist/coxswain.cjs ## Delete the cluster (PURGE=1 also removes the built images)
 	@$(COXSWAIN) cluster down $(CLUSTER) $(if $(PURGE),--purge; deploy/build/share.sh forget images || true)

@@ -146,6 +146,10 @@ const output = (...formats: readonly string[]): FlagRow => ({
   description: `Print as ${formats.join(' or ')}.`,
 });
 
+const forceDeletion = {
+  name: 'force',
+  description: 'Do not wait for pods to exit, even if the cluster has a writable mount.',
+};
 const byName = { usage: '[NAME]', completes: 'cluster', argumentsMax: 1 } as const;
 const [clusters, working, installation] = ['Manage clusters', 'Work with a cluster', 'This installation'];
 
@@ -170,7 +174,13 @@ export const commands = {
     ...byName,
     flags: selection,
   },
-  stop: { group: clusters, summary: 'Stop a cluster and keep its data', ...byName, flags: selection },
+  stop: {
+    group: clusters,
+    summary: 'Stop a cluster and keep its data',
+    details: 'Pods get their preStop hooks, their stop signals and their grace periods, up to a minute.',
+    ...byName,
+    flags: [...selection, { name: 'force', description: 'Power the nodes off without waiting for pods to exit.' }],
+  },
   start: {
     group: clusters,
     summary: 'Start a stopped cluster, or repair a running one',
@@ -193,6 +203,7 @@ export const commands = {
     flags: [
       ...selection,
       { name: 'all', description: 'Delete all your clusters.' },
+      forceDeletion,
       { ...kubeconfig, description: 'Remove the context from this file too.' },
     ],
   },
@@ -218,7 +229,7 @@ export const commands = {
     group: clusters,
     summary: 'Restore a cluster to its initial state',
     ...byName,
-    flags: selection,
+    flags: [...selection, forceDeletion],
   },
   upgrade: {
     group: clusters,

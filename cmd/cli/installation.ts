@@ -3,7 +3,7 @@ import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { pruneCache } from '../../pkg/cluster/named/prune-cache.ts';
+import { pruneCache } from '../../pkg/cluster/host/removal.ts';
 import { withSource } from '../../pkg/cluster/named/spec-values.ts';
 import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
 import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';

@@ -16,7 +16,7 @@ import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import type { CommandLine } from './command-line.ts';
 import { deleteUnfinished, onInterruption } from './interruption.ts';
-import { reportDriver, reportNotices, saveAndReport } from './reports.ts';
+import { reportDriver, reportNotices, saveAndReport, stopAndReport } from './reports.ts';
 import { environmentName, givenName, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
@@ -25,6 +25,8 @@ const pathFlag = (line: CommandLine, flag: string): string | undefined => {
   const text = line.text(flag);
   return text === undefined ? undefined : hostPathOf(text, process.cwd());
 };
+
+const forceOf = (line: CommandLine): { readonly force: boolean } => ({ force: line.boolean('force') === true });
 
 function reportRunning(session: Session, name: string | undefined, running: RunningCluster): void {
   const { driver, progress } = running.options;
@@ -108,12 +110,12 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
 
 export async function reset(line: CommandLine, session: Session): Promise<void> {
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData: true });
-  reportRunning(session, name, await (name === undefined ? cluster.reset() : clusters.reset(name)));
+  const force = forceOf(line);
+  reportRunning(session, name, await (name === undefined ? cluster.reset(force) : clusters.reset(name, force)));
 }
 
 export async function stop(line: CommandLine, session: Session): Promise<void> {
-  await selectCluster(line, session, line.args[0]).cluster.stop();
-  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
+  await stopAndReport(session, selectCluster(line, session, line.args[0]).cluster, forceOf(line));
 }
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
@@ -141,7 +143,7 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
   const isAll = line.boolean('all') === true;
   if (isAll && (named.length > 0 || line.text('state-dir') !== undefined))
     throw new OptionError('--all cannot be combined with a cluster name or --state-dir');
-  if (line.text('state-dir') !== undefined) return selectCluster(line, session, named[0]).cluster.delete();
+  if (line.text('state-dir') !== undefined) return selectCluster(line, session, named[0]).cluster.delete(forceOf(line));
   const clusters = new NamedClusters(session.host());
   const names = isAll
     ? clusters.names({ leftovers: true })
@@ -154,7 +156,11 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
   for (const name of names)
     await session.reporting(async () => {
       session.selector = { name };
-      const existed = await clusters.delete(name, kubeconfig === undefined ? undefined : path.resolve(kubeconfig));
+      const existed = await clusters.delete(
+        name,
+        kubeconfig === undefined ? undefined : path.resolve(kubeconfig),
+        forceOf(line),
+      );
       const others = clusters.names().length === 0 ? '' : ` Your clusters: ${clusters.names().join(', ')}`;
       if (existed) session.print(`Deleted the cluster "${name}".`);
       else if (!isAll) session.print(`There is no cluster named "${name}".${others}`);

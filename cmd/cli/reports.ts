@@ -56,3 +56,13 @@ export async function saveAndReport(session: Session, cluster: LocalCluster, nam
     `Saved ${name} (${(bytes / 2 ** 20).toFixed(1)} MB, cluster paused for ${pausedMs} ms). It contains the cluster's private keys.`,
   );
 }
+
+export async function stopAndReport(
+  session: Session,
+  cluster: LocalCluster,
+  options: { readonly force: boolean },
+): Promise<void> {
+  const { isForced } = await cluster.stop(options);
+  if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
+  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
+}

@@ -5,6 +5,7 @@ import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
 import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
 import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { Progress } from '../../pkg/cluster/progress.ts';
+import { onInterruption } from './interruption.ts';
 
 export interface Installation {
   readonly bundle?: string | undefined;
@@ -40,7 +41,20 @@ export class Session {
         'run the command from a checkout of the project, or install it with "npm install -g"',
       );
     const progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
-    return { bundle, deployDirectory, driverOf: driverOfSpec, env: process.env, progress, print: this.print };
+    const onInterrupt = (listener: () => void): (() => void) =>
+      onInterruption(() => {
+        listener();
+        return 'ignore';
+      });
+    return {
+      bundle,
+      deployDirectory,
+      driverOf: driverOfSpec,
+      env: process.env,
+      progress,
+      print: this.print,
+      onInterrupt,
+    };
   }
 
   /** Prints the cause and the fix of a ClusterError, and sets the exit code. */

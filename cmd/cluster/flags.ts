@@ -63,6 +63,7 @@ export const clusterFlags: readonly OptionRow[] = [
     description: 'Build the docker driver\'s node image on the "host" or in a "container".',
   },
   { name: 'purge', type: 'bool', description: 'With "down", remove built images and downloaded packages too.' },
+  { name: 'force', type: 'bool', description: 'With "stop", "down" or "reset", do not wait for pods to exit.' },
   {
     name: 'has-images',
     type: 'bool',

@@ -35,6 +35,8 @@ export const internalCommands: Readonly<Record<string, (options: Options) => Pro
   'export-images': async (options) =>
     (await import('../../pkg/cluster/images/export-images.ts')).exportImages(options.args.slice(1), process.stdout),
   listen: (options) => handOverPorts(options.args.slice(1)),
+  'stop-pods': async (options) =>
+    (await import('../../pkg/cluster/shutdown/node/run-stop-pods.ts')).runStopPods(options.args[1]),
   registry: serve,
   uplink: serve,
   'local-registry': async () => (await import('./docker-processes.ts')).localRegistry(),

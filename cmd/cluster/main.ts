@@ -15,7 +15,7 @@ import { runDemo } from '../../pkg/cluster/demo.ts';
 import { buildNodeArchive } from '../../pkg/cluster/drivers/docker/node-image.ts';
 import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/print-status.ts';
-import { giveToUser, reportDriver, reportNotices, saveAndReport } from '../cli/reports.ts';
+import { giveToUser, reportDriver, reportNotices, saveAndReport, stopAndReport } from '../cli/reports.ts';
 import { Session } from '../cli/session.ts';
 import { specOfOptions, stateDirectoryOf } from './spec-of-options.ts';
 import { clusterFlags } from './flags.ts';
@@ -70,8 +70,8 @@ async function save({ options, session, cluster }: Invocation): Promise<void> {
   session.print(`To restore it on any host, run "coxswain cluster up --from ${file}".`);
 }
 
-async function reset({ session, cluster }: Invocation): Promise<void> {
-  const running = await cluster.reset();
+async function reset({ options, session, cluster }: Invocation): Promise<void> {
+  const running = await cluster.reset({ force: options.bool('force') });
   reportUp(session, running);
   reportDashboard(session, running);
 }
@@ -152,14 +152,11 @@ const commands: Readonly<Record<string, ClusterCommand>> = {
   fork: { description: 'Start a copy of the running cluster in another directory: fork DIR', run: fork },
   stop: {
     description: 'Stop the cluster and keep its data',
-    run: async ({ session, cluster }) => {
-      await cluster.stop();
-      session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
-    },
+    run: ({ options, session, cluster }) => stopAndReport(session, cluster, { force: options.bool('force') }),
   },
   down: {
     description: 'Delete the cluster and its data, but not the built images',
-    run: ({ options, cluster }) => cluster.delete({ purge: options.bool('purge') }),
+    run: ({ options, cluster }) => cluster.delete({ purge: options.bool('purge'), force: options.bool('force') }),
   },
   disconnect: {
     description: 'Disconnect a node from the network: disconnect m-k8s',

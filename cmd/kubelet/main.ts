@@ -4,6 +4,7 @@ import path from 'node:path';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
 import { quantityToInteger, quantityToMilli } from '../../pkg/api/quantity.ts';
 import { SystemClock, type Clock } from '../../pkg/base/clock.ts';
+import { aborted } from '../../pkg/base/signals.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { type Runnable, runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -254,8 +255,12 @@ async function run(options: Options, logger: Logger, signal: AbortSignal): Promi
   cri.close();
 }
 
-export async function main(argv: readonly string[]): Promise<void> {
+/** `stopAlone` stops the kubelet without ending the other components of its process. */
+export async function main(argv: readonly string[], stopAlone?: AbortSignal): Promise<void> {
   const options = parseOptions(kubeletOptions, argv);
   const logger = createLogger('kubelet', options.int('v') >= 4 ? 'debug' : 'info');
-  await runMain(logger, async (signal) => run(options, logger, signal));
+  await runMain(logger, async (signal) => {
+    await run(options, logger, stopAlone === undefined ? signal : AbortSignal.any([signal, stopAlone]));
+    if (stopAlone?.aborted === true) await aborted(signal);
+  });
 }

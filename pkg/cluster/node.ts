@@ -15,6 +15,8 @@ export interface CommandOptions {
   /** Called with each complete line of stdout while the command runs. */
   readonly onLine?: (line: string) => void;
   readonly signal?: AbortSignal;
+  /** Keeps the terminal's Ctrl+C from reaching the command. */
+  readonly detached?: boolean;
 }
 
 /** A node of a cluster: a set of Linux namespaces, a container or a virtual machine. */
@@ -87,9 +89,14 @@ export interface NodeDriver {
   prepare?(images: string, progress: (detail: string) => void): Promise<void>;
   /**
    * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
-   * Workers may still be booting when it resolves; commands on them wait until they are up.
+   * Workers may still be booting when it resolves; commands on them wait until they are up. If running nodes must
+   * restart to get new settings, it stops them with `shutDown`, which defaults to `halt`.
    */
-  up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]>;
+  up(
+    images: string,
+    progress: (detail: string) => void,
+    shutDown?: () => Promise<void>,
+  ): Promise<readonly ClusterNode[]>;
   /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
   readonly surplus?: readonly ClusterNode[];
   /** Powers a node off and deletes its disk. */
@@ -98,17 +105,27 @@ export interface NodeDriver {
   readonly isHalted?: boolean;
   /** Returns the current nodes, or none if the cluster is down. */
   nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
-  /** Powers all nodes off without a graceful shutdown. Their disks are kept, and `up` boots them again. */
-  halt(): Promise<void>;
   /**
-   * Removes the nodes with their processes, mounts, namespaces, interfaces and cgroups. `purge` also removes images.
+   * Powers all nodes off without stopping their pods. Their disks are kept, and `up` boots them again. A virtual
+   * machine's operating system shuts down first, unless `force` is set.
    */
-  down(options: { readonly purge: boolean }): Promise<void>;
+  halt(options?: { readonly force: boolean }): Promise<void>;
+  /** Removes the nodes that this cluster has created, with their processes, mounts, interfaces and cgroups. */
+  down(options: DownOptions): Promise<void>;
+}
+
+export interface DownOptions {
+  /** Also removes the built images. */
+  readonly purge: boolean;
+  /** With `purge`, keeps the images in a container engine, which other clusters use too. */
+  readonly keepsSharedImages?: boolean | undefined;
 }
 
 export interface StopOptions {
   /** Also removes the built images and downloaded packages, so the next start has to build them again. */
   readonly purge?: boolean;
+  /** Does not wait for pods to exit. */
+  readonly force?: boolean;
 }
 
 /** A running cluster. */
@@ -121,7 +138,10 @@ export interface Cluster {
   readonly nodes: readonly ClusterNode[];
   /** @deprecated Use `nodes`. */
   readonly machines: readonly ClusterNode[];
-  /** Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. */
+  /**
+   * Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. If the cluster
+   * has a writable mount, its pods are stopped gracefully first.
+   */
   stop(options?: StopOptions): Promise<void>;
   /** Calls `stop`, to support `await using cluster = await startCluster()`. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -28,6 +28,11 @@ export class Progress {
     }
   }
 
+  /** Prints a line during a phase. */
+  note(text: string): void {
+    this.#write(`${this.#terminal ? '\r\x1b[2K' : ''}${text}\n`);
+  }
+
   #line(mark: string, title: string, startedMs: number): void {
     const seconds = ((this.#nowMs() - startedMs) / 1000).toFixed(1);
     this.#write(`${this.#terminal ? '\r\x1b[2K' : ''}  ${mark} ${title.padEnd(56)} ${seconds.padStart(6)} s\n`);

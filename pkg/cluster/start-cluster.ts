@@ -90,6 +90,6 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     driver: spec.driver ?? platformDriver,
   });
   const running = await cluster.start({ from: from === undefined ? undefined : path.resolve(from) });
-  const stop: Cluster['stop'] = ({ purge = false } = {}) => cluster.delete({ purge });
+  const stop: Cluster['stop'] = (stopOptions) => cluster.delete(stopOptions);
   return { ...(await runningCluster(running.options, running.nodes)), stop, [Symbol.asyncDispose]: stop };
 }

@@ -37,6 +37,8 @@ export interface BringUpOptions extends KubeadmOptions {
   readonly clock: Clock;
   /** Uses the existing images without checking that they are up to date. */
   readonly hasImages?: boolean;
+  /** Stops the cluster gracefully. The driver calls it if running nodes must restart. */
+  readonly shutDown?: () => Promise<void>;
 }
 
 /** Reports whether kubeadm installs the pod network add-on. */
@@ -112,7 +114,7 @@ export async function bringUp(options: BringUpOptions, parts = defaultDependenci
   const images = await ensureImages(options, parts);
   const offMs = driver.isHalted === true ? clock.nowMs() : 0;
   const bootTimesOf = await trackBoots(driver, clock);
-  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail));
+  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, options.shutDown));
   const [control, ...others] = nodes.filter(isControlPlane);
   const workers = nodes.filter((node) => !isControlPlane(node));
   const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;

@@ -18,6 +18,8 @@ export function runCommand(
       env: { ...process.env, ...options.env },
       // Node.js implements pipes as sockets. With a socket on stdin, bash assumes a remote shell and sources ~/.bashrc.
       stdio: [options.input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
+      // On Windows, a detached process would open its own console.
+      detached: options.detached === true && process.platform !== 'win32',
       ...(options.signal && { signal: options.signal }),
     }) as ChildProcess & Outputs;
     const stdout: Buffer[] = [];

@@ -1,9 +1,8 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
-import { claimDirectories, isOwnKubeconfig, removeOwnedFiles } from './state-directory.ts';
+import { claimDirectories, isOwnKubeconfig } from './state-directory.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../deploy');
 let home = '';
@@ -70,21 +69,3 @@ test('kubeconfigs that "up" wrote are distinguished from those of other clusters
   expect(isOwnKubeconfig(admin('https://192.168.1.10:6443'))).toBe(false);
   expect(isOwnKubeconfig('    server: https://127.0.0.1:32771\nuser: minikube\n')).toBe(false);
 });
-
-const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
-
-(canMount ? test : test.skip)(
-  'nothing is removed while a file system is mounted among the files (needs root)',
-  async () => {
-    for (const file of clusterFiles) write(file);
-    const place = path.join(home, 'cache/debs/disk');
-    mkdirSync(place);
-    spawnSync('mount', ['-t', 'tmpfs', 'tmpfs', place]);
-    try {
-      await expect(removeOwnedFiles(home, 'cache')).rejects.toThrow(`a file system is mounted at ${place}`);
-      expect(existsSync(path.join(home, 'cache/debs/a.deb'))).toBe(true);
-    } finally {
-      spawnSync('umount', [place]);
-    }
-  },
-);

@@ -8,6 +8,7 @@ import { ClusterError } from '../cluster-error.ts';
 import { addOnNames, type ClusterSpec } from './cluster-spec.ts';
 import { findDriver } from '../config/driver-features.ts';
 import { pathExists } from '../host/path-exists.ts';
+import { recordFile } from '../host/owned-files.ts';
 
 /** The cluster metadata that is stored in a state directory. */
 export interface ClusterRecord {
@@ -25,14 +26,14 @@ export interface ClusterRecord {
 }
 
 /** A state directory can be any directory, so the name must not collide with a file of the user. */
-const recordFile = (stateDirectory: string): string => path.join(stateDirectory, 'coxswain-cluster.json');
+const recordPath = (stateDirectory: string): string => path.join(stateDirectory, recordFile);
 
 export function hasRecord(stateDirectory: string): boolean {
-  return existsSync(recordFile(stateDirectory));
+  return existsSync(recordPath(stateDirectory));
 }
 
 export function readRecord(stateDirectory: string): ClusterRecord | undefined {
-  const file = recordFile(stateDirectory);
+  const file = recordPath(stateDirectory);
   let record: { readonly version?: unknown; readonly spec?: ClusterSpec } | null;
   try {
     record = JSON.parse(readFileSync(file, 'utf8')) as typeof record;
@@ -56,11 +57,11 @@ export function readRecord(stateDirectory: string): ClusterRecord | undefined {
 
 export function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
   // Flags and the URLs of mirrors can contain credentials.
-  return replaceFile(recordFile(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
+  return replaceFile(recordPath(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
 }
 
 export function removeRecord(stateDirectory: string): Promise<void> {
-  return rm(recordFile(stateDirectory), { force: true });
+  return rm(recordPath(stateDirectory), { force: true });
 }
 
 /** The add-ons that these phases of `kubeadm init` install. */

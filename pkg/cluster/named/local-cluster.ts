@@ -1,5 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
@@ -8,10 +7,10 @@ import { changeVersion, runningVersion } from '../bootstrap/change-version.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import type { Environment } from '../images/host-user.ts';
 import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../node.ts';
-import { isOwnKubeconfig, removeEmpty } from '../host/state-directory.ts';
+import type { ClusterNode, DownOptions, NodeDriver, StopOptions } from '../node.ts';
+import { checkRemovable, removeEmpty, removeKubeconfig } from '../host/removal.ts';
 import type { Progress } from '../progress.ts';
-import { bringUpQuick, isQuick, flushState } from '../quick/quick-cluster.ts';
+import { bringUpQuick, isQuick } from '../quick/quick-cluster.ts';
 import { removeWorkers } from '../bootstrap/remove-workers.ts';
 import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
@@ -33,16 +32,22 @@ import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult 
 import { driverTraits, supports, requireFeatures } from '../config/driver-features.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { platformDriver } from './drivers.ts';
+import {
+  isHalfStopped,
+  shutDown,
+  shutDownFirst,
+  type ShutdownHost,
+  type ShutdownResult,
+} from '../shutdown/shut-down.ts';
+import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 
 /** The environment that all clusters of one process share. */
-export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'> {
+export interface ClusterHost extends Omit<ClusterPaths, 'stateDirectory'>, ShutdownHost {
   readonly driverOf: (spec: ClusterSpec, paths: ClusterPaths, env: Environment) => NodeDriver;
   /** Boots the nodes and waits until they are Ready. Tests replace it. */
   readonly bringUp?: (options: BringUpOptions) => Promise<readonly ClusterNode[]>;
   readonly env: Environment;
   readonly progress: Progress;
-  /** Prints a line for the user. */
-  readonly print: (line: string) => void;
 }
 
 export interface StartOptions {
@@ -53,6 +58,8 @@ export interface StartOptions {
   /** Whether the API port of a new cluster was chosen automatically. */
   readonly hasAnyPort?: boolean;
 }
+
+export type DeleteOptions = StopOptions & Pick<DownOptions, 'keepsSharedImages'>;
 
 export interface RunningCluster {
   readonly options: BringUpOptions;
@@ -112,7 +119,7 @@ export class LocalCluster {
     const { deployDirectory, bundle, driverOf, env, progress } = this.#host;
     const paths = { stateDirectory: this.stateDirectory, deployDirectory, bundle };
     const { allInOne = false, disable = [], podNetworkCidr, featureGates, extraArgs, mounts, kubernetesVersion } = spec;
-    return {
+    const options: BringUpOptions = {
       ...{
         ...paths,
         progress,
@@ -127,7 +134,9 @@ export class LocalCluster {
       driver: driverOf(spec, paths, env),
       clock: new SystemClock(),
       skipPhases: disable.map((name) => `addon/${name}`),
+      shutDown: () => shutDownFirst(options, this.#host),
     };
+    return options;
   }
 
   /** Runs `work` while no other command changes the cluster. Calls can be nested. */
@@ -151,6 +160,7 @@ export class LocalCluster {
   }
 
   async #start({ from, hasImages, hasAnyPort }: StartOptions, given: ClusterSpec): Promise<RunningCluster> {
+    if (isHalfStopped(this.stateDirectory)) await shutDownFirst(this.open(), this.#host);
     const { driver: present } = this.open();
     const existing = await present.nodes();
     // A record without nodes is ignored: the start failed early, perhaps because of its settings, or the node files
@@ -187,7 +197,7 @@ export class LocalCluster {
     const canUpgrade = !isQuick(options) && supports(options.driver.name, 'upgrade');
     if (canUpgrade && wanted === undefined && existing.some(({ isUp }) => isUp) && (await runsOtherRelease(nodes)))
       this.#host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
-    await removeSurplus(options, nodes);
+    await removeSurplus(options, nodes, this.#host);
     if (spec.registryPort !== undefined) await announceRegistry(this.kubeconfigFile, spec.registryPort);
     const { apiServer } = options.driver;
     const port = apiServer === undefined ? undefined : Number(apiServer.split(':').at(-1));
@@ -255,24 +265,27 @@ export class LocalCluster {
       await writeRecord(this.stateDirectory, record);
   }
 
-  stop(): Promise<void> {
-    return this.locked(async () => {
-      const options = this.open();
-      const { driver, progress } = options;
-      if (isQuick(options) && (await driver.nodes()).length > 0)
-        await progress.phase('state written', () => flushState(options));
-      await progress.phase('nodes stopped', () => driver.halt());
-    });
+  /** Stops the pods gracefully, unless `force` is set, and powers the nodes off. */
+  stop({ force = false } = {}): Promise<ShutdownResult> {
+    return this.locked(() => shutDown(this.open(), this.#host, force));
+  }
+
+  /** Whether pods can write to the host. That data outlives the nodes' disks, so they must be stopped gracefully. */
+  get #writesToHost(): boolean {
+    const { isComplete = false, spec } = this.record ?? {};
+    return isComplete && (spec?.mounts ?? []).some(({ readOnly }) => !readOnly);
   }
 
   /** Removes the nodes and their data. With `purge`, it also removes the built images and the kubeconfig file. */
-  async delete({ purge = false } = {}): Promise<void> {
+  async delete({ purge = false, force = false, keepsSharedImages }: DeleteOptions = {}): Promise<void> {
     await this.locked(async () => {
-      const { driver, progress } = this.open();
-      await progress.phase('nodes deleted', () => driver.down({ purge }));
+      const options = this.open();
+      const { driver, progress } = options;
+      await checkRemovable(this.stateDirectory, purge ? 'everything' : 'nodes');
+      if (this.#writesToHost && !force) await shutDownFirst(options, this.#host);
+      await progress.phase('nodes deleted', () => driver.down({ purge, keepsSharedImages }));
+      if (purge) await removeKubeconfig(this.stateDirectory, driver.apiServer);
       if (readRecord(this.stateDirectory)?.spec.driver === driver.name) await removeRecord(this.stateDirectory);
-      const file = this.kubeconfigFile;
-      if (purge && existsSync(file) && isOwnKubeconfig(readFileSync(file, 'utf8'))) await rm(file);
     });
     if (purge) await removeEmpty(this.stateDirectory);
   }
@@ -312,7 +325,7 @@ export class LocalCluster {
   }
 
   /** Restores the initial state: the snapshot that the cluster was created from, or an empty cluster. */
-  reset(): Promise<RunningCluster> {
+  reset({ force = false } = {}): Promise<RunningCluster> {
     return this.locked(async () => {
       const lab = path.join(this.stateDirectory, 'lab');
       const origin = await openedManifest(lab);
@@ -329,7 +342,11 @@ export class LocalCluster {
         options.kubernetesVersion,
         origin?.kubernetesVersion,
       ];
-      const hasImages = await resetNodes(options);
+      const hasImages = await resetNodes(options, () =>
+        this.#writesToHost && !force
+          ? shutDownFirst(options, this.#host)
+          : options.progress.phase('nodes stopped', () => options.driver.halt()),
+      );
       const { record } = this;
       if (record?.upgradingTo !== undefined) await this.write({ ...record, upgradingTo: undefined });
       // The cluster keeps its version, unless the snapshot may have data that needs a later one.
@@ -360,10 +377,20 @@ export class LocalCluster {
 }
 
 /** Drains and removes the workers that the user no longer wants. */
-async function removeSurplus({ driver, progress }: BringUpOptions, nodes: readonly ClusterNode[]): Promise<void> {
+async function removeSurplus(
+  options: BringUpOptions,
+  nodes: readonly ClusterNode[],
+  { print }: ShutdownHost,
+): Promise<void> {
+  const { driver, progress } = options;
   const [control] = nodes.filter(isControlPlane);
   const workers = driver.surplus ?? [];
   if (control === undefined) return;
   const left = nodes.length - nodes.filter(isControlPlane).length - workers.length;
-  await removeWorkers({ control, workers, left, remove: async (node) => driver.remove?.(node), progress });
+  const remove = async (node: ClusterNode): Promise<void> => {
+    // A drain leaves the pods of DaemonSets and static pods.
+    if (node.isUp) await stopWorkloads([node], { ...options, print });
+    await driver.remove?.(node);
+  };
+  await removeWorkers({ control, workers, left, remove, progress });
 }

@@ -43,7 +43,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
   };
   const bringUp = async ({ driver, stateDirectory }: BringUpOptions): Promise<readonly ClusterNode[]> => {
     const nodes = await driver.up('', () => undefined);
-    const names = { context: 'admin', cluster: 'kubernetes', user: 'admin' };
+    const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
     const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
     writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
     if (state.failure !== undefined) throw state.failure;

@@ -1,11 +1,12 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
-import { removeEmpty } from '../host/state-directory.ts';
+import { engineFile, vmsFile } from '../host/owned-files.ts';
+import { removeClusterFiles, removeEmpty } from '../host/removal.ts';
+import { namesIn } from '../host/state-directory.ts';
 import { lockHolder } from './cluster-lock.ts';
 import { hasRecord, readRecord, removeRecord, type ClusterRecord } from './cluster-record.ts';
 import { checkSpec, type ClusterSpec } from './cluster-spec.ts';
@@ -73,7 +74,9 @@ export class NamedClusters {
   /** With `leftovers`, includes the directories that an interrupted command left without a record. */
   names({ leftovers = false } = {}): readonly string[] {
     const names = existsSync(this.#directory) ? readdirSync(this.#directory).sort() : [];
-    return names.filter((name) => namePattern.test(name) && (leftovers || hasRecord(this.directoryOf(name))));
+    const isCluster = (directory: string): boolean =>
+      leftovers ? statSync(directory, { throwIfNoEntry: false })?.isDirectory() === true : hasRecord(directory);
+    return names.filter((name) => namePattern.test(name) && isCluster(this.directoryOf(name)));
   }
 
   /** Returns the cluster for a command without a name: the only cluster, or else "default". */
@@ -205,8 +208,8 @@ export class NamedClusters {
     });
   }
 
-  reset(name: string): Promise<RunningCluster> {
-    return this.#restart(name, (cluster) => cluster.reset());
+  reset(name: string, { force = false } = {}): Promise<RunningCluster> {
+    return this.#restart(name, (cluster) => cluster.reset({ force }));
   }
 
   async #restart(name: string, work: (cluster: LocalCluster) => Promise<RunningCluster>): Promise<RunningCluster> {
@@ -263,22 +266,25 @@ export class NamedClusters {
   }
 
   /** Deletes a cluster and its context. Returns false when there was no such cluster. */
-  delete(name: string, kubeconfig?: string): Promise<boolean> {
-    return this.#delete(name, kubeconfig === undefined ? [] : [kubeconfig], () => true);
+  delete(name: string, kubeconfig?: string, { force = false } = {}): Promise<boolean> {
+    return this.#delete(name, kubeconfig === undefined ? [] : [kubeconfig], () => true, force);
   }
 
-  async #delete(name: string, extra: readonly string[], isDue: () => boolean): Promise<boolean> {
+  async #delete(name: string, extra: readonly string[], isDue: () => boolean, force = false): Promise<boolean> {
     const cluster = new LocalCluster(this.directoryOf(name), this.#host);
     if (!existsSync(cluster.stateDirectory)) return false;
     const existed = await cluster.locked(async () => {
       if (!isDue()) return false;
       const [had, record] = [hasRecord(cluster.stateDirectory), this.#readableRecord(name)];
       if (had && record === undefined) await removeRecord(cluster.stateDirectory);
-      await this.#remove(cluster);
+      await this.#remove(cluster, force);
       if (had) await this.#removeContext(name, record, extra);
       return had;
     });
     await removeEmpty(cluster.stateDirectory);
+    const others = existed ? await namesIn(cluster.stateDirectory) : [];
+    if (others.length > 0)
+      this.#host.print(`Keeping files that Coxswain did not create in ${cluster.stateDirectory}: ${others.join(', ')}`);
     return existed;
   }
 
@@ -299,13 +305,18 @@ export class NamedClusters {
         await updateKubeconfig(file, without, env).catch((err: unknown) => print(`Warning: ${errorMessage(err)}`));
   }
 
-  /** Empties the state directory, except for lock files. Images in the user's cache and in Docker are kept. */
-  async #remove(cluster: LocalCluster): Promise<void> {
+  /** Removes the nodes and the cluster's files. Images in the user's cache and in Docker are kept. */
+  async #remove(cluster: LocalCluster, force = false): Promise<void> {
     const { stateDirectory, record } = cluster;
-    if (record !== undefined)
-      await cluster.delete({ purge: driverTraits[record.spec.driver ?? platformDriver].isSelfContained });
-    for (const entry of readdirSync(stateDirectory).filter((name) => !name.startsWith('.coxswain-lock-')))
-      await toolboxFor(stateDirectory).remove(path.join(stateDirectory, entry));
+    // The record may have been damaged, but each driver also leaves a file of its own.
+    const driver = (['docker', 'vagrant'] as const).find((name) =>
+      existsSync(path.join(stateDirectory, name === 'docker' ? engineFile : vmsFile)),
+    );
+    const options = { purge: true, keepsSharedImages: true, force };
+    if (record !== undefined) await cluster.delete(options);
+    else if (driver !== undefined)
+      await this.#host.driverOf({ driver }, { ...this.#host, stateDirectory }, this.#host.env).down(options);
+    await removeClusterFiles(stateDirectory, 'everything');
   }
 }
 

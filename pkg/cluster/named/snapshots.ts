@@ -1,4 +1,3 @@
-import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, statSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
@@ -23,6 +22,7 @@ import {
 import { assert } from '../../base/assert.ts';
 import { requireFeatures, type DriverFeature } from '../config/driver-features.ts';
 import { pathExists } from '../host/path-exists.ts';
+import { removePath, removePathSync } from '../host/removal.ts';
 
 /** Returns the driver of a cluster whose disks can be saved and replaced. Throws for other clusters. */
 function snapshotDriver({ driver }: BringUpOptions, command: DriverFeature): NamespaceDriver {
@@ -77,23 +77,21 @@ export async function saveCluster(cluster: BringUpOptions, file: string): Promis
   try {
     return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.pausedMs };
   } finally {
-    await toolboxFor(copy.folder).remove(copy.folder);
+    await removePath(copy.folder);
   }
 }
 
 /** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
 export function discardSave(stateDirectory: string, file: string): void {
   rmSync(partialName(file), { force: true });
-  const remove = ['rm', '-rf', '--one-file-system', '--', path.join(stateDirectory, 'lab', copyDirectory)];
-  const [program, ...args] = toolboxFor(stateDirectory).command(remove);
-  spawnSync(program, args);
+  removePathSync(path.join(stateDirectory, 'lab', copyDirectory));
 }
 
 /** Copies the image cache with hard links, which take no space, or in full if the target is on another file system. */
 async function cloneCache(stateDirectory: string, target: string): Promise<void> {
   const [toolbox, source] = [toolboxFor(stateDirectory), path.join(stateDirectory, 'cache')];
   if ((await toolbox.run(['cp', '-al', source, target])).code === 0) return;
-  await toolbox.remove(target);
+  await removePath(target);
   await toolbox.mustRun(['cp', '-a', source, target]);
 }
 
@@ -112,7 +110,7 @@ export async function withForkFile<T>(
     if (!existsSync(cache)) await cloneCache(cluster.stateDirectory, cache);
     return await start(file);
   } finally {
-    await toolboxFor(copy.folder).remove(copy.folder);
+    await removePath(copy.folder);
   }
 }
 
@@ -127,10 +125,10 @@ export async function restoreCluster(cluster: BringUpOptions, file: string): Pro
 }
 
 /** Stops the nodes and restores their initial disks. Returns whether the disks came from a snapshot. */
-export async function resetNodes(cluster: BringUpOptions): Promise<boolean> {
-  const driver = snapshotDriver(cluster, 'reset');
+export async function resetNodes(cluster: BringUpOptions, halt: () => Promise<void>): Promise<boolean> {
+  snapshotDriver(cluster, 'reset');
   const { root } = pathsOf(cluster);
   if (!pathExists(path.join(root, 'machines.json')))
     throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
-  return resetDisks(root, () => driver.halt(), cluster.progress);
+  return resetDisks(root, halt, cluster.progress);
 }

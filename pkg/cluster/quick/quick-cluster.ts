@@ -55,10 +55,8 @@ async function waitForControl(startedMs: number, node: NamespaceNode): Promise<v
 export async function bringUpQuick(options: QuickOptions): Promise<readonly ClusterNode[]> {
   const { driver, progress } = options;
   const images = await ensureImages(options);
-  // The nodes are about to reboot, so the in-memory state must be written first.
-  if (driver.lacksUplink) await flushState(options);
   const bootTimesOf = await trackBoots(driver, options.clock);
-  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail));
+  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, options.shutDown));
   const [control, ...workers] = nodes;
   if (control === undefined) throw new Error('a quick cluster must have a node');
   const notReady = await progress.phase('control plane', async (detail) => {
@@ -96,6 +94,12 @@ async function callControlApi<T>(node: NamespaceNode, poll: (client: ControlClie
   const credentials = parseKubeconfig(await node.readFile(adminFile), { file: adminFile });
   const client = new ControlClient({ socketPath: node.pathFromHere(controlSocket) }, credentials);
   return poll(client).finally(() => client.close());
+}
+
+/** Whether the cluster's process is running. Otherwise its objects are only on disk. */
+export async function hasStateInMemory({ driver }: Pick<QuickOptions, 'driver'>): Promise<boolean> {
+  const [node] = driver.nodes();
+  return node?.isUp === true && (await canConnect({ path: node.pathFromHere(controlSocket) }));
 }
 
 /** Writes the cluster's in-memory state to the node's disk. Does nothing if the cluster is stopped. */

@@ -1,4 +1,3 @@
-import { spawn } from 'node:child_process';
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
@@ -20,6 +19,7 @@ import { parseManifest, requireArchitecture } from '../../embedded/saved-file/ma
 import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
 import { damaged, SavedFileError } from '../../embedded/saved-file/saved-file-error.ts';
 import { pathExists } from '../host/path-exists.ts';
+import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
 
 /** The subdirectory that holds the snapshot that the cluster was restored from. */
 export const savedDirectory = 'saved';
@@ -90,13 +90,14 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
     string,
     string,
   ];
+  requireUnmounted(nodes, fresh, former);
   if (manifest !== undefined)
     await progress.phase('initial disks extracted', () =>
       withClusterErrors(() => unpackDisks(root, manifest, path.join(root, savedDirectory))),
     );
-  await progress.phase('nodes stopped', halt);
+  await halt();
   // Swap the directories by renaming: after an interruption, a cluster without disks would start as a new one.
-  await toolboxFor(root).remove(former);
+  await removePath(former);
   if (pathExists(nodes)) await rename(nodes, former);
   if (manifest !== undefined) {
     if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
@@ -105,14 +106,13 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   }
   // Each node has thousands of image files, so they are deleted in the background. The next reset removes any
   // leftovers.
-  const [program, ...args] = toolboxFor(root).command(['nice', '-n', '19', 'rm', '-rf', former]);
-  spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
+  removeInBackground(former);
   return manifest !== undefined;
 }
 
 async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {
   const [saved, nodes] = [path.join(root, savedDirectory), path.join(root, 'nodes')];
-  for (const left of [saved, nodes, `${nodes}.new`]) await toolboxFor(root).remove(left);
+  for (const left of [saved, nodes, `${nodes}.new`]) await removePath(left);
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
     await mkdir(saved, { mode: 0o700 });
@@ -121,7 +121,7 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
     // A new cluster in this directory must not mistake this snapshot for its initial state.
-    await toolboxFor(root).remove(saved);
+    await removePath(saved);
     throw err;
   }
   await writeFile(path.join(root, 'runtime'), 'containerd');
@@ -157,7 +157,7 @@ const unpackedBytesMax = (diskBytes: number, packedBytes: number): number =>
 async function unpackDisks(root: string, manifest: ClusterManifest, origin: string): Promise<void> {
   const { compression, diskBytes, machines: nodes, savedAt } = manifest;
   const [fresh, disks] = [path.join(root, 'nodes.new'), path.join(root, savedDirectory, 'disks')];
-  await toolboxFor(root).remove(fresh);
+  await removePath(fresh);
   await requireSpace(root, diskBytes);
   await mkdir(fresh);
   const bytesMax = unpackedBytesMax(diskBytes, (await stat(disks)).size);
@@ -186,7 +186,7 @@ async function unpackDisks(root: string, manifest: ClusterManifest, origin: stri
       await replaceFile(path.join(kubelet, savedAtFile), `${savedAt}\n`);
     }
   } catch (err) {
-    await toolboxFor(root).remove(fresh);
+    await removePath(fresh);
     throw err instanceof TarError ? damaged(origin, err.message) : err;
   }
 }

@@ -4,9 +4,9 @@ import path from 'node:path';
 import { importImages, type Alias } from '../drivers/namespaces/import-images.ts';
 import { imageName, layoutImages } from '../images/layout-index.ts';
 import { seedImages } from '../drivers/namespaces/seed-images.ts';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
 import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
 import { pathExists } from '../host/path-exists.ts';
+import { removePath } from '../host/removal.ts';
 
 /**
  * Maps the image names in a snapshot to the images that this release builds. The tags of the cluster's own components
@@ -60,13 +60,13 @@ export class RestoredImages {
     ];
     const [root, stamp] = [path.join(target, 'root'), path.join(target, 'digest')];
     if (existsSync(stamp) && (await readFile(stamp, 'utf8')) === digest) return root;
-    await toolboxFor(this.#directory).remove(fresh);
+    await removePath(fresh);
     await mkdir(fresh, { recursive: true });
     await seedImages(this.#base, path.join(fresh, 'root'), digest);
     const images = hasOwn ? { layout: path.join(this.#directory, 'images') } : {};
     await importImages(fresh, { ...images, aliases, onlyOwnPlatform: true });
     await writeFile(path.join(fresh, 'digest'), digest);
-    await toolboxFor(this.#directory).remove(target);
+    await removePath(target);
     await rename(fresh, target);
     return root;
   }

@@ -19,6 +19,7 @@ import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
 import { savedDirectory } from './open-cluster.ts';
 import { formatVersionFor, type Compression, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import { removePath } from '../host/removal.ts';
 
 export interface SnapshotPaths {
   /** The driver's directory, such as .coxswain/lab. */
@@ -73,7 +74,7 @@ export async function copyCluster(
   const kubernetesVersion = await versionOf();
   const folder = path.join(root, copyDirectory);
   const disks = path.join(folder, 'nodes');
-  await toolboxFor(root).remove(folder);
+  await removePath(folder);
   await mkdir(folder, { mode: 0o700 });
   const pausedMs = await progress.phase('disks copied (cluster paused)', async () =>
     reportFullDisk(root, copyDisks({ root, scripts }, disks)),

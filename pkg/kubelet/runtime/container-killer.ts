@@ -44,7 +44,7 @@ export interface KillRequest {
   readonly message?: string;
 }
 
-function graceSecondsOf({ pod, graceSeconds }: KillRequest, container: RuntimeContainer | undefined): number {
+export function graceSecondsOf({ pod, graceSeconds }: KillRequest, container: RuntimeContainer | undefined): number {
   const fromPod = pod?.metadata.deletionGracePeriodSeconds ?? pod?.spec.terminationGracePeriodSeconds;
   return Number(graceSeconds ?? fromPod ?? container?.annotations[podGraceAnnotation] ?? graceSecondsDefault);
 }

@@ -10,7 +10,7 @@ export interface ShutdownStep {
 }
 
 /** The lowest priority of system-cluster-critical and system-node-critical pods. */
-const criticalPriority = 2_000_000_000;
+export const criticalPriority = 2_000_000_000;
 
 export interface ShutdownFields {
   readonly shutdownGracePeriodMs: number;

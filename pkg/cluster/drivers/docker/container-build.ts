@@ -198,11 +198,12 @@ function streamOnlyFile(tar: NodeJS.ReadableStream): Promise<Readable> {
 export async function removeBuilds(
   docker: Pick<Docker, 'getContainer' | 'getImage' | 'getVolume'>,
   cacheDirectory: string,
+  { keepsBuilderImage = false } = {},
 ): Promise<void> {
   const name = buildName(cacheDirectory);
   await exists(docker.getContainer(name).remove({ force: true }));
   await exists(docker.getVolume(name).remove());
-  await exists(docker.getImage(builderImage).remove());
+  if (!keepsBuilderImage) await exists(docker.getImage(builderImage).remove());
 }
 
 /** Returns false if the engine responds with 404. */

@@ -4,18 +4,22 @@ import { errorMessage } from '../../../base/errors.ts';
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
+import type { DownOptions, ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
 import { apiPort, isControlPlane, defaultNodeSpecs, nodeSpecsOf, nodeImage, type NodeSpec } from '../../topology.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
 import { DockerNode } from './docker-node.ts';
-import { isConflict, connectEngine, engineFacts, type EngineFacts } from './engine.ts';
+import { isConflict, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
 import { nodeSetup } from './node-files.ts';
 import { buildPlace, ensureNodeImage, hasNodeImage, type BuildPlace } from './node-image.ts';
 import { PortForwarder } from './port-forwarder.ts';
+import { must } from '../../../base/assert.ts';
+import { engineFile } from '../../host/owned-files.ts';
+import { removePath } from '../../host/removal.ts';
+import { clusterLabel, connectClusterEngine, labelFilter, recordEngine, type ClusterEngine } from './cluster-engine.ts';
 
 export interface DockerDriverOptions {
   /** Identifies the cluster. Its containers have this path as a label. */
@@ -34,11 +38,13 @@ export interface DockerDriverOptions {
   readonly podNetworkCidr?: string | undefined;
 }
 
-const clusterLabel = 'io.coxswain.cluster';
 const portLabel = 'io.coxswain.port';
 const workersLabel = 'io.coxswain.workers';
 /** The cluster's settings as JSON. The containers of earlier releases lack it. */
 const settingsLabel = 'io.coxswain.settings';
+
+const earlierReleaseWarning =
+  'an earlier release created these nodes: create the cluster again for registry settings, --offline and ports at localhost';
 
 interface ContainerPlan {
   readonly settings: ClusterSettings;
@@ -53,7 +59,7 @@ const addressIn = (subnet: string, { ip }: Pick<NodeSpec, 'ip'>): string =>
 export class DockerDriver implements NodeDriver {
   readonly name = 'docker';
   readonly #options: DockerDriverOptions;
-  #engine: Docker | undefined;
+  #engine: ClusterEngine | undefined;
   /** The API port of the existing containers. Set when they are listed. */
   #port: number | undefined;
   /** The number of workers that was requested when the newest node was created. */
@@ -79,21 +85,29 @@ export class DockerDriver implements NodeDriver {
     return this.#hostPort === apiPort ? 'coxswain' : `coxswain-${this.#hostPort}`;
   }
 
+  get #label(): string {
+    return must(this.#engine, 'the engine is connected first').label;
+  }
+
   get #labels(): Readonly<Record<string, string>> {
-    return { [clusterLabel]: this.#options.stateDirectory };
+    return { [clusterLabel]: this.#label };
   }
 
   get #filters(): string {
-    return JSON.stringify({ label: [`${clusterLabel}=${this.#options.stateDirectory}`] });
+    return labelFilter(this.#label);
   }
 
   get #cacheDirectory(): string {
     return path.join(this.#options.stateDirectory, 'cache');
   }
 
-  async #docker(): Promise<Docker> {
-    this.#engine ??= (await connectEngine()).docker;
+  async #connect(): Promise<ClusterEngine> {
+    this.#engine ??= await connectClusterEngine(this.#options.stateDirectory, process.env);
     return this.#engine;
+  }
+
+  async #docker(): Promise<Docker> {
+    return (await this.#connect()).docker;
   }
 
   hostPorts(): readonly ForwardedPort[] {
@@ -132,12 +146,17 @@ export class DockerDriver implements NodeDriver {
     );
   }
 
-  async up(images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
+  async up(
+    images: string,
+    progress: (detail: string) => void,
+    shutDown = (): Promise<void> => this.halt(),
+  ): Promise<readonly ClusterNode[]> {
     const docker = await this.#docker();
     const existing = await this.nodes();
     const isEarlierRelease = existing.length > 0 && this.#created === undefined;
     const settings = this.#options.settings ?? this.#created ?? defaultSettings(process.env);
     checkSettings(settings, isEarlierRelease ? defaultSettings({}) : this.#created);
+    await recordEngine(this.#options.stateDirectory, await this.#connect());
     const engine = await engineFacts(docker);
     const parts = { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) };
     await ensureNodeImage(docker, parts, progress);
@@ -146,13 +165,10 @@ export class DockerDriver implements NodeDriver {
     const plan = { settings, engine, subnet };
     for (const spec of this.wanted)
       if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);
+    const warnings = isEarlierRelease ? [earlierReleaseWarning] : await this.#configure(plan, shutDown);
     const nodes = await this.nodes();
     const control = nodes.find(isControlPlane);
-    if (isEarlierRelease)
-      control?.warn(
-        'an earlier release created these nodes: create the cluster again for registry settings, --offline and ports at localhost',
-      );
-    else await this.#configure(nodes, plan);
+    control?.warn(...warnings);
     for (const node of nodes)
       if (!this.wanted.some(({ name }) => name === node.name))
         node.warn('the docker driver cannot remove workers; create the cluster again with fewer');
@@ -164,7 +180,12 @@ export class DockerDriver implements NodeDriver {
     return nodes;
   }
 
-  async #configure(nodes: readonly DockerNode[], { settings, engine, subnet }: ContainerPlan): Promise<void> {
+  /** Copies the settings into the nodes, after stopping them if they run with other ones. Returns warnings. */
+  async #configure(
+    { settings, engine, subnet }: ContainerPlan,
+    shutDown: () => Promise<void>,
+  ): Promise<readonly string[]> {
+    const nodes = await this.nodes();
     const control = nodes.find(isControlPlane);
     const { files, warnings } = await nodeSetup({
       network: settings.network,
@@ -174,8 +195,9 @@ export class DockerDriver implements NodeDriver {
       noProxy: [subnet, ...(this.#options.podNetworkCidr?.split(',') ?? [])],
       podNetworkCidr: this.#options.podNetworkCidr,
     });
-    control?.warn(...warnings);
+    if ((await Promise.all(nodes.map((node) => node.needsRestart(files)))).includes(true)) await shutDown();
     await Promise.all(nodes.map((node) => node.configure(files)));
+    return warnings;
   }
 
   async #create(docker: Docker, spec: NodeSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
@@ -234,17 +256,18 @@ export class DockerDriver implements NodeDriver {
     await this.#forwarder.cleanUp();
   }
 
-  async down({ purge }: { readonly purge: boolean }): Promise<void> {
+  async down({ purge, keepsSharedImages = false }: DownOptions): Promise<void> {
     const docker = await this.#docker();
     const rows = await docker.listContainers({ all: true, filters: this.#filters });
     await Promise.all(rows.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
     for (const { Id } of await docker.listNetworks({ filters: this.#filters })) await docker.getNetwork(Id).remove();
     await this.#forwarder.cleanUp();
-    if (!purge) return;
-    await docker
-      .getImage(nodeImage)
-      .remove({ force: true })
-      .catch(() => undefined);
-    await removeBuilds(docker, this.#cacheDirectory);
+    if (purge) await removeBuilds(docker, this.#cacheDirectory, { keepsBuilderImage: keepsSharedImages });
+    if (purge && !keepsSharedImages)
+      await docker
+        .getImage(nodeImage)
+        .remove({ force: true })
+        .catch(() => undefined);
+    await removePath(path.join(this.#options.stateDirectory, engineFile));
   }
 }

@@ -118,10 +118,14 @@ export class DockerNode implements ClusterNode {
     return this.mustExec(['cat', file]);
   }
 
-  /** Copies the host's settings into the node. Stops the node if it must reboot to apply them. */
-  async configure(files: readonly NodeFile[]): Promise<void> {
+  /** Whether the node is running with other settings than those in `files`. */
+  async needsRestart(files: readonly NodeFile[]): Promise<boolean> {
     const wanted = files.find(({ target }) => target === bootSettingsFile)?.content;
-    if (this.#isUp && (await this.exec(['cat', bootSettingsFile])).stdout !== wanted) await this.powerOff();
+    return this.#isUp && (await this.exec(['cat', bootSettingsFile])).stdout !== wanted;
+  }
+
+  /** Copies the host's settings into the node. */
+  async configure(files: readonly NodeFile[]): Promise<void> {
     await this.#container.putArchive(archiveOf(files), { path: '/' });
   }
 

@@ -5,6 +5,7 @@ import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
 import { invokingUser, type Environment } from '../../images/host-user.ts';
 import { ClusterError } from '../../cluster-error.ts';
+import { listDirectory } from '../namespaces/proc.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {
@@ -12,6 +13,8 @@ export interface EngineAddress {
   readonly url: string;
   /** The source of the address, such as `the Docker context "colima"`. */
   readonly origin: string;
+  /** The directory with ca.pem, cert.pem and key.pem. */
+  readonly tlsDirectory?: string | undefined;
   /** For dockerode. Empty for DOCKER_HOST, which dockerode reads by itself. */
   readonly options: DockerOptions;
 }
@@ -19,7 +22,7 @@ export interface EngineAddress {
 const contextFix = 'run "docker context ls", and choose a context with "docker context use NAME"';
 
 /** Returns undefined if the file does not exist. */
-function readJson<T>(file: string): T | undefined {
+export function readJson<T>(file: string, fix = 'fix the file, or set DOCKER_HOST'): T | undefined {
   try {
     return JSON.parse(
       readFileSync(file, 'utf8')
@@ -28,12 +31,7 @@ function readJson<T>(file: string): T | undefined {
     ) as T;
   } catch (cause) {
     if (errorCode(cause) === 'ENOENT') return undefined;
-    throw new ClusterError(
-      'bad-file',
-      `cannot read ${file}: ${errorMessage(cause)}`,
-      'fix the file, or set DOCKER_HOST',
-      { cause },
-    );
+    throw new ClusterError('bad-file', `cannot read ${file}: ${errorMessage(cause)}`, fix, { cause });
   }
 }
 
@@ -54,14 +52,43 @@ function optionsOf(url: string, env: Environment, tlsDirectory?: string): Docker
   return { protocol: isTls ? 'https' : 'http', host, port: port || (isTls ? 2376 : 2375), ...Object.fromEntries(pems) };
 }
 
+/** dockerode takes these from DOCKER_HOST and DOCKER_CERT_PATH unless they are given. */
+const withoutDefaults = {
+  protocol: 'http',
+  host: undefined,
+  port: undefined,
+  socketPath: undefined,
+  ca: undefined,
+  cert: undefined,
+  key: undefined,
+};
+
+/** Returns an address that does not depend on DOCKER_HOST. */
+export function addressOf(url: string, origin: string, env: Environment, tlsDirectory?: string): EngineAddress {
+  return {
+    url,
+    origin,
+    tlsDirectory,
+    options: { ...withoutDefaults, ...optionsOf(url, env, tlsDirectory) } as DockerOptions,
+  };
+}
+
+const configDirectoryOf = (env: Environment): string =>
+  env['DOCKER_CONFIG'] || path.join(invokingUser(env).home, '.docker');
+
+function contextUrl(directory: string): string | undefined {
+  return readJson<{ readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }>(
+    path.join(directory, 'meta.json'),
+  )?.Endpoints?.docker?.Host;
+}
+
 function contextAddress(name: string, configDirectory: string, env: Environment): EngineAddress {
   const id = createHash('sha256').update(name).digest('hex');
   const origin = `the Docker context "${name}"`;
-  const url = readJson<{ readonly Endpoints?: { readonly docker?: { readonly Host?: string } } }>(
-    path.join(configDirectory, 'contexts', 'meta', id, 'meta.json'),
-  )?.Endpoints?.docker?.Host;
+  const url = contextUrl(path.join(configDirectory, 'contexts', 'meta', id));
   if (url === undefined) throw new ClusterError('missing-program', `${origin} does not exist`, contextFix);
-  return { url, origin, options: optionsOf(url, env, path.join(configDirectory, 'contexts', 'tls', id, 'docker')) };
+  const tlsDirectory = path.join(configDirectory, 'contexts', 'tls', id, 'docker');
+  return { url, origin, tlsDirectory, options: optionsOf(url, env, tlsDirectory) };
 }
 
 function defaultSockets(env: Environment, home: string, platform: NodeJS.Platform): readonly string[] {
@@ -83,9 +110,10 @@ function defaultSockets(env: Environment, home: string, platform: NodeJS.Platfor
  * over the current context. Without any of them, Podman's CONTAINER_HOST or the default sockets of both engines apply.
  */
 export function engineAddresses(env: Environment, platform = process.platform): readonly EngineAddress[] {
-  if (env['DOCKER_HOST']) return [{ url: env['DOCKER_HOST'], origin: 'DOCKER_HOST', options: {} }];
+  if (env['DOCKER_HOST'])
+    return [{ url: env['DOCKER_HOST'], origin: 'DOCKER_HOST', tlsDirectory: env['DOCKER_CERT_PATH'], options: {} }];
   const { home } = invokingUser(env);
-  const configDirectory = env['DOCKER_CONFIG'] || path.join(home, '.docker');
+  const configDirectory = configDirectoryOf(env);
   const context =
     env['DOCKER_CONTEXT'] ||
     readJson<{ readonly currentContext?: string } | null>(path.join(configDirectory, 'config.json'))?.currentContext;
@@ -98,4 +126,14 @@ export function engineAddresses(env: Environment, platform = process.platform): 
     origin: 'the default',
     options: optionsOf(url, env),
   }));
+}
+
+/** Returns the sockets of the user's Docker contexts and, unless DOCKER_HOST is set, the default ones. */
+export function localEngineAddresses(env: Environment): readonly EngineAddress[] {
+  const contexts = path.join(configDirectoryOf(env), 'contexts', 'meta');
+  const urls = [
+    ...listDirectory(contexts).flatMap((id) => contextUrl(path.join(contexts, id)) ?? []),
+    ...(env['DOCKER_HOST'] ? [] : defaultSockets(env, invokingUser(env).home, process.platform)),
+  ];
+  return urls.filter((url) => /^(unix|npipe):/.test(url)).map((url) => addressOf(url, 'another local engine', env));
 }

@@ -62,18 +62,23 @@ export interface ConnectedEngine {
 /** Docker Desktop wakes its virtual machine for a request, which takes several seconds. */
 const pingMs = 20_000;
 
+/** Rejects unless an engine responds at the address. */
+export async function connectTo(address: EngineAddress): Promise<ConnectedEngine> {
+  // Loaded on demand: the other drivers start faster without it.
+  const { default: Engine } = await import('dockerode');
+  const docker = new Engine(address.options);
+  await (docker.ping as (options: object) => Promise<unknown>)({ abortSignal: AbortSignal.timeout(pingMs) });
+  return { docker, address };
+}
+
 /**
  * Connects to the engine that the docker command would use, or else to Podman. Throws ClusterError if none responds.
  */
 export async function connectEngine(env: Environment = process.env): Promise<ConnectedEngine> {
-  // Loaded on demand: the other drivers start faster without it.
-  const { default: Engine } = await import('dockerode');
   const failures: { readonly address: EngineAddress; readonly cause: unknown }[] = [];
   for (const address of engineAddresses(env))
     try {
-      const docker = new Engine(address.options);
-      await (docker.ping as (options: object) => Promise<unknown>)({ abortSignal: AbortSignal.timeout(pingMs) });
-      return { docker, address };
+      return await connectTo(address);
     } catch (cause) {
       failures.push({ address, cause });
     }

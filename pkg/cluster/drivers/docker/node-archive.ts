@@ -1,5 +1,5 @@
 import { existsSync, realpathSync } from 'node:fs';
-import { rename, rm, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { containerdConfig } from '../../config/containerd-config.ts';
@@ -16,6 +16,7 @@ import { currentRootfs } from '../../rootfs/rootfs.ts';
 import { nodeImage } from '../../topology.ts';
 import { ImageStore } from '../namespaces/image-store.ts';
 import { toolboxFor } from '../namespaces/toolbox.ts';
+import { removePath } from '../../host/removal.ts';
 
 export interface NodeArchiveBuild {
   readonly cacheDirectory: string;
@@ -110,7 +111,7 @@ async function containerdLayer(target: OciLayout, root: string, work: string): P
 export async function writeNodeArchive(build: NodeArchiveBuild, progress: (detail: string) => void): Promise<string> {
   const cache = path.resolve(build.cacheDirectory);
   const [work, archive] = [path.join(cache, '.build-node'), path.join(cache, 'node.tar')];
-  await rm(work, { recursive: true, force: true });
+  await removePath(work);
   try {
     const images = await withoutUserImages(build.layout, path.join(work, 'images'));
     const store = new ImageStore(path.join(cache, 'containerd'));
@@ -128,6 +129,6 @@ export async function writeNodeArchive(build: NodeArchiveBuild, progress: (detai
     await rename(path.join(work, 'node.tar'), archive);
     return archive;
   } finally {
-    await rm(work, { recursive: true, force: true });
+    await removePath(work);
   }
 }

@@ -10,6 +10,7 @@ import { poll } from './poll.ts';
 import { childPids, processState, signalProcess } from './proc.ts';
 import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { toolboxFor } from './toolbox.ts';
+import { removePath } from '../../host/removal.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;
 
@@ -98,7 +99,7 @@ export async function copyDisks(paths: Paths, target: string): Promise<number> {
     const cp = ['cp', '--archive', '--parents', '--sparse=always', '--reflink=auto', `--target-directory=${target}`];
     if ((await toolbox.run([...inNodes, 'xargs', '--null', `--arg-file=${listFile}`, ...cp])).code === 0) return true;
     // cp fails on the very deep trees that pods can create. tar copes with those, and reports any other problem.
-    await toolbox.remove(target);
+    await removePath(target);
     await toolbox.mustRun([...inNodes, 'tar', ...tarCreateFlags, `--file=${archive}`, '--null', '-T', listFile]);
     return false;
   });

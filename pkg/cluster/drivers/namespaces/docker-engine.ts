@@ -10,6 +10,7 @@ import { seedImages } from './seed-images.ts';
 import type { NodeService } from './services.ts';
 import { withTemporaryDaemon } from './temporary-daemon.ts';
 import { standardPath, toolboxFor } from './toolbox.ts';
+import { removePath } from '../../host/removal.ts';
 
 const registry = '192.168.1.1:5000';
 export const dockerCriSocket = 'unix:///run/cri-dockerd.sock';
@@ -50,7 +51,7 @@ export class DockerEngine {
     const { cache, deployDirectory, bin } = this.#options;
     const programs = path.join(cache, 'node-docker');
     if (!existsSync(programs)) {
-      await rm(`${programs}.new`, { recursive: true, force: true });
+      await removePath(`${programs}.new`);
       await addPackages('docker', `${programs}.new`, { cache, deployDirectory, progress });
       await rename(`${programs}.new`, programs);
     }
@@ -71,7 +72,7 @@ export class DockerEngine {
     const stamp = path.join(this.#store, 'digest');
     if (existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) return digest;
     progress('loading images into Docker');
-    await rm(this.#store, { recursive: true, force: true });
+    await removePath(this.#store);
     const fresh = path.join(this.#store, 'fresh');
     await mkdir(fresh, { recursive: true });
     const docker = ['docker', `--host=unix://${socket}`];

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { layoutHash } from '../../images/layout-index.ts';
 import { importImages } from './import-images.ts';
 import { isSeeded, seedImages } from './seed-images.ts';
-import { toolboxFor } from './toolbox.ts';
+import { removePath } from '../../host/removal.ts';
 
 /** containerd's metadata database, relative to its root. It is created with the first image. */
 const database = 'io.containerd.metadata.v1.bolt/meta.db';
@@ -31,15 +31,14 @@ export class ImageStore {
     if (existsSync(path.join(this.template, database)) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest)
       return digest;
     progress('unpacking images');
-    const toolbox = toolboxFor(this.#directory);
     const fresh = path.join(this.#directory, 'fresh');
-    await toolbox.remove(fresh);
+    await removePath(fresh);
     await importImages(fresh, { layout });
     // The stamp is removed first and written last, so an interrupted import leaves none.
     await rm(stamp, { force: true });
-    await toolbox.remove(this.template);
+    await removePath(this.template);
     await rename(path.join(fresh, 'root'), this.template);
-    await toolbox.remove(fresh);
+    await removePath(fresh);
     await writeFile(stamp, digest);
     return digest;
   }

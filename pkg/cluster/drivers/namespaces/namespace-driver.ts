@@ -6,13 +6,8 @@ import type { ClusterSettings, HostMount } from '../../config/cluster-settings.t
 import { ClusterError } from '../../cluster-error.ts';
 import { checkResult } from '../../host/run-command.ts';
 import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
-import {
-  claimDirectories,
-  isOwnKubeconfig,
-  kubectlCache,
-  removeEmpty,
-  removeOwnedFiles,
-} from '../../host/state-directory.ts';
+import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
+import { claimDirectories } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../rootfs/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
@@ -27,7 +22,6 @@ import { SandboxNetwork } from './sandbox-network.ts';
 import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { containerd, prepareBoot, startCommand } from './services.ts';
 import { startScript } from './start-script.ts';
-import { Toolbox } from './toolbox.ts';
 import { isRoot } from './user-namespace.ts';
 import { adminFile, saveQuickFlags, externalAdminFile, quickFlags, singleNodeService } from '../../quick/quick-node.ts';
 import { savedDirectory } from '../../snapshot/open-cluster.ts';
@@ -70,7 +64,6 @@ export class NamespaceDriver implements NodeDriver {
   readonly #options: NamespaceDriverOptions;
   readonly #paths: SandboxPaths;
   readonly #cache: string;
-  readonly #toolbox: Toolbox;
   readonly #images: ImageStore;
   readonly #docker: DockerEngine;
   readonly #network: SandboxNetwork;
@@ -83,7 +76,6 @@ export class NamespaceDriver implements NodeDriver {
     };
     const cache = path.join(options.stateDirectory, 'cache');
     this.#cache = cache;
-    this.#toolbox = new Toolbox(options.stateDirectory);
     this.#images = new ImageStore(path.join(cache, 'containerd'));
     this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
     this.#network = new SandboxNetwork({
@@ -162,11 +154,6 @@ export class NamespaceDriver implements NodeDriver {
     checkResult(command, await node.exec(command));
   }
 
-  /** Whether running nodes must restart to get the requested network settings. */
-  get lacksUplink(): boolean {
-    return this.#network.needsRestart;
-  }
-
   get isHalted(): boolean {
     return this.#sandboxPid === undefined && existsSync(this.#specsFile);
   }
@@ -229,9 +216,11 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   async remove(node: ClusterNode): Promise<void> {
+    const disk = path.join(this.#paths.root, 'nodes', node.name);
+    requireUnmounted(disk);
     await node.powerOff();
     await writeFile(this.#specsFile, JSON.stringify(this.#specs.filter(({ name }) => name !== node.name)));
-    await this.#toolbox.remove(path.join(this.#paths.root, 'nodes', node.name));
+    await removePath(disk);
   }
 
   /** Unpacks the images for the nodes' containerd. */
@@ -241,7 +230,11 @@ export class NamespaceDriver implements NodeDriver {
     await keepSharedCache(this.#cache);
   }
 
-  async up(images: string, progress: (detail: string) => void): Promise<readonly NamespaceNode[]> {
+  async up(
+    images: string,
+    progress: (detail: string) => void,
+    shutDown = (): Promise<void> => this.halt(),
+  ): Promise<readonly NamespaceNode[]> {
     this.#rejectUnsupported();
     const mounts = checkedMounts(this.#options.settings?.mounts ?? savedMounts(this.#paths.root), this.#paths);
     await claimDirectories(this.#options.stateDirectory, 'lab', 'bin', 'cache');
@@ -259,7 +252,8 @@ export class NamespaceDriver implements NodeDriver {
       : this.#images.prepareFor(this.#wantedSpecs.map(diskOf), images, progress));
     // Mounts and network settings are applied at boot, so a change restarts the nodes. Their disks are kept.
     const hasOtherMounts = JSON.stringify(mounts) !== JSON.stringify(savedMounts(this.#paths.root));
-    if (this.lacksUplink || hasOtherMounts || this.#needsNewerSandbox) await this.#powerOff();
+    const needsRestart = this.#network.needsRestart || hasOtherMounts || this.#needsNewerSandbox;
+    if (needsRestart && this.#sandboxPid !== undefined) await shutDown();
     if (this.#sandboxPid === undefined) await this.#startSandbox(images, mounts, progress);
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
@@ -316,11 +310,11 @@ export class NamespaceDriver implements NodeDriver {
     await rename(`${bundle}.new`, bundle);
     // The per-command bundles are next to the combined one, which may also come without them.
     const [built, programs] = [this.#options.bundle.replace(/\.cjs$/, ''), path.join(this.#paths.bin, 'programs')];
-    await rm(`${programs}.new`, { recursive: true, force: true });
+    await removePath(`${programs}.new`);
     await mkdir(`${programs}.new`);
     for (const name of existsSync(built) ? await readdir(built) : [])
       await linkOrCopy(path.join(built, name), path.join(`${programs}.new`, name));
-    await rm(programs, { recursive: true, force: true });
+    await removePath(programs);
     await rename(`${programs}.new`, programs);
     for (const name of ['coxswain', 'kubeadm', 'kubelet', 'etcdutl', 'etcdctl', 'crictl'])
       await replaceFile(path.join(this.#paths.bin, name), startScript(this.#paths.bin, name), { mode: 0o755 });
@@ -373,16 +367,11 @@ export class NamespaceDriver implements NodeDriver {
   }
 
   async down({ purge }: { readonly purge: boolean }): Promise<void> {
+    const [{ stateDirectory }, scope] = [this.#options, purge ? 'everything' : 'nodes'] as const;
+    await checkRemovable(stateDirectory, scope);
     await this.halt();
-    const { stateDirectory } = this.#options;
-    await removeOwnedFiles(stateDirectory, 'lab');
-    await rm(kubectlCache(stateDirectory), { recursive: true, force: true });
-    if (!purge) return;
-    await removeOwnedFiles(stateDirectory, 'bin');
-    await removeOwnedFiles(stateDirectory, 'cache');
-    const kubeconfig = path.join(stateDirectory, 'kubeconfig');
-    if (existsSync(kubeconfig) && isOwnKubeconfig(readFileSync(kubeconfig, 'utf8'))) await rm(kubeconfig);
-    await removeEmpty(stateDirectory);
+    await removeClusterFiles(stateDirectory, scope);
+    if (purge) await removeEmpty(stateDirectory);
   }
 
   /** Kills all processes of the cluster. Disks are kept. */

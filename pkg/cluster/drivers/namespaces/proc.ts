@@ -38,7 +38,7 @@ export function childPids(pid: number, proc = '/proc'): readonly number[] {
 }
 
 /** Sends a signal, unless the process has exited already. */
-export function signalProcess(pid: number, signal: NodeJS.Signals): void {
+export function signalProcess(pid: number, signal: NodeJS.Signals | number): void {
   try {
     process.kill(pid, signal);
   } catch (err) {

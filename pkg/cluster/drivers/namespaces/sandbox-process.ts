@@ -33,18 +33,31 @@ function isSameDirectory(a: string, b: string): boolean {
   }
 }
 
+/** Returns the arguments of an init script, or none if the process is not the PID 1 that runs it. */
+function initArguments(process: string, script: string): readonly string[] {
+  const args = readValue(path.join(process, 'cmdline')).split('\0');
+  const index = args.findIndex((arg) => arg.endsWith(`/${script}`));
+  return index >= 0 && args.includes('/usr/bin/tini-static') ? args.slice(index + 1) : [];
+}
+
 /** Recognizes the PID 1 of a sandbox, or of its node `name`, by its command line. This also works without cgroups. */
 function isInit(process: string, root: string, name?: string): boolean {
-  const args = readValue(path.join(process, 'cmdline')).split('\0');
-  const script = args.findIndex((arg) => arg.endsWith(name === undefined ? '/init-sandbox.sh' : '/init-node.sh'));
-  if (script < 0 || !args.includes('/usr/bin/tini-static')) return false;
-  return isSameDirectory(args[script + 1] ?? '', root) && (name === undefined || args[script + 2] === name);
+  const [directory, node] = initArguments(process, name === undefined ? 'init-sandbox.sh' : 'init-node.sh');
+  return directory !== undefined && isSameDirectory(directory, root) && (name === undefined || node === name);
 }
 
 /** Returns the name of the cgroup that the sandbox in this directory was last started with. */
 export function sandboxCgroup(root: string): string | undefined {
   const name = readValue(path.join(root, 'cgroup'));
-  return name.startsWith(sandboxCgroupPrefix) && !name.includes('/') ? name : undefined;
+  return name.startsWith(sandboxCgroupPrefix) && !name.includes('/') && !isCopy(root, name) ? name : undefined;
+}
+
+/** A copy of a running cluster's directory has the original's PID and cgroup, but must not touch its processes. */
+function isCopy(root: string, cgroup: string): boolean {
+  const [original] = initArguments(`/proc/${readValue(path.join(root, 'pid'))}`, 'init-sandbox.sh');
+  return (
+    original !== undefined && !isSameDirectory(original, root) && readValue(path.join(original, 'cgroup')) === cgroup
+  );
 }
 
 /**

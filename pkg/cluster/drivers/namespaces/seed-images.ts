@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { toolboxFor } from './toolbox.ts';
+import { removePath } from '../../host/removal.ts';
 
 /** These directories hold thousands of image files, and none of the runtime's databases. */
 const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
@@ -34,7 +35,7 @@ export async function seedImages(
   if (isSeeded(root)) return false;
   await rm(stamp, { force: true });
   const toolbox = toolboxFor(root);
-  await toolbox.remove(root);
+  await removePath(root);
   await mkdir(path.dirname(root), { recursive: true });
   await toolbox.mustRun(['cp', '-al', typeof template === 'string' ? template : await template(), root]);
   for (const file of await databases(root)) {

@@ -1,6 +1,5 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { removeTree } from '../../../base/file-tree.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../../node.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
@@ -29,6 +28,10 @@ export class Toolbox {
     return existsSync(link) ? realpathSync(link) : undefined;
   }
 
+  get hasTools(): boolean {
+    return this.#rootfs !== undefined;
+  }
+
   /** Returns the command for nsenter, in the caller's own namespaces. */
   nsenter(args: readonly string[]): Command {
     const rootfs = this.#rootfs;
@@ -47,7 +50,8 @@ export class Toolbox {
     const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'node/toolbox.sh'), rootfs, ...kept];
     const unshare = (flags: readonly string[]): Command => [
       ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
-      ...[...flags, '--mount', '--', ...script, ...command],
+      // When the host unmounts a disk, the copy of its mount must not keep it in use.
+      ...[...flags, '--mount', '--propagation=slave', '--', ...script, ...command],
     ];
     if (isRoot()) return unshare([]);
     const pid = sandboxPid(path.join(this.#stateDirectory, 'lab'));
@@ -75,16 +79,6 @@ export class Toolbox {
   /** Returns the command's output, and throws when it fails. */
   async mustRun(command: readonly string[], options: ToolOptions = {}): Promise<string> {
     return checkResult(command, await this.run(command, options), options.fix);
-  }
-
-  /** Removes a tree, including files that belong to the user's subordinate IDs. */
-  async remove(target: string): Promise<void> {
-    // rm is several times as fast. Without it, or without user namespaces, the user's own files can still be removed.
-    if (this.#rootfs !== undefined && lstatSync(target, { throwIfNoEntry: false })?.isDirectory() === true) {
-      const [program, ...args] = this.command(['rm', '-rf', '--one-file-system', '--', target]);
-      if ((await runCommand(program, args)).code === 0) return;
-    }
-    await removeTree(target);
   }
 }
 

@@ -1,13 +1,17 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../../node.ts';
+import type { ClusterNode, DownOptions, NodeDriver } from '../../node.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
+import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
+import { removeKubeconfig, removePath } from '../../host/removal.ts';
+import { apiPort, nodeSpecsOf } from '../../topology.ts';
+import { OwnedVms } from './owned-vms.ts';
 
 export interface VagrantDriverOptions {
   /** Where the SSH settings are kept. */
@@ -50,52 +54,85 @@ function rejectSettings({ network, mounts }: ClusterSettings): void {
 export class VagrantDriver implements NodeDriver {
   readonly name = 'vagrant';
   readonly #options: VagrantDriverOptions;
+  readonly #vms: OwnedVms;
   constructor(options: VagrantDriverOptions) {
     this.#options = options;
+    this.#vms = new OwnedVms(options.stateDirectory, options.directory);
   }
 
   get #env(): Readonly<Record<string, string>> {
     const { directory, workers, network, kubernetesVersion = '' } = this.#options;
     return {
       VAGRANT_CWD: directory,
-      WORKERS: String(workers),
+      // The Vagrantfile must define every VM that exists, even if fewer are wanted now.
+      WORKERS: String(Math.max(workers, ...this.#vms.known.map((name) => workerNumber(name) ?? 0))),
       NETWORK: network,
       COXSWAIN_KUBERNETES_VERSION: kubernetesVersion,
     };
   }
 
   get #sshConfig(): string {
-    return path.join(this.#options.stateDirectory, 'vagrant-ssh-config');
+    return path.join(this.#options.stateDirectory, sshConfigFile);
   }
 
   async up(_images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
     if (settings !== undefined) rejectSettings(settings);
+    const existing = this.#existing();
+    this.#rejectForeign(existing);
     progress('building the Debian package');
     const cache = path.join(stateDirectory, 'cache');
     const packages = path.join(path.dirname(bundle), 'package');
     await mustRun(path.join(deployDirectory, 'package', 'build-package.sh'), [cache, bundle, packages]);
-    await this.#vagrant(['up'], progress);
-    await mkdir(stateDirectory, { recursive: true });
+    await this.#vms.record(
+      existing,
+      nodeSpecsOf(1, this.#options.workers).map(({ name }) => name),
+    );
+    await this.#vagrant(['up'], progress).finally(() => this.#vms.record(this.#existing()));
     await writeFile(this.#sshConfig, await this.#vagrant(['ssh-config']), { mode: 0o600 });
     return this.nodes();
   }
 
+  /** The VMs in the Vagrant directory, whatever created them. */
+  #states(): ReturnType<typeof vagrantStates> {
+    const [args, env] = [['status', '--machine-readable'], { ...process.env, ...this.#env }];
+    const { stdout, stderr, status, error } = spawnSync('vagrant', args, { env, encoding: 'utf8' });
+    if (error !== undefined) throw missing(error);
+    if (status !== 0) throw vagrantFailure(args, stdout, stderr);
+    return vagrantStates(stdout);
+  }
+
+  #existing(): readonly string[] {
+    return this.#states().map(({ name }) => name);
+  }
+
+  #rejectForeign(existing: readonly string[]): void {
+    const own = this.#vms.select(existing);
+    const foreign = existing.filter((name) => !own.includes(name));
+    if (foreign.length > 0)
+      throw new ClusterError(
+        'boot-failed',
+        `the vagrant driver runs one cluster at a time, and these VMs belong to another: ${foreign.join(', ')}`,
+        `delete that cluster (see "coxswain list"), or run "vagrant destroy" in ${this.#options.directory} if you created them there`,
+      );
+  }
+
   nodes(): readonly VagrantNode[] {
     if (!existsSync(this.#sshConfig)) return [];
-    const env = { ...process.env, ...this.#env };
-    const { stdout, error } = spawnSync('vagrant', ['status', '--machine-readable'], { env, encoding: 'utf8' });
-    if (error !== undefined) throw missing(error);
-    return vagrantStates(stdout).map(({ name, state }) => {
-      const worker = /^w(\d+)-k8s$/.exec(name)?.[1];
-      return new VagrantNode({
-        name,
-        ip: `${this.#options.network}.${worker === undefined ? 10 : 100 + Number(worker)}`,
-        isUp: state === 'running',
-        sshConfig: this.#sshConfig,
-        vagrant: (args) => this.#vagrant(args),
+    const states = this.#states();
+    const own = this.#vms.select(states.map(({ name }) => name));
+    return states
+      .filter(({ name }) => own.includes(name))
+      .map(({ name, state }) => {
+        const worker = workerNumber(name);
+        return new VagrantNode({
+          name,
+          ip: `${this.#options.network}.${worker === undefined ? 10 : 100 + worker}`,
+          isUp: state === 'running',
+          sshConfig: this.#sshConfig,
+          vagrant: (args) => this.#vagrant(args),
+        });
       });
-    });
   }
 
   async #vagrant(args: readonly string[], onLine?: (line: string) => void): Promise<string> {
@@ -107,13 +144,27 @@ export class VagrantDriver implements NodeDriver {
     return result.stdout;
   }
 
-  async halt(): Promise<void> {
-    await this.#vagrant(['halt']);
+  /** Without the names of VMs, Vagrant would apply the command to all of them. */
+  async #runForOwnVms(...args: readonly string[]): Promise<void> {
+    const own = this.#vms.mayExist ? this.#vms.select(this.#existing()) : [];
+    if (own.length > 0) await this.#vagrant([...args, ...own]);
   }
 
-  async down(): Promise<void> {
-    await this.#vagrant(['destroy', '--force']);
+  halt({ force } = { force: false }): Promise<void> {
+    return this.#runForOwnVms('halt', ...(force ? ['--force'] : []));
   }
+
+  async down({ purge }: DownOptions): Promise<void> {
+    await this.#runForOwnVms('destroy', '--force');
+    const { stateDirectory, network } = this.#options;
+    if (purge && this.#vms.mayExist) await removeKubeconfig(stateDirectory, `https://${network}.10:${apiPort}`);
+    for (const name of [sshConfigFile, vmsFile]) await removePath(path.join(stateDirectory, name));
+  }
+}
+
+function workerNumber(name: string): number | undefined {
+  const digits = /^w(\d+)-k8s$/.exec(name)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 function missing(cause: unknown): ClusterError {

@@ -18,10 +18,14 @@ interface Reply {
 }
 
 /** The dependencies of the control server that are available once the API server is up. */
-export interface ControlCredentials {
+export interface ControlledNode {
   readonly identity: Pick<Identity, 'authority' | 'serving'>;
   /** Returns the kubeconfig with which a worker joins under this name. */
   readonly admitNode: (name: string) => Promise<string>;
+  /** Stops the kubelet, and keeps the other components running. */
+  readonly stopKubelet: () => void;
+  /** Writes the state file. Absent without --state. */
+  readonly keep?: (() => Promise<void>) | undefined;
 }
 
 /** The handlers that become available when the cluster is ready. */
@@ -30,12 +34,11 @@ export interface ControlHandlers {
   readonly images: Pick<ImageIndex, 'add'>;
   /** Pods and Services of the saved state that did not become ready again. */
   readonly notReady?: readonly string[];
-  /** Writes the state file. Absent without --state. */
-  readonly keep?: (() => Promise<void>) | undefined;
   /** Saves the cluster to files in a directory, which the caller removes. */
   readonly save: () => Promise<{ readonly folder: string; readonly files: readonly string[] }>;
 }
 
+const done: Reply = { status: 200, text: '' };
 const administrators = 'system:masters';
 
 function isAdministrator(request: IncomingMessage): boolean {
@@ -44,33 +47,34 @@ function isAdministrator(request: IncomingMessage): boolean {
 
 /**
  * The control API of a quick cluster. It requires an administrator's client certificate. Every request except the first
- * waits until the cluster is ready.
+ * three waits until the cluster is ready.
  *
  *     POST /nodes/NAME              returns the kubeconfig for a worker
+ *     POST /kept                    writes objects and keys to the --state file
+ *     DELETE /kubelet               stops the kubelet, before the node shuts down
  *     GET /ready                    returns the workloads that did not recover, one per line
  *     POST /snapshots               takes a snapshot and returns its name
  *     DELETE /snapshots/NAME        deletes a snapshot
  *     POST /snapshots/NAME/restore  restores a snapshot; "initial" is the state at startup
  *     GET /saved                    returns an archive of the whole cluster, for --from
- *     POST /kept                    writes objects and keys to the --state file
  *     POST /images                  imports a "docker save" archive and returns the image names
  */
 export class ControlServer implements Runnable {
   readonly name = 'control server';
   readonly #address: number | string;
-  readonly #credentials: ControlCredentials;
+  readonly #node: ControlledNode;
   readonly #ready: Promise<ControlHandlers>;
   /** Serializes saves, because each one pauses the pods. */
   #lastSave: Promise<unknown> = Promise.resolve();
   /** Listens on a port or on a Unix socket. */
-  constructor(address: number | string, credentials: ControlCredentials, ready: Promise<ControlHandlers>) {
+  constructor(address: number | string, node: ControlledNode, ready: Promise<ControlHandlers>) {
     this.#address = address;
-    this.#credentials = credentials;
+    this.#node = node;
     this.#ready = ready;
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const { authority, serving } = this.#credentials.identity;
+    const { authority, serving } = this.#node.identity;
     const server = createServer(
       {
         cert: serving.certPem,
@@ -127,18 +131,19 @@ export class ControlServer implements Runnable {
     if (!isAdministrator(request)) return { status: 403, text: `forbidden: requires the group ${administrators}` };
     const [, what, name = '', verb] = (request.url ?? '').split('/');
     const call = [request.method, what, name === '' ? '' : 'NAME', verb ?? ''].join(' ').trim();
-    if (call === 'POST nodes NAME') return { status: 201, text: await this.#credentials.admitNode(name) };
-    const { states, images, keep, notReady = [] } = await this.#ready;
+    const { admitNode, stopKubelet, keep } = this.#node;
+    if (call === 'POST nodes NAME') return { status: 201, text: await admitNode(name) };
+    if (call === 'POST kept' && keep !== undefined) return keep().then(() => done);
+    if (call === 'DELETE kubelet') {
+      stopKubelet();
+      return done;
+    }
+    const { states, images, notReady = [] } = await this.#ready;
     if (call === 'GET ready') return { status: 200, text: notReady.join('\n') };
     const unknownState = { status: 404, text: `snapshot ${name} not found` };
     if (call === 'POST snapshots') return { status: 201, text: states.take() };
-    if (call === 'POST snapshots NAME restore')
-      return (await states.restore(name)) ? { status: 200, text: '' } : unknownState;
-    if (call === 'DELETE snapshots NAME') return states.forget(name) ? { status: 200, text: '' } : unknownState;
-    if (call === 'POST kept' && keep !== undefined) {
-      await keep();
-      return { status: 200, text: '' };
-    }
+    if (call === 'POST snapshots NAME restore') return (await states.restore(name)) ? done : unknownState;
+    if (call === 'DELETE snapshots NAME') return states.forget(name) ? done : unknownState;
     if (call === 'POST images') {
       const { ok, text } = await images.add(request);
       return { status: ok ? 201 : 422, text };

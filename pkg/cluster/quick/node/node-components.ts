@@ -21,7 +21,9 @@ const kubeletConfig = '/var/lib/kubelet/config.yaml';
 type Main = (argv: readonly string[]) => Promise<void>;
 
 /** The entry points of the components. They get the same flags as when they run as separate processes. */
-export type ComponentMains = Readonly<Record<'kubelet' | 'proxy' | 'network' | 'dns' | 'cloud', Main>>;
+export interface ComponentMains extends Readonly<Record<'proxy' | 'network' | 'dns' | 'cloud', Main>> {
+  readonly kubelet: (argv: readonly string[], stopAlone?: AbortSignal) => Promise<void>;
+}
 
 export interface NodeSettings {
   readonly nodeName: string;
@@ -58,20 +60,24 @@ export function startNode(
   { nodeName: name, podNetworkCidr, extraArgs, kubernetesVersion }: NodeSettings,
   kubeconfigs: NodeKubeconfigs,
   mains: ComponentMains,
+  stopKubelet?: AbortSignal,
 ): readonly Promise<void>[] {
   const extra = (component: 'kubelet' | 'kube-proxy'): readonly string[] =>
     argsOf({ extraArgs }, component, name).map((arg) => `--${arg.name}=${arg.value}`);
   const client = (component: keyof NodeKubeconfigs): string => `--kubeconfig=${kubeconfigs[component]}`;
   return [
-    mains.kubelet([
-      `--config=${kubeletConfig}`,
-      ...rootlessKubeletFlags(nodeCapabilities()),
-      client('kubelet'),
-      `--hostname-override=${name}`,
-      `--node-ip=${nodeAddress()}`,
-      ...emulatedVersionFlags(kubernetesVersion),
-      ...extra('kubelet'),
-    ]),
+    mains.kubelet(
+      [
+        `--config=${kubeletConfig}`,
+        ...rootlessKubeletFlags(nodeCapabilities()),
+        client('kubelet'),
+        `--hostname-override=${name}`,
+        `--node-ip=${nodeAddress()}`,
+        ...emulatedVersionFlags(kubernetesVersion),
+        ...extra('kubelet'),
+      ],
+      stopKubelet,
+    ),
     mains.network([client('node-network'), `--node-name=${name}`, `--cluster-cidr=${podNetworkCidr}`]),
     mains.proxy([
       client('kube-proxy'),

@@ -125,43 +125,49 @@ export async function runFirstNode(
   // A pod that starts before its image is imported would back off. With --state, the images are already on disk.
   if (from !== stateFile) await disks;
   const reachability = new Reachability(defaultSettings(process.env).network, process.env);
+  const kubelet = new AbortController();
+  const stopKubelet = (): void => kubelet.abort(new Error('the node is shutting down'));
+  const keep = writer === undefined ? undefined : () => writer.write();
   const running = [
     runServices(
       [
         new LayoutRegistry(images.layout, '127.0.0.1', registryPort, {
           isReachable: (name) => reachability.check(name),
         }),
-        new ControlServer(options.controlAddress, { identity, admitNode }, ready),
+        new ControlServer(options.controlAddress, { identity, admitNode, stopKubelet, keep }, ready),
       ],
       signal,
     ),
     // The API server accepts writes already, and pods can take a minute to come back.
     ...(writer === undefined ? [] : [runServices([writer], signal)]),
-    ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains),
+    ...startNode(options, await splitKubeconfig(kubeadmPaths.kubeletConf), mains, kubelet.signal),
     mains.dns([`-conf=${corefilePath}`]),
   ];
-  await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
-  await (disks ?? images.start());
-  const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
-  client.close();
-  if (balancerAddresses !== undefined) {
-    await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
-    running.push(
-      mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
-    );
+  try {
+    await waitUntilUsable({ client, clock, nodeName, dnsReadyUrl }, signal);
+    await (disks ?? images.start());
+    const notReady = saved === undefined ? [] : await waitForExpected(client, saved.expected, target, signal);
+    client.close();
+    if (balancerAddresses !== undefined) {
+      await files.write(kubeadmPaths.controllerManagerConf, await kubeconfigOf('system:cloud-controller-manager'));
+      running.push(
+        mains.cloud([`--kubeconfig=${kubeadmPaths.controllerManagerConf}`, '--leader-elect=false', '--secure-port=0']),
+      );
+    }
+    const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
+    // Persist new keys and a new version now, so that they survive a power failure.
+    if (saved === undefined || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
+    markReady({
+      states,
+      images,
+      notReady,
+      save: () => saveNode({ ...parts, bootMs }),
+    });
+    // testcontainers waits for this line.
+    logger.info({ node: nodeName, address }, 'the cluster is ready');
+    await Promise.all(running);
+  } finally {
+    // The API server stops first, so that the file has every write that it has acknowledged.
+    if (signal.aborted && keep !== undefined) await controlPlane.stop().finally(keep);
   }
-  const states = new SnapshotStore({ controlPlane, processes: systemPodProcesses(), clock });
-  // Persist new keys and a new version now, so that they survive a power failure.
-  if (saved === undefined || versionOfSnapshot(saved.snapshot) !== kubernetesVersion) await writer?.write();
-  markReady({
-    states,
-    images,
-    notReady,
-    keep: writer === undefined ? undefined : () => writer.write(),
-    save: () => saveNode({ ...parts, bootMs }),
-  });
-  // testcontainers waits for this line.
-  logger.info({ node: nodeName, address }, 'the cluster is ready');
-  await Promise.all(running);
-  await writer?.write();
 }

@@ -1,0 +1,185 @@
+/**
+ * Every removal of a cluster's files goes through this module, which guarantees:
+ *
+ * - Only entries that have a name of owned-files.ts are removed. A subdirectory must also have a cluster's markers.
+ * - A symbolic link among those entries is removed, but never what it points to.
+ * - Nothing is removed while a file system is mounted on or below an entry. `rm --one-file-system` is not enough,
+ *   because it does not recognize a bind mount of the same file system.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
+import { readdir, readFile, rmdir } from 'node:fs/promises';
+import path from 'node:path';
+import { errorCode, errorMessage } from '../../base/errors.ts';
+import { removeTree, walkTree } from '../../base/file-tree.ts';
+import { shellQuote } from '../../base/persistent-shell.ts';
+import { ClusterError } from '../cluster-error.ts';
+import { toolboxFor, type Command } from '../drivers/namespaces/toolbox.ts';
+import { isWithin, mountPoints } from './mount-points.ts';
+import {
+  targetOfTemporary,
+  kubectlCacheDirectory,
+  ownedDirectories,
+  recordFile,
+  replacedFiles,
+  stoppingFile,
+  userCacheNames,
+  type DirectoryName,
+} from './owned-files.ts';
+import { runCommand } from './run-command.ts';
+import { isOwnKubeconfig, namesIn } from './state-directory.ts';
+
+/** Resolves the symbolic links of a path, except for its last component. Returns undefined if nothing is there. */
+function resolveEntry(target: string): string | undefined {
+  try {
+    const entry = path.join(realpathSync(path.dirname(target)), path.basename(target));
+    lstatSync(entry);
+    return entry;
+  } catch (err) {
+    if (['ENOENT', 'ENOTDIR'].includes(errorCode(err) ?? '')) return undefined;
+    throw err;
+  }
+}
+
+function mountedError(entry: string, mountPoint: string): ClusterError {
+  return new ClusterError(
+    'command-failed',
+    `cannot remove ${entry}: a file system is mounted at ${mountPoint}`,
+    `run "umount ${/^[\w./-]+$/.test(mountPoint) ? mountPoint : shellQuote(mountPoint)}", then run the command again`,
+  );
+}
+
+/** Throws if a file system is mounted on or below one of these paths. Call it before a change that cannot be undone. */
+export function requireUnmounted(...targets: readonly string[]): void {
+  const mounts = mountPoints();
+  for (const entry of targets.flatMap((target) => resolveEntry(target) ?? [])) {
+    const mounted = mounts.find((mount) => isWithin(mount.path, entry));
+    if (mounted !== undefined) throw mountedError(entry, mounted.path);
+  }
+}
+
+/** Hosts other than Linux have no list of mounts to read, and no bind mounts either. */
+async function requireOneDevice(entry: string): Promise<void> {
+  const { dev } = lstatSync(path.dirname(entry));
+  await walkTree(entry, {
+    enter: ({ stats, path: pathOf }) => {
+      if (stats.isDirectory() && stats.dev !== dev) throw mountedError(entry, pathOf().toString());
+    },
+  });
+}
+
+/** rm is several times as fast as Node.js. In the toolbox, it can also remove the files of the user's subordinate IDs. */
+function rmCommand(target: string, ...prefix: readonly string[]): Command {
+  return toolboxFor(target).command([...prefix, 'rm', '-rf', '--', resolveEntry(target) ?? target]);
+}
+
+/** Removes a file or a tree that the caller has created. */
+export async function removePath(target: string): Promise<void> {
+  const entry = resolveEntry(target);
+  if (entry === undefined) return;
+  requireUnmounted(entry);
+  if (process.platform !== 'linux') await requireOneDevice(entry);
+  else if (lstatSync(entry).isDirectory() && toolboxFor(target).hasTools) {
+    const [program, ...args] = rmCommand(target);
+    await runCommand(program, args);
+  }
+  // Without the toolbox, or without user namespaces, the user's own files are still there and can be removed.
+  await removeTree(entry).catch((cause: unknown) => {
+    const fix = `remove it with "sudo rm -r ${shellQuote(entry)}", then run the command again`;
+    throw new ClusterError('command-failed', `cannot remove ${entry}: ${errorMessage(cause)}`, fix, { cause });
+  });
+}
+
+/** Like `removePath`, in a process with a low priority that outlives this one. */
+export function removeInBackground(target: string): void {
+  requireUnmounted(target);
+  const [program, ...args] = rmCommand(target, 'nice', '-n', '19');
+  spawn(program, args, { detached: true, stdio: 'ignore' }).unref();
+}
+
+/** Like `removePath`, for signal handlers. */
+export function removePathSync(target: string): void {
+  requireUnmounted(target);
+  const [program, ...args] = rmCommand(target);
+  spawnSync(program, args);
+}
+
+/** Removes a directory only if it is empty. A mount point and a symbolic link stay. */
+export async function removeEmpty(directory: string): Promise<void> {
+  await rmdir(directory).catch((err: unknown) => {
+    if (!['ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'EBUSY'].includes(errorCode(err) ?? '')) throw err;
+  });
+}
+
+/** Whether a subdirectory is a symbolic link into the state directory of another cluster. */
+function isBorrowed(stateDirectory: string, name: DirectoryName): boolean {
+  const parent = path.dirname(realpathSync(path.join(stateDirectory, name)));
+  return parent !== realpathSync(stateDirectory) && existsSync(path.join(parent, recordFile));
+}
+
+/** Returns the cluster's entries in a subdirectory, in the order in which they must be removed. */
+async function ownedEntries(stateDirectory: string, name: DirectoryName): Promise<readonly string[]> {
+  const { names, markers } = ownedDirectories[name];
+  const present = await namesIn(path.join(stateDirectory, name));
+  if (!present.some((entry) => markers.test(entry)) || isBorrowed(stateDirectory, name)) return [];
+  // The root filesystem has the tools that remove the other entries. With the markers, a removal can be resumed.
+  const rank = (entry: string): number =>
+    markers.test(entry) ? 3 : Number(entry.startsWith('rootfs')) + Number(entry === 'rootfs');
+  return present
+    .filter((entry) => names.test(targetOfTemporary(entry) ?? entry))
+    .sort((a, b) => rank(a) - rank(b))
+    .map((entry) => path.join(stateDirectory, name, entry));
+}
+
+/** What to remove from a state directory: the nodes and their data, or also the images and the kubeconfig. */
+export type RemovalScope = 'nodes' | 'everything';
+
+const subdirectoriesOf = (scope: RemovalScope): readonly DirectoryName[] =>
+  scope === 'nodes' ? ['lab'] : ['lab', 'bin', 'cache'];
+
+async function clusterEntries(stateDirectory: string, scope: RemovalScope): Promise<readonly string[]> {
+  const isOwn = (entry: string): boolean =>
+    [stoppingFile, kubectlCacheDirectory].includes(entry) || replacedFiles.includes(targetOfTemporary(entry) ?? '');
+  const entries = (await namesIn(stateDirectory)).filter(isOwn).map((entry) => path.join(stateDirectory, entry));
+  for (const name of subdirectoriesOf(scope)) entries.push(...(await ownedEntries(stateDirectory, name)));
+  return entries;
+}
+
+/** Throws if `removeClusterFiles` would, so that a cluster that cannot be deleted keeps running. */
+export async function checkRemovable(stateDirectory: string, scope: RemovalScope): Promise<void> {
+  requireUnmounted(...(await clusterEntries(stateDirectory, scope)));
+}
+
+/** Removes the files of a cluster whose nodes no longer run, except for its lock and its records. */
+export async function removeClusterFiles(stateDirectory: string, scope: RemovalScope): Promise<void> {
+  const entries = await clusterEntries(stateDirectory, scope);
+  requireUnmounted(...entries);
+  for (const entry of entries) await removePath(entry);
+  for (const name of subdirectoriesOf(scope)) await removeEmpty(path.join(stateDirectory, name));
+  if (scope === 'everything') await removeKubeconfig(stateDirectory);
+}
+
+/** Removes the kubeconfig of a state directory, unless it is another cluster's. `server` is this cluster's URL. */
+export async function removeKubeconfig(stateDirectory: string, server?: string): Promise<void> {
+  const file = path.join(stateDirectory, 'kubeconfig');
+  const text = await readFile(file, 'utf8').catch(() => undefined);
+  if (text !== undefined && isOwnKubeconfig(text, server)) await removePath(file);
+}
+
+/**
+ * Empties the user's cache, and returns the names of the removed entries. Clusters keep hard links to the files that
+ * they need. A read-only installation unpacks itself into the cache; the one with `bundle` is kept unless
+ * `withInstallation` is set.
+ */
+export async function pruneCache(cache: string, bundle: string, withInstallation: boolean): Promise<readonly string[]> {
+  if (!existsSync(cache)) return [];
+  const directory = realpathSync(cache);
+  const isKept = (name: string): boolean =>
+    !withInstallation && (name === 'lock' || bundle.startsWith(path.join(directory, name, path.sep)));
+  const names = (await readdir(directory)).filter((name) => userCacheNames.test(name) && !isKept(name));
+  const entries = names.map((name) => path.join(directory, name));
+  requireUnmounted(...entries);
+  for (const entry of entries) await removePath(entry);
+  await removeEmpty(cache);
+  return names.filter((name) => name !== 'lock').sort();
+}

@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { errorMessage } from '../../base/errors.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { ClusterError } from '../cluster-error.ts';
+import { stoppingFile } from '../host/owned-files.ts';
+import type { ClusterNode } from '../node.ts';
+import { flushState, hasStateInMemory, isQuick } from '../quick/quick-cluster.ts';
+import { isControlPlane } from '../topology.ts';
+import { stopWorkloads } from './stop-workloads.ts';
+import { withinTime } from './within-time.ts';
+
+export interface ShutdownHost {
+  /** Prints a line for the user. */
+  readonly print: (line: string) => void;
+  /** Calls `listener` instead of exiting when the user presses Ctrl+C. Returns a function that removes it. */
+  readonly onInterrupt?: (listener: () => void) => () => void;
+}
+
+export interface ShutdownResult {
+  /** Whether the user has pressed Ctrl+C, and so does not want the command to continue. */
+  readonly isInterrupted: boolean;
+  /** Whether the nodes were powered off without waiting for their pods. */
+  readonly isForced: boolean;
+}
+
+/** How long a quick cluster may take to write its objects. */
+const flushMs = { graceful: 120_000, forced: 5_000 };
+/** npx and similar wrappers repeat the signal that the terminal has already sent. */
+const repeatedSignalMs = 100;
+
+/** Whether a command was killed during a shutdown, which leaves nodes that run without a kubelet. */
+export function isHalfStopped(stateDirectory: string): boolean {
+  return existsSync(path.join(stateDirectory, stoppingFile));
+}
+
+/**
+ * Stops the pods gracefully and then powers the nodes off. With `force`, or at the second Ctrl+C, it does not wait for
+ * the pods. Throws before it stops anything if a quick cluster cannot write its objects, unless it is forced.
+ */
+export async function shutDown(options: BringUpOptions, host: ShutdownHost, force = false): Promise<ShutdownResult> {
+  const { driver, progress, clock, stateDirectory } = options;
+  const marker = path.join(stateDirectory, stoppingFile);
+  const powerCut = new AbortController();
+  let interruptedMs: number | undefined;
+  const release = host.onInterrupt?.(() => {
+    if (interruptedMs === undefined) progress.note('The cluster is stopping. To power it off now, press Ctrl+C again.');
+    interruptedMs ??= clock.monotonicMs();
+    if (clock.monotonicMs() - interruptedMs > repeatedSignalMs) powerCut.abort(new Error('interrupted'));
+  });
+  const { signal } = powerCut;
+  try {
+    const nodes = (await driver.nodes()).filter(({ isUp }) => isUp);
+    await writeObjects(options, host, force, signal);
+    if (nodes.length > 0 && !force && !signal.aborted) {
+      await writeFile(marker, '');
+      await stopWorkloads(nodes, { ...options, print: host.print }, release && signal);
+      if (isQuick(options) && !signal.aborted) await stopQuickProcess(nodes, options, host, signal);
+    }
+    const isForced = force || signal.aborted;
+    await progress.phase('nodes stopped', () => driver.halt({ force: isForced }));
+    await rm(marker, { force: true });
+    return { isInterrupted: interruptedMs !== undefined, isForced };
+  } finally {
+    release?.();
+  }
+}
+
+/** Like `shutDown`, for a command that continues afterwards. Throws if the user has interrupted it. */
+export async function shutDownFirst(options: BringUpOptions, host: ShutdownHost): Promise<void> {
+  if ((await shutDown(options, host)).isInterrupted)
+    throw new ClusterError('not-up', 'interrupted; the cluster is stopped', 'run the command again');
+}
+
+/** Writes a quick cluster's objects first, so that they survive even if the user then cuts the power. */
+async function writeObjects(
+  options: BringUpOptions,
+  { print }: ShutdownHost,
+  force: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  if (!isQuick(options) || !(await hasStateInMemory(options))) return;
+  const limit = { clock: options.clock, limitMs: force ? flushMs.forced : flushMs.graceful, signal };
+  try {
+    await options.progress.phase('state written', () => withinTime(flushState(options), limit));
+  } catch (cause) {
+    const problem =
+      cause instanceof ClusterError ? cause.message : `the cluster cannot write its state: ${errorMessage(cause)}`;
+    if (force || signal.aborted) return print(`Warning: ${problem}`);
+    const fix = 'fix the cause and run the command again, or lose the latest changes with "coxswain stop --force"';
+    throw new ClusterError('command-failed', problem, fix, { cause });
+  }
+}
+
+/** When it is stopped, the process closes its API server and then writes the objects, so no acknowledged write is lost. */
+async function stopQuickProcess(
+  nodes: readonly ClusterNode[],
+  { clock }: BringUpOptions,
+  { print }: ShutdownHost,
+  signal: AbortSignal,
+): Promise<void> {
+  const control = nodes.find(isControlPlane);
+  if (control === undefined) return;
+  const stopped = control.exec(['systemctl', 'stop', 'single-node'], { detached: true });
+  await withinTime(stopped, { clock, limitMs: flushMs.graceful, signal }).catch((err: unknown) =>
+    print(`Warning: changes since the pods began to stop may be lost: ${errorMessage(err)}`),
+  );
+}
