@@ -25,7 +25,10 @@ make_cgroup "$cgroup"
 set_cpu_weight "$cgroup" "$weight"
 
 launch() {
-  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --mount-proc --propagation private)
+  # The sandbox has copies of the host's mounts, which must go when the host unmounts them. A node drops its copies.
+  local propagation=private
+  [ "${1##*/}" != init-sandbox.sh ] || propagation=slave
+  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --mount-proc --propagation "$propagation")
   local init=(/usr/bin/tini-static -- /bin/bash "$@")
   join_cgroup "$cgroup"
   is_unified || exec setsid unshare --cgroup "${flags[@]}" -- "${init[@]}"

@@ -32,6 +32,7 @@ import { childPids, isRunning, listDirectory, readValue, signalProcess } from '.
 import { bootProcesses, sandboxCgroup, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
 import { Toolbox } from './toolbox.ts';
 import { isInUserNamespace, isRoot } from './user-namespace.ts';
+import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 
@@ -110,6 +111,7 @@ export async function bootSandbox({ root, scripts }: Pick<SandboxPaths, 'root' |
   const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log: file('lab.log') };
   const pid = await waitForInit(boot);
   await waitDuringBoot(boot, () => existsSync(file('ready')));
+  await releaseHostMounts(root, pid, sandboxNeeds({ root, scripts }));
   await writeStateFile(file('pid'), `${pid}\n`);
 }
 

@@ -7,6 +7,7 @@ import { addToSandboxCgroup } from './cgroups.ts';
 import { readValue } from './proc.ts';
 import { sandboxCgroup } from './sandbox-process.ts';
 import { toolboxFor } from './toolbox.ts';
+import { releaseHostMounts } from './release-mounts.ts';
 
 /** The default Service, pod and node ranges. */
 const defaultClusterRanges = ['10.96.0.0/12', '172.16.0.0/16', '192.168.1.0/24'];
@@ -72,6 +73,7 @@ export async function startOutboundAccess(
         'run "coxswain doctor"',
       );
     child.unref();
+    if (child.pid !== undefined) await releaseHostMounts(root, child.pid, []);
   } catch (err) {
     child.kill();
     throw err;

@@ -1,0 +1,51 @@
+import { existsSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
+import { runCommand } from '../../host/run-command.ts';
+import { savedMounts } from './host-mounts.ts';
+import type { SandboxPaths } from './sandbox-process.ts';
+import { Toolbox } from './toolbox.ts';
+import { joinUserNamespaceFlags } from './user-namespace.ts';
+
+const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
+/** Where the toolbox has the host's root directory. */
+const hostRoot = '/.host';
+
+/**
+ * Returns what to unmount in a copy of the host's mounts so that it keeps no other file system in use than those of the
+ * `needed` paths. In a user namespace, only a whole tree that was mounted there can be unmounted, so it returns the
+ * topmost mount that is not needed.
+ */
+export function unneededMounts(mounts: readonly MountPoint[], needed: readonly string[]): readonly string[] {
+  const isNeeded = ({ path: point }: MountPoint): boolean =>
+    [...systemDirectories, ...needed].some((file) => isWithin(file, point) || isWithin(point, file));
+  const others = mounts.filter((mount) => !isNeeded(mount));
+  const rootDevice = mounts.find((mount) => mount.path === hostRoot)?.device;
+  const pinning = others.filter(({ isSlave, device }) => !isSlave && device !== rootDevice);
+  return others
+    .map((mount) => mount.path)
+    .filter((point) => pinning.some((mount) => isWithin(mount.path, point)))
+    .filter((point, _, all) => !all.some((above) => above !== point && isWithin(point, above)));
+}
+
+/**
+ * Keeps a long-running process of the toolbox from holding on to the host's other file systems, such as a removable
+ * disk. There is nothing to do where the host's mounts are shared, as under systemd: its unmounts reach the copies.
+ */
+export async function releaseHostMounts(root: string, pid: number, needed: readonly string[]): Promise<void> {
+  const points = unneededMounts(mountPoints(pid), needed);
+  if (points.length === 0) return;
+  const flags = [...joinUserNamespaceFlags(pid), `--mount=/proc/${pid}/ns/mnt`, '--'];
+  const umount = ['/usr/bin/umount', '--lazy', '--no-canonicalize', ...points];
+  const [program, ...args] = new Toolbox(path.dirname(root)).nsenter([...flags, ...umount]);
+  // A user namespace cannot unmount a file system that is below a needed directory.
+  await runCommand(program, args);
+}
+
+/** The host's paths that the sandbox needs, to boot nodes and to run the port forwarder. */
+export function sandboxNeeds({ root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>): readonly string[] {
+  const withTargets = (file: string): readonly string[] => (existsSync(file) ? [file, realpathSync(file)] : [file]);
+  const own = [root, path.join(root, '../bin'), path.join(root, '../cache'), path.join(scripts, '../..')];
+  const shared = savedMounts(root).flatMap(({ hostPath }) => withTargets(hostPath));
+  return [...own.flatMap(withTargets), process.execPath, ...shared, ...shared.map((file) => path.join(hostRoot, file))];
+}
