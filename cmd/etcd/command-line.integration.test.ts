@@ -5,6 +5,7 @@ import path from 'node:path';
 import { checkAccepted } from '../../pkg/base/accepted-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
+import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { gatherFlags } from './command-line.ts';
 import { etcdOptions } from './options.ts';
@@ -32,6 +33,12 @@ describe('flags', () => {
       'the flag --max-txn-ops counts, ETCD_MAX_TXN_OPS is ignored',
       'unrecognized environment variable ETCD_NOPE=x',
     ]);
+  });
+  test('may name the port 80, which the URL class drops, but must name a port', () => {
+    const { listenClientUrls } = configOf(['--listen-client-urls=http://[::1]:80']).config;
+    expect(listenClientUrls.map(urlAddress)).toEqual([{ host: '::1', port: 80 }]);
+    expect(grpcTarget('http://[::1]:80')).toBe('[::1]:80');
+    expect(() => configOf(['--listen-client-urls=http://[::1]'])).toThrow('is not http(s)://host:port');
   });
   test('may have a single dash, as in Go', () => {
     expect(configOf(['-bcrypt-cost', '5', '-pre-vote=false']).config).toMatchObject({

@@ -13,6 +13,7 @@ import type { RpcMember } from './rpc/member.ts';
 import { registerMetrics } from './rpc/metrics.ts';
 import { addClientServices } from './rpc/services.ts';
 import { clientMethods, createGateway } from './optional-services.ts';
+import { urlAddress } from './url-address.ts';
 
 /** Bytes by which a request on the wire may exceed --max-request-bytes, as in upstream. */
 const grpcOverheadBytes = 512 * 1024;
@@ -48,7 +49,7 @@ export async function openClientListeners(
   const probes = httpEndpoints(pages);
   const open = async (url: URL, withGrpc: boolean): Promise<ClientPort> => {
     const tls = url.protocol === 'https:' ? { tls: new ClientTls(config.clientTls, client.tlsRules) } : {};
-    const address = { host: url.hostname.replace(/^\[|\]$/g, ''), port: Number(url.port === '' ? 2379 : url.port) };
+    const address = urlAddress(url);
     const port = new ClientPort({
       address,
       ...tls,

@@ -117,7 +117,11 @@ function notNegative(options: Options, flag: string): number {
 function urls(options: Options, flag: string): URL[] {
   return options.list(flag).map((text) => {
     const url = URL.canParse(text) ? new URL(text) : undefined;
-    if (url === undefined || (url.protocol !== 'http:' && url.protocol !== 'https:') || url.port === '')
+    if (
+      url === undefined ||
+      (url.protocol !== 'http:' && url.protocol !== 'https:') ||
+      !/^[^/]*\/\/[^/]*:\d+(\/|$)/.test(text)
+    )
       throw new OptionError(`--${flag}: "${text}" is not http(s)://host:port`);
     return url;
   });

@@ -6,6 +6,7 @@ import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import type { FetchHash, PeerHash } from '../server/corruption.ts';
 import { numberOf } from '../server/wire-values.ts';
 import { codec } from '../wire/codec.ts';
+import { grpcTarget } from '../url-address.ts';
 
 const hashMethod: UnaryMethod<HashKVRequest, HashKVResponse> = {
   path: '/etcdserverpb.Maintenance/HashKV',
@@ -22,7 +23,7 @@ const responseMaxMs = 10_000;
 export function fetchPeerHash(credentialsFor: (url: string) => ChannelCredentials, clock: Clock): FetchHash {
   return async (member, revision): Promise<PeerHash> => {
     const url = must(member.peerUrls[0], 'a member has peer URLs');
-    const client = new Client(new URL(url).host, credentialsFor(url), {
+    const client = new Client(grpcTarget(url), credentialsFor(url), {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_retries': 0,
     });

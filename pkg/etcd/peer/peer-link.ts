@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { grpcTarget } from '../url-address.ts';
 import { Client, type ChannelCredentials } from '@grpc/grpc-js';
 import { Backoff } from '../../base/backoff.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
@@ -103,7 +104,7 @@ export class PeerLink {
   /** A client for gRPC calls, such as lease renewals. Undefined while the peer is not connected. */
   get client(): Client | undefined {
     if (!this.connected) return undefined;
-    this.#client ??= new Client(new URL(this.#url).host, this.#options.credentialsFor(this.#url), {
+    this.#client ??= new Client(grpcTarget(this.#url), this.#options.credentialsFor(this.#url), {
       'grpc.max_receive_message_length': peerMessageBytesMax,
       'grpc.max_send_message_length': peerMessageBytesMax,
       'grpc.enable_retries': 0,

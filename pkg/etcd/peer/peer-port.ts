@@ -17,6 +17,7 @@ import type { Logger } from '../../base/log.ts';
 import type { PeerCertRule } from '../cluster-config.ts';
 import type { TlsFiles } from '../config.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';
+import { urlAddress } from '../url-address.ts';
 import { peerGreeting } from '../wire/definitions.ts';
 import type { PeerStreams } from './peer-stream.ts';
 import { verifyingCredentials } from '../../pki/grpc-credentials.ts';
@@ -93,10 +94,10 @@ export class PeerPort {
     this.#renewLater(server);
   }
   listen(): Promise<void> {
-    const { hostname, port } = this.#options.url;
+    const { host, port } = urlAddress(this.#options.url);
     return new Promise((resolve, reject) => {
       this.#server.once('error', reject);
-      this.#server.listen(Number(port === '' ? 2380 : port), hostname.replace(/^\[|\]$/g, ''), () => resolve());
+      this.#server.listen(port, host, () => resolve());
     });
   }
   async close(): Promise<void> {
@@ -216,9 +217,9 @@ export function peerCredentials(url: string, files: TlsFiles): ChannelCredential
  * the socket.
  */
 export function dialPeer(url: string, files: TlsFiles): Socket {
-  const { protocol, hostname, port } = new URL(url);
-  const address = { host: hostname.replace(/^\[|\]$/g, ''), port: Number(port === '' ? 2380 : port) };
-  if (protocol !== 'https:') return dialPlain(address);
+  const parsed = new URL(url);
+  const address = urlAddress(parsed);
+  if (parsed.protocol !== 'https:') return dialPlain(address);
   return connectVerified({ ...address, secureContext: dialContext(files), ca: secureContext(files).ca });
 }
 

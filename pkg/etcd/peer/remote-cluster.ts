@@ -5,6 +5,7 @@ import type { MemberListRequest, MemberListResponse } from '../../generated/grpc
 import { callPeer, type UnaryMethod } from '../server/leader-forwarding.ts';
 import { JoinError, type RemoteCluster } from '../server/join.ts';
 import { codec } from '../wire/codec.ts';
+import { grpcTarget } from '../url-address.ts';
 
 const memberListMethod: UnaryMethod<MemberListRequest, MemberListResponse> = {
   path: '/etcdserverpb.Cluster/MemberList',
@@ -34,7 +35,7 @@ export async function fetchRemoteCluster({
 }: RemoteClusterOptions): Promise<RemoteCluster> {
   const failures: string[] = [];
   const requested = urls.map(async (url) => {
-    const client = new Client(new URL(url).host, credentialsFor(url), {
+    const client = new Client(grpcTarget(url), credentialsFor(url), {
       'grpc.use_local_subchannel_pool': 1,
       'grpc.enable_retries': 0,
     });

@@ -77,6 +77,8 @@ export class JwtTokens implements Tokens {
   verify(token: string): Caller | undefined {
     const [header, claims, signature, ...rest] = token.split('.');
     if (header === undefined || claims === undefined || signature === undefined || rest.length > 0) return undefined;
+    // Buffer skips the characters that are not base64.
+    if (!/^[\w-]+$/.test(signature)) return undefined;
     if (
       decodePart(header)?.alg !== this.#options.method ||
       !this.#isSigned(`${header}.${claims}`, Buffer.from(signature, 'base64url'))
