@@ -42,6 +42,20 @@ describe('--feature-gates', () => {
   const read = (version: '1.36' | '1.37', name: string, value: boolean): ReturnType<typeof readFeatures> =>
     readFeatures(new Map([[name, String(value)]]), version);
 
+  test.each([
+    ['True', true],
+    ['1', true],
+    ['T', true],
+    ['FALSE', false],
+    ['0', false],
+  ])('%s means %s, as in Go', (text, value) => {
+    expect(readFeatures(new Map([['HPAScaleToZero', text]])).features.enabled('HPAScaleToZero')).toBe(value);
+  });
+
+  test('AllBeta=false is reported to have no effect', () => {
+    expect(read('1.36', 'AllBeta', false).warnings).toEqual([expect.stringContaining('has no effect')]);
+  });
+
   test('defaults follow the version, and can be changed in both', () => {
     const all = [
       new Features('1.36'),

@@ -24,20 +24,22 @@ export function readFeatures(
     const name = key.replace(/^kube:/, '');
     const invalid = (reason: string): OptionError =>
       new OptionError(`invalid argument "${name}=${text}" for "--feature-gates" flag: ${reason}`);
-    if (text !== 'true' && text !== 'false')
+    if (!/^([01tTfF]|[tT]rue|TRUE|[fF]alse|FALSE)$/.test(text))
       throw invalid(
         `invalid value of ${name}=${text}, err: strconv.ParseBool: parsing ${JSON.stringify(text)}: invalid syntax`,
       );
-    const value = text === 'true';
+    const value = /^[1tT]/.test(text);
     if (name === 'AllAlpha' || name === 'AllBeta') {
       if (value) warnings.push(`--feature-gates=${name}=true has no effect: turn on each gate by name`);
+      else if (name === 'AllBeta')
+        warnings.push('--feature-gates=AllBeta=false has no effect: turn off each gate by name');
       continue;
     }
     const state = gateStateIn((isSwitchable(name) ? switchableGates[name] : fixedGates.get(name)) ?? {}, version);
     if (state === undefined) throw invalid(`unrecognized feature gate: ${name}`);
     if (isOnByDefault(state) === value) continue;
     if (state === 'ga' || state === 'lockedOff')
-      throw invalid(`cannot set feature gate ${name} to ${text}, feature is locked to ${!value}`);
+      throw invalid(`cannot set feature gate ${name} to ${value}, feature is locked to ${!value}`);
     if (isSwitchable(name)) overrides[name] = value;
     else warnings.push(`--feature-gates=${name}=${text} has no effect: this server is built with ${name}=${!value}`);
   }
