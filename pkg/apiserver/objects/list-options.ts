@@ -18,7 +18,7 @@ export interface ListQuery {
 export function readListQuery(query: URLSearchParams, watch: boolean): ListQuery {
   const limit = queryInt(query, 'limit');
   const timeoutSeconds = queryInt(query, 'timeoutSeconds');
-  const options: ListQuery = {
+  const given: ListQuery = {
     limit: limit !== undefined && limit > 0 ? limit : undefined,
     continueToken: query.get('continue') ?? '',
     resourceVersion: query.get('resourceVersion') ?? '',
@@ -27,9 +27,18 @@ export function readListQuery(query: URLSearchParams, watch: boolean): ListQuery
     bookmarks: queryBool(query, 'allowWatchBookmarks'),
     initialEvents: query.has('sendInitialEvents') ? queryBool(query, 'sendInitialEvents') : undefined,
   };
+  const options = watch ? withWatchDefaults(given) : given;
   const errors = watch ? watchErrors(options) : listErrors(options);
   if (errors.length > 0) throw invalidOptions('ListOptions', errors);
   return options;
+}
+
+/** A watch without a version, or with 0, starts with the existing objects, exactly as with sendInitialEvents=true. */
+function withWatchDefaults(query: ListQuery): ListQuery {
+  const { initialEvents, match, resourceVersion } = query;
+  return initialEvents === undefined && match === '' && (resourceVersion === '' || resourceVersion === '0')
+    ? { ...query, initialEvents: true, match: 'NotOlderThan' }
+    : query;
 }
 
 function forbidden(field: string, detail: string): FieldError {
@@ -64,23 +73,19 @@ function listErrors({ match, resourceVersion, continueToken, initialEvents }: Li
 
 function watchErrors({ match, initialEvents, continueToken }: ListQuery): readonly FieldError[] {
   const errors: FieldError[] = [];
-  if (initialEvents === undefined) {
-    if (match !== '')
-      errors.push(
-        forbidden(
-          'resourceVersionMatch',
-          'resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided',
-        ),
-      );
-    if (continueToken !== '')
-      errors.push(forbidden('resourceVersionMatch', 'resourceVersionMatch is forbidden when continue is provided'));
-    return errors;
-  }
-  if (match !== 'NotOlderThan')
+  if (initialEvents !== undefined && match !== 'NotOlderThan')
     errors.push(
       forbidden('resourceVersionMatch', 'sendInitialEvents requires setting resourceVersionMatch to NotOlderThan'),
     );
-  if (match !== '' && match !== 'NotOlderThan') errors.push(unsupportedMatch(match, '"NotOlderThan"'));
+  if (match === '') return errors;
+  if (initialEvents === undefined)
+    errors.push(
+      forbidden(
+        'resourceVersionMatch',
+        'resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided',
+      ),
+    );
+  if (match !== 'NotOlderThan') errors.push(unsupportedMatch(match, '"NotOlderThan"'));
   if (continueToken !== '')
     errors.push(forbidden('resourceVersionMatch', 'resourceVersionMatch is forbidden when continue is provided'));
   return errors;
@@ -105,11 +110,18 @@ export function parseWatchVersion(text: string): number | undefined {
 /** Resource versions are unsigned 64-bit numbers. */
 const versionMax = 2n ** 64n - 1n;
 
+/** The first test spares BigInt a long string, which would block the event loop. */
+const exceedsUint64 = (digits: string): boolean => Number(digits) > 2 ** 64 || BigInt(digits) > versionMax;
+
+/** Returns the message of Go's parser for a string that is not a resource version. */
+export function uint64Problem(text: string): string | undefined {
+  const problem = !/^\d+$/.test(text) ? 'invalid syntax' : exceedsUint64(text) ? 'value out of range' : undefined;
+  return problem === undefined ? undefined : `strconv.ParseUint: parsing ${JSON.stringify(text)}: ${problem}`;
+}
+
 function versionProblem(text: string): string | undefined {
-  const problem = !/^\d+$/.test(text) ? 'invalid syntax' : BigInt(text) > versionMax ? 'value out of range' : undefined;
-  return problem === undefined
-    ? undefined
-    : `resourceVersion: Invalid value: ${JSON.stringify(text)}: strconv.ParseUint: parsing ${JSON.stringify(text)}: ${problem}`;
+  const problem = uint64Problem(text);
+  return problem === undefined ? undefined : `resourceVersion: Invalid value: ${JSON.stringify(text)}: ${problem}`;
 }
 
 /** The position where a paginated list continues. `revision` -1: the current state. */
@@ -142,8 +154,13 @@ export function decodeContinue(token: string, namespaced: boolean, namespace: st
     throw badRequest(
       'invalid continue token: continue key is not valid: encoded start key empty (version meta.k8s.io/v1)',
     );
-  if (start.includes('..'))
-    throw badRequest(`invalid continue token: continue key is not valid: ${JSON.stringify(start)}`);
+  // A name can contain two dots, so only a whole segment is rejected.
+  if (/(^|\/)\.\.?(\/|$)|\/\/|.\/$/.test(start))
+    throw badRequest(`invalid continue token: continue key is not valid: ${start}`);
+  if (!Number.isSafeInteger(rv))
+    throw badRequest(
+      `invalid continue token: continue key is not valid: json: cannot unmarshal number ${rv} into Go struct field continueToken.rv of type int64`,
+    );
   const text = start.endsWith('\0') ? start.slice(0, -1) : start;
   const slash = text.indexOf('/');
   if (!namespaced) return { revision: rv, after: { namespace: '', name: text } };

@@ -232,6 +232,7 @@ export class EtcdStorage implements Storage {
         namespace: options.namespace ?? '',
         field: options.field,
         bookmarks: options.bookmarks ?? false,
+        onOpen: options.onOpen,
         after: first ? undefined : fromRevision,
         initialEventsEnd: initialEvents,
       },

@@ -27,7 +27,7 @@ describe('MemoryStorage', () => {
     expect(clock.pendingTimers).toBe(0);
   });
 
-  test('a watcher that does not read gets compacted after its queued events', async () => {
+  test('a watcher that does not read ends without an error after its queued events', async () => {
     const storage = new MemoryStorage({ limits: { historyEventsMax: 100, watcherEventsMax: 3 } });
     const events = storage
       .watch(contractPods, { fromRevision: 1, signal: new AbortController().signal })
@@ -37,11 +37,7 @@ describe('MemoryStorage', () => {
       await storage.create(contractPods, { namespace: 'a', name: `x${i}` }, contractPod('a', `x${i}`));
     await first;
     let seen = 1;
-    await expect(
-      (async () => {
-        for (; (await events.next()).done !== true; ) seen++;
-      })(),
-    ).rejects.toMatchObject({ code: 'compacted' });
+    while ((await events.next()).done !== true) seen++;
     expect(seen).toBeLessThan(6);
   });
 

@@ -163,6 +163,7 @@ export class MemoryStorage implements Storage {
         namespace: options.namespace ?? '',
         field: options.field,
         bookmarks: options.bookmarks ?? false,
+        onOpen: options.onOpen,
         after: first ? undefined : fromRevision,
         initialEventsEnd: initialEvents,
       },

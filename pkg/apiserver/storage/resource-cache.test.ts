@@ -15,6 +15,18 @@ const object = (value: number): JsonObject => ({ kind: 'Pod', apiVersion: 'v1', 
 const summary = (items: readonly Stored[]): string[] => items.map((item) => `${keyText(item.key)}@${item.revision}`);
 
 describe('ResourceCache', () => {
+  test('a watch that falls behind ends without an error, and only between two revisions', async () => {
+    const cache = new ResourceCache({ historyEventsMax: 100, historyBytesMax: 1e6, watcherEventsMax: 2 });
+    cache.reset([], 10);
+    const options = { namespace: '', bookmarks: false, after: 10, initialEventsEnd: false };
+    const watch = cache.watch(options, new AbortController().signal);
+    for (const revision of [11, 12])
+      cache.apply(names.map((name) => ({ key: keyOf(name), object: object(0), revision })));
+    const seen: Stored[] = [];
+    for await (const event of watch) if (event.type !== 'BOOKMARK') seen.push(event.stored);
+    expect(summary(seen)).toEqual(names.map((name) => `${name}@11`));
+  });
+
   test('a list by field equals a filtered list, at every revision and in every namespace', () => {
     const of = ({ object: { spec } }: Stored) => String((spec as JsonObject)['value']);
     const change = fc.record({ name: fc.constantFrom(...names), value: fc.constantFrom(0, 1, undefined) });

@@ -13,6 +13,7 @@ import {
   type Stored,
   type StorageEvent,
   type WatchedField,
+  type WatchOptions,
 } from './storage.ts';
 import { StoredObject } from './stored-object.ts';
 import { WatcherSet } from './watcher-set.ts';
@@ -30,7 +31,7 @@ export interface CacheLimits {
    * that follows it must still find its revision. Default: 1.
    */
   readonly historyGrowthMax?: number;
-  /** Events that may be queued for one watcher; one more ends its watch. */
+  /** Events that may be queued for one watcher. The next revision ends its watch, and the client resumes it. */
   readonly watcherEventsMax: number;
 }
 
@@ -57,6 +58,7 @@ export interface CacheWatch {
   readonly namespace: string;
   readonly field?: WatchedField | undefined;
   readonly bookmarks: boolean;
+  readonly onOpen?: WatchOptions['onOpen'];
   /** Send events after this revision; undefined: send the existing objects first. */
   readonly after: number | undefined;
   /** Send a bookmark after the existing objects. */
@@ -69,6 +71,8 @@ interface Watcher {
   readonly bookmarks: boolean;
   readonly after: number;
   readonly channel: Channel<StorageEvent>;
+  /** The revision of the last change that was queued. */
+  queued: number;
   /** Ends the watch after the queued events. */
   readonly end: (error?: Error) => void;
 }
@@ -171,17 +175,14 @@ export class ResourceCache {
       (watcher.namespace !== '' && watcher.namespace !== event.stored.key.namespace)
     )
       return;
-    this.#push(watcher, event);
+    // A client resumes after the revision of its last event, so a watch must not end between the changes of one revision.
+    if (this.#isFull(watcher) && event.stored.revision > watcher.queued) watcher.end();
+    else watcher.channel.push(event);
+    watcher.queued = event.stored.revision;
   }
 
-  #push(watcher: Watcher, event: StorageEvent): void {
-    if (watcher.channel.push(event)) return;
-    watcher.end(
-      new StorageError(
-        'compacted',
-        `too old resource version: the watch fell ${this.#limits.watcherEventsMax} events behind`,
-      ),
-    );
+  #isFull({ channel }: Watcher): boolean {
+    return channel.length >= this.#limits.watcherEventsMax;
   }
 
   /** Advances the revision without a change of this resource. */
@@ -227,10 +228,10 @@ export class ResourceCache {
     return past === undefined ? undefined : listPage(this.#index, past, options, revision);
   }
 
-  /** Streams changes until the signal aborts. The iterator throws `compacted` when the watcher falls too far behind. */
+  /** Streams changes until the signal aborts, or until the watcher falls too far behind. */
   watch(options: CacheWatch, signal: AbortSignal): AsyncIterableIterator<StorageEvent, undefined> {
     const first = this.#firstEvents(options)[Symbol.iterator]();
-    const channel = new Channel<StorageEvent>(this.#limits.watcherEventsMax, this.#schedule);
+    const channel = new Channel<StorageEvent>(Infinity, this.#schedule);
     const { namespace, field, bookmarks, after = this.#revision } = options;
     const end = (error?: Error): void => {
       signal.removeEventListener('abort', stop);
@@ -238,8 +239,9 @@ export class ResourceCache {
       channel.close(error);
     };
     const stop = (): void => end();
-    const watcher: Watcher = { namespace, field, bookmarks, after, channel, end };
+    const watcher: Watcher = { namespace, field, bookmarks, after, channel, queued: after, end };
     this.#watchers.add(watcher);
+    options.onOpen?.(() => this.#sendBookmark(watcher));
     const changes = channel[Symbol.asyncIterator]();
     signal.addEventListener('abort', stop, { once: true });
     if (signal.aborted) stop();
@@ -275,14 +277,15 @@ export class ResourceCache {
     return namespace === '' ? missed : missed.filter((event) => event.stored.key.namespace === namespace);
   }
 
-  /**
-   * Sends a bookmark to every watcher that requested bookmarks. A watcher with a full queue gets none: it is behind
-   * anyway.
-   */
+  /** Sends a bookmark to every watcher that requested bookmarks. */
   sendBookmarks(): void {
-    const bookmark: StorageEvent = { type: 'BOOKMARK', revision: this.#revision, initialEventsEnd: false };
-    for (const watcher of this.#watchers)
-      if (watcher.bookmarks && this.#revision > watcher.after) watcher.channel.push(bookmark);
+    for (const watcher of this.#watchers) this.#sendBookmark(watcher);
+  }
+
+  /** A watcher with a full queue gets none: it is behind anyway. */
+  #sendBookmark(watcher: Watcher): void {
+    if (watcher.bookmarks && this.#revision > watcher.after && !this.#isFull(watcher))
+      watcher.channel.push({ type: 'BOOKMARK', revision: this.#revision, initialEventsEnd: false });
   }
 
   /** Drops the history up to `revision`. */

@@ -108,6 +108,8 @@ export interface WatchOptions {
    */
   readonly initialEvents?: boolean;
   readonly bookmarks?: boolean;
+  /** Receives a function that queues a bookmark in addition to the periodic ones. */
+  readonly onOpen?: ((sendBookmark: () => void) => void) | undefined;
   readonly signal: AbortSignal;
 }
 

@@ -4,7 +4,14 @@ import { watchFrame } from '../../api/codec/frames.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { linkSignal, onAbort } from '../../base/signals.ts';
-import { columnDefinitions, partialMetadata, readIncludeObject, table, tableRows } from '../responses/table.ts';
+import {
+  columnDefinitions,
+  partialMetadata,
+  readIncludeObject,
+  table,
+  tableRows,
+  type IncludeObject,
+} from '../responses/table.ts';
 import { envelopeOf, objectJson } from '../responses/list-bytes.ts';
 import { SharedFrames } from '../responses/shared-frames.ts';
 import { apiErrorOf, statusOf } from '../contracts/status.ts';
@@ -21,6 +28,8 @@ type ObjectEvent = Exclude<StorageEvent, { readonly type: 'BOOKMARK' }>;
 type EventType = ObjectEvent['type'];
 
 const shared = new SharedFrames(64 * 1024, 4 * 1024 * 1024);
+/** A watch gets a bookmark this long before its timeout, so that the client resumes from a recent revision. */
+const lastBookmarkLeadMs = 2000;
 
 /**
  * Handles GET of a collection with `watch`: streams events until the timeout, until the client disconnects, or until an
@@ -30,14 +39,22 @@ export async function watch(target: Target): Promise<ApiResponse> {
   const { served, server, exchange } = target;
   const query = readListQuery(exchange.info.query, true);
   const selection = onlyNamed(readSelection(served, exchange.info.query), exchange.info.parts[1], exchange.info.query);
+  const writer = new EventWriter(target, selection, query.bookmarks);
   const options = await watchOptions(target, query);
   const isWatchList = query.initialEvents === true && query.bookmarks;
   const sink = await openSink(target, isWatchList && server.table.features.enabled('WatchListCompression'));
   const link = linkSignal(exchange.cancellation.signal);
-  const timer = server.clock.after(timeoutMs(target, query), () =>
-    link.abort(new Error('the watch has reached its timeout')),
-  );
-  const writer = new EventWriter(target, selection);
+  let sendBookmark: (() => void) | undefined;
+  const limitMs = timeoutMs(target, query);
+  const leadMs = query.bookmarks && limitMs > lastBookmarkLeadMs ? lastBookmarkLeadMs : 0;
+  const expire = (): void => link.abort(new Error('the watch has reached its timeout'));
+  let timer = server.clock.after(limitMs - leadMs, () => {
+    if (leadMs === 0) expire();
+    else {
+      sendBookmark?.();
+      timer = server.clock.after(leadMs, expire);
+    }
+  });
   // A variable of the loop would keep the last frame in memory until the next event.
   const send = (event: StorageEvent): Promise<void> | undefined => {
     const frame = writer.frame(event);
@@ -49,6 +66,7 @@ export async function watch(target: Target): Promise<ApiResponse> {
     for await (const event of server.storage.watch(storageOf(target), {
       ...options,
       field: selection.field,
+      onOpen: (send) => (sendBookmark = send),
       signal: link.signal,
     })) {
       const drained = send(event);
@@ -81,14 +99,11 @@ function onlyNamed(selection: Selection, name: string | undefined, query: URLSea
 
 /** Without timeoutSeconds watches end after a random time, so that their clients do not all reconnect at once. */
 function timeoutMs({ server }: Target, { timeoutSeconds }: ListQuery): number {
-  if (timeoutSeconds !== undefined && timeoutSeconds > 0) return timeoutSeconds * 1000;
+  if (timeoutSeconds !== undefined && timeoutSeconds !== 0) return Math.max(0, timeoutSeconds * 1000);
   return server.minRequestTimeoutMs * (1 + server.random.next());
 }
 
-/**
- * Without a version, and with 0, a watch starts with the existing objects, unless the client sets
- * sendInitialEvents=false.
- */
+/** With sendInitialEvents=false, a watch without a version, or with 0, starts at the current revision. */
 async function watchOptions(target: Target, query: ListQuery): Promise<Omit<WatchOptions, 'signal'>> {
   const version = parseWatchVersion(query.resourceVersion);
   const initialEvents = query.initialEvents === true;
@@ -110,20 +125,31 @@ async function watchOptions(target: Target, query: ListQuery): Promise<Omit<Watc
 class EventWriter {
   readonly #target: Target;
   readonly #selection: Selection;
+  readonly #bookmarks: boolean;
+  readonly #includeObject: IncludeObject;
+  /** Watchers with the same form get the same bytes for an event. */
+  readonly #form: string;
   #columnsSent = false;
-  constructor(target: Target, selection: Selection) {
+  /** Throws 400 for invalid Table options. */
+  constructor(target: Target, selection: Selection, bookmarks: boolean) {
+    const { representation, served, exchange } = target;
+    const { format, transform } = representation;
     this.#target = target;
     this.#selection = selection;
+    this.#bookmarks = bookmarks;
+    this.#includeObject = transform?.kind === 'Table' ? readIncludeObject(exchange.info.query) : 'Metadata';
+    this.#form = [format, transform?.kind, transform?.version, served.apiVersion].join('|');
   }
 
   frame(event: StorageEvent): Buffer | undefined {
     if (event.type === 'BOOKMARK') return this.#bookmark(event);
     const type = this.#typeFor(event);
     if (type === undefined) return undefined;
-    const { representation, served } = this.#target;
-    if (representation.transform?.kind === 'Table') return this.#encode(type, this.#table(event));
-    const form = `${type}|${representation.format}|${representation.transform?.kind ?? ''}|${served.apiVersion}`;
-    return shared.frame(event, form, () => this.#make(type, event));
+    if (this.#target.representation.transform?.kind !== 'Table')
+      return shared.frame(event, `${type}|${this.#form}`, () => this.#make(type, event));
+    const { object, revision } = shownState(type, event);
+    const convert = (one: JsonObject): JsonObject => toServed(this.#target.served, one);
+    return this.#encode(type, this.#table(object, revision, this.#includeObject, convert));
   }
 
   /** An object that starts to match the selectors is reported as ADDED, one that stops matching as DELETED. */
@@ -156,46 +182,34 @@ class EventWriter {
   }
 
   /** Only the first event contains the column definitions. */
-  #table(event: ObjectEvent): JsonObject {
-    const { served, server, exchange, representation } = this.#target;
+  #table(
+    object: JsonObject,
+    revision: number,
+    includeObject: IncludeObject,
+    convert: (object: JsonObject) => JsonObject,
+  ): JsonObject {
+    const { served, server, representation } = this.#target;
     const version = representation.transform?.version ?? 'v1';
-    const { object } = shownState(event.type, event);
-    const rows = tableRows(
-      served,
-      [object],
-      { version, includeObject: readIncludeObject(exchange.info.query), nowMs: server.clock.nowMs() },
-      (one) => toServed(served, one),
-    );
+    const rows = tableRows(served, [object], { version, includeObject, nowMs: server.clock.nowMs() }, convert);
     const columns = this.#columnsSent ? null : columnDefinitions(served);
     this.#columnsSent = true;
-    return table(version, { resourceVersion: String(event.stored.revision) }, columns, rows);
+    return table(version, { resourceVersion: String(revision) }, columns, rows);
   }
 
   #bookmark(event: Extract<StorageEvent, { readonly type: 'BOOKMARK' }>): Buffer | undefined {
-    const { exchange, served, representation } = this.#target;
-    if (!wantsBookmarks(exchange.info.query)) return undefined;
+    if (!this.#bookmarks) return undefined;
     const metadata: JsonObject = {
       resourceVersion: String(event.revision),
       ...(event.initialEventsEnd ? { annotations: { 'k8s.io/initial-events-end': 'true' } } : {}),
     };
-    const { transform } = representation;
+    const { transform } = this.#target.representation;
     if (transform?.kind === 'Table') {
-      const columns = this.#columnsSent ? null : columnDefinitions(served);
-      this.#columnsSent = true;
+      // Only the row's object can carry the annotation.
+      const included = event.initialEventsEnd && this.#includeObject === 'None' ? 'Metadata' : this.#includeObject;
       const empty = { ...emptyObject(this.#target), metadata };
-      const rows = tableRows(
-        served,
-        [empty],
-        {
-          version: transform.version,
-          includeObject: readIncludeObject(exchange.info.query),
-          nowMs: this.#target.server.clock.nowMs(),
-        },
-        (one) => one,
-      );
       return this.#encode(
         'BOOKMARK',
-        table(transform.version, { resourceVersion: String(event.revision) }, columns, rows),
+        this.#table(empty, event.revision, included, (one) => one),
       );
     }
     const object =
@@ -224,11 +238,6 @@ const frameEnd = Buffer.from('}\n');
 /** Returns an object of the watched kind with nothing but required fields, for a bookmark. */
 function emptyObject({ served }: Target): JsonObject {
   return served.schema.canonical({ kind: served.kind, apiVersion: served.apiVersion });
-}
-
-function wantsBookmarks(query: URLSearchParams): boolean {
-  const requested = query.get('allowWatchBookmarks');
-  return requested !== null && requested.toLowerCase() !== 'false' && requested !== '0';
 }
 
 /** An object that stops matching is sent in its last matching state, with the revision of the change. */

@@ -29,7 +29,7 @@ export function staleStorage(storage: Storage, info: RequestInfo, revision: numb
     async *watch(resource, options) {
       const { items } = await list(resource, { namespace: options.namespace ?? '', match: 'any' });
       for (const stored of items) yield { type: 'ADDED', stored };
-      yield* storage.watch(resource, { ...options, fromRevision: revision });
+      yield* storage.watch(resource, { ...options, fromRevision: revision, initialEvents: false });
     },
   });
 }

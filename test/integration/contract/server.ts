@@ -19,6 +19,8 @@ export interface ServerOptions {
   readonly flags?: readonly string[];
   /** The etcd binary. Undefined selects Coxswain's. */
   readonly etcdProgram?: string;
+  /** Another kube-apiserver binary, for comparison. */
+  readonly apiserverProgram?: string | undefined;
   /** Runs controllers and scheduler too, in the process of the API server. */
   readonly allInOne?: boolean;
   /** Fills etcd before the API server starts. */
@@ -62,7 +64,7 @@ export class ContractServer {
     await this.#controlPlane.start();
   }
 
-  #make({ flags = [], etcdProgram, prepareStore, allInOne = false }: ServerOptions): ControlPlane {
+  #make({ flags = [], etcdProgram, apiserverProgram, prepareStore, allInOne = false }: ServerOptions): ControlPlane {
     const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = this.#ports;
     return new ControlPlane({
       dir: this.#directory,
@@ -71,6 +73,7 @@ export class ContractServer {
       clock,
       ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
       etcdProgram,
+      ...(apiserverProgram === undefined ? {} : { apiserverProgram }),
       apiserverFlags: flags,
       apiOnly: true,
       oneProcess: allInOne,

@@ -1,3 +1,4 @@
+import { on, once } from 'node:events';
 import {
   connect,
   constants,
@@ -5,6 +6,7 @@ import {
   type ClientHttp2Stream,
   type IncomingHttpHeaders,
 } from 'node:http2';
+import { WebSocket } from 'ws';
 import { decodeObject, encodeObject } from '../../../pkg/api/codec/codec.ts';
 import { decodeWatchEvent, splitFrames } from '../../../pkg/api/codec/frames.ts';
 import { readJson } from '../../../pkg/api/decode/json-text.ts';
@@ -54,7 +56,11 @@ export class WireClient {
   readonly encoding: Encoding;
   readonly #session: ClientHttp2Session;
   readonly #token: string;
+  readonly #port: number;
+  readonly #ca: Buffer;
   constructor({ port, ca, token, encoding }: WireClientOptions) {
+    this.#port = port;
+    this.#ca = ca;
     this.encoding = encoding;
     this.#token = token;
     this.#session = connect(`https://127.0.0.1:${port}`, { ca, servername: 'kubernetes' });
@@ -135,7 +141,23 @@ export class WireClient {
         `the watch ${path} was answered with ${String(headers[':status'])}: ${Buffer.concat(chunks).toString()}`,
       );
     }
-    return new WatchStream(stream, String(headers['content-type']));
+    const type = String(headers['content-type']);
+    const events = type === `${protobufType};stream=watch` ? protobufEvents(stream) : jsonEvents(stream);
+    return new WatchStream(events, type, () => stream.close(constants.NGHTTP2_CANCEL));
+  }
+
+  /** Starts a watch over a WebSocket, on a connection of its own. */
+  async watchWebSocket(path: string, accept: string): Promise<WatchStream> {
+    const origin = `https://127.0.0.1:${this.#port}`;
+    const headers = { authorization: `Bearer ${this.#token}`, accept };
+    const socket = new WebSocket(`${origin}${path}`, { ca: this.#ca, headers, origin });
+    const messages = on(socket, 'message', { close: ['close'] }) as AsyncIterable<[Buffer, boolean]>;
+    await once(socket, 'open');
+    async function* events(): AsyncGenerator<WatchEvent> {
+      for await (const [data, isBinary] of messages)
+        yield isBinary ? decodeWatchEvent(data) : (readJson(data.toString()) as unknown as WatchEvent);
+    }
+    return new WatchStream(events(), accept, () => socket.terminate());
   }
 
   close(): void {
@@ -146,12 +168,12 @@ export class WireClient {
 /** An open watch. */
 export class WatchStream {
   readonly contentType: string;
-  readonly #stream: ClientHttp2Stream;
+  readonly close: () => void;
   readonly #events: AsyncIterator<WatchEvent>;
-  constructor(stream: ClientHttp2Stream, contentType: string) {
-    this.#stream = stream;
+  constructor(events: AsyncIterator<WatchEvent>, contentType: string, close: () => void) {
+    this.#events = events;
     this.contentType = contentType;
-    this.#events = contentType === `${protobufType};stream=watch` ? protobufEvents(stream) : jsonEvents(stream);
+    this.close = close;
   }
 
   /** Returns the next event; undefined when the server has closed the watch. */
@@ -169,10 +191,6 @@ export class WatchStream {
       events.push(event);
       if (isLast(event)) return events;
     }
-  }
-
-  close(): void {
-    this.#stream.close(constants.NGHTTP2_CANCEL);
   }
 }
 
