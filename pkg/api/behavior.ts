@@ -95,8 +95,11 @@ export interface KindBehavior<T extends JsonObject = JsonObject> {
    * Returns the grace period for a DELETE that specifies none; undefined if this kind is always deleted immediately.
    */
   readonly gracePeriodSeconds?: (object: T) => number | bigint | undefined;
-  /** The propagation policy for a DELETE that specifies none. */
-  readonly defaultPropagation?: 'Background' | 'Orphan' | 'Foreground';
+  /**
+   * The propagation policy for a DELETE that specifies none. `Unsupported` ignores every policy, because the garbage
+   * collector does not watch the kind and would never remove its finalizer.
+   */
+  readonly defaultPropagation?: 'Background' | 'Orphan' | 'Unsupported';
 }
 
 /**

@@ -1,3 +1,5 @@
+import { parseTime } from './meta/time.ts';
+
 /**
  * Labels that the API server and the controller manager use to track legacy Secret-based tokens. Dates are UTC days:
  * 2026-01-31.
@@ -16,6 +18,5 @@ export function dateOf(timeMs: number): string {
 
 /** Returns the start of the day; undefined if the string is not a date. */
 export function parseDay(text: string | undefined): number | undefined {
-  const timeMs = /^\d{4}-\d{2}-\d{2}$/.test(text ?? '') ? Date.parse(`${text ?? ''}T00:00:00Z`) : Number.NaN;
-  return Number.isNaN(timeMs) ? undefined : timeMs;
+  return parseTime(`${text ?? ''}T00:00:00Z`);
 }

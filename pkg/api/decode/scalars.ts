@@ -4,6 +4,7 @@ import { canonicalQuantity, QuantityError } from '../quantity.ts';
 import { quoteAsGo } from '../text.ts';
 import { DecodeError } from './errors.ts';
 import { RawNumber } from './raw-number.ts';
+import { daysIn } from '../meta/time.ts';
 
 /** Returns the name of a JSON type in upstream's type errors. */
 export function jsonKind(value: unknown): string {
@@ -63,17 +64,9 @@ export function readTime(text: string, micro: boolean): string {
   const ms = zone === 'Z' ? 0 : Date.parse(`${local}${zone}`);
   if (Number.isNaN(ms)) throw timeError(text, micro);
   const seconds = zone === 'Z' ? local : new Date(ms).toISOString().slice(0, 19);
+  // The zone can move the year beyond four digits, which no client could read back.
+  if (!/^\d/.test(seconds)) throw new DecodeError('value', `parsing time ${quoteAsGo(text)}: year out of range`);
   return micro ? `${seconds}.${fraction}Z` : `${seconds}Z`;
-}
-
-function daysIn(year: number, month: number): number {
-  return month === 2
-    ? (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0
-      ? 29
-      : 28
-    : [4, 6, 9, 11].includes(month)
-      ? 30
-      : 31;
 }
 
 interface TimeParts {

@@ -13,10 +13,22 @@ export function formatMicroTime(ms: number): string {
   return `${new Date(ms).toISOString().slice(0, 23)}000Z`;
 }
 
-/** Returns milliseconds since the epoch; undefined for an absent or unreadable time. */
+const rfc3339 = /^\d{4}-\d\d-\d\dT(?!24)\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:\d\d)$/;
+
+export function daysIn(year: number, month: number): number {
+  if (month === 2) return (year % 4 === 0 && year % 100 !== 0) || year % 400 === 0 ? 29 : 28;
+  return [4, 6, 9, 11].includes(month) ? 30 : 31;
+}
+
+/**
+ * Returns milliseconds since the epoch; undefined for an absent time, or one that is not RFC 3339. `Date.parse` alone
+ * would accept `January 1, 2099`, February 30, and a time without a zone, which it reads as local time.
+ */
 export function parseTime(text: string | undefined): number | undefined {
-  if (text === undefined || text === '') return undefined;
-  const ms = Date.parse(text);
+  if (text === undefined || !rfc3339.test(text)) return undefined;
+  const day = Number(text.slice(8, 10));
+  if (day > 28 && day > daysIn(Number(text.slice(0, 4)), Number(text.slice(5, 7)))) return undefined;
+  const ms = Date.parse(text.replace(',', '.'));
   return Number.isNaN(ms) ? undefined : ms;
 }
 

@@ -4,6 +4,7 @@ import type { Storage } from '../storage/storage.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 import { sameSecret } from './token-file.ts';
+import { parseTime } from '../../api/meta/time.ts';
 
 const tokenShape = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 const secretType = 'bootstrap.kubernetes.io/token';
@@ -44,14 +45,16 @@ export class BootstrapTokenAuthenticator implements TokenAuthenticator {
 function isValid(object: JsonObject, id: string, secret: string, nowMs: number): boolean {
   if (at(object, 'metadata', 'deletionTimestamp') !== undefined || object['type'] !== secretType) return false;
   if (!sameSecret(text(object, 'token-secret') ?? '', secret) || text(object, 'token-id') !== id) return false;
-  const expiration = text(object, 'expiration');
-  if (expiration !== undefined && !(Date.parse(expiration) > nowMs)) return false;
+  const expiration = text(object, 'expiration') ?? '';
+  // An unparsable expiration counts as expired.
+  if (expiration !== '' && (parseTime(expiration) ?? nowMs) <= nowMs) return false;
   return text(object, 'usage-bootstrap-authentication') === 'true';
 }
 
 /** Returns undefined when a group does not begin with system:bootstrappers: the whole token is invalid then. */
 function extraGroups(object: JsonObject): readonly string[] | undefined {
-  const groups = (text(object, 'auth-extra-groups') ?? '').split(',').filter((group) => group !== '');
+  const list = text(object, 'auth-extra-groups') ?? '';
+  const groups = list === '' ? [] : list.split(',');
   return groups.every((group) => extraGroupShape.test(group)) ? [...new Set(groups)].sort() : undefined;
 }
 

@@ -10,7 +10,10 @@ const curves: Readonly<Record<string, string>> = { ES256: 'P-256', ES384: 'P-384
 /** Reports whether the key signed the token (a compact JWS). The key's `use` and `alg` are ignored. */
 export function hasSigned(key: PublishedKey, token: string, algorithm: string): boolean {
   const end = token.lastIndexOf('.');
-  const signature = Buffer.from(token.slice(end + 1), 'base64url');
+  const encoded = token.slice(end + 1);
+  // Buffer skips the characters that are not base64.
+  if (!/^[\w-]+=*$/.test(encoded)) return false;
+  const signature = Buffer.from(encoded, 'base64url');
   const family = algorithm.slice(0, 2);
   if (key.kty !== (family === 'ES' ? 'EC' : 'RSA')) return false;
   if (family === 'ES' && key.crv !== curves[algorithm]) return false;

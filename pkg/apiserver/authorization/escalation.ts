@@ -57,14 +57,13 @@ export class EscalationGuard implements AdmissionPlugin {
     return object;
   }
 
-  async #checkRole({ user, resource, namespace, object, oldObject }: WriteAttributes): Promise<void> {
+  async #checkRole({ user, resource, namespace, pathName = '', object, oldObject }: WriteAttributes): Promise<void> {
     const name = nameOf(object);
-    // A create request has no role name in its path.
-    if (await this.#allowed(user, 'escalate', resource, namespace, oldObject === undefined ? '' : name)) return;
+    if (await this.#allowed(user, 'escalate', resource, namespace, pathName)) return;
     const rejection = this.#escalation(user, resource, namespace, parseRules(object));
     if (rejection !== undefined) throw forbiddenRequest(resourceName(group, resource), name, rejection);
     if (
-      [object, oldObject].some((role) => isJsonObject(role?.['aggregationRule'])) &&
+      [object, oldObject].some((role) => role !== undefined && isAggregated(role)) &&
       this.#escalation(user, resource, namespace, everything) !== undefined
     ) {
       throw forbiddenRequest(
@@ -114,6 +113,11 @@ export class EscalationGuard implements AdmissionPlugin {
     });
     return decision.allowed === true;
   }
+}
+
+function isAggregated(role: JsonObject): boolean {
+  const selectors = at(role, 'aggregationRule', 'clusterRoleSelectors');
+  return Array.isArray(selectors) && selectors.length > 0;
 }
 
 function nameOf(object: JsonObject): string {

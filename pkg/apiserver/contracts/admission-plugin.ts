@@ -14,6 +14,8 @@ export interface AdmissionAttributes {
   readonly subresource: string;
   readonly namespace: string;
   readonly name: string;
+  /** The name in the request's path. A POST has none, but a PUT or an apply that creates the object has. */
+  readonly pathName?: string;
   readonly object?: JsonObject;
   readonly oldObject?: JsonObject;
   readonly options?: JsonObject;

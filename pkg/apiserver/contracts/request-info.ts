@@ -71,6 +71,8 @@ function isMalformedPath(url: string): boolean {
 
 /** Ignores parameters that cannot be decoded or contain a semicolon, as Go's library does. */
 function queryOf(text: string): URLSearchParams {
+  // URLSearchParams would drop a leading question mark, which is part of the first name.
+  if (text.startsWith('?')) return queryOf(`&${text}`);
   if (!text.includes(';') && !malformedEscape.test(text)) return new URLSearchParams(text);
   return new URLSearchParams(
     text

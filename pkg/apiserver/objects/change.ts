@@ -20,6 +20,7 @@ import {
 } from './creation.ts';
 import { authorizeCreation } from './extra-authorization.ts';
 import type { Reservation } from './kind-hooks.ts';
+import { uint64Problem } from './list-options.ts';
 import { carryMeta, finalizersOf, metaText, setMeta } from '../contracts/object-meta.ts';
 import { attributesOf } from '../contracts/request-attributes.ts';
 import {
@@ -172,7 +173,12 @@ async function changeAttempt(
   const old = current.object;
   const rules = change.rules ?? objectRules(served);
   const wanted = withoutRepeatedOwners(exchange, await change.compute(current), options.kind === 'PatchOptions');
-  const about = { name: target.name, dryRun: options.dryRun, oldObject: old, options: optionsObject(options) };
+  const about = {
+    name: target.name,
+    dryRun: options.dryRun,
+    oldObject: old,
+    options: optionsObject('UpdateOptions', options),
+  };
   const owned = await inSlices(
     exchange,
     defaultAndTrack(target, wanted, old, options, change.hasManagedFields === true),
@@ -235,9 +241,9 @@ function checkPreconditions(target: Target, wanted: JsonObject, current: Stored,
       : uidConflict(target, uid, storedUid);
   }
   const version = metaText(wanted, 'resourceVersion');
-  if (version !== '' && !/^\d+$/.test(version))
-    throw plainError(`strconv.ParseUint: parsing ${JSON.stringify(version)}: invalid syntax`);
-  if (version === '' || version === '0') {
+  const problem = version === '' ? undefined : uint64Problem(version);
+  if (problem !== undefined) throw plainError(problem);
+  if (Number(version) === 0) {
     const { allowUnconditionalUpdate: isAllowed = true } = served.behavior;
     if (!(typeof isAllowed === 'function' ? isAllowed(served.version) : isAllowed)) {
       throw invalidObject(served.group, served.resource, name, [
@@ -248,7 +254,7 @@ function checkPreconditions(target: Target, wanted: JsonObject, current: Stored,
         },
       ]);
     }
-  } else if (version !== String(current.revision)) throw conflict(served, name, modifiedMessage);
+  } else if (Number(version) !== current.revision) throw conflict(served, name, modifiedMessage);
 }
 
 function uidConflict(target: Target, wanted: string, stored: string): Error {

@@ -22,9 +22,10 @@ const generatedNameTriesMax = 8;
 /** The result of a write: the stored object, or that of a dry run. */
 export type Written = { readonly stored: Stored } | { readonly object: JsonObject };
 
-export function optionsObject(options: WriteOptions): JsonObject {
+/** Admission sees the options of the operation, not those of the verb: a patch is an update or a create. */
+export function optionsObject(kind: 'CreateOptions' | 'UpdateOptions', options: WriteOptions): JsonObject {
   return {
-    kind: options.kind,
+    kind,
     apiVersion: 'meta.k8s.io/v1',
     ...(options.dryRun ? { dryRun: ['All'] } : {}),
     ...(options.fieldManager === '' ? {} : { fieldManager: options.fieldManager }),
@@ -94,7 +95,7 @@ export async function prepareNew(
   const attributes = admissionAttributes(target, 'CREATE', {
     name,
     dryRun: options.dryRun,
-    options: optionsObject(options),
+    options: optionsObject('CreateOptions', options),
     object: decoded,
   });
   const own = await inSlices(exchange, defaultAndTrack(target, decoded, undefined, options, isTracked));
@@ -147,7 +148,7 @@ export async function checkNew(
       admissionAttributes(target, 'CREATE', {
         name,
         dryRun: options.dryRun,
-        options: optionsObject(options),
+        options: optionsObject('CreateOptions', options),
         object: reservation.object,
       }),
     );
@@ -236,9 +237,7 @@ async function storeNew(target: Target, object: JsonObject, { dryRun }: WriteOpt
 
 /** Events expire: they are stored with a time to live. */
 export function ttl(target: Target): { readonly ttlSeconds?: number } {
-  return target.served.row.etcdLease === true || target.served.resource === 'events'
-    ? { ttlSeconds: target.server.eventTtlSeconds }
-    : {};
+  return target.served.row.etcdLease === true ? { ttlSeconds: target.server.eventTtlSeconds } : {};
 }
 
 /** A create by PUT or apply gets its name from the URL; a resourceVersion in the body is ignored. */

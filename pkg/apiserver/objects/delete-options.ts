@@ -11,7 +11,7 @@ import { parseText } from './parse-body.ts';
 import { decodeProtobuf } from './protobuf-body.ts';
 import { badRequest, invalidOptions, unsupportedMediaType } from '../contracts/api-error.ts';
 import { secondsOf } from '../contracts/object-meta.ts';
-import { dryRunErrors, queryInt } from './request-options.ts';
+import { dryRunErrors, queryInt64 } from './request-options.ts';
 import { isRegistered, metaTypePrefix } from '../resources/type-names.ts';
 import { inSlice } from '../responses/slices.ts';
 import { invalid } from '../../api/field-errors.ts';
@@ -72,12 +72,15 @@ export async function readDeleteOptions(exchange: Exchange, allowsUnsafe: boolea
   const body = await fromBody(exchange);
   const isTrue = (text: string): boolean => text.toLowerCase() !== 'false' && text !== '0';
   const orphanText = query.get('orphanDependents');
+  const preconditions = ['uid', 'resourceVersion']
+    .map((name) => [name, query.get(name) ?? ''] as const)
+    .filter(([, value]) => value !== '');
   const fromQuery = (): JsonObject => ({
-    gracePeriodSeconds: queryInt(query, 'gracePeriodSeconds'),
+    gracePeriodSeconds: queryInt64(query, 'gracePeriodSeconds'),
     ...(query.get('propagationPolicy') === null ? {} : { propagationPolicy: query.get('propagationPolicy') }),
     ...(orphanText === null ? {} : { orphanDependents: isTrue(orphanText) }),
     [ignoreReadErrorField]: isTrue(query.get(ignoreReadErrorField) ?? 'false'),
-    ...((query.get('uid') ?? '') === '' ? {} : { preconditions: { uid: query.get('uid') } }),
+    ...(preconditions.length === 0 ? {} : { preconditions: Object.fromEntries(preconditions) }),
     ...(query.has('dryRun') ? { dryRun: query.getAll('dryRun') } : {}),
   });
   return checkedDeleteOptions(body ?? fromQuery(), allowsUnsafe);

@@ -54,13 +54,11 @@ export async function deleteObject(
   const key = keyFor(target, name);
   for (;;) {
     const current = await server.storage.get(resource, key);
-    if (current === undefined || (uid !== undefined && uid !== metaText(current.object, 'uid'))) {
-      warnOfOrphans(target, options);
+    if (current === undefined || (uid !== undefined && uid !== metaText(current.object, 'uid')))
       throw notFound(served, name);
-    }
-    if (!isAdmitted) await admitDeletion(target, name, current, options);
-    warnOfOrphans(target, options);
     checkPreconditions(served, name, current, options);
+    if (isUnderWay(served, current.object, options)) return { object: current.object, gone: false, stored: current };
+    if (!isAdmitted) await admitDeletion(target, name, current, options);
     const plan = planDeletion(served, current.object, options, server.clock.nowMs());
     if (options.dryRun) return { object: plan.object, gone: plan.remove };
     try {
@@ -70,6 +68,20 @@ export async function deleteObject(
         throw err instanceof StorageError && err.code === 'notFound' ? notFound(served, name) : err;
     }
   }
+}
+
+/**
+ * Reports whether the object is a terminating pod whose grace period the request does not shorten, or a namespace whose
+ * contents are being deleted. Such a request changes nothing, not even finalizers, and skips admission.
+ */
+function isUnderWay(served: ServedResource, object: JsonObject, { gracePeriodSeconds }: DeleteOptions): boolean {
+  const metadata = metadataOf(object);
+  if (typeof metadata['deletionTimestamp'] !== 'string') return false;
+  const held = at(object, 'spec', 'finalizers');
+  if (isNamespace(served)) return Array.isArray(held) && held.length > 0;
+  const before = secondsOf(metadata['deletionGracePeriodSeconds']) ?? 0;
+  const requested = gracePeriodSeconds ?? before;
+  return before > 0 && (requested < 0 ? 1 : requested) >= before;
 }
 
 function admitDeletion(target: Target, name: string, current: Stored, options: DeleteOptions): Promise<void> {
@@ -128,7 +140,7 @@ async function remove(
 }
 
 /** Warns when a Job is deleted without a propagation policy: its pods are orphaned by default. */
-function warnOfOrphans({ served, exchange }: Target, options: DeleteOptions): void {
+export function warnOfOrphans({ served, exchange }: Target, options: DeleteOptions): void {
   if (
     served.group !== 'batch' ||
     served.resource !== 'jobs' ||
@@ -168,16 +180,18 @@ export function checkPreconditions(
     resource: served.kind,
   };
   const uid = metaText(current.object, 'uid');
-  if (
-    (isNamespace(served) || served.resource === 'customresourcedefinitions') &&
-    options.uid !== undefined &&
-    options.uid !== uid
-  ) {
-    throw conflict(
-      served,
-      name,
-      `Precondition failed: UID in precondition: ${options.uid}, UID in object meta: ${uid}`,
-    );
+  if (isNamespace(served) || isDefinition(served)) {
+    const pairs = [
+      ['UID', options.uid, uid],
+      ['ResourceVersion', options.resourceVersion, String(current.revision)],
+    ] as const;
+    for (const [field, wanted, found] of pairs)
+      if (wanted !== undefined && wanted !== found)
+        throw conflict(
+          served,
+          name,
+          `Precondition failed: ${field} in precondition: ${wanted}, ${field} in object meta: ${found}`,
+        );
   }
   if (options.uid !== undefined && options.uid !== uid) {
     throw conflict(
@@ -198,6 +212,8 @@ export function checkPreconditions(
 /** Returns the finalizers that tell the garbage collector how to handle dependents. */
 function wantedFinalizers(served: ServedResource, object: JsonObject, options: DeleteOptions): readonly string[] {
   const now = finalizersOf(object);
+  const own = now.filter((finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion');
+  if (served.behavior.defaultPropagation === 'Unsupported') return own;
   const choice =
     options.propagation ??
     (options.orphanDependents === undefined ? undefined : options.orphanDependents ? 'Orphan' : 'Background') ??
@@ -206,21 +222,22 @@ function wantedFinalizers(served: ServedResource, object: JsonObject, options: D
       : now.includes('foregroundDeletion')
         ? 'Foreground'
         : (served.behavior.defaultPropagation ?? 'Background'));
-  const own = now.filter((finalizer) => finalizer !== 'orphan' && finalizer !== 'foregroundDeletion');
   return choice === 'Orphan' ? [...own, 'orphan'] : choice === 'Foreground' ? [...own, 'foregroundDeletion'] : own;
 }
 
 /**
- * Decides what a deletion does. The grace period is the client's, else the default of the kind. Without a grace period and without finalizers the object is removed at once.
+ * Decides what a deletion does. The grace period is the client's, else the default of the kind. Without a grace period
+ * and without finalizers the object is removed at once.
  */
 export function planDeletion(served: ServedResource, object: JsonObject, options: DeleteOptions, nowMs: number): Plan {
+  if (isUnderWay(served, object, options)) return { object, remove: false };
   const metadata = metadataOf(object);
   const finalizers = wantedFinalizers(served, object, options);
   const marked = typeof metadata['deletionTimestamp'] === 'string';
   if (isNamespace(served)) return planNamespace(object, finalizers, marked, nowMs);
   if (isDefinition(served)) return planDefinition(object, finalizers, options, nowMs);
   const before = secondsOf(metadata['deletionGracePeriodSeconds']) ?? 0;
-  if (marked && before > 0) return planShorter(object, finalizers, before, options, nowMs);
+  if (marked && before > 0) return planShorter(object, finalizers, before, options.gracePeriodSeconds ?? before, nowMs);
   const grace = graceSeconds(served, object, options);
   const isGraceful = served.behavior.gracePeriodSeconds !== undefined;
   if (!marked && finalizers.length === 0 && !isGraceful) return { object, remove: true };
@@ -234,19 +251,14 @@ export function planDeletion(served: ServedResource, object: JsonObject, options
   return { object: next, remove: grace === 0 && finalizers.length === 0, isGraceful };
 }
 
-/**
- * A second deletion can only shorten the grace period, measured from the first deletion. Otherwise it changes nothing,
- * not even finalizers.
- */
+/** A second deletion can shorten the grace period, which is measured from the first deletion. */
 function planShorter(
   object: JsonObject,
   finalizers: readonly string[],
   before: number | bigint,
-  options: DeleteOptions,
+  requested: number | bigint,
   nowMs: number,
 ): Plan {
-  const { gracePeriodSeconds: requested } = options;
-  if (requested === undefined || requested >= before) return { object, remove: false };
   const deletedMs = Date.parse(metaText(object, 'deletionTimestamp')) - spanMs(before);
   const endMs = deletedMs + spanMs(requested < 0 ? 1 : requested);
   const isOver = endMs < nowMs;
@@ -268,8 +280,7 @@ function spanMs(seconds: number | bigint): number {
 
 function withFinalizers(object: JsonObject, finalizers: readonly string[]): JsonObject {
   const now = finalizersOf(object);
-  if (now.length === finalizers.length && now.every((finalizer, index) => finalizer === finalizers[index]))
-    return object;
+  if (now.length === finalizers.length && now.every((finalizer) => finalizers.includes(finalizer))) return object;
   return setMeta(object, { finalizers: finalizers.length === 0 ? undefined : finalizers });
 }
 
@@ -306,10 +317,6 @@ export function isNamespace(served: ServedResource): boolean {
 
 /** The first deletion only marks a namespace. It stays in phase Terminating until it has no finalizers left. */
 function planNamespace(object: JsonObject, finalizers: readonly string[], marked: boolean, nowMs: number): Plan {
-  const specFinalizers = at(object, 'spec', 'finalizers');
-  const held = Array.isArray(specFinalizers) && specFinalizers.length > 0;
-  // While the contents are being deleted, another deletion changes nothing.
-  if (marked && held) return { object, remove: false };
   if (marked) return { object: withFinalizers(object, finalizers), remove: finalizers.length === 0 };
   const status = object['status'];
   const terminating = {

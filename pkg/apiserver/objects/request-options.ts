@@ -1,6 +1,7 @@
 import type { FieldError } from '../../api/behavior.ts';
 import { quoteAsGo } from '../../api/text.ts';
 import { badRequest, invalidOptions } from '../contracts/api-error.ts';
+import { isInt64 } from '../../api/selectors/label-selector.ts';
 
 export type FieldValidation = 'Ignore' | 'Warn' | 'Strict';
 
@@ -15,15 +16,19 @@ export interface WriteOptions {
 
 const fieldManagerBytesMax = 128;
 
-/** Reads an integer query parameter. Throws 400 with the message of Go's parser. */
-export function queryInt(query: URLSearchParams, name: string): number | undefined {
+/** Reads an integer query parameter, as a bigint only beyond 2^53. Throws 400 with the message of Go's parser. */
+export function queryInt64(query: URLSearchParams, name: string): number | bigint | undefined {
   const text = query.get(name);
-  if (text === null || text === '') return undefined;
-  if (!/^[+-]?\d+$/.test(text)) throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: invalid syntax`);
-  const value = Number(text);
-  if (!Number.isSafeInteger(value))
-    throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: value out of range`);
-  return value;
+  if (text === null) return undefined;
+  const problem = !/^[+-]?\d+$/.test(text) ? 'invalid syntax' : isInt64(text) ? undefined : 'value out of range';
+  if (problem !== undefined) throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(text)}: ${problem}`);
+  return Number.isSafeInteger(Number(text)) ? Number(text) : BigInt(text);
+}
+
+/** Like `queryInt64`, for a limit that need not be exact beyond 2^53. */
+export function queryInt(query: URLSearchParams, name: string): number | undefined {
+  const value = queryInt64(query, name);
+  return value === undefined ? undefined : Number(value);
 }
 
 export function dryRunErrors(values: readonly string[]): readonly FieldError[] {

@@ -48,6 +48,7 @@ export function admissionAttributes(
     resource: served.resource,
     subresource,
     namespace: served.resource === 'namespaces' && served.group === '' ? details.name : namespace,
+    pathName: target.name,
     ...details,
     warn: (text) => warn(exchange, text),
     cancellation: exchange.cancellation,

@@ -26,10 +26,11 @@ export function readIncludeObject(query: URLSearchParams): IncludeObject {
 const templateGeneration = 'deprecated.daemonset.template.generation';
 
 export function partialMetadata(object: JsonObject, version: 'v1' | 'v1beta1'): JsonObject {
+  const isDaemonSet = object['kind'] === 'DaemonSet' && object['apiVersion'] === 'apps/v1';
   return {
     kind: 'PartialObjectMetadata',
     apiVersion: `meta.k8s.io/${version}`,
-    metadata: object['kind'] === 'DaemonSet' ? withoutTemplateGeneration(metadataOf(object)) : metadataOf(object),
+    metadata: isDaemonSet ? withoutTemplateGeneration(metadataOf(object)) : metadataOf(object),
   };
 }
 

@@ -17,8 +17,8 @@ export function connectOptions({
   const ports = query
     .getAll('ports')
     .flatMap((text) => text.split(','))
-    .map(Number)
-    .filter(Number.isInteger);
+    .filter((text) => /^\d+$/.test(text))
+    .map(Number);
   const container = query.get('container') ?? '';
   const on = switches.filter((name) => isSet(query, name));
   return {

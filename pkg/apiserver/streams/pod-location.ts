@@ -4,6 +4,7 @@ import { readTime } from '../../api/decode/scalars.ts';
 import { forbidden, invalid } from '../../api/field-errors.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { badRequest, invalidObject } from '../contracts/api-error.ts';
+import { queryInt64 } from '../objects/request-options.ts';
 
 /** Returns the container that a request selects: the named one, or the only one. Throws 400 with upstream's message. */
 export function chooseContainer(pod: Pod, wanted: string): string {
@@ -84,14 +85,8 @@ export function logQuery(query: URLSearchParams, podName: string): string {
   for (const name of ['follow', 'previous', 'timestamps']) {
     if (isSet(query, name)) out.set(name, 'true');
   }
-  const number = (name: string): number | undefined => {
-    const text = query.get(name);
-    if (text === null || text === '') return undefined;
-    if (!/^[+-]?\d+$/.test(text)) throw badRequest(`strconv.ParseInt: parsing "${text}": invalid syntax`);
-    return Number(text);
-  };
   const check = (name: string, least: number, text: string): void => {
-    const value = number(name);
+    const value = queryInt64(query, name);
     if (value === undefined) return;
     if (value < least) errors.push(invalid(name, value, text));
     out.set(name, String(value));

@@ -32,13 +32,16 @@ export function podTarget(pod: Pod, { scheme, port }: ProxyName): ProxyTarget {
   checkAddress(host);
   const declared = pod.spec.containers.flatMap((container) => container.ports ?? []);
   const named = declared.find((item) => item.name === port)?.containerPort;
-  const number = port === '' ? declared[0]?.containerPort : (named ?? Number(port));
+  const number = port === '' ? declared[0]?.containerPort : (named ?? decimalPort(port));
   return {
     scheme: scheme === 'https' ? 'https' : 'http',
     host,
     port: validPort(number ?? (scheme === 'https' ? 443 : 80), port),
   };
 }
+
+/** `Number` would also read `0x50` and `8e1`. */
+const decimalPort = (text: string): number => (/^\d+$/.test(text) ? Number(text) : Number.NaN);
 
 function validPort(number: number, text: string): number {
   if (!Number.isInteger(number) || number < 1 || number > 65_535) throw badRequest(`invalid port ${text}`);
@@ -51,7 +54,7 @@ function unavailable(message: string): ApiError {
 
 /** Returns the target for a port of a node other than that of its kubelet. */
 export function nodeTarget(host: string, { scheme, port }: ProxyName): ProxyTarget {
-  return { scheme: scheme === 'https' ? 'https' : 'http', host, port: validPort(Number(port), port) };
+  return { scheme: scheme === 'https' ? 'https' : 'http', host, port: validPort(decimalPort(port), port) };
 }
 
 /**

@@ -3,7 +3,7 @@ import type { ApiResponse } from '../responses/exchange.ts';
 import type { Target } from '../objects/target.ts';
 import { toServed } from '../resources/conversion.ts';
 import { readDeleteOptions } from '../objects/delete-options.ts';
-import { deleteObject, isNamespace } from '../objects/deletion.ts';
+import { deleteObject, warnOfOrphans } from '../objects/deletion.ts';
 import { metaText } from '../contracts/object-meta.ts';
 import { successStatus } from '../contracts/status.ts';
 import { allowsUnsafeDeletion, deleteUnreadable, objectReadError } from '../objects/unreadable-objects.ts';
@@ -27,8 +27,7 @@ const returnsObject: ReadonlySet<string> = new Set([
   'resourceclaims.resource.k8s.io',
   'resourceclaimtemplates.resource.k8s.io',
   'resourceslices.resource.k8s.io',
-  'servicecidrs.networking.k8s.io',
-  'customresourcedefinitions.apiextensions.k8s.io',
+  'devicetaintrules.resource.k8s.io',
 ]);
 
 const systemPriorities: ReadonlySet<string> = new Set(['system-cluster-critical', 'system-node-critical']);
@@ -50,12 +49,12 @@ export async function remove(target: Target): Promise<ApiResponse> {
     await deleteUnreadable(target, options.dryRun);
     return deletedStatus(target, {});
   }
+  warnOfOrphans(target, options);
   const { object, gone } = await deleteObject(target, name, options).catch((err: unknown) => {
     throw objectReadError(target, err);
   });
   const status = !gone && options.orphanDependents === false ? 202 : 200;
-  if (gone && !returnsObject.has(served.qualified) && !isNamespace(served))
-    return deletedStatus(target, { uid: metaText(object, 'uid') });
+  if (gone && !returnsObject.has(served.qualified)) return deletedStatus(target, { uid: metaText(object, 'uid') });
   return { kind: 'object', status, object: toServed(served, object), served, representation };
 }
 

@@ -1,13 +1,16 @@
 import type { ApiResponse } from '../responses/exchange.ts';
 import { keyFor, storageOf, type Target } from '../objects/target.ts';
 import { parseVersion } from '../objects/list-options.ts';
-import { notFound } from '../contracts/api-error.ts';
+import { badRequest, notFound } from '../contracts/api-error.ts';
+import { queryBool } from '../contracts/request-info.ts';
 import type { Stored } from '../storage/storage.ts';
 import { objectReadError } from '../objects/unreadable-objects.ts';
 
 /** Handles GET of an object. */
 export async function get(target: Target): Promise<ApiResponse> {
-  const { served, name, representation } = target;
+  const { served, name, representation, exchange } = target;
+  if (queryBool(exchange.info.query, 'export'))
+    throw badRequest('the export parameter, deprecated since v1.14, is no longer supported');
   const stored = await read(target).catch((err: unknown) => {
     throw objectReadError(target, err);
   });

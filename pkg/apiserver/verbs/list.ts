@@ -20,10 +20,18 @@ const staleVersion = 'The resourceVersion for the provided list is too old.';
 
 /** Handles GET of a collection. */
 export async function list(target: Target): Promise<ApiResponse> {
-  const { served, exchange, representation, namespace } = target;
-  const query = readListQuery(exchange.info.query, false);
-  const selection = readSelection(served, exchange.info.query);
-  const { result, revision } = await readPage(target, query, selection);
+  const { query } = target.exchange.info;
+  return readPage(target, readListQuery(query, false), readSelection(target.served, query));
+}
+
+/** Reads one page of a collection; deletecollection uses it as well. */
+export async function readPage(
+  target: Target,
+  query: ListQuery,
+  selection: Selection,
+): Promise<Extract<ApiResponse, { readonly kind: 'list' }>> {
+  const { served, representation, namespace } = target;
+  const result = await readStoredPage(target, query, selection);
   const token =
     result.next === undefined
       ? undefined
@@ -34,19 +42,14 @@ export async function list(target: Target): Promise<ApiResponse> {
     representation,
     list: {
       items: result.items,
-      revision,
+      revision: String(result.revision),
       ...(token === undefined ? {} : { continueToken: token }),
       ...(token === undefined || result.remaining === undefined ? {} : { remaining: result.remaining }),
     },
   };
 }
 
-/** Reads one page of a collection; deletecollection uses it as well. */
-export async function readPage(
-  target: Target,
-  query: ListQuery,
-  selection: Selection,
-): Promise<{ readonly result: ListResult; readonly revision: string }> {
+async function readStoredPage(target: Target, query: ListQuery, selection: Selection): Promise<ListResult> {
   const { served, exchange, namespace } = target;
   const point =
     query.continueToken === '' ? undefined : decodeContinue(query.continueToken, served.namespaced, namespace);
@@ -65,8 +68,7 @@ export async function readPage(
     signal: exchange.cancellation.signal,
   };
   try {
-    const result = await listStored(target, options);
-    return { result, revision: String(result.revision) };
+    return await listStored(target, options);
   } catch (err) {
     if (err instanceof StorageError && err.code === 'compacted') throw expired(point, namespace);
     throw err;

@@ -30,7 +30,7 @@ const generationNote = 'deprecated.daemonset.template.generation';
  */
 function withGenerationNote(object: JsonObject): JsonObject {
   const annotations = (metadataOf(object)['annotations'] ?? {}) as JsonObject;
-  return !(Number(annotations[generationNote]) >= 1)
+  return !/^\+?0*[1-9]\d{0,18}$/.test(String(annotations[generationNote] as string))
     ? withMetadata(object, { annotations: { ...annotations, [generationNote]: '1' } })
     : object;
 }

@@ -202,6 +202,7 @@ function row(object: JsonObject, nowMs: number): { readonly cells: readonly (str
 export const event: KindBehavior = {
   allowUnconditionalUpdate: true,
   allowCreateOnUpdate: true,
+  defaultPropagation: 'Unsupported',
   validate,
   validateUpdate,
   columns: columnsOf(

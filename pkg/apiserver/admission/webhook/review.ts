@@ -2,6 +2,8 @@ import { isJsonObject, type JsonObject, type JsonValue } from '../../../base/jso
 import type { ReviewedRequest, ReviewedResource } from '../reviewed-request.ts';
 import type { ReviewVersion } from './configured-webhook.ts';
 import { textsOf } from '../../../api/structural/schema.ts';
+import { readBase64 } from '../../../api/decode/scalars.ts';
+import { errorMessage } from '../../../base/errors.ts';
 
 /** The validated response of a webhook. */
 export interface ReviewResponse {
@@ -46,6 +48,11 @@ export function responseOf(
   if (fault !== undefined) return { fault };
   const patch =
     mutating && typeof response['patch'] === 'string' && response['patch'] !== '' ? response['patch'] : undefined;
+  try {
+    readBase64(patch ?? '');
+  } catch (err) {
+    return { fault: errorMessage(err) };
+  }
   return {
     allowed: response['allowed'] === true,
     result: isJsonObject(response['status']) ? response['status'] : undefined,

@@ -326,7 +326,7 @@ test('rules, selectors and match conditions select the webhooks', async () => {
   expect(seen[0]?.request).toMatchObject({
     operation: 'UPDATE',
     oldObject: { metadata: { name: 'no' } },
-    options: { kind: 'PatchOptions' },
+    options: { kind: 'UpdateOptions' },
   });
   expect(await make('bad', { metadata: { name: 'bad', labels: { x: 'fail' } } })).toMatchObject({
     status: 403,

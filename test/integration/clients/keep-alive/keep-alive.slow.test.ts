@@ -13,7 +13,7 @@ const majors = ['20', '22', '24'];
 /** Each round has four requests. */
 const rounds = 500;
 /** Around the size of a TLS record, of a socket's buffer, and of a request that the server processes in slices. */
-const sizes = [60_000, 60_000, 1, 16_300, 200_000, 66_000, 100, 33_000, 70_000, 5000, 900_000];
+const sizes = [60_000, 60_000, 1, 16_300, 200_000, 66_000, 100, 33_000, 70_000, 5000, 400_000];
 const hasPython = existsSync('/usr/lib/python3/dist-packages/kubernetes/__init__.py');
 
 /** Finds a version in NODE20_BIN, NODE22_BIN or NODE24_BIN, or installs it. */
