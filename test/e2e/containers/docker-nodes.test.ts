@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import type { CommandResult } from '../../../pkg/cluster/node.ts';
-import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';
 import { until } from './until.ts';
@@ -44,7 +44,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await coxswain('delete');
+  await coxswain('delete', '--force');
   hub.close();
   rmSync(directory, { recursive: true });
 });
@@ -95,6 +95,25 @@ test('packets for unused pod addresses and for a metadata service are rejected i
   expect((await onWorker(outside())).stdout).toBe('outside');
   expect((await onWorker('ip route get 172.16.200.1')).code).not.toBe(0);
   expect((await onWorker('iptables -S COXSWAIN-GUARD')).stdout).toContain('-d 169.254.0.0/16 -j REJECT');
+});
+
+test('pods get their stop signal from stop and from a change of settings, whatever the Docker context is', async () => {
+  await kubectl('delete pod --all --grace-period=0 --force');
+  const container = {
+    ...{ name: 'store', image: 'loaded:1', volumeMounts: [{ name: 'shared', mountPath: '/shared' }] },
+    command: ['/bin/busybox', 'sh', '-c', "trap 'echo flushed >> /shared/log; exit' TERM; busybox sleep 600 & wait"],
+  };
+  const spec = { containers: [container], volumes: [{ name: 'shared', hostPath: { path: '/shared' } }] };
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'store' }, spec };
+  expect(await run(['kubectl', 'apply', '-f', '-'], JSON.stringify(pod))).toMatchObject({ code: 0 });
+  await ready('store');
+  const env = { XDG_STATE_HOME: directory, DOCKER_HOST: `unix://${directory}/another.sock` };
+  await mustRun(process.execPath, ['dist/coxswain/start.cjs', 'stop'], { env });
+  expect(readFileSync(path.join(shared, 'log'), 'utf8')).toBe('flushed\n');
+  await coxswain('start');
+  await coxswain('start', '--offline');
+  expect(readFileSync(path.join(shared, 'log'), 'utf8')).toBe('flushed\nflushed\n');
+  await coxswain('start', '--offline=false');
 });
 
 test('a stopped cluster can be stopped again, and starts offline with the built-in images', async () => {

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readlinkSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
@@ -35,7 +35,9 @@ export function unneededMounts(mounts: readonly MountPoint[], needed: readonly s
 export async function releaseHostMounts(root: string, pid: number, needed: readonly string[]): Promise<void> {
   const points = unneededMounts(mountPoints(pid), needed);
   if (points.length === 0) return;
-  const flags = [...joinUserNamespaceFlags(pid), `--mount=/proc/${pid}/ns/mnt`, '--'];
+  // umount reads /proc/self, which exists only in the PID namespace of the process's /proc.
+  const joinsPids = readlinkSync(`/proc/${pid}/ns/pid`) !== readlinkSync('/proc/self/ns/pid');
+  const flags = [...joinUserNamespaceFlags(pid), `--target=${pid}`, '--mount', ...(joinsPids ? ['--pid'] : []), '--'];
   const umount = ['/usr/bin/umount', '--lazy', '--no-canonicalize', ...points];
   const [program, ...args] = new Toolbox(path.dirname(root)).nsenter([...flags, ...umount]);
   // A user namespace cannot unmount a file system that is below a needed directory.
