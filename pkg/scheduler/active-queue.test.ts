@@ -3,7 +3,7 @@ import { randomInt, SeededRandom } from '../base/random.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { ActiveQueue, type QueuedPod } from './active-queue.ts';
 
-function entry(key: string, priority: number, addedMs: number): QueuedPod {
+function entry(key: string, priority: number, queuedMs: number): QueuedPod {
   const pod: Pod = {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -11,7 +11,7 @@ function entry(key: string, priority: number, addedMs: number): QueuedPod {
     spec: { containers: [], priority },
     status: {},
   };
-  return { key, pod, attempts: 0, addedMs, rejectedBy: [] };
+  return { key, pod, attempts: 0, failures: { errors: 0, rejections: 0 }, addedMs: 0, queuedMs, rejectedBy: [] };
 }
 
 test('pops entries by priority, then by age, after any sequence of adds, replacements and removals', () => {
@@ -30,7 +30,7 @@ test('pops entries by priority, then by age, after any sequence of adds, replace
     }
     if (step % 7 !== 0) continue;
     const priority = ({ pod }: QueuedPod): number => pod.spec.priority ?? 0;
-    const [first] = [...expected.values()].sort((a, b) => priority(b) - priority(a) || a.addedMs - b.addedMs);
+    const [first] = [...expected.values()].sort((a, b) => priority(b) - priority(a) || a.queuedMs - b.queuedMs);
     expect(queue.take()).toBe(first);
     if (first !== undefined) expected.delete(first.key);
     expect(queue.size).toBe(expected.size);

@@ -4,7 +4,11 @@ export interface QueuedPod {
   readonly key: string;
   readonly pod: Pod;
   readonly attempts: number;
+  /** Consecutive attempts that ended with an error, and all attempts in which no node fit. */
+  readonly failures: { readonly errors: number; readonly rejections: number };
   readonly addedMs: number;
+  /** When the pod was added, or returned from its last attempt. */
+  readonly queuedMs: number;
   /** The plugins that rejected the pod in its last attempt, if any. */
   readonly rejectedBy: readonly string[];
 }
@@ -21,12 +25,12 @@ function isBefore(a: Item, b: Item): boolean {
   return (
     priorityOf(a) > priorityOf(b) ||
     (priorityOf(a) === priorityOf(b) &&
-      (a.entry.addedMs < b.entry.addedMs || (a.entry.addedMs === b.entry.addedMs && a.order < b.order)))
+      (a.entry.queuedMs < b.entry.queuedMs || (a.entry.queuedMs === b.entry.queuedMs && a.order < b.order)))
   );
 }
 
 /**
- * Pods that can be scheduled now: highest priority first, then oldest. A binary heap with lazy deletion: stale items
+ * Pods that can be scheduled now: highest priority first, then longest queued. A binary heap with lazy deletion: stale items
  * stay until they reach the top or make up most of the heap.
  */
 export class ActiveQueue {

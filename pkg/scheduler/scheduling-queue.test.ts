@@ -35,6 +35,35 @@ describe('SchedulingQueue', () => {
     ]);
   });
 
+  test.each(['rejected', 'not bound'])('a pod that was %s goes behind pods that arrived meanwhile', async (how) => {
+    const { clock, queue, signal } = make();
+    queue.add('old', pod('old'));
+    const entry = await queue.pop(signal);
+    clock.advance(1);
+    queue.add('new', pod('new'));
+    clock.advance(1);
+    if (how === 'rejected') queue.reject('old', pod('old'), ['NodeName']);
+    else if (entry !== undefined) queue.failed(entry, pod('old'));
+    queue.event('node-added');
+    clock.advance(1000);
+    expect([await queue.pop(signal), await queue.pop(signal)]).toMatchObject([
+      { key: 'new' },
+      { key: 'old', addedMs: 0 },
+    ]);
+  });
+
+  test('rejections do not lengthen the back-off after an error', async () => {
+    const { clock, queue, signal } = make();
+    queue.add('a', pod('a'));
+    for (const rejectedBy of [['NodeName'], ['NodeName'], ['NodeName'], []]) {
+      await queue.pop(signal);
+      queue.reject('a', pod('a'), rejectedBy);
+      queue.event('node-added');
+    }
+    clock.advance(1000);
+    expect(queue.sizes.active).toBe(1);
+  });
+
   test('an unschedulable pod waits for an event of the plugin that rejected it, then for its back-off', async () => {
     const { clock, queue, signal } = make();
     queue.add('a', pod('a'));

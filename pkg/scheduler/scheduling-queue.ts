@@ -28,14 +28,9 @@ const eventNames: Readonly<Record<ClusterEvent, string>> = {
 };
 const failure = 'ScheduleAttemptFailure';
 
-interface Unschedulable {
-  readonly entry: QueuedPod;
-  readonly sinceMs: number;
-}
-
 /**
- * Pending pods in three queues: `active` (highest priority first, then oldest), `backoff` (failed recently, waits for a
- * doubling delay) and `unschedulable` (waits for an event that the plugins which rejected it subscribe to).
+ * Pending pods in three queues: `active` (highest priority first, then longest queued), `backoff` (failed recently,
+ * waits for a doubling delay) and `unschedulable` (waits for an event that the plugins which rejected it subscribe to).
  *
  *   add -> active -pop-> in flight -reject-> unschedulable -event-> backoff -time-> active
  *
@@ -51,7 +46,7 @@ export class SchedulingQueue {
   readonly #backoff = new Map<string, { readonly entry: QueuedPod; readonly timer: Timer }>();
   /** Pods in `#backoff` that may be retried before their back-off expires. */
   readonly #rejected = new ActiveQueue();
-  readonly #unschedulable = new Map<string, Unschedulable>();
+  readonly #unschedulable = new Map<string, QueuedPod>();
   readonly #inFlight = new Map<string, { readonly entry: QueuedPod; readonly events: ClusterEvent[] }>();
   #wake: (() => void) | undefined;
   constructor(options: QueueOptions, clock: Clock) {
@@ -65,10 +60,10 @@ export class SchedulingQueue {
 
   add(key: string, pod: Pod): void {
     this.remove(key);
-    this.#activate(
-      { key, pod, attempts: 0, addedMs: this.#clock.monotonicMs(), rejectedBy: [] },
-      'UnschedulablePodAdd',
-    );
+    const nowMs = this.#clock.monotonicMs();
+    const failures = { errors: 0, rejections: 0 };
+    const entry = { key, pod, attempts: 0, failures, addedMs: nowMs, queuedMs: nowMs, rejectedBy: [] };
+    this.#activate(entry, 'UnschedulablePodAdd');
   }
 
   /** Updates a waiting pod. A changed spec makes an unschedulable pod retry; a status change alone does not. */
@@ -79,7 +74,7 @@ export class SchedulingQueue {
     if (waiting !== undefined) this.#backoff.set(key, { ...waiting, entry: { ...waiting.entry, pod } });
     const rejected = this.#unschedulable.get(key);
     if (rejected !== undefined) {
-      this.#unschedulable.set(key, { ...rejected, entry: { ...rejected.entry, pod } });
+      this.#unschedulable.set(key, { ...rejected, pod });
       if (specChanged) this.#release(key, 'UnschedulablePodUpdate');
     }
     if (active === undefined && waiting === undefined && rejected === undefined && !this.#inFlight.has(key))
@@ -96,7 +91,7 @@ export class SchedulingQueue {
   /** Retries the unschedulable pods that the event may help. */
   event(event: ClusterEvent): void {
     for (const { events } of this.#inFlight.values()) events.push(event);
-    for (const [key, { entry }] of this.#unschedulable)
+    for (const [key, entry] of this.#unschedulable)
       if (this.#options.worthRetry(event, entry.rejectedBy)) this.#release(key, eventNames[event]);
   }
 
@@ -137,8 +132,7 @@ export class SchedulingQueue {
     const flight = this.#inFlight.get(key);
     if (flight === undefined) return;
     this.#inFlight.delete(key);
-    const entry: QueuedPod = { ...flight.entry, pod, attempts: flight.entry.attempts + 1, rejectedBy };
-    this.#unschedulable.set(key, { entry, sinceMs: this.#clock.monotonicMs() });
+    this.#hold(flight.entry, pod, rejectedBy);
     if (rejectedBy.length === 0 || flight.events.some((event) => this.#options.worthRetry(event, rejectedBy)))
       this.#release(key, failure);
     else incomingPods.add(['unschedulable', failure]);
@@ -147,8 +141,7 @@ export class SchedulingQueue {
   /** Call when a pod could not be bound: it is tried again after its back-off. */
   failed(entry: QueuedPod, pod: Pod): void {
     this.remove(entry.key);
-    const next = { ...entry, pod, attempts: entry.attempts + 1, rejectedBy: [] };
-    this.#unschedulable.set(entry.key, { entry: next, sinceMs: this.#clock.monotonicMs() });
+    this.#hold(entry, pod, []);
     this.#release(entry.key, failure);
   }
 
@@ -156,8 +149,17 @@ export class SchedulingQueue {
   retry(key: string): void {
     const held = this.#unschedulable.get(key);
     if (held === undefined) return;
-    this.#unschedulable.set(key, { ...held, entry: { ...held.entry, rejectedBy: [] } });
+    this.#unschedulable.set(key, { ...held, rejectedBy: [] });
     this.#release(key, 'ForceActivate');
+  }
+
+  /** The pod goes behind the others of its priority, so that it cannot starve them. */
+  #hold(entry: QueuedPod, pod: Pod, rejectedBy: readonly string[]): void {
+    const { errors, rejections } = entry.failures;
+    const failures =
+      rejectedBy.length === 0 ? { errors: errors + 1, rejections } : { errors: 0, rejections: rejections + 1 };
+    const queuedMs = this.#clock.monotonicMs();
+    this.#unschedulable.set(entry.key, { ...entry, pod, attempts: entry.attempts + 1, failures, queuedMs, rejectedBy });
   }
 
   #activate(entry: QueuedPod, event: string): void {
@@ -171,20 +173,21 @@ export class SchedulingQueue {
     if (held === undefined) return;
     this.#unschedulable.delete(key);
     const { initialBackoffMs: baseMs, maxBackoffMs: maxMs } = this.#options;
-    const dueMs = held.sinceMs + backoffMs({ baseMs, factor: 2, maxMs, jitter: 0 }, held.entry.attempts);
+    const { errors, rejections } = held.failures;
+    const dueMs = held.queuedMs + backoffMs({ baseMs, factor: 2, maxMs, jitter: 0 }, errors > 0 ? errors : rejections);
     const delayMs = dueMs - this.#clock.monotonicMs();
     if (delayMs <= 0) {
-      this.#activate(held.entry, event);
+      this.#activate(held, event);
       return;
     }
     const timer = this.#clock.after(delayMs, () => {
       const entry = this.#endBackoff(key);
       if (entry !== undefined) this.#activate(entry, 'BackoffComplete');
     });
-    this.#backoff.set(key, { entry: held.entry, timer });
+    this.#backoff.set(key, { entry: held, timer });
     incomingPods.add(['backoff', event]);
-    if (held.entry.rejectedBy.length === 0) return;
-    this.#rejected.set(held.entry);
+    if (held.rejectedBy.length === 0) return;
+    this.#rejected.set(held);
     this.#wake?.();
   }
 
@@ -205,7 +208,7 @@ export class SchedulingQueue {
 
   #releaseOld(): void {
     const limitMs = this.#clock.monotonicMs() - this.#options.unschedulableMaxMs;
-    for (const [key, { sinceMs }] of this.#unschedulable)
-      if (sinceMs < limitMs) this.#release(key, 'UnschedulableTimeout');
+    for (const [key, { queuedMs }] of this.#unschedulable)
+      if (queuedMs < limitMs) this.#release(key, 'UnschedulableTimeout');
   }
 }
