@@ -21,7 +21,11 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
     moduleFileExtensions: ['ts', 'js', 'mjs', 'cjs', 'json'],
     cacheDirectory: '<rootDir>/.cache/jest',
     ...settings,
-    setupFilesAfterEnv: ['<rootDir>/test/runner/set-timeout.cjs', ...(settings.setupFilesAfterEnv ?? [])],
+    setupFilesAfterEnv: [
+      '<rootDir>/test/runner/set-timeout.cjs',
+      '<rootDir>/test/runner/fail-on-rejected-events.ts',
+      ...(settings.setupFilesAfterEnv ?? []),
+    ],
   };
 }
 

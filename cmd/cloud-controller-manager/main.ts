@@ -8,7 +8,7 @@ import { OptionError, parseOptions, type Options } from '../../pkg/base/options.
 import { SystemRandom } from '../../pkg/base/random.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
-import { EventRecorder } from '../../pkg/client/event-recorder.ts';
+import { recordersOf } from '../../pkg/client/event-recorder.ts';
 import { InformerSet } from '../../pkg/client/informer-set.ts';
 import { localControllers, type CloudController } from '../../pkg/addons/cloud/controllers.ts';
 import { clientConfig } from '../kube-controller-manager/config.ts';
@@ -46,7 +46,7 @@ async function runCloud(
       client,
       informers,
       logger: deps.logger.child({ controller: row.name }),
-      recorder: (component) => new EventRecorder(client, { component }, deps),
+      recorder: recordersOf(client, deps),
     }),
   );
   await runServices([informers, ...services], signal);

@@ -170,7 +170,7 @@ describe('events', () => {
     const alike = all.filter(({ reason }) => reason === 'Alike');
     // Nine single events; the tenth represents itself and all later ones, including those that were not written.
     expect(alike).toHaveLength(10);
-    expect(alike.at(-1)).toMatchObject({ message: '(combined from similar events): number 21', count: 31 });
+    expect(alike.at(-1)).toMatchObject({ message: '(combined from similar events): number 24', count: 31 });
   });
 });
 

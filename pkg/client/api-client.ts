@@ -5,7 +5,7 @@ import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
-import { linkSignal } from '../base/signals.ts';
+import { Cancellation, linkSignal } from '../base/signals.ts';
 import type { StepRecorder } from '../base/step.ts';
 import { workListener } from '../base/work-listener.ts';
 import type { DeleteOptions, ListMeta } from '../generated/types/meta-v1.ts';
@@ -107,6 +107,9 @@ const defaultDeadlineMs = 30_000;
 const postponementsMax = 5;
 const postponeMaxMs = 10_000;
 
+/** By transport, which the clients from `named` and `withToken` share. */
+const closings = new WeakMap<Transport, Cancellation>();
+
 type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
 interface Call {
@@ -130,12 +133,20 @@ export class ApiClient {
   readonly #token: TokenSource;
   readonly #clock: Clock;
   readonly #host: string;
+  readonly #closing: Cancellation;
   constructor(config: ClientConfig, transport: Transport, token: TokenSource, deps: Pick<ClientDependencies, 'clock'>) {
     this.config = config;
     this.#transport = transport;
     this.#token = token;
     this.#clock = deps.clock;
     this.#host = new URL(config.server).host;
+    this.#closing = closings.get(transport) ?? new Cancellation();
+    closings.set(transport, this.#closing);
+  }
+
+  /** Aborts when this client, or another with the same connections, is closed. */
+  get closed(): AbortSignal {
+    return this.#closing.signal;
   }
 
   /**
@@ -152,6 +163,7 @@ export class ApiClient {
   }
 
   close(): void {
+    this.#closing.abort(connectionError('the client is closed'));
     this.#transport.close();
   }
 

@@ -105,6 +105,18 @@ export function hasCode(thrown: unknown, ...codes: readonly ClientErrorCode[]): 
   return thrown instanceof ClientError && codes.includes(thrown.code);
 }
 
+/**
+ * Returns whether a create request failed because its namespace is being deleted. Such a failure is expected and not
+ * reported.
+ */
+export function isNamespaceTerminating(err: unknown): boolean {
+  return (
+    err instanceof ClientError &&
+    err.code === 'forbidden' &&
+    (err.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') ?? false)
+  );
+}
+
 /** Returns undefined if the object does not exist. */
 export async function readOrUndefined<T>(request: Promise<T>): Promise<T | undefined> {
   return request.catch((err: unknown) => {

@@ -1,24 +1,46 @@
+import { checkDns1123Subdomain } from '../api/names.ts';
+import { sleep } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
-import type { ClientDependencies } from './api-client.ts';
+import type { ApiClient, ClientDependencies } from './api-client.ts';
+import { hasCode, isNamespaceTerminating } from './client-error.ts';
+import { countDroppedEvent, type DropReason } from './dropped-events.ts';
+import { rejectedEvents } from './rejected-events.ts';
 
-/** When the queue is full, the oldest events are dropped. */
+/** When the queue is full, the oldest Normal event is dropped, or else the oldest Warning. */
 const queueMax = 1000;
+const attemptsMax = 12;
+const retryMs = 10_000;
+
+export interface QueuedEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  /** The name of the object that the event is about, for logs. */
+  readonly object: string;
+  /** Must be idempotent, because it is repeated after a request whose response was lost. */
+  readonly write: () => Promise<void>;
+}
+
+type Dependencies = Pick<ClientDependencies, 'clock' | 'random' | 'logger'>;
 
 /**
- * Writes events in the background, in order. `add` never blocks and never fails. Undelivered events are lost when the
- * process exits. The recorders built on it differ in the API version that they write.
+ * Writes events in the background, in order. `add` never blocks and never fails. While the API server is unavailable, a
+ * write is retried until the client is closed, for about two minutes. Every event that is not written is counted. The
+ * recorders built on the queue differ in the API version that they write.
  */
 export class EventQueue {
-  readonly #deps: Pick<ClientDependencies, 'clock' | 'random' | 'logger'>;
-  readonly #waiting: { readonly reason: string; readonly write: () => Promise<void> }[] = [];
+  readonly #client: Pick<ApiClient, 'closed'>;
+  readonly #deps: Dependencies;
+  readonly #waiting: QueuedEvent[] = [];
   #writing: Promise<void> | undefined;
-  constructor(deps: Pick<ClientDependencies, 'clock' | 'random' | 'logger'>) {
+  #isOverflowing = false;
+  constructor(client: Pick<ApiClient, 'closed'>, deps: Dependencies) {
+    this.#client = client;
     this.#deps = deps;
   }
 
-  add(reason: string, write: () => Promise<void>): void {
-    if (this.#waiting.length >= queueMax) this.#waiting.shift();
-    this.#waiting.push({ reason, write });
+  add(event: QueuedEvent): void {
+    this.#waiting.push(event);
+    if (this.#waiting.length > queueMax) this.#evict();
     this.#writing ??= this.#drain();
   }
 
@@ -27,21 +49,58 @@ export class EventQueue {
     while (this.#writing !== undefined) await this.#writing;
   }
 
-  /** Returns a unique event name, made of the object's name and the time. */
+  /** Returns a unique event name: the object's name and the time, or a UUID if that is too long or invalid. */
   nameFor(object: string): string {
     const { clock, random } = this.#deps;
     const stamp = BigInt(Math.floor(clock.nowMs())) * 1_000_000n + BigInt(Math.floor(random.next() * 1e6));
-    return `${object}.${stamp.toString(16)}`;
+    const name = `${object}.${stamp.toString(16)}`;
+    return checkDns1123Subdomain(name).length === 0 ? name : random.uuid();
+  }
+
+  #evict(): void {
+    const oldestNormal = this.#waiting.findIndex(({ type }) => type === 'Normal');
+    this.#waiting.splice(Math.max(0, oldestNormal), 1);
+    countDroppedEvent('queue_full');
+    if (!this.#isOverflowing) this.#deps.logger.warn({ queued: queueMax }, 'too many queued events; dropping some');
+    this.#isOverflowing = true;
   }
 
   async #drain(): Promise<void> {
-    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) {
-      const { reason, write } = next;
-      await write().catch((err: unknown) => {
-        this.#deps.logger.debug({ reason, cause: errorMessage(err) }, 'failed to write event');
-      });
-    }
+    for (let next = this.#waiting.shift(); next !== undefined; next = this.#waiting.shift()) await this.#deliver(next);
+    this.#isOverflowing = false;
     // Reset this in the same tick as the last queue check. Otherwise an event added in between would not be written.
     this.#writing = undefined;
+  }
+
+  async #deliver(event: QueuedEvent): Promise<void> {
+    const { clock, random } = this.#deps;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await event.write();
+        return;
+      } catch (err) {
+        const reason = this.#reasonOf(err);
+        if (reason !== 'unavailable' || attempt === attemptsMax) {
+          this.#drop(event, reason, err);
+          return;
+        }
+      }
+      // The first delay is random, so that the clients of a restarted server do not all return at once.
+      const delayMs = attempt === 1 ? retryMs * random.next() : retryMs;
+      await sleep(clock, delayMs, { signal: this.#client.closed }).catch(() => undefined);
+    }
+  }
+
+  #reasonOf(err: unknown): DropReason {
+    if (this.#client.closed.aborted) return 'shutdown';
+    if (hasCode(err, 'unavailable')) return 'unavailable';
+    return isNamespaceTerminating(err) || hasCode(err, 'notFound') ? 'namespace_deleted' : 'rejected';
+  }
+
+  #drop({ reason, object }: QueuedEvent, why: DropReason, err: unknown): void {
+    countDroppedEvent(why);
+    const level = why === 'rejected' || why === 'unavailable' ? 'warn' : 'debug';
+    this.#deps.logger[level]({ reason, object, cause: errorMessage(err) }, 'failed to write event');
+    if (why === 'rejected') rejectedEvents.onRejected?.(`${reason} of ${object}`, err);
   }
 }

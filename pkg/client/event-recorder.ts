@@ -1,11 +1,13 @@
 import { formatTime } from '../api/meta/time.ts';
+import { wellFormed } from '../api/text.ts';
+import { copyString } from '../base/copy-string.ts';
 import type { Event, ObjectReference } from '../generated/types/core-v1.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
-import { hasCode } from './client-error.ts';
+import { readOrUndefined } from './client-error.ts';
+import { countDroppedEvent } from './dropped-events.ts';
 import { EventQueue } from './event-queue.ts';
-import type { ApiObject } from './resource.ts';
+import type { ApiObject, ObjectKey } from './resource.ts';
 import { events } from './resources.ts';
-import { copyString } from '../base/copy-string.ts';
 
 export interface EventText {
   readonly type: 'Normal' | 'Warning';
@@ -22,10 +24,10 @@ export interface EventSourceName {
   readonly host?: string;
 }
 
-/** Rate limit for events about one object from one source: a burst, then one in five minutes. The rest is dropped. */
+/** Rate limit for the events of one type about one object: a burst, then one in five minutes. The rest is dropped. */
 const spamBurst = 25;
 const spamRefillMs = 300_000;
-/** Events whose count is remembered. The oldest are forgotten first and their count restarts. */
+/** Events whose count is remembered. The least recent are forgotten first and their count restarts. */
 const rememberedMax = 4096;
 const messageMax = 1024;
 /** Events that differ only in their message are combined once there are this many. */
@@ -33,7 +35,7 @@ const similarMax = 10;
 const similarWindowMs = 600_000;
 
 interface Remembered {
-  /** Undefined until the event is written for the first time. */
+  /** Chosen before the first attempt to write, so that a retry does not create a duplicate. */
   name: string | undefined;
   /** Counts all recorded events, including those dropped by the rate limit. */
   count: number;
@@ -41,6 +43,7 @@ interface Remembered {
   /** The text of the last event that was not dropped. */
   text: EventText;
   readonly firstTimestamp: string;
+  lastTimestamp: string;
 }
 
 interface Combined {
@@ -52,8 +55,8 @@ interface Combined {
 /**
  * Writes core/v1 Events in the background: `record` never waits and never fails. A repeated event increases the count
  * of the first one. Many events that differ only in their message are combined. An object that produces too many events
- * is rate-limited: the next event that is written carries the whole count. Undelivered events are lost when the process
- * ends.
+ * is rate-limited: the next event that is written carries the whole count. Normal events and Warnings have separate
+ * limits. See `EventQueue` for retries.
  */
 export class EventRecorder {
   readonly #client: ApiClient;
@@ -67,34 +70,39 @@ export class EventRecorder {
     this.#client = client;
     this.#source = source;
     this.#deps = deps;
-    this.#queue = new EventQueue(deps);
+    this.#queue = new EventQueue(client, deps);
   }
 
   /** `regarding` is an object, or a reference to one (with a fieldPath, for a container). */
   record(regarding: ApiObject | ObjectReference, given: EventText): void {
     // Messages are cached, and some include container output.
-    const text =
-      given.message.length > messageMax ? { ...given, message: copyString(given.message.slice(0, messageMax)) } : given;
+    const text = { ...given, message: truncated(given.message) };
     const reference = 'metadata' in regarding ? referenceTo(regarding) : regarding;
     const target = `${reference.kind}/${reference.namespace ?? ''}/${reference.name ?? ''}/${reference.uid ?? ''}`;
     const combined = this.#combine(target, reference, text);
     const remembered = this.#count(combined.id, combined.text);
-    if (!this.#spend(target)) return;
+    if (!this.#spend(`${target}/${text.type}`)) {
+      countDroppedEvent('rate_limited');
+      return;
+    }
     remembered.text = combined.text;
-    this.#queue.add(combined.text.reason, () => this.#write(reference, remembered));
+    const { type, reason } = text;
+    this.#queue.add({ type, reason, object: reference.name ?? '', write: () => this.#write(reference, remembered) });
   }
 
   #count(id: string, text: EventText): Remembered {
+    const now = formatTime(this.#deps.clock.nowMs());
     const known = this.#remembered.get(id) ?? {
       name: undefined,
       count: 0,
       written: 0,
       text,
-      firstTimestamp: formatTime(this.#deps.clock.nowMs()),
+      firstTimestamp: now,
+      lastTimestamp: now,
     };
     known.count++;
-    this.#remembered.set(id, known);
-    trim(this.#remembered);
+    known.lastTimestamp = now;
+    remember(this.#remembered, id, known);
     return known;
   }
 
@@ -104,48 +112,36 @@ export class EventRecorder {
   }
 
   async #write(reference: ObjectReference, remembered: Remembered): Promise<void> {
-    const { count, name, text, firstTimestamp } = remembered;
+    const { count, text, firstTimestamp, lastTimestamp } = remembered;
     // The previous write may have included this event's count.
     if (remembered.written === count) return;
-    const now = formatTime(this.#deps.clock.nowMs());
+    const mayExist = remembered.name !== undefined;
+    remembered.name ??= this.#queue.nameFor(reference.name ?? '');
     const namespace = (reference.namespace ?? '') === '' ? 'default' : (reference.namespace as string);
-    if (name !== undefined) {
-      try {
-        await this.#client.patch(
-          events,
-          { namespace, name },
-          { type: 'merge', body: { count, lastTimestamp: now, message: text.message.slice(0, messageMax) } },
-        );
-        remembered.written = count;
-        return;
-      } catch (err) {
-        if (!hasCode(err, 'notFound')) throw err;
-      }
-    }
-    const created = await this.#client.create(
-      events,
-      this.#eventOf(reference, text, { namespace, count, firstTimestamp, lastTimestamp: now }),
-    );
-    remembered.name = created.metadata.name;
+    const key = { namespace, name: remembered.name };
+    const body = { count, lastTimestamp, message: text.message };
+    const updated = mayExist && (await readOrUndefined(this.#client.patch(events, key, { type: 'merge', body })));
+    if (updated === false || updated === undefined)
+      await this.#client.create(events, this.#eventOf(reference, text, key, { count, firstTimestamp, lastTimestamp }));
     remembered.written = count;
   }
 
   #eventOf(
     reference: ObjectReference,
     text: EventText,
-    { namespace, ...times }: Pick<Event, 'count' | 'firstTimestamp' | 'lastTimestamp'> & { readonly namespace: string },
+    key: ObjectKey,
+    times: Pick<Event, 'count' | 'firstTimestamp' | 'lastTimestamp'>,
   ): Event {
     return {
       apiVersion: 'v1',
       kind: 'Event',
       metadata: {
-        namespace,
-        name: this.#queue.nameFor(reference.name ?? ''),
+        ...key,
         ...(text.annotations === undefined ? {} : { annotations: text.annotations }),
       },
       involvedObject: reference,
       reason: text.reason,
-      message: text.message.slice(0, messageMax),
+      message: text.message,
       source: this.#source,
       ...times,
       type: text.type,
@@ -155,12 +151,11 @@ export class EventRecorder {
     } as Event;
   }
 
-  #spend(target: string): boolean {
+  #spend(key: string): boolean {
     const nowMs = this.#deps.clock.monotonicMs();
-    const budget = this.#budgets.get(target) ?? { tokens: spamBurst, atMs: nowMs };
+    const budget = this.#budgets.get(key) ?? { tokens: spamBurst, atMs: nowMs };
     const tokens = Math.min(spamBurst, budget.tokens + (nowMs - budget.atMs) / spamRefillMs);
-    this.#budgets.set(target, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
-    trim(this.#budgets);
+    remember(this.#budgets, key, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
     return tokens >= 1;
   }
 
@@ -172,15 +167,18 @@ export class EventRecorder {
       known === undefined || nowMs - known.atMs > similarWindowMs
         ? { messages: new Set<string>(), atMs: nowMs }
         : known;
-    this.#similar.set(group, current);
-    trim(this.#similar);
+    remember(this.#similar, group, current);
     current.atMs = nowMs;
     current.messages.add(text.message);
     if (current.messages.size < similarMax) return { id: `${group}${text.message}`, text };
     // Remove one, so that the next new message is combined too.
     current.messages.delete(text.message);
-    return { id: group, text: { ...text, message: `(combined from similar events): ${text.message}` } };
+    return { id: group, text: { ...text, message: truncated(`(combined from similar events): ${text.message}`) } };
   }
+}
+
+function truncated(message: string): string {
+  return message.length > messageMax ? copyString(wellFormed(message.slice(0, messageMax))) : message;
 }
 
 export function referenceTo(object: ApiObject): ObjectReference {
@@ -195,9 +193,19 @@ export function referenceTo(object: ApiObject): ObjectReference {
   };
 }
 
-function trim(map: Map<string, unknown>): void {
-  for (const key of map.keys()) {
-    if (map.size <= rememberedMax) return;
-    map.delete(key);
-  }
+/** Returns a function that gives each component one recorder, because counts and rate limits belong to the recorder. */
+export function recordersOf(client: ApiClient, deps: ClientDependencies): (component: string) => EventRecorder {
+  const recorders = new Map<string, EventRecorder>();
+  return (component) => {
+    const recorder = recorders.get(component) ?? new EventRecorder(client, { component }, deps);
+    recorders.set(component, recorder);
+    return recorder;
+  };
+}
+
+/** Stores the entry as the most recent one, and forgets the least recent one if the map is full. */
+function remember<T>(map: Map<string, T>, key: string, value: T): void {
+  map.delete(key);
+  map.set(key, value);
+  if (map.size > rememberedMax) map.delete(map.keys().next().value as string);
 }

@@ -1,6 +1,6 @@
 import { type Runnable, runServices } from '../base/lifecycle.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
-import { EventRecorder } from '../client/event-recorder.ts';
+import { recordersOf } from '../client/event-recorder.ts';
 import { InformerSet } from '../client/informer-set.ts';
 import type { ControllerContext } from './contracts.ts';
 import { controllers, upstreamControllers, type ControllerEntry, type ControllerOptions } from './registry.ts';
@@ -50,7 +50,6 @@ function contextFor(
   deps: ClientDependencies,
 ): ControllerContext {
   const client = config.clientOf(entry.account);
-  const recorders = new Map<string, EventRecorder>();
   return {
     ...deps,
     client,
@@ -58,10 +57,6 @@ function contextFor(
     informers,
     features: config.options.features,
     logger: deps.logger.child({ controller: entry.name }),
-    recorder: (component) => {
-      const recorder = recorders.get(component) ?? new EventRecorder(client, { component }, deps);
-      recorders.set(component, recorder);
-      return recorder;
-    },
+    recorder: recordersOf(client, deps),
   };
 }

@@ -1,10 +1,10 @@
 import type { Runnable } from '../base/lifecycle.ts';
 import { traceWork } from '../base/step-scope.ts';
 import { WorkQueue, type ReconcileResult } from '../base/workqueue.ts';
+import { isNamespaceTerminating } from '../client/client-error.ts';
 import type { Informer } from '../client/informer.ts';
 import { keyOf, type ApiObject } from '../client/resource.ts';
 import type { ControllerContext } from './contracts.ts';
-import { isNamespaceTerminating } from './pod-control.ts';
 import { reconcileStep, type OwnerLookup } from './reconcile-step.ts';
 
 export interface LoopOptions {

@@ -1,6 +1,6 @@
 import { errorMessage } from '../base/errors.ts';
 import type { ApiClient } from '../client/api-client.ts';
-import { ClientError, hasCode } from '../client/client-error.ts';
+import { hasCode, isNamespaceTerminating } from '../client/client-error.ts';
 import type { EventRecorder } from '../client/event-recorder.ts';
 import type { ApiObject, NewObject } from '../client/resource.ts';
 import { pods } from '../client/resources.ts';
@@ -39,18 +39,6 @@ export function podFromTemplate(template: PodTemplateSpec, owner: ApiObject, nam
     },
     spec: template.spec ?? ({} as PodSpec),
   };
-}
-
-/**
- * Returns whether a create request failed because its namespace is being deleted. Such a failure is expected and not
- * reported.
- */
-export function isNamespaceTerminating(err: unknown): boolean {
-  return (
-    err instanceof ClientError &&
-    err.code === 'forbidden' &&
-    (err.details?.causes?.some((cause) => cause.reason === 'NamespaceTerminating') ?? false)
-  );
 }
 
 /** Creates and deletes pods and records events on their owner, in upstream's wording. */

@@ -56,9 +56,9 @@ interface Fault {
 
 /**
  * An in-memory API server for tests: discovery, create, get, list (pages, selectors), watch (resume, bookmarks, 410,
- * timeout), update, patch, delete (finalizers, grace, propagation), status, binding, eviction, token. No validation, no
- * admission, no authorization, plain HTTP. It serves every kind of the schema tables. It can also simulate failures:
- * `cutWatches`, `expireHistory`, `bookmark`, `stop`/`start` on the same port, `failNext`.
+ * timeout), update, patch, delete (finalizers, grace, propagation), status, binding, eviction, token. It validates only
+ * Events, and has no admission, authorization or TLS. It serves every kind of the schema tables. It can also simulate
+ * failures: `cutWatches`, `expireHistory`, `bookmark`, `stop`/`start` on the same port, `failNext`.
  */
 export class FakeApiServer {
   readonly store: FakeStore;
@@ -190,6 +190,7 @@ export class FakeApiServer {
         status: 'Failure',
         message: err.message,
         reason: err.reason,
+        ...(err.details !== undefined && { details: err.details }),
         code: err.status,
       });
     }

@@ -25,8 +25,10 @@ export class FakeStatusError extends Error {
   override readonly name = 'FakeStatusError';
   readonly status: number;
   readonly reason: string;
-  constructor(status: number, reason: string, message: string) {
+  readonly details: JsonObject | undefined;
+  constructor(status: number, reason: string, message: string, details?: JsonObject) {
     super(message);
+    this.details = details;
     this.status = status;
     this.reason = reason;
   }

@@ -1,4 +1,7 @@
 import type { JsonObject, JsonValue } from '../../base/json.ts';
+import { formatFieldErrors } from '../../api/field-errors.ts';
+import { event } from '../../api/kinds/core/event.ts';
+import { validateObjectMeta } from '../../api/meta/validate.ts';
 import { applyStrategicMergePatch } from '../../api/patch/strategic-merge.ts';
 import { matchesFields, parseFieldSelector } from '../../api/selectors/field-selector.ts';
 import { matchesLabels } from '../../api/selectors/label-selector.ts';
@@ -68,8 +71,10 @@ export function createObject(store: FakeStore, { collection, namespace }: Target
         403,
         'Forbidden',
         `unable to create new content in namespace ${namespace} because it is being terminated`,
+        { causes: [{ reason: 'NamespaceTerminating' }] },
       );
   }
+  if (kind === 'Event') checkEvent(collection, body);
   if (kind === 'Namespace')
     return store.create(collection, '', {
       status: { phase: 'Active' },
@@ -78,6 +83,12 @@ export function createObject(store: FakeStore, { collection, namespace }: Target
     });
   if (kind === 'Pod') return store.create(collection, namespace, { status: { phase: 'Pending' }, ...body });
   return store.create(collection, namespace, { ...(hasStatus(collection) ? { status: {} } : {}), ...body });
+}
+
+/** Events are the only kind that is validated, because their writers ignore errors. */
+function checkEvent({ row }: FakeCollection, body: JsonObject): void {
+  const errors = [...validateObjectMeta(body, { ...row, namespaced: true }), ...(event.validate?.(body) ?? [])];
+  if (errors.length > 0) throw new FakeStatusError(422, 'Invalid', `Event is invalid: ${formatFieldErrors(errors)}`);
 }
 
 function hasStatus(collection: FakeCollection): boolean {

@@ -4,7 +4,7 @@ import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { isPodAvailable, isPodReady } from '../../api/pod.ts';
 import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
@@ -24,7 +24,7 @@ import {
 } from '../history/revisions.ts';
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods } from '../owned-pods.ts';
-import { isNamespaceTerminating, PodControl } from '../pod-control.ts';
+import { PodControl } from '../pod-control.ts';
 import { StatusWriter } from '../status-writer.ts';
 import { slowStart } from '../slow-start.ts';
 import { daemonPod, nodeOfDaemonPod } from './daemon-pods.ts';

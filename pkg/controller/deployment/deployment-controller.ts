@@ -3,6 +3,7 @@ import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { findCondition } from '../../api/meta/conditions.ts';
 import { isEmptySelector, matchesLabels, requirementsOfSelector } from '../../api/selectors/label-selector.ts';
+import { isNamespaceTerminating } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { deployments, pods, replicaSets } from '../../client/resources.ts';
@@ -14,7 +15,6 @@ import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 import { withoutEmptyFields } from '../equal-status.ts';
 import { StatusWriter } from '../status-writer.ts';
-import { isNamespaceTerminating } from '../pod-control.ts';
 import {
   countStatus,
   deadlineMs,

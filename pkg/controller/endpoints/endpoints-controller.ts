@@ -1,6 +1,6 @@
 import { headlessLabel, isHeadless } from '../../api/service-backends.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
 import { keyOf, type NewObject } from '../../client/resource.ts';
 import { endpoints, pods, services } from '../../client/resources.ts';
 import type { Endpoints, Service } from '../../generated/types/core-v1.ts';
@@ -9,7 +9,6 @@ import { selectsPods, serviceSelects } from '../endpointslice/service-pods.ts';
 import { enqueueServicesOfPods } from '../endpointslice/service-queue.ts';
 import { triggerAnnotation, TriggerTimes, withTrigger } from '../endpointslice/trigger-times.ts';
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
-import { isNamespaceTerminating } from '../pod-control.ts';
 import { endpointSubsets } from './subsets.ts';
 import { sameTyped } from '../../base/same-json.ts';
 import { splitKey } from '../../api/meta/accessors.ts';

@@ -1,6 +1,6 @@
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
@@ -11,7 +11,6 @@ import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { Expectations } from '../expectations.ts';
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
-import { isNamespaceTerminating } from '../pod-control.ts';
 import { desiredGroups } from './desired-slices.ts';
 import { familiesOf, selectsPods, serviceSelects } from './service-pods.ts';
 import { enqueueServicesOfNodes, enqueueServicesOfPods } from './service-queue.ts';

@@ -2,7 +2,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { controllerOf, splitKey } from '../../api/meta/accessors.ts';
 import { requirementsOfSelector } from '../../api/selectors/label-selector.ts';
-import { hasCode, readOrUndefined } from '../../client/client-error.ts';
+import { hasCode, readOrUndefined, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
@@ -16,7 +16,7 @@ import { countJobProgress, countJobSync, type JobSyncAction } from '../instrumen
 import { ControllerLoop, enqueueChanges, forgetDeleted } from '../loop.ts';
 import { followPods, ownerKey } from '../owned-pods.ts';
 import { OwnWrites } from '../own-writes.ts';
-import { isNamespaceTerminating, PodControl, podFromTemplate } from '../pod-control.ts';
+import { PodControl, podFromTemplate } from '../pod-control.ts';
 import { equalStatus, withoutEmptyFields } from '../equal-status.ts';
 import { slowStart } from '../slow-start.ts';
 import type { FailureStreak } from './backoff.ts';

@@ -1,4 +1,4 @@
-import { readOrUndefined } from '../../client/client-error.ts';
+import { readOrUndefined, isNamespaceTerminating } from '../../client/client-error.ts';
 import { claimNameOf, consumerOf, consumersMax, isReservedFor, isUsableBy } from '../../api/devices/resource-claims.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
@@ -8,7 +8,6 @@ import type { Persisted } from '../../client/resource.ts';
 import type { Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceClaimTemplate } from '../../generated/types/resource-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
-import { isNamespaceTerminating } from '../pod-control.ts';
 import { claimFromTemplate, isMadeFor, isPodDone } from './pod-claims.ts';
 
 /** Indexes claims by the UID of their owning pod. */

@@ -1,13 +1,12 @@
 import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, isNamespaceTerminating } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, pods } from '../../client/resources.ts';
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { PersistentVolumeClaim, Pod, PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import { isNamespaceTerminating } from '../pod-control.ts';
 import { withRetentionOwner } from './claim-retention.ts';
 import { ordinalOf, podIndexLabel, statefulPodNameLabel } from './plan.ts';
 import { statefulPod, volumeClaimsOf } from './stateful-pod.ts';

@@ -5,7 +5,7 @@ import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
-import { EventRecorder } from '../../client/event-recorder.ts';
+import { recordersOf } from '../../client/event-recorder.ts';
 import { InformerSet } from '../../client/informer-set.ts';
 import { events } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
@@ -39,7 +39,7 @@ export class ControllerRig {
       reader: client,
       informers,
       features: defaultFeatures,
-      recorder: (component) => new EventRecorder(client, { component }, deps),
+      recorder: recordersOf(client, deps),
     };
     const services: readonly Runnable[] = factories.map((factory) => factory(context));
     this.#running = runServices([informers, ...services], this.#stop.signal);

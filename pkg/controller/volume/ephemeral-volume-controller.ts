@@ -1,11 +1,12 @@
 import { ephemeralClaims } from '../../api/volumes.ts';
 import { errorMessage } from '../../base/errors.ts';
+import { isNamespaceTerminating } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, pods } from '../../client/resources.ts';
 import type { PersistentVolumeClaim, Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop } from '../loop.ts';
-import { controllerReferenceTo, isNamespaceTerminating } from '../pod-control.ts';
+import { controllerReferenceTo } from '../pod-control.ts';
 
 /**
  * Creates the claims for ephemeral volumes of pods. The pod owns them, so the garbage collector deletes them with it.

@@ -1,6 +1,8 @@
 import { formatMicroTime } from '../../api/meta/time.ts';
+import { checkQualifiedName } from '../../api/names.ts';
+import { sleep } from '../../base/clock.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
 import { EventQueue } from '../../client/event-queue.ts';
 import { referenceTo } from '../../client/event-recorder.ts';
 import type { Resource } from '../../client/resource.ts';
@@ -25,23 +27,31 @@ const seriesEvents: Resource<Event> = {
   namespaced: true,
 };
 
-/** Events that are remembered to extend their series; the oldest are forgotten first. */
+/** Events that are remembered to extend their series; the least recent are forgotten first. */
 const rememberedMax = 4096;
 const noteMax = 1024;
+const controllerMax = 63;
+const instanceMax = 128;
 /** The interval between updates of a long series. */
 const refreshMs = 1_800_000;
+/** A series ends when its event has not repeated for this long. */
+const finishMs = 360_000;
 
 interface Series {
-  readonly namespace: string;
-  readonly name: string;
+  /** The first event. */
+  readonly event: Event;
   count: number;
-  writtenAtMs: number;
+  observedAtMs: number;
+  /** The count and the time of the last write that was queued. */
+  queued: { readonly count: number; readonly atMs: number };
+  /** Whether an earlier attempt may have created the event. */
+  mayExist: boolean;
 }
 
 /**
  * Writes the scheduler's events in the events.k8s.io/v1 format: with one timestamp instead of a first and a last one,
- * and as a series if an event repeats for the same version of the pod. `record` never waits and never fails;
- * undelivered events are lost when the process ends.
+ * and as a series if an event repeats for the same version of the pod. A series is written when it starts, every 30
+ * minutes, and when it ends. `record` never waits and never fails. See `EventQueue` for retries.
  */
 export class PodEvents {
   readonly #client: ApiClient;
@@ -49,15 +59,33 @@ export class PodEvents {
   readonly #deps: ClientDependencies;
   readonly #series = new Map<string, Series>();
   readonly #queue: EventQueue;
+  #isFinishing = false;
   constructor(client: ApiClient, hostname: string, deps: ClientDependencies) {
     this.#client = client;
     this.#hostname = hostname;
     this.#deps = deps;
-    this.#queue = new EventQueue(deps);
+    this.#queue = new EventQueue(client, deps);
   }
 
   record(pod: Pod, event: PodEvent): void {
-    this.#queue.add(event.reason, () => this.#write(pod, event));
+    const { uid, resourceVersion } = pod.metadata;
+    const { type, action, reason, related } = event;
+    const key = JSON.stringify([type, action, reason, uid, resourceVersion, related?.metadata.uid]);
+    const nowMs = this.#deps.clock.nowMs();
+    const series = this.#series.get(key) ?? {
+      event: this.#eventOf(pod, event),
+      count: 0,
+      observedAtMs: nowMs,
+      queued: { count: 0, atMs: nowMs },
+      mayExist: false,
+    };
+    series.count++;
+    series.observedAtMs = nowMs;
+    this.#series.delete(key);
+    this.#series.set(key, series);
+    if (this.#series.size > rememberedMax) this.#finish(this.#series.keys().next().value as string);
+    if (series.count <= 2 || nowMs - series.queued.atMs >= refreshMs) this.#enqueue(series);
+    else this.#finishLater();
   }
 
   /** Resolves when all recorded events are written or dropped. */
@@ -65,57 +93,69 @@ export class PodEvents {
     return this.#queue.flush();
   }
 
-  async #write(pod: Pod, event: PodEvent): Promise<void> {
-    const key = JSON.stringify([
-      event.type,
-      event.action,
-      event.reason,
-      pod.metadata.uid,
-      pod.metadata.resourceVersion,
-      event.related?.metadata.uid,
-    ]);
-    const known = this.#series.get(key);
-    if (known !== undefined && (await this.#repeat(known))) return;
-    const nowMs = this.#deps.clock.nowMs();
+  /** Polls only while a series has repetitions that are not written. */
+  #finishLater(): void {
+    if (this.#isFinishing) return;
+    this.#isFinishing = true;
+    const { clock } = this.#deps;
+    const finishIdle = (): void => {
+      this.#isFinishing = false;
+      for (const [key, { count, queued, observedAtMs }] of this.#series)
+        if (clock.nowMs() - observedAtMs >= finishMs) this.#finish(key);
+        else if (count > queued.count) this.#finishLater();
+    };
+    sleep(clock, finishMs, { signal: this.#client.closed }).then(finishIdle, () => undefined);
+  }
+
+  #finish(key: string): void {
+    const series = this.#series.get(key);
+    this.#series.delete(key);
+    if (series !== undefined && series.count > series.queued.count) this.#enqueue(series);
+  }
+
+  #enqueue(series: Series): void {
+    series.queued = { count: series.count, atMs: this.#deps.clock.nowMs() };
+    const { type, reason = '', regarding } = series.event;
+    const write = (): Promise<void> => this.#write(series);
+    this.#queue.add({ type: type as PodEvent['type'], reason, object: regarding?.name ?? '', write });
+  }
+
+  async #write(series: Series): Promise<void> {
+    const { event, count, observedAtMs, mayExist } = series;
+    const body = count < 2 ? {} : { series: { count, lastObservedTime: formatMicroTime(observedAtMs) } };
+    const { namespace, name = '' } = event.metadata;
+    series.mayExist = true;
+    const update = (): Promise<Event> =>
+      this.#client.patch(seriesEvents, { namespace, name }, { type: 'strategic', body });
+    if (mayExist && (await readOrUndefined(update())) !== undefined) return;
+    await this.#client.create(seriesEvents, { ...event, ...body });
+  }
+
+  #eventOf(pod: Pod, event: PodEvent): Event {
     const { namespace = 'default', name = '' } = pod.metadata;
-    const controller = schedulerOf(event.related ?? pod);
-    const created = await this.#client.create(seriesEvents, {
+    const controller = reporterName(schedulerOf(event.related ?? pod));
+    return {
       apiVersion: 'events.k8s.io/v1',
       kind: 'Event',
       metadata: { namespace, name: this.#queue.nameFor(name) },
-      eventTime: formatMicroTime(nowMs),
+      eventTime: formatMicroTime(this.#deps.clock.nowMs()),
       reportingController: controller,
-      reportingInstance: `${controller}-${this.#hostname}`,
+      reportingInstance: `${controller}-${this.#hostname}`.slice(0, instanceMax),
       action: event.action,
       reason: event.reason,
       regarding: referenceTo(pod),
       ...(event.related === undefined ? {} : { related: referenceTo(event.related) }),
       note: shortened(event.note),
       type: event.type,
-    });
-    this.#series.delete(key);
-    this.#series.set(key, { namespace, name: created.metadata.name, count: 1, writtenAtMs: nowMs });
-    const oldest = this.#series.keys().next();
-    if (this.#series.size > rememberedMax && oldest.done !== true) this.#series.delete(oldest.value);
+    };
   }
+}
 
-  /** Returns false if the event no longer exists and must be created again. */
-  async #repeat(series: Series): Promise<boolean> {
-    series.count++;
-    const nowMs = this.#deps.clock.nowMs();
-    if (series.count > 2 && nowMs - series.writtenAtMs < refreshMs) return true;
-    series.writtenAtMs = nowMs;
-    try {
-      await this.#client.patch(seriesEvents, series, {
-        type: 'strategic',
-        body: { series: { count: series.count, lastObservedTime: formatMicroTime(nowMs) } },
-      });
-      return true;
-    } catch (err) {
-      if (hasCode(err, 'notFound')) return false;
-      throw err;
-    }
-  }
+/** A reporter must be a qualified name, but the name of a profile can be any text. */
+function reporterName(profile: string): string {
+  if (checkQualifiedName(profile).length === 0) return profile;
+  const name = profile.replace(/[^\w.-]/g, '-').slice(0, controllerMax);
+  return /[a-z\d](.*[a-z\d])?/i.exec(name)?.[0] ?? 'scheduler';
 }
 
 function shortened(note: string): string {

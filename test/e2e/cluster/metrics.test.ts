@@ -6,6 +6,7 @@ useCluster('shared');
 
 /** The metrics that kube-prometheus dashboards and alerts need from each component, apart from process metrics. */
 const clients = ['rest_client_requests_total', 'rest_client_request_duration_seconds_bucket'];
+const events = 'coxswain_events_dropped_total';
 const queues = ['workqueue_adds_total', 'workqueue_depth', 'workqueue_queue_duration_seconds_bucket'];
 const asked = {
   'kube-apiserver': [
@@ -15,9 +16,10 @@ const asked = {
     'apiserver_client_certificate_expiration_seconds_bucket',
     'aggregator_unavailable_apiservice',
   ],
-  'kube-controller-manager': [...clients, ...queues],
+  'kube-controller-manager': [...clients, events, ...queues],
   'kube-scheduler': [
     ...clients,
+    events,
     'scheduler_scheduling_attempt_duration_seconds_bucket',
     'scheduler_scheduling_algorithm_duration_seconds_bucket',
     'scheduler_pod_scheduling_sli_duration_seconds_bucket',
@@ -26,6 +28,7 @@ const asked = {
   'kube-proxy': [...clients, 'kubeproxy_sync_proxy_rules_duration_seconds_bucket'],
   kubelet: [
     ...clients,
+    events,
     'kubelet_node_name',
     'kubelet_running_pods',
     'kubelet_running_containers',
