@@ -309,6 +309,58 @@ describe('computeActions', () => {
     ]);
   });
 
+  // One letter for each container. Upper case: sidecar. The last one is the main container. States: `-` absent, `r`
+  // running, `s` starting, `l` and `f` failed liveness and startup probe, `o` outdated image, `c` created, or an exit code.
+  test.each([
+    ['a sidecar that has crashed does not block the main container', 'Aim', '10-', 'Am', ''],
+    ['nor the next init container', 'Aijm', '10--', 'Aj', ''],
+    ['nor does one that is starting again', 'Aim', 's0-', 'm', ''],
+    ['removed init containers do not run again', 'ijkm', '--r-', '', ''],
+    ['nor do they block the next one', 'ijkm', '-0--', 'k', ''],
+    ['removed sidecars start again', 'ABCm', '--r-', 'ABm', ''],
+    ['a running init container is not killed for a new image', 'im', 'o-', '', ''],
+    ['a sidecar is, and the pod goes on', 'Am', 'o-', 'Am', 'Init container A definition changed'],
+    ['a failed liveness probe does not hold up the pod', 'Aim', 'l--', 'Ai', 'Init container A failed liveness probe'],
+    ['a failed startup probe does', 'Am', 'f-', 'A', 'Init container A failed startup probe'],
+    ['all exited sidecars restart', 'ABCm', '0r0-', 'AC', ''],
+    ['a container that is stuck in created restarts', 'ijm', '0c-', 'j', ''],
+    ['main containers that are all down wait for the last sidecar', 'iAm', '011', 'A', ''],
+    ['but not for a removed init container', 'im', '-1', 'm', ''],
+  ])('%s', (_, letters, states, started, killed) => {
+    const specs = letters
+      .split('')
+      .map((name): Container => ({ name, ...(name < 'a' && { restartPolicy: 'Always' }) }));
+    const stateOf = (id: string): string => states.charAt(letters.indexOf(id.charAt(0)));
+    const containers = specs.flatMap((spec) => {
+      const letter = stateOf(spec.name);
+      if (/\d/.test(letter)) return ran(spec, { state: 'CONTAINER_EXITED', exitCode: Number(letter) });
+      if (letter === 'c') return ran(spec, { state: 'CONTAINER_CREATED' });
+      return letter === '-' ? [] : ran(spec, letter === 'o' ? { hash: 'old' } : {});
+    });
+    const actions = computeActions(
+      pod({ initContainers: specs.slice(0, -1), containers: specs.slice(-1) }),
+      state(containers),
+      {
+        livenessFailed: (id) => stateOf(id) === 'l',
+        startupFailed: (id) => stateOf(id) === 'f',
+        started: (id) => !'sf'.includes(stateOf(id)),
+      },
+    );
+    expect(names([...actions.initToStart, ...actions.containersToStart]).join('')).toBe(started);
+    expect(actions.containersToKill.map(({ message }) => message).join()).toBe(killed);
+  });
+
+  test('a pod whose main containers never restart gets a new sandbox while it initializes', () => {
+    const spec = pod({ containers: [{ ...a, restartPolicy: 'Never' }], initContainers: [b] });
+    const actions = computeActions(spec, state([ran(b)], [sandbox({ state: 'SANDBOX_NOTREADY' })]), well);
+    expect([actions.createSandbox, names(actions.initToStart)]).toEqual([true, ['b']]);
+  });
+
+  test('a container named constructor is not resized without a record of its resources', () => {
+    const named: Container = { name: 'constructor', resources: { requests: { cpu: '1' } } };
+    expect(computeActions(pod({ containers: [named] }), state([ran(named)]), well).containersToResize).toEqual([]);
+  });
+
   // The state after a reboot: no sandbox is ready.
   const i: Container = { name: 'i', image: 'img' };
   const exited = (container: Container, exitCode: number): RuntimeContainer =>

@@ -118,7 +118,8 @@ export function restartAllCause(pod: Pod, state: PodRuntimeState): RuntimeContai
   const current = inSandbox(state, sandbox.id);
   for (const container of [...(pod.spec.initContainers ?? []), ...pod.spec.containers]) {
     const last = latestContainer(current, container.name);
-    if (last?.state === 'CONTAINER_EXITED' && afterExit(pod, container, last.exitCode) === 'restartAll') return last;
+    if (last?.state !== 'CONTAINER_EXITED' || last.isReplaced === true) continue;
+    if (afterExit(pod, container, last.exitCode) === 'restartAll') return last;
   }
   return undefined;
 }

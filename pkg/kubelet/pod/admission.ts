@@ -106,7 +106,8 @@ export function shortages(
   return [...requestedAmounts(pod)]
     .sort(([left], [right]) => rank(left) - rank(right))
     .flatMap(([resource, requested]) => {
-      if (requested === 0 || !Object.hasOwn(capacities, resource)) return [];
+      const isKnown = Object.hasOwn(capacities, resource) || resource.startsWith('hugepages-');
+      if (requested === 0 || !isKnown) return [];
       const capacity = amount(resource, (capacities as Readonly<Record<string, string>>)[resource]);
       const taken = used.reduce((sum, amounts) => sum + (amounts.get(resource) ?? 0), 0);
       return taken + requested > capacity ? [{ resource, requested, used: taken, capacity }] : [];

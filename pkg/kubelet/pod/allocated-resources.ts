@@ -43,6 +43,11 @@ function readAmounts(spec: Pod['spec']): PodAmounts {
   };
 }
 
+/** Returns the resources of one container. Its name can be `constructor`. */
+export function amountsOfContainer(amounts: PodAmounts | undefined, name: string): ResourceRequirements | undefined {
+  return amounts !== undefined && Object.hasOwn(amounts.containers, name) ? amounts.containers[name] : undefined;
+}
+
 const amountOf = (list: Readonly<Record<string, string>>, name: string): bigint =>
   Object.hasOwn(list, name) ? parseQuantity(list[name] as string).nano : 0n;
 
@@ -69,7 +74,7 @@ export function sameAmounts(left: PodAmounts, right: PodAmounts): boolean {
   const names = new Set([...Object.keys(left.containers), ...Object.keys(right.containers)]);
   return (
     sameResources(left.pod, right.pod) &&
-    [...names].every((name) => sameResources(left.containers[name], right.containers[name]))
+    [...names].every((name) => sameResources(amountsOfContainer(left, name), amountsOfContainer(right, name)))
   );
 }
 
@@ -78,7 +83,7 @@ export function withAmounts(pod: Pod, amounts: PodAmounts | undefined): Pod {
   if (amounts === undefined || sameAmounts(podAmountsOf(pod), amounts)) return pod;
   const given = (container: Container): Container => ({
     ...container,
-    resources: amounts.containers[container.name] ?? container.resources,
+    resources: amountsOfContainer(amounts, container.name) ?? container.resources,
   });
   const { resources: _, ...spec } = pod.spec;
   return {

@@ -1,5 +1,5 @@
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
-import type { PodAmounts } from './allocated-resources.ts';
+import { amountsOfContainer, type PodAmounts } from './allocated-resources.ts';
 import { containerAmounts, type ContainerAmounts } from './resources.ts';
 import { isRunning, latestContainer, type PodRuntimeState } from './runtime-state.ts';
 
@@ -33,7 +33,7 @@ export function containerResize(
   held: PodAmounts,
 ): ContainerResize | undefined {
   const last = latestContainer(state, container.name);
-  const present = held.containers[container.name];
+  const present = amountsOfContainer(held, container.name);
   if (!isRunning(last) || present === undefined) return undefined;
   const resize = {
     container,

@@ -3,7 +3,7 @@ import { isSidecar } from '../../api/pod.ts';
 import type { Container, ContainerState, ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 import type { ContainerUser } from '../../cri/client/messages.ts';
 import { shouldRestart } from './actions.ts';
-import type { PodAmounts } from './allocated-resources.ts';
+import { amountsOfContainer, type PodAmounts } from './allocated-resources.ts';
 import { containerResourceStatus } from './resource-status.ts';
 import { hasMainContainer, type PodRuntimeState, type RuntimeContainer } from './runtime-state.ts';
 import { lostEnd, unknownEnd } from './terminated-statuses.ts';
@@ -78,7 +78,7 @@ export function containerStatus(inputs: ContainerStatusInputs, subject: StatusSu
     ...(last !== undefined && { containerID: last.reference }),
     ...(stopSignal !== undefined && { stopSignal }),
     ...(last?.user !== undefined && { user: userStatus(last.user) }),
-    ...containerResourceStatus(container, last, inputs.held?.containers[container.name]),
+    ...containerResourceStatus(container, last, amountsOfContainer(inputs.held, container.name)),
     ...mountFields(container),
   };
 }

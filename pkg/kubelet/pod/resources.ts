@@ -163,10 +163,14 @@ export function hugePagesName(pageBytes: number): string {
   return `hugepages-${quantityOfInteger(pageBytes, 'BinarySI')}`;
 }
 
-/** A container that requests no huge pages may use none. */
-function hugePageLimits({ resources }: Container, sizes: readonly number[]): Pick<LinuxResources, 'hugepage_limits'> {
+/** A container without a limit gets the pod's. Without either, it may use no huge pages. */
+function hugePageLimits(
+  pod: Pod,
+  { resources }: Container,
+  sizes: readonly number[],
+): Pick<LinuxResources, 'hugepage_limits'> {
   if (sizes.length === 0) return {};
-  const limits = resources?.limits ?? resources?.requests ?? {};
+  const limits = { ...pod.spec.resources?.limits, ...(resources?.limits ?? resources?.requests) };
   return {
     hugepage_limits: sizes.map((bytes) => ({
       page_size:
@@ -200,7 +204,7 @@ export function containerResources(
     ),
     memory_limit_in_bytes: amounts.memoryLimitBytes,
     oom_score_adj: oomScoreAdj(pod, container, rules.memoryCapacityBytes),
-    ...hugePageLimits(container, rules.hugePageSizes ?? []),
+    ...hugePageLimits(pod, container, rules.hugePageSizes ?? []),
     ...(Object.keys(unified).length === 0 ? {} : { unified }),
   };
 }

@@ -293,3 +293,120 @@ describe('podStatus', () => {
     });
   });
 });
+
+describe('fields that follow upstream', () => {
+  const withSpec = (spec: Partial<Pod['spec']>): Pod => ({ ...pod, spec: { ...pod.spec, ...spec } });
+  const running = state([container({})]);
+  const crashed = state([container({ state: 'CONTAINER_EXITED', exitCode: 3 })]);
+  const backoff = new Map([['c', { reason: 'CrashLoopBackOff', message: '' }]]);
+  const deleted: Pod = { ...pod, metadata: { ...pod.metadata, deletionTimestamp: '2026-11-20T14:00:00Z' } };
+
+  test('only init containers are listed in the order of the spec', () => {
+    const list = (...all: string[]): { name: string }[] => all.map((name) => ({ name }));
+    const found = status({
+      pod: withSpec({
+        containers: list('b', 'a'),
+        initContainers: list('j', 'i'),
+        ephemeralContainers: list('f', 'e'),
+      }),
+    });
+    expect(found).toMatchObject({
+      containerStatuses: list('a', 'b'),
+      initContainerStatuses: list('j', 'i'),
+      ephemeralContainerStatuses: list('e', 'f'),
+    });
+  });
+
+  test('an ephemeral container is never ready, and has no field started', () => {
+    const found = status({
+      pod: withSpec({ ephemeralContainers: [{ name: 'e' }] }),
+      state: state([container({ name: 'e' })]),
+    });
+    expect(found.ephemeralContainerStatuses?.[0]).toMatchObject({ ready: false, state: { running: {} } });
+    expect(found.ephemeralContainerStatuses?.[0]).not.toHaveProperty('started');
+  });
+
+  test.each([
+    [
+      'running',
+      { state: running },
+      { state: { waiting: {} }, lastState: { terminated: { reason: 'ContainerStatusUnknown' } }, restartCount: 1 },
+    ],
+    [
+      'exited',
+      { state: crashed },
+      { state: { terminated: { exitCode: 3 } }, containerID: 'cri-o://c0', imageID: 'sha256:1' },
+    ],
+    [
+      'backing off',
+      { state: crashed, waiting: backoff },
+      { state: { waiting: {} }, lastState: { terminated: { exitCode: 3 } } },
+    ],
+  ])('a pod stays Running if the runtime loses a container that was %s', (_, before, expected) => {
+    const first = status({ state: state([]), previous: status(before) });
+    for (const found of [first, status({ state: state([]), previous: first })])
+      expect(found).toMatchObject({ phase: 'Running', containerStatuses: [expected] });
+  });
+
+  test('a running container whose state becomes unknown counts as terminated', () => {
+    const found = status({
+      state: state([container({ state: 'CONTAINER_UNKNOWN' })]),
+      previous: status({ state: running }),
+    });
+    expect([found.phase, found.containerStatuses?.[0]?.state?.terminated?.reason]).toEqual([
+      'Running',
+      'ContainerStatusUnknown',
+    ]);
+  });
+
+  test('a container of a deleted pod does not wait for a restart', () => {
+    expect(status({ pod: deleted, state: crashed, waiting: backoff }).containerStatuses?.[0]?.state).toMatchObject({
+      terminated: { exitCode: 3 },
+    });
+  });
+
+  test('a pod that is deleted before it ran fails, with containers that are not ready', () => {
+    const found = status({ pod: deleted, terminated: true });
+    expect([found.phase, found.conditions?.find(({ type }) => type === 'Ready')?.reason]).toEqual([
+      'Failed',
+      'ContainersNotReady',
+    ]);
+  });
+
+  test('a terminal phase that a controller has set stays, with its reason', () => {
+    const theirs = { phase: 'Failed', reason: 'Terminated', message: 'by a controller' } as const;
+    const found = status({ pod: { ...pod, status: theirs }, state: running });
+    expect(found).toMatchObject(theirs);
+    expect(conditions(found)['Ready']).toBe('False');
+  });
+
+  test('a pod is not ready once its deadline has passed', () => {
+    const found = status({ state: running, verdict: { reason: 'DeadlineExceeded', message: '' } });
+    expect([found.phase, conditions(found)['Ready']]).toEqual(['Running', 'False']);
+  });
+
+  test('in a new sandbox, a pod is Pending but initialized until its sidecar has started', () => {
+    const withSidecar = withSpec({ initContainers: [{ name: 's', restartPolicy: 'Always' }] });
+    const found = status({
+      pod: withSidecar,
+      started: () => false,
+      state: state([container({ name: 's' }), container({ state: 'CONTAINER_EXITED', sandboxId: 'old' })]),
+    });
+    expect([found.phase, conditions(found)['Initialized']]).toEqual(['Pending', 'True']);
+  });
+
+  test('a readiness gate sees the current conditions of the kubelet', () => {
+    const gated = withSpec({ readinessGates: [{ conditionType: 'PodReadyToStartContainers' }] });
+    expect(conditions(status({ pod: gated, state: running, previous: status({ pod: gated }) }))['Ready']).toBe('True');
+  });
+
+  test.each([
+    ['192.168.1.10', ['172.16.0.9', 'fd00::9']],
+    ['fd01::1', ['fd00::9', '172.16.0.9']],
+  ])('on a node with the address %s, the pod IPs are %j', (hostIp, expected) => {
+    const sandboxes = running.sandboxes.map((one) => ({ ...one, ips: ['fd00::9', '172.16.0.9', '172.16.0.10'] }));
+    expect(status({ state: { ...running, sandboxes }, hostIps: [hostIp] }).podIPs?.map(({ ip }) => ip)).toEqual(
+      expected,
+    );
+  });
+});

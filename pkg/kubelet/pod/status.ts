@@ -36,11 +36,13 @@ export function podStatus(inputs: StatusInputs): PodStatus {
   const running = [...init, ...main, ...ephemeral].some(({ state: container }) => container?.running !== undefined);
   // A pod does not count as failed while its containers still run.
   const verdict = running ? undefined : inputs.verdict;
-  const phase = phaseOf(inputs, all, { restartsAll, hasFailed: verdict !== undefined });
+  const reached = phaseOf(inputs, all, { restartsAll, hasFailed: verdict !== undefined });
+  // Do not keep waiting for containers that never started. The conditions still say that they are not ready.
+  const phase = inputs.terminated && reached !== 'Succeeded' ? 'Failed' : reached;
   const conditions = podConditions({
     pod,
     // A pod leaves its Services as soon as its deadline has passed.
-    phase: inputs.verdict?.reason === deadlineExceeded.reason ? 'Failed' : phase,
+    phase: inputs.verdict?.reason === deadlineExceeded.reason ? 'Failed' : reached,
     statuses: [...init, ...main],
     previous: previous?.conditions ?? [],
     resize: inputs.resizeConditions ?? [],
@@ -104,14 +106,12 @@ function phaseOf(
   // A terminal phase in the API is final, even if a controller has set it while the containers were running.
   if (isPodTerminal(pod)) return pod.status?.phase as PodPhase;
   if (hasFailed) return 'Failed';
-  const phase = podPhase(pod, [...init, ...main], {
+  return podPhase(pod, [...init, ...main], {
     isTerminal: terminated,
     isInitialized: hasMainContainer(pod, inSandbox(state, state.sandboxes[0]?.id)),
     isRestarting: true,
     restartsAll,
   });
-  // Do not keep waiting for containers that never started.
-  return terminated && phase !== 'Succeeded' ? 'Failed' : phase;
 }
 
 function addresses({ pod, state, previous, hostIps }: StatusInputs): PodStatus {

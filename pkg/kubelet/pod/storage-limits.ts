@@ -38,6 +38,7 @@ function limitedContainers({ spec }: Pod, features: Features): readonly Containe
 export function hasStorageLimits(pod: Pod, features: Features = defaultFeatures): boolean {
   return (
     diskVolumes(pod).some(({ limit }) => isSet(limit)) ||
+    isSet(podLimits(pod)[resource]) ||
     limitedContainers(pod, features).some(({ resources }) => isSet(resources?.limits?.[resource]))
   );
 }

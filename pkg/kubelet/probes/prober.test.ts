@@ -116,6 +116,34 @@ test('ten minutes of three probes: each runs once in its period, and a change is
   expect(rig.clock.pendingTimers).toBe(0);
 });
 
+test.each(['livenessProbe', 'startupProbe'])(
+  'the first failure of a %s counts a period after the pod arrived',
+  async (kind) => {
+    const rig = new Rig({ [kind]: every(10, 'check', { failureThreshold: 1 }) });
+    const hasFailed = (): boolean => rig.prober.livenessFailed('a') || rig.prober.startupFailed('a');
+    rig.failing.add('check');
+    rig.look();
+    await rig.advanceSeconds(1);
+    rig.start('a');
+    await rig.advanceSeconds(8);
+    expect([hasFailed(), rig.told]).toEqual([false, []]);
+    await rig.advanceSeconds(2);
+    expect(hasFailed()).toBe(true);
+  },
+);
+
+test('an unready container is probed again a second after its start, and on request', async () => {
+  const rig = new Rig({ readinessProbe: every(60, 'readiness') });
+  rig.failing.add('readiness');
+  rig.start('a');
+  await rig.advanceSeconds(5);
+  expect([rig.takeCalls(), rig.told.length]).toEqual([{ 'a readiness': 2 }, 1]);
+  rig.failing.clear();
+  rig.prober.probeUnready('u');
+  await rig.advanceSeconds(1);
+  expect(rig.prober.ready('a')).toBe(true);
+});
+
 test('a started container stays started across a kubelet restart, even if it is not ready', async () => {
   const rig = new Rig({ startupProbe: every(5, 'startup'), readinessProbe: every(5, 'readiness') });
   rig.known = { started: true, ready: false };

@@ -69,6 +69,15 @@ test("the runtime's default signal is used if the process is unknown", async () 
   expect(calls).toEqual(['stop 5']);
 });
 
+test.each([0, 1])(
+  'a grace period of %i s leaves two seconds between the stop signal and SIGKILL',
+  async (graceSeconds) => {
+    const { calls, killer } = setUp(undefined);
+    await killer.kill('u', container({ annotations: {} }), { pod: undefined, graceSeconds }, '');
+    expect(calls).toEqual(['stop 2']);
+  },
+);
+
 /**
  * Terminates a pod with a main container and two sidecars, whose hooks and shutdown take the given number of seconds.
  */

@@ -11,7 +11,6 @@ import type { NodeView } from './pod-workers.ts';
 export interface NodeViewDeps {
   readonly settings: KubeletSettings;
   readonly identity: NodeIdentity;
-  readonly addresses: readonly string[];
   /** Whether the kernel can enforce AppArmor profiles. */
   readonly appArmor: boolean;
   readonly allocatable: Readonly<Record<string, string>>;
@@ -24,7 +23,7 @@ export interface NodeViewDeps {
 
 /** Returns the node state that pod workers need: addresses, problems and admission checks. */
 export function nodeView(deps: NodeViewDeps): NodeView {
-  const { settings, identity, addresses, appArmor, allocatable, agent, isPluginResource } = deps;
+  const { settings, identity, appArmor, allocatable, agent, isPluginResource } = deps;
   const foreignResources = (list: Readonly<Record<string, string>> | undefined): Readonly<Record<string, string>> =>
     Object.fromEntries(Object.entries(extendedResources(list)).filter(([name]) => !isPluginResource(name)));
   const available = (): Readonly<Record<string, string>> => ({
@@ -32,8 +31,8 @@ export function nodeView(deps: NodeViewDeps): NodeView {
     ...allocatable,
   });
   return {
-    hostIps: () => addresses,
-    facts: (podIps) => ({ nodeName: identity.name, hostIps: addresses, podIps, allocatable }),
+    hostIps: () => agent.hostIps,
+    facts: (podIps) => ({ nodeName: identity.name, hostIps: agent.hostIps, podIps, allocatable }),
     networkProblem: () => agent.networkProblem,
     refreshNode: async () => agent.refetch(),
     shortages: (pod, others) => shortages(pod, others, available()),

@@ -7,7 +7,7 @@ import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import type { ImagePuller } from '../images/image-puller.ts';
 import type { PodPlacement } from '../placement/pod-placement.ts';
 import { formatPod } from '../contracts/labels.ts';
-import { type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
+import { isRunning, type PodRuntimeState, runningContainers } from '../pod/runtime-state.ts';
 import { podLogDirectory } from '../pod/sandbox-config.ts';
 import type { PodAllocations } from '../placement/pod-allocations.ts';
 import type { WorkRecord } from './pod-records.ts';
@@ -66,8 +66,8 @@ export class PodCleanup {
       throw err;
     });
     state = await cache.refresh(uid);
-    if (runningContainers(state).length > 0)
-      throw new Error(`containers of ${formatPod(record.pod)} are still running`);
+    // A container can stay in the unknown state after the runtime has stopped it.
+    if (state.containers.some(isRunning)) throw new Error(`containers of ${formatPod(record.pod)} are still running`);
     // Release these before the final status is written, because new pods may arrive right after it.
     await this.#releasePlace(record);
     record.stage = 'terminated';

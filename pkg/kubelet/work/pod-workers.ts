@@ -353,7 +353,7 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     const [cgroupParent, ready] = await Promise.all(settingUp);
     const outcome = await runtime.sync(
       {
-        pod,
+        pod: volumes.withVolumeGroups(pod),
         cgroupParent,
         volumes: ready,
         facts: node.facts,

@@ -1,0 +1,145 @@
+import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
+import { shortages } from './admission.ts';
+import { parseResolvConf, podDns, podHostname } from './dns.ts';
+import { podFieldValue } from './downward.ts';
+import { containerResources } from './resources.ts';
+import type { RuntimeContainer } from './runtime-state.ts';
+import { sandboxConfig } from './sandbox-config.ts';
+import { containerSecurity } from './security.ts';
+import { serviceEnvironment, servicesForPod } from './service-env.ts';
+import { stopInOrder } from './stop-order.ts';
+import { hasStorageLimits } from './storage-limits.ts';
+
+const main: Container = { name: 'c' };
+const pod = (spec: Partial<Pod['spec']> = {}, metadata: Pod['metadata'] = {}): Pod => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'p', namespace: 'shop', uid: 'u', ...metadata },
+  spec: { containers: [main], ...spec },
+  status: {},
+});
+
+test.each(['labels', 'annotations'])('a key named constructor in %s is an ordinary key', (field) => {
+  const facts = { nodeName: '', hostIps: [], podIps: [], allocatable: {} };
+  const read = (map: object): string =>
+    podFieldValue(pod({}, { [field]: map }), { fieldPath: `metadata.${field}['constructor']` }, facts);
+  expect([read({ a: 'b' }), read({ constructor: 'x' })]).toEqual(['', 'x']);
+});
+
+describe('DNS', () => {
+  function resolve(spec: Partial<Pod['spec']>, file: string | undefined, servers = ['10.96.0.10']): object {
+    const warnings: string[] = [];
+    const node = file === undefined ? undefined : parseResolvConf(file);
+    return { ...podDns(pod(spec), { servers, domain: '', node }, (reason) => warnings.push(reason)), warnings };
+  }
+  const long = Array.from({ length: 10 }, (_, index) => `${index}${'a'.repeat(249)}`);
+  const [own, forming] = [{ dnsPolicy: 'Default' } as const, ['DNSConfigForming']];
+  const fourServers = [1, 2, 3, 4].map((last) => `nameserver 127.0.0.${last}\n`).join('');
+  test.each([
+    ['the root is no search domain', own, 'search . lan', { searches: ['lan'], warnings: [] }],
+    [
+      'the last value of an option wins',
+      own,
+      'options ndots:1 edns0\noptions ndots:2',
+      { options: ['ndots:2', 'edns0'] },
+    ],
+    ['a fourth server is dropped', own, fourServers, { servers: { length: 3 }, warnings: forming }],
+    ['unused servers do not matter', {}, fourServers, { warnings: [] }],
+    ['an overlong domain is dropped', {}, `search ${'a'.repeat(254)} lan`, { searches: ['lan'], warnings: forming }],
+    ['an overlong line is cut', {}, `search ${long.join(' ')}`, { searches: long.slice(0, 8), warnings: forming }],
+    ['without a file, the resolver is local', own, undefined, { servers: ['127.0.0.1'], searches: ['.'] }],
+  ])('%s', (_, spec, file, expected) => {
+    expect(resolve(spec, file)).toMatchObject(expected);
+  });
+  test("a node without a cluster DNS server falls back to the node's", () => {
+    expect(resolve({}, 'nameserver 127.0.0.2', [])).toMatchObject({
+      servers: ['127.0.0.2'],
+      warnings: ['MissingClusterDNS'],
+    });
+  });
+  test('the length of the FQDN does not matter with the host network', () => {
+    const spec = { hostNetwork: true, setHostnameAsFQDN: true, subdomain: 's'.repeat(60) };
+    expect(podHostname(pod(spec), 'cluster.local').hostname).toBe('p');
+  });
+});
+
+test("a service named kubernetes in the pod's namespace replaces the API's, in either order", () => {
+  const service = (namespace: string, clusterIP: string): Service =>
+    ({
+      metadata: { name: 'kubernetes', namespace },
+      spec: { clusterIP, ports: [{ port: 443 }] },
+    }) as unknown as Service;
+  const both = [service('shop', '10.96.0.7'), service('default', '10.96.0.1')];
+  for (const services of [both, both.toReversed()])
+    expect(serviceEnvironment(servicesForPod(services, 'shop', true)).get('KUBERNETES_SERVICE_HOST')).toBe('10.96.0.7');
+});
+
+test('the sandbox allows privileged ephemeral containers, keeps dots in interface names, and maps only main ports', () => {
+  const config = sandboxConfig({
+    pod: pod({
+      initContainers: [{ name: 'i', ports: [{ containerPort: 80, hostPort: 80 }] }],
+      ephemeralContainers: [{ name: 'debug', securityContext: { privileged: true } }],
+      securityContext: { sysctls: [{ name: 'net/ipv4/conf/eth0.100/rp_filter', value: '1' }] },
+    }),
+    attempt: 0,
+    cgroupParent: '',
+    logDirectory: '',
+    dns: { servers: [], searches: [], options: [] },
+    hostname: 'p',
+    userNamespace: { mode: 'NODE' },
+  });
+  expect(config.linux.security_context.privileged).toBe(true);
+  expect([config.port_mappings, config.linux.sysctls]).toEqual([[], { 'net.ipv4.conf.eth0/100.rp_filter': '1' }]);
+});
+
+describe('security context', () => {
+  const rules = { seccompRoot: '', seccompDefault: false };
+  test.each([2 ** 32, -1])("runAsNonRoot rejects an image's user ID %i", (uid) => {
+    const strict = pod({ securityContext: { runAsNonRoot: true } });
+    expect(() => containerSecurity(strict, main, { uid, username: '' }, rules)).toThrow('invalid user id');
+  });
+  test('the AppArmor annotation applies, and so do masked paths of the host', () => {
+    const annotated = pod({}, { annotations: { 'container.apparmor.security.beta.kubernetes.io/c': 'localhost/x' } });
+    const found = containerSecurity(
+      annotated,
+      main,
+      { uid: 0, username: '' },
+      { ...rules, hostMaskedPaths: ['/sys/x'] },
+    );
+    expect([found.apparmor?.localhost_ref, found.masked_paths?.at(-1)]).toEqual(['x', '/sys/x']);
+  });
+});
+
+describe('resources', () => {
+  const pages = { limits: { 'hugepages-2Mi': '4Mi' }, requests: { 'hugepages-2Mi': '4Mi' } };
+  test("a container gets the pod's huge pages", () => {
+    const rules = { memoryCapacityBytes: 2 ** 30, cpuQuota: true, oomGroup: false, hugePageSizes: [2 ** 21] };
+    expect(containerResources(pod({ resources: pages }), main, rules).hugepage_limits).toEqual([
+      { page_size: '2MB', limit: 2 ** 22 },
+    ]);
+  });
+  test('a node has no huge pages of a size that it does not list', () => {
+    expect(shortages(pod({ containers: [{ ...main, resources: pages }] }), [], {})).toMatchObject([
+      { resource: 'hugepages-2Mi', capacity: 0 },
+    ]);
+  });
+  test("an init container's storage limit limits the pod", () => {
+    expect(
+      hasStorageLimits(pod({ initContainers: [{ name: 'i', resources: { limits: { 'ephemeral-storage': '1Mi' } } }] })),
+    ).toBe(true);
+  });
+});
+
+test('a sidecar does not wait for an ephemeral container to exit', async () => {
+  const exited: string[] = [];
+  const running = ['debug', 'side', 'c'].map((name) => ({ name }) as RuntimeContainer);
+  await stopInOrder(
+    pod({ initContainers: [{ name: 'side', restartPolicy: 'Always' }] }),
+    running,
+    async ({ name }, turn) => {
+      await (name === 'debug' ? new Promise(setImmediate) : turn);
+      exited.push(name);
+    },
+  );
+  expect(exited).toEqual(['c', 'side', 'debug']);
+});
