@@ -1,4 +1,5 @@
 import { PersistentShell, type ShellResult } from '../base/persistent-shell.ts';
+import { splitTransaction } from './split-transaction.ts';
 
 export type IptablesBackend = 'nft' | 'legacy';
 /**
@@ -32,6 +33,13 @@ export const runSystemCommand: CommandRunner = async (command, args, input) => {
   if (result.code === 127) throw new IptablesError('missing-program', `cannot run ${command}; is iptables installed?`);
   return result;
 };
+
+interface RestoreFailure {
+  readonly error: IptablesError;
+  /** Counts from 1. */
+  readonly line: number | undefined;
+  readonly isTooLarge: boolean;
+}
 
 export interface Jump {
   readonly table: IptablesTable;
@@ -124,15 +132,36 @@ export class Iptables {
   }
 
   /**
-   * Applies one iptables-restore --noflush transaction atomically. Throws `restore-failed` with the command's error
-   * message.
+   * Applies input for iptables-restore --noflush. Each table is written atomically, unless its changes are too large for
+   * the kernel to accept at once. Throws `restore-failed` with the command's error message.
    */
   async restore(input: string): Promise<void> {
+    const failure = await this.#tryRestore(input);
+    if (failure === undefined) return;
+    if (failure.line === undefined || !failure.isTooLarge) throw failure.error;
+    // The tables before the failed one have been written.
+    const lines = input.split('\n');
+    const start = lines.slice(0, failure.line).findLastIndex((line) => line.startsWith('*'));
+    const tables = lines
+      .slice(start)
+      .join('\n')
+      .split(/^COMMIT$/m)
+      .slice(0, -1);
+    for (const [header = '', ...changes] of tables.map((text) => text.split('\n').filter((line) => line !== '')))
+      for (const part of splitTransaction(changes, await this.#save(header.slice(1) as IptablesTable))) {
+        const failed = await this.#tryRestore([header, ...part, 'COMMIT', ''].join('\n'));
+        if (failed !== undefined) throw failed.error;
+      }
+  }
+
+  async #tryRestore(input: string): Promise<RestoreFailure | undefined> {
     const { code, stderr } = await this.#run(`${this.#command}-restore`, ['-w', '5', '--noflush', '--counters'], input);
-    if (code === 0) return;
-    const line = /line:? (\d+)/.exec(stderr)?.[1];
-    const at = line === undefined ? '' : ` at "${input.split('\n')[Number(line) - 1] ?? ''}"`;
-    throw new IptablesError('restore-failed', `iptables-restore rejected the rules${at}: ${stderr.trim()}`);
+    if (code === 0) return undefined;
+    const line = Number(/line:? (\d+)/.exec(stderr)?.[1]) || undefined;
+    const at = line === undefined ? '' : ` at "${input.split('\n')[line - 1] ?? ''}"`;
+    const error = new IptablesError('restore-failed', `iptables-restore rejected the rules${at}: ${stderr.trim()}`);
+    // The exit code is the same for all errors of the kernel.
+    return { error, line, isTooLarge: stderr.includes('Message too long') };
   }
 
   async #save(table?: IptablesTable): Promise<readonly string[]> {
