@@ -13,7 +13,7 @@ new_root=/run/disk
 . "${0%/*}/cgroups.sh"
 
 # The node's directory is out of reach after pivot_root, so everything is read first.
-directories=() cgroup_links=() share_sources=() share_targets=() share_options=()
+directories=() cgroup_links=() spec_edits=() share_sources=() share_targets=() share_options=()
 # shellcheck source=/dev/null
 . "$node/boot.env"
 hosts=$(< "$root/hosts")
@@ -23,7 +23,9 @@ if [ -e "$node/services" ]; then services=$(< "$node/services"); fi
 mount_disk() {
   mkdir -p "${directories[@]/#/"$node/"}"
   [ -d "$node/var-lib/root" ] || mkdir -m 700 "$node/var-lib/root"
-  mount --all --fstab "$node/fstab"
+  mount --all --fstab "$node/fstab" --types overlay,none
+  # With the newer mount API, mount sets the atime options of /proc and /sys only after the kernel has checked them.
+  LIBMOUNT_FORCE_MOUNT2=always mount --all --fstab "$node/fstab" --types nooverlay,none
   link_cgroups $new_root "${cgroup_links[@]}"
 }
 
@@ -71,7 +73,35 @@ configure_system() {
   while read -r line; do
     [[ $'\n'$(< /etc/hosts)$'\n' == *$'\n'"$line"$'\n'* ]] || echo "$line" >> /etc/hosts
   done <<< "$hosts"
+  # tools/crun-rootless applies these to the config.json of each container.
+  [ ${#spec_edits[@]} = 0 ] || printf '%s\n' "${spec_edits[@]}" > /run/spec-edits.sed
   mount --make-rshared /
+}
+
+# Packets for Service addresses that do not exist must not leave the node. Pods must not reach the cluster's registry,
+# which pulls with the user's credentials.
+add_guard_rules() {
+  iptables-restore --noflush -w << 'END'
+*filter
+:COXSWAIN-GUARD - [0:0]
+-A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
+-A OUTPUT -o eth0 -j COXSWAIN-GUARD
+-A FORWARD -o eth0 -j COXSWAIN-GUARD
+COMMIT
+*mangle
+-A FORWARD -d 192.168.1.1/32 -p tcp --dport 5000 -j DROP
+COMMIT
+END
+}
+
+# The first rules select the back end of iptables: nft if the kernel accepts them, and otherwise legacy until the next
+# boot. Pods such as kube-proxy use the back end that has rules.
+select_iptables() {
+  add_guard_rules && return
+  mount --bind /usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi
+  add_guard_rules && return
+  echo 'the kernel supports neither back end of iptables; as root, run "modprobe -a nf_tables nft_compat"' >&2
+  return 1
 }
 
 configure_network() {
@@ -88,6 +118,7 @@ route add default via 192.168.1.1
 END
   echo 1 > /proc/sys/net/ipv4/ip_forward
   echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+  select_iptables
   if [ -e /proc/sys/net/bridge ]; then
     echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
   else
@@ -95,19 +126,6 @@ END
     iptables -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
     iptables -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
   fi
-  # Pods must not reach the cluster's registry, which pulls with the user's credentials. Packets for Service addresses
-  # that do not exist must not leave the node.
-  iptables-restore --noflush -w << 'END'
-*mangle
--A FORWARD -d 192.168.1.1/32 -p tcp --dport 5000 -j DROP
-COMMIT
-*filter
-:COXSWAIN-GUARD - [0:0]
--A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
--A OUTPUT -o eth0 -j COXSWAIN-GUARD
--A FORWARD -o eth0 -j COXSWAIN-GUARD
-COMMIT
-END
 }
 
 mount_disk

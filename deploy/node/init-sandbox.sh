@@ -11,7 +11,8 @@ shift
 . "${0%/*}/cgroups.sh"
 
 umount --lazy /sys
-mount --all --fstab "$root/fstab"
+# init-node.sh explains this variable.
+LIBMOUNT_FORCE_MOUNT2=always mount --all --fstab "$root/fstab"
 link_cgroups '' "$@"
 mkdir -p /run/lock /run/netns
 hostname lab

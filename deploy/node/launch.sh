@@ -2,7 +2,8 @@
 # Usage: launch.sh [--delegated] LOG CGROUP WEIGHT INIT [ARG...]
 #
 # Starts the script INIT in the background, under tini, in a new cgroup and in new namespaces. Prints the PID of the
-# unshare process, whose child is the new PID 1. Called by pkg/cluster/drivers/namespaces/boot.ts.
+# unshare process, whose child is the new PID 1. INIT must mount its own /proc. Called by
+# pkg/cluster/drivers/namespaces/boot.ts.
 #
 # This is shell because a process must join its cgroup between fork and exec, where Node.js cannot run code.
 set -euo pipefail
@@ -28,7 +29,7 @@ launch() {
   # The sandbox has copies of the host's mounts, which must go when the host unmounts them. A node drops its copies.
   local propagation=private
   [ "${1##*/}" != init-sandbox.sh ] || propagation=slave
-  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --mount-proc --propagation "$propagation")
+  local flags=(--mount --net --pid --uts --ipc --fork --kill-child=SIGKILL --propagation "$propagation")
   local init=(/usr/bin/tini-static -- /bin/bash "$@")
   join_cgroup "$cgroup"
   is_unified || exec setsid unshare --cgroup "${flags[@]}" -- "${init[@]}"

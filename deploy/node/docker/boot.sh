@@ -40,8 +40,8 @@ else
 fi
 
 # Packets for unused Service and pod addresses must not reach the host's network.
-iptables_fix="check that the Docker host's kernel has nf_tables with iptables compatibility"
-iptables-restore --noflush << 'RULES' || fail 'iptables does not work in this container' "$iptables_fix"
+add_guard_rules() {
+  iptables-restore --noflush << 'RULES'
 *filter
 :COXSWAIN-GUARD - [0:0]
 -A COXSWAIN-GUARD -m conntrack --ctdir REPLY -j RETURN
@@ -50,6 +50,13 @@ iptables-restore --noflush << 'RULES' || fail 'iptables does not work in this co
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
 RULES
+}
+# The first rules select the back end of iptables: nft if the kernel accepts them, and otherwise legacy.
+if ! add_guard_rules; then
+  mount --bind /usr/sbin/xtables-legacy-multi /usr/sbin/xtables-nft-multi
+  add_guard_rules ||
+    fail 'iptables does not work in this container' "run 'sudo modprobe -a nf_tables nft_compat' on the Docker host"
+fi
 guard() { iptables -A COXSWAIN-GUARD "$@"; }
 for range in $(tr , ' ' <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"); do
   ip route replace unreachable "$range" metric 4000
@@ -87,12 +94,16 @@ if grep -q '^nameserver 127' /etc/resolv.conf; then
   has_docker_dns=yes; mkdir -p /run/systemd/resolve
   sed "s/^nameserver 127.*/nameserver $address/" /etc/resolv.conf > /run/systemd/resolve/resolv.conf
 fi
+# The server has random ports. They are read from its sockets, because Docker's own rules may be in any back end.
 forward_dns() {
-  local protocol rule
-  { iptables-save -t nat; iptables-legacy-save -t nat; } 2> /dev/null |
-    grep -E '^-A DOCKER_OUTPUT .*--to-destination' | while read -r rule; do
-    case $rule in *udp*) protocol=udp ;; *) protocol=tcp ;; esac
-    iptables -t nat -A PREROUTING -d "$address" -p $protocol --dport 53 -j DNAT --to-destination "${rule##* }"
+  local protocol socket peer
+  for protocol in udp tcp; do
+    while read -r _ socket peer _; do
+      # 0B00007F is 127.0.0.11.
+      [[ $socket = 0B00007F:* && $peer = 00000000:0000 ]] || continue
+      iptables -t nat -A PREROUTING -d "$address" -p $protocol --dport 53 \
+        -j DNAT --to-destination "127.0.0.11:$((16#${socket#*:}))"
+    done <<< "$(< /proc/net/$protocol)"
   done
 }
 

@@ -1,6 +1,6 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { driver, isClusterUp, repository, runCluster } from './cluster.ts';
+import { driver, isClusterUp, repository, runCluster, stateDirectory } from './cluster.ts';
 
 /** What a test file needs from the cluster in .coxswain, and how it leaves that cluster. */
 export type ClusterUse =
@@ -23,11 +23,23 @@ function recordCondition(condition: Condition): void {
   writeFileSync(conditionFile, condition);
 }
 
+/** Links the commands on a new node's disk as `update-alternatives` would, so that the tests cover both back ends. */
+function selectLegacyIptables(node: string): void {
+  const lab = path.join(stateDirectory, 'lab');
+  const sbin = path.join(lab, 'nodes', node, 'disk/%/upper/usr/sbin');
+  mkdirSync(sbin, { recursive: true });
+  // The driver recognizes its directory by this file.
+  writeFileSync(path.join(lab, 'host-port'), String(driver.hostPort));
+  for (const family of ['iptables', 'ip6tables'])
+    for (const verb of ['', '-save', '-restore']) symlinkSync('xtables-legacy-multi', path.join(sbin, family + verb));
+}
+
 /** RUNTIME=docker selects the nodes' container runtime. */
 export function recreateCluster(): void {
   const runtime = `--runtime=${process.env['RUNTIME'] ?? 'containerd'}`;
   recordCondition('damaged');
   runCluster('down', runtime);
+  selectLegacyIptables('w1-k8s');
   runCluster('up', runtime);
   recordCondition('new');
 }

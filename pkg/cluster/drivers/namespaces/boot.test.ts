@@ -82,7 +82,7 @@ test('cgroup v1 hierarchies are mounted as on the host, and links between contro
   symlinkSync('cpu,cpuacct', path.join(directory, 'cpu'));
   const layout = readCgroupLayout(directory);
   expect(layout).toMatchObject({ links: new Map([['cpu', 'cpu,cpuacct']]) });
-  expect(systemMounts('m-k8s', layout).slice(3)).toEqual([
+  expect(systemMounts('m-k8s', layout).slice(4)).toEqual([
     ['cgroup', '/sys/fs/cgroup/cpu,cpuacct', 'cgroup', 'cpu,cpuacct,X-mount.mkdir'],
     ['cgroup', '/sys/fs/cgroup/systemd', 'cgroup', 'none,name=systemd,X-mount.mkdir'],
     ['cgroup2', '/sys/fs/cgroup/unified', 'cgroup2', 'X-mount.mkdir'],

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { shellQuote } from '../../../base/persistent-shell.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { currentRootfs } from '../../rootfs/rootfs.ts';
+import { atimeSpecEdits } from './atime-options.ts';
 import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
 import { delegatedScope, delegationProblem } from './cgroup-support.ts';
 import {
@@ -163,6 +164,7 @@ async function writeBootFiles({ paths, name, sandbox }: NodeBoot, cgroups: Cgrou
   const arrays = {
     directories: diskDirectories,
     cgroup_links: cgroupLinks(cgroups),
+    spec_edits: atimeSpecEdits(),
     share_sources: shared.map(({ source }) => source),
     share_targets: shared.map(({ target }) => target),
     share_options: shared.map(({ readOnly }) => (readOnly ? 'rbind,ro=recursive' : 'rbind')),

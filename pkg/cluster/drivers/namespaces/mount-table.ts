@@ -1,6 +1,7 @@
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { HostMount } from '../../config/cluster-settings.ts';
+import { atimeOptions } from './atime-options.ts';
 import { cgroupRoot, isUnified } from './cgroups.ts';
 import { listDirectory } from './proc.ts';
 
@@ -60,11 +61,16 @@ function cgroupMounts(name: string, layout: CgroupLayout): readonly Mount[] {
 }
 
 /**
- * Returns /run, /sys and the cgroups. `mount -a` skips a mount whose source and target exist already, so `name` is used
- * as the source to tell a node's file systems from the sandbox's.
+ * Returns /proc, /run, /sys and the cgroups. `mount -a` skips a mount whose source and target exist already, so `name`
+ * is used as the source to tell a node's file systems from the sandbox's.
  */
 export function systemMounts(name: string, cgroups: CgroupLayout): readonly Mount[] {
-  return [[name, '/run', 'tmpfs', 'mode=755'], [name, '/sys', 'sysfs', 'defaults'], ...cgroupMounts(name, cgroups)];
+  return [
+    [name, '/proc', 'proc', `nosuid,nodev,noexec,${atimeOptions('proc')}`],
+    [name, '/run', 'tmpfs', 'mode=755'],
+    [name, '/sys', 'sysfs', atimeOptions('sysfs')],
+    ...cgroupMounts(name, cgroups),
+  ];
 }
 
 export interface NodeDisk {
@@ -103,18 +109,12 @@ export function nodeMounts({ name, directory, rootfs, cgroups, inUserNamespace }
     return ['overlay', target, 'overlay', options.join(',')];
   };
   const bind = (source: string, target: string): Mount => [source, target, 'none', 'bind'];
-  // The second nodes use iptables-nft and the others iptables-legacy, so that both back ends are always exercised.
-  const legacyIptables = /^.2-k8s$/.test(name)
-    ? []
-    : [bind(`${rootfsMount}/usr/sbin/xtables-legacy-multi`, '/usr/sbin/xtables-nft-multi')];
   const inNode: readonly Mount[] = [
     overlay(overlays.root),
     ['/dev', '/dev', 'none', 'rbind'],
-    ['proc', '/proc', 'proc', 'defaults'],
     overlay(overlays.etc),
     overlay(overlays.cni),
     ...Object.entries(plainDirectories).map(([source, target]) => bind(`${diskMount}/${source}`, target)),
-    ...legacyIptables,
     ...systemMounts(name, cgroups),
   ];
   return [

@@ -66,6 +66,15 @@ test('files that a node writes anywhere stay on that node, and survive a power-o
   expect(readFileSync(inState('cache/rootfs/etc/passwd'), 'utf8')).not.toContain('changed');
 }, 60_000);
 
+test('a node uses iptables-nft, and falls back to iptables-legacy when that fails', async () => {
+  const guard = 'iptables --version | grep -o "(.*)"; iptables -S COXSWAIN-GUARD | grep -c REJECT';
+  expect([await on(one, guard), await on(two, guard)]).toEqual(['(nf_tables)\n1', '(nf_tables)\n1']);
+  await on(two, 'printf "#!/bin/sh\\nexit 4\\n" > /usr/sbin/xtables-nft-multi');
+  await two.powerOff();
+  await two.powerOn();
+  expect(await on(two, guard)).toBe('(legacy)\n1');
+}, 60_000);
+
 test('files that a node of the previous release wrote are still there', async () => {
   expect(await on(one, 'cat /tmp/earlier /home/earlier')).toBe('tmphome');
 });

@@ -45,9 +45,9 @@ export async function startOutboundAccess(
 ): Promise<void> {
   const toolbox = toolboxFor(root);
   // The rules come first, so that no packet leaves without them.
-  await toolbox.mustRun(['nsenter', '-t', `${sandbox}`, '-n', '-m', 'iptables-restore', '-w'], {
-    input: firewallRules(clusterRanges),
-  });
+  const restore = (name: string): Promise<string> =>
+    toolbox.mustRun(['nsenter', '-t', `${sandbox}`, '-n', '-m', name, '-w'], { input: firewallRules(clusterRanges) });
+  await restore('iptables-nft-restore').catch(() => restore('iptables-legacy-restore'));
   const flags = ['--configure', '--mtu=1500', '--disable-host-loopback', '--ready-fd=3'];
   const [program, ...args] = toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']);
   const logFile = path.join(root, 'uplink.log');

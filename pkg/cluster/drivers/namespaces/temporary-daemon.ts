@@ -6,6 +6,7 @@ import { pipeline } from 'node:stream/promises';
 import { errorCode } from '../../../base/errors.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { checkResult } from '../../host/run-command.ts';
+import { atimeOptions } from './atime-options.ts';
 import { poll } from './poll.ts';
 import { childPids, readValue, signalProcess } from './proc.ts';
 import { standardPath, type Toolbox } from './toolbox.ts';
@@ -46,7 +47,8 @@ async function finish(command: readonly string[], child: ChildProcess, input?: A
 
 /** Creates the namespaces. Their PID 1 is `cat`, which exits when its input closes, even if this process is killed. */
 async function createNamespaces(toolbox: Toolbox): Promise<{ readonly holder: ChildProcess; readonly pid: number }> {
-  const command = ['unshare', '--mount', '--net', '--pid', '--fork', '--kill-child', '--mount-proc', '--', 'cat'];
+  const init = `LIBMOUNT_FORCE_MOUNT2=always mount -t proc -o ${atimeOptions('proc')} proc /proc && exec cat`;
+  const command = ['unshare', '--mount', '--net', '--pid', '--fork', '--kill-child', '--', 'sh', '-c', init];
   const [program, ...args] = toolbox.command(command);
   const holder = spawn(program, args);
   const errors = text(holder.stderr);
