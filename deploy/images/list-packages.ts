@@ -1,8 +1,9 @@
 // npx tsx deploy/images/list-packages.ts   Rewrites packages.list with the current versions of Debian's packages.
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { currentPackages, packageSources } from '../../pkg/cluster/rootfs/fetch-packages.ts';
+import { fetchIndex } from '../../pkg/cluster/rootfs/package-index.ts';
 import { groupSuites, type IndexedPackage, type PackageGroup } from '../../pkg/cluster/rootfs/package-list.ts';
+import { packageSources } from '../../pkg/cluster/rootfs/package-sources.ts';
 
 const nginx = 'nginx-common libc6 libcrypt1 zlib1g bash libtinfo6';
 const wanted: Readonly<Record<PackageGroup, string>> = {
@@ -33,11 +34,14 @@ function withLibraries(names: readonly string[], index: ReadonlyMap<string, Inde
 
 async function main(): Promise<void> {
   const lines: string[] = [];
+  const sources = packageSources(process.env, { deployDirectory: path.dirname(__dirname) });
   const namesOf = (group: PackageGroup): readonly string[] => wanted[group].split(/\s+/);
   for (const suite of new Set(Object.values(groupSuites)))
     for (const architecture of ['amd64', 'arm64']) {
-      const index = await currentPackages(suite, architecture, packageSources(process.env));
-      if (index === undefined) throw new Error(`the archive does not have ${suite} for ${architecture}`);
+      const found = await fetchIndex(sources.mirror, { suite, architecture, notBeforeMs: 0 }, sources);
+      if (found === undefined) throw new Error(`the archive does not have ${suite} for ${architecture}`);
+      const index = found.packages;
+      if (architecture === 'amd64') lines.push(`published ${suite} ${new Date(found.dateMs).toISOString()}\n`);
       for (const group of Object.keys(wanted) as PackageGroup[]) {
         if (groupSuites[group] !== suite) continue;
         const names = group === suite ? new Set(namesOf(group)) : withLibraries(namesOf(group), index);

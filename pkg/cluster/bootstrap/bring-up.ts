@@ -39,6 +39,7 @@ export interface BringUpOptions extends KubeadmOptions {
   readonly hasImages?: boolean;
   /** Stops the cluster gracefully. The driver calls it if running nodes must restart. */
   readonly shutDown?: () => Promise<void>;
+  readonly caFiles?: readonly string[] | undefined;
 }
 
 /** Reports whether kubeadm installs the pod network add-on. */

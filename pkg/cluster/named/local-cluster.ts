@@ -132,6 +132,7 @@ export class LocalCluster {
         kubernetesVersion,
       },
       driver: driverOf(spec, paths, env),
+      caFiles: spec.caFiles,
       clock: new SystemClock(),
       skipPhases: disable.map((name) => `addon/${name}`),
       shutDown: () => shutDownFirst(options, this.#host),

@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
@@ -10,12 +10,13 @@ import { OciLayout } from '../images/oci-layout.ts';
 import type { Progress } from '../progress.ts';
 import { buildRootfs } from './build-rootfs.ts';
 import { commandFiles } from './bundle-files.ts';
-import { busyboxSource, provideBusybox } from './busybox.ts';
+import { provideBusybox } from './busybox.ts';
 import { baseLayerFile, buildComponentImages, buildPauseImage, componentVersion } from './component-images.ts';
-import { download, fetchPackages, packageSources } from './fetch-packages.ts';
 import { fingerprint } from './fingerprint.ts';
+import { fetchImagePackages, imagePackages } from './image-packages.ts';
+import { finishAll } from './in-parallel.ts';
 import { findNodePackage, unpackNodePackage } from './node-package.ts';
-import { pinnedPackages } from './package-list.ts';
+import { packageSources } from './package-sources.ts';
 import { currentRootfs } from './rootfs.ts';
 import { takeSharedCache } from './shared-cache.ts';
 import { buildBusyboxImages, buildNginxImages } from './workload-images.ts';
@@ -25,34 +26,12 @@ export interface ImageBuild {
   readonly deployDirectory: string;
   readonly bundle: string;
   readonly progress: Progress;
-}
-
-const imageSuites = ['trixie', 'bookworm', 'bullseye'] as const;
-
-/** Downloads the inputs of the nginx and busybox images. Only the newest Debian release is required. */
-async function fetchImagePackages(debs: string, deployDirectory: string): Promise<void> {
-  const sources = packageSources(process.env);
-  for (const suite of imageSuites) {
-    const [directory, pinned] = [path.join(debs, suite), pinnedPackages(deployDirectory, suite)];
-    const gone = path.join(directory, '.gone');
-    if (existsSync(gone) || (await fetchPackages(directory, { suite, pinned }, sources, () => undefined))) continue;
-    if (suite === 'trixie')
-      throw new ClusterError('command-failed', `${sources.mirror} does not have Debian trixie`, 'set DEBIAN_MIRROR');
-    await writeFile(gone, '');
-  }
-  // Without the source, the images get Debian's build of busybox.
-  if (process.env['COXSWAIN_BUSYBOX'] === 'debian' || existsSync(path.join(debs, path.basename(busyboxSource.path))))
-    return;
-  await download(sources.mirror, busyboxSource, debs, sources);
-}
-
-/** Like Promise.all, but waits for all tasks before it throws, so that none writes to the cache afterwards. */
-async function finishAll(tasks: readonly Promise<void>[]): Promise<void> {
-  for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason;
+  /** Downloads trust these CAs in addition to the host's. */
+  readonly caFiles?: readonly string[] | undefined;
 }
 
 function inputFingerprint(cache: string, { deployDirectory, bundle }: ImageBuild): string {
-  const packages = [...imageSuites, path.basename(busyboxSource.path)].map((name) => path.join(cache, 'debs', name));
+  const packages = imagePackages.map((name) => path.join(cache, name));
   const files = fingerprint([path.join(deployDirectory, 'images'), bundle, ...commandFiles(bundle), ...packages]);
   return [componentVersion(), process.env['COXSWAIN_BUSYBOX'], realpathSync(currentRootfs(cache)), files].join(' ');
 }
@@ -117,9 +96,13 @@ export async function buildImages(build: ImageBuild): Promise<string> {
     await progress.phase('root filesystem and images', () => unpackNodePackage(nodePackage, cache));
     return layout;
   }
-  await progress.phase('root filesystem and packages', (detail) =>
-    finishAll([buildRootfs({ cache, deployDirectory, progress: detail }), fetchImagePackages(debs, deployDirectory)]),
-  );
+  const warnings = await progress.phase('root filesystem and packages', async (detail) => {
+    const sources = packageSources(process.env, build);
+    const fetching = fetchImagePackages(cache, deployDirectory, sources);
+    await finishAll([buildRootfs({ cache, deployDirectory, progress: detail, sources }), fetching]);
+    return fetching;
+  });
+  for (const warning of warnings) progress.note(`Warning: ${warning}`);
   await progress.phase('images', (detail) =>
     updateImages(path.resolve(cache), build, detail).catch((err: unknown) => explainFullDisk(cache, err)),
   );

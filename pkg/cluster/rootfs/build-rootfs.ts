@@ -1,12 +1,14 @@
 import { createHash } from 'node:crypto';
-import { constants, statSync } from 'node:fs';
-import { chmod, copyFile, lstat, mkdir, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { constants, existsSync, statSync } from 'node:fs';
+import { chmod, copyFile, lstat, mkdir, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { replaceFile } from '../../base/replace-file.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { fetchPackages, packageSources } from './fetch-packages.ts';
-import { groupSuites, pinnedPackages, type PackageGroup } from './package-list.ts';
+import { fetchPackages, missingRelease } from './fetch-packages.ts';
+import { pinnedGroup, type PackageGroup } from './package-list.ts';
+import { packageSources, type PackageSources } from './package-sources.ts';
 import { linkedLibraries } from './rootfs-files.ts';
-import { installRootfs } from './rootfs.ts';
+import { currentRootfs, installRootfs } from './rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 
@@ -14,6 +16,9 @@ export interface RootfsBuild {
   readonly cache: string;
   readonly deployDirectory: string;
   readonly progress: (detail: string) => void;
+  /** Defaults to the sources that the environment selects, with `caFiles`. */
+  readonly sources?: PackageSources;
+  readonly caFiles?: readonly string[] | undefined;
 }
 
 /** Files that Debian's installer and maintainer scripts would write. Those scripts need root, so they are not run. */
@@ -49,14 +54,9 @@ export async function addPackages(group: PackageGroup, target: string, build: Ro
       `install ${missing.join(' and ')}, or install the package coxswain-node-linux-${process.arch} next to coxswain`,
     );
   const debs = path.join(build.cache, 'debs', group);
-  const wanted = { suite: groupSuites[group], pinned: pinnedPackages(build.deployDirectory, group) };
-  const sources = packageSources(process.env);
-  if (!(await fetchPackages(debs, wanted, sources, build.progress)))
-    throw new ClusterError(
-      'command-failed',
-      `${sources.mirror} does not have Debian ${wanted.suite}`,
-      'set DEBIAN_MIRROR to a mirror that has it',
-    );
+  const wanted = pinnedGroup(build.deployDirectory, group);
+  const sources = build.sources ?? packageSources(process.env, build);
+  if (!(await fetchPackages(debs, wanted, sources, build.progress))) throw missingRelease(wanted.suite, sources);
   await mkdir(target, { recursive: true });
   await unpackPackages(debs, target, build.progress);
 }
@@ -101,14 +101,35 @@ async function configure(rootfs: string): Promise<void> {
   await write('usr/lib/coxswain/single-id.bpf', singleIdFilter(process.arch));
 }
 
-/** Builds the nodes' root filesystem from Debian packages and the running Node.js, unless the cache has it. */
+/** In a root filesystem: the hash of all its inputs except Node.js. */
+const recipeFile = 'usr/lib/coxswain/recipe';
+
+/** Whether the root filesystem differs from a new one at most by its version of Node.js. */
+async function isReusable(rootfs: string, recipe: string): Promise<boolean> {
+  const file = path.join(rootfs, recipeFile);
+  if (!existsSync(file) || (await readFile(file, 'utf8')) !== recipe) return false;
+  // Debian's Node.js is only a fallback: the Debian package of the vagrant driver cannot use it.
+  const hasDebianNode = (await lstat(path.join(rootfs, 'usr/local/bin/node'))).isSymbolicLink();
+  return !hasDebianNode || !(await canUseHostNode(await realpath(rootfs)));
+}
+
+/**
+ * Builds the nodes' root filesystem from Debian packages and the running Node.js, unless the cache has one. That one is
+ * kept when the host's Node.js changes, because version managers switch it with the working directory.
+ */
 export async function buildRootfs(build: RootfsBuild): Promise<void> {
-  const packages = (['rootfs', 'nodejs'] as const).map((group) => pinnedPackages(build.deployDirectory, group));
-  const inputs = [packages, excludedFiles, files, links, directories, process.version, statSync(process.execPath).size];
-  const id = createHash('sha256').update(JSON.stringify(inputs)).update(singleIdFilter(process.arch)).digest('hex');
-  await installRootfs(build.cache, id.slice(0, 12), async (rootfs) => {
+  const packages = (['rootfs', 'nodejs'] as const).map((group) => pinnedGroup(build.deployDirectory, group).pinned);
+  const hashWith = (...more: readonly unknown[]): string =>
+    createHash('sha256')
+      .update(JSON.stringify([packages, excludedFiles, files, links, directories, ...more]))
+      .update(singleIdFilter(process.arch))
+      .digest('hex');
+  const [recipe, id] = [hashWith(), hashWith(process.version, statSync(process.execPath).size).slice(0, 12)];
+  if (await isReusable(currentRootfs(build.cache), recipe)) return;
+  await installRootfs(build.cache, id, async (rootfs) => {
     await addPackages('rootfs', rootfs, build);
     await configure(rootfs);
     await addNode(rootfs, build);
   });
+  await replaceFile(path.join(currentRootfs(build.cache), recipeFile), recipe, { mode: 0o644 });
 }

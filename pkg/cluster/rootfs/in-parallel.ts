@@ -14,6 +14,10 @@ export async function inParallel<T>(
       waiting.length = 0;
     }
   };
-  const results = await Promise.allSettled(Array.from({ length: width }, worker));
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
+  await finishAll(Array.from({ length: width }, worker));
+}
+
+/** Like Promise.all, but waits for all tasks before it throws, so that none writes to the cache afterwards. */
+export async function finishAll(tasks: readonly Promise<unknown>[]): Promise<void> {
+  for (const result of await Promise.allSettled(tasks)) if (result.status === 'rejected') throw result.reason;
 }

@@ -42,14 +42,26 @@ export function hostArchitecture(): Architecture {
   return found;
 }
 
-/** Returns the pinned packages of a group. Each line of the list is "GROUP ARCHITECTURE SHA256 PATH". */
-export function pinnedPackages(deployDirectory: string, group: PackageGroup): readonly DebianFile[] {
-  const { debian } = hostArchitecture();
-  return readFileSync(path.join(deployDirectory, 'images/packages.list'), 'utf8')
+export interface PinnedGroup {
+  readonly suite: string;
+  /** When Debian published the index from which the packages were pinned. */
+  readonly dateMs: number;
+  readonly pinned: readonly DebianFile[];
+}
+
+/** Reads a group from the list, whose lines are "GROUP ARCHITECTURE SHA256 PATH" or "published SUITE DATE". */
+export function pinnedGroup(deployDirectory: string, group: PackageGroup): PinnedGroup {
+  const [{ debian }, suite] = [hostArchitecture(), groupSuites[group]];
+  const rows = readFileSync(path.join(deployDirectory, 'images/packages.list'), 'utf8')
     .split('\n')
-    .map((line) => line.split(' '))
-    .filter(([name, architecture]) => name === group && architecture === debian)
-    .map(([, , sha256 = '', file = '']) => ({ sha256, path: file }));
+    .map((line) => line.split(' '));
+  return {
+    suite,
+    dateMs: Date.parse(rows.find((row) => row[0] === 'published' && row[1] === suite)?.[2] ?? ''),
+    pinned: rows
+      .filter(([name, architecture]) => name === group && architecture === debian)
+      .map(([, , sha256 = '', file = '']) => ({ sha256, path: file })),
+  };
 }
 
 export function packageName(file: DebianFile): string {

@@ -2,7 +2,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { chmod, copyFile, link, mkdir, readdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { cacheDirectory } from '../images/host-user.ts';
+import { cacheDirectory, type Environment } from '../images/host-user.ts';
+import { DownloadStore } from './download-store.ts';
+import { finishAll } from './in-parallel.ts';
 
 /** The build outputs in a cluster's cache. Images that a user loaded or pulled are not shared. */
 const built = /^(rootfs(-\w+)?|debs|layout|containerd|state|.+\.inputs|coxswain-base\.tar\.gz|busybox-.+)$/;
@@ -16,7 +18,7 @@ async function linkTree(from: string, to: string, names = /./): Promise<void> {
   if ((mode & 0o777) === 0) return;
   await mkdir(to);
   const entries = (await readdir(from, { withFileTypes: true })).filter(({ name }) => names.test(name));
-  const results = await Promise.allSettled(
+  await finishAll(
     entries.map(async (entry) => {
       const [source, target] = [path.join(from, entry.name), path.join(to, entry.name)];
       if (entry.isDirectory()) return linkTree(source, target);
@@ -26,7 +28,6 @@ async function linkTree(from: string, to: string, names = /./): Promise<void> {
       });
     }),
   );
-  for (const result of results) if (result.status === 'rejected') throw result.reason;
   await chmod(to, mode);
 }
 
@@ -53,6 +54,11 @@ async function replaceWithLinks(from: string, to: string): Promise<void> {
 function isPrivate(directory: string): boolean {
   const found = statSync(directory, { throwIfNoEntry: false });
   return found !== undefined && found.uid === process.getuid?.() && (found.mode & 0o022) === 0;
+}
+
+export function sharedDownloads(env: Environment): DownloadStore {
+  const cache = cacheDirectory(env);
+  return new DownloadStore(path.join(cache, 'downloads'), () => !existsSync(cache) || isPrivate(cache));
 }
 
 /** Seeds a new cluster's cache with this user's last build. */

@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import Docker from 'dockerode';
-import { create, list } from 'tar';
+import { create, list, Parser, type ReadEntry } from 'tar';
 import { Readable } from 'node:stream';
+import { createCa } from '../../../pki/certificates.ts';
 import { buildInContainer, buildName } from './container-build.ts';
 
 let directory = '';
@@ -14,6 +15,7 @@ let docker: Docker;
 /** The requests that the engine received, as "METHOD path". */
 let requested: string[] = [];
 let bodies: Map<string, Buffer>;
+let uploads: Buffer[];
 /** Overrides for the engine's default, successful responses. */
 let answers: Readonly<Record<string, (response: ServerResponse) => void>> = {};
 
@@ -35,13 +37,16 @@ const usual: typeof answers = {
     Readable.from(create({ cwd: directory }, ['node.tar'])).pipe(response);
   },
   'DELETE /containers/made': json({}, 204),
+  'DELETE /volumes/coxswain-downloads': json({ message: 'volume is in use' }, 409),
 };
 
 async function answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const [pathname = ''] = (request.url ?? '').split('?');
   const call = `${request.method} ${pathname.replace(buildName(directory), 'NAME')}`;
   requested.push(call);
-  bodies.set(call, await buffer(request));
+  const body = await buffer(request);
+  bodies.set(call, body);
+  if (request.method === 'PUT') uploads.push(body);
   (answers[call] ?? usual[call] ?? json({ message: `unexpected: ${call}` }, 500))(response);
 }
 
@@ -59,7 +64,7 @@ beforeAll(async () => {
 });
 
 beforeEach(() => {
-  [requested, bodies, answers] = [[], new Map(), {}];
+  [requested, bodies, uploads, answers] = [[], new Map(), [], {}];
 });
 
 afterAll(async () => {
@@ -68,7 +73,9 @@ afterAll(async () => {
   await rm(directory, { recursive: true });
 });
 
-async function build(): Promise<{ readonly archive: string; readonly output: readonly string[] }> {
+async function build(
+  caFiles: readonly string[] = [],
+): Promise<{ readonly archive: string; readonly output: readonly string[] }> {
   let archive = '';
   const output: string[] = [];
   await buildInContainer(
@@ -77,6 +84,7 @@ async function build(): Promise<{ readonly archive: string; readonly output: rea
       cacheDirectory: directory,
       deployDirectory: path.join(directory, 'deploy'),
       bundle: path.join(directory, 'coxswain.cjs'),
+      settings: { network: { offline: false, mirrors: [], caFiles }, mounts: [] },
     },
     (detail) => output.push(detail),
     async (file) => {
@@ -90,17 +98,36 @@ test('returns the archive that the container built, and removes the container', 
   const { archive, output } = await build();
   expect(archive).toBe('content of node.tar');
   expect(output).toContain('images: image: pause');
-  expect(requested.slice(-2)).toEqual(['GET /containers/made/archive', 'DELETE /containers/made']);
+  expect(requested.slice(-3)).toEqual([
+    'GET /containers/made/archive',
+    'DELETE /containers/made',
+    'DELETE /volumes/coxswain-downloads',
+  ]);
   const { HostConfig } = JSON.parse(String(bodies.get('POST /containers/create'))) as { HostConfig: object };
   expect(HostConfig).toEqual({
     CapAdd: ['SYS_ADMIN'],
     SecurityOpt: ['apparmor=unconfined'],
-    Mounts: [{ Type: 'volume', Source: buildName(directory), Target: '/var/lib/coxswain/cache' }],
+    Mounts: [
+      { Type: 'volume', Source: buildName(directory), Target: '/var/lib/coxswain/cache' },
+      { Type: 'volume', Source: 'coxswain-downloads', Target: '/var/cache/coxswain' },
+    ],
   });
   const copied: string[] = [];
   const listing = list({ onReadEntry: (entry) => copied.push(entry.path) });
   listing.end(bodies.get('PUT /containers/made/archive') ?? '');
   expect(copied).toEqual(['dist/coxswain.cjs']);
+});
+
+test('the build trusts the CAs of --ca', async () => {
+  const { certPem } = await createCa('proxy', 0, 1000);
+  await writeFile(path.join(directory, 'ca.crt'), certPem);
+  await build([path.join(directory, 'ca.crt')]);
+  const [name, content] = await new Promise<readonly [string, Promise<string>]>((resolve) => {
+    const onReadEntry = (entry: ReadEntry): void => resolve([entry.path, text(Readable.from(entry))]);
+    new Parser({ onReadEntry }).end(uploads[0] ?? '');
+  });
+  expect(await content).toContain(certPem.trim());
+  expect(String(bodies.get('POST /containers/create'))).toContain(`"SSL_CERT_FILE=/opt/coxswain/${name}"`);
 });
 
 test('pulls a missing base image, and suggests a fix if the pull fails', async () => {

@@ -4,10 +4,14 @@ import path from 'node:path';
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
-import { create, Parser, type ReadEntry } from 'tar';
+import { create, Header, Parser, type ReadEntry } from 'tar';
 import { imageTag } from '../../../base/kubernetes-version.ts';
 import { ClusterError } from '../../cluster-error.ts';
+import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import { hostCaBundle } from '../../images/host-cas.ts';
+import { proxyVariables } from '../../images/host-proxy.ts';
 import { followEngine, type EngineProgress } from './engine-progress.ts';
+import { hostName } from './node-container.ts';
 
 /** An official image for amd64 and arm64. Nodes run its Node.js. */
 const baseImage = 'node:24-trixie-slim';
@@ -15,6 +19,9 @@ const baseImage = 'node:24-trixie-slim';
 const builderImage = `coxswain/node-builder:${imageTag}`;
 const home = '/opt/coxswain';
 const cache = '/var/lib/coxswain/cache';
+const caFile = 'host-cas.crt';
+/** Keeps the downloads of a failed build, whose cache volume is deleted with its cluster. */
+const downloadsVolume = 'coxswain-downloads';
 
 type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | 'remove' | 'start' | 'wait'>;
 
@@ -22,6 +29,7 @@ type BuildContainer = Pick<Container, 'attach' | 'getArchive' | 'putArchive' | '
 export interface BuildEngine extends Pick<Docker, 'buildImage' | 'getImage' | 'modem' | 'pull'> {
   createContainer(options: ContainerCreateOptions): Promise<BuildContainer>;
   getContainer(id: string): Pick<Container, 'remove'>;
+  getVolume(name: string): { remove(): Promise<unknown> };
 }
 
 export interface ContainerBuildParts {
@@ -29,6 +37,7 @@ export interface ContainerBuildParts {
   readonly cacheDirectory: string;
   readonly deployDirectory: string;
   readonly bundle: string;
+  readonly settings?: ClusterSettings | undefined;
 }
 
 /** Returns the name of a cache directory's build container and volume. */
@@ -48,12 +57,19 @@ export async function buildInContainer(
   const container = await createBuilder(docker, parts);
   try {
     progress('copying the sources into a container');
-    for (const part of sourcesOf(parts)) await container.putArchive(part, { path: home });
+    const cas = await hostCaBundle(process.env, parts.settings?.network.caFiles);
+    for (const part of [archiveOf(caFile, Buffer.from(cas)), ...sourcesOf(parts)])
+      await container.putArchive(part, { path: home });
     await runBuild(container, progress);
     await use(await streamOnlyFile(await container.getArchive({ path: `${cache}/node.tar` })));
   } finally {
     await container.remove({ force: true });
   }
+  // This fails while another build uses the volume.
+  await docker
+    .getVolume(downloadsVolume)
+    .remove()
+    .catch(() => undefined);
 }
 
 async function pullBase(docker: BuildEngine, progress: (detail: string) => void): Promise<void> {
@@ -88,7 +104,7 @@ async function buildBuilderImage(
   try {
     const response = await docker.buildImage(
       { context, src: ['node/docker/builder.dockerfile'] },
-      { t: builderImage, dockerfile: 'node/docker/builder.dockerfile', buildargs: proxies() },
+      { t: builderImage, dockerfile: 'node/docker/builder.dockerfile' },
     );
     await followEngine(docker, response, collect);
   } catch (cause) {
@@ -115,20 +131,38 @@ async function createBuilder(
     Cmd: ['bash', 'deploy/node/docker/build-in-container.sh', path.basename(bundle)],
     // With a terminal, the build prints each step when it starts.
     Tty: true,
-    Env: Object.entries(proxies()).map(([key, value]) => `${key}=${value}`),
+    Env: Object.entries(downloadVariables()).map(([key, value]) => `${key}=${value}`),
     HostConfig: {
       // containerd needs its own mounts and namespaces to unpack images.
       CapAdd: ['SYS_ADMIN'],
       SecurityOpt: ['apparmor=unconfined'],
-      Mounts: [{ Type: 'volume', Source: name, Target: cache }],
+      Mounts: [
+        { Type: 'volume', Source: name, Target: cache },
+        { Type: 'volume', Source: downloadsVolume, Target: '/var/cache/coxswain' },
+      ],
     },
   });
 }
 
-/** Returns the proxy and mirror variables to pass to the build, as the docker command does. */
-function proxies(): Readonly<Record<string, string>> {
-  const names = ['http_proxy', 'https_proxy', 'no_proxy', 'HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY', 'DEBIAN_MIRROR'];
-  return Object.fromEntries(names.flatMap((name) => (process.env[name] ? [[name, process.env[name]]] : [])));
+/** Returns the variables with which the build downloads as the host would. */
+function downloadVariables(): Readonly<Record<string, string>> {
+  const { env } = process;
+  const mirrors = ['DEBIAN_MIRROR', 'DEBIAN_ARCHIVE'].flatMap((name) =>
+    env[name] ? [[name, env[name]] as const] : [],
+  );
+  return {
+    ...proxyVariables(env, { noProxy: [], hostName }),
+    ...Object.fromEntries(mirrors),
+    SSL_CERT_FILE: `${home}/${caFile}`,
+    XDG_CACHE_HOME: '/var/cache',
+  };
+}
+
+/** Returns a tar archive with one file. */
+function archiveOf(name: string, content: Buffer): Readable {
+  const header = Buffer.alloc(512);
+  new Header({ path: name, type: 'File', mode: 0o644, size: content.length, mtime: new Date() }).encode(header);
+  return Readable.from([header, content, Buffer.alloc((-content.length & 511) + 1024)], { objectMode: false });
 }
 
 function sourcesOf({ deployDirectory, bundle }: ContainerBuildParts): readonly Readable[] {

@@ -33,6 +33,7 @@ export interface DockerEngineOptions {
   readonly cache: string;
   /** The directory of commands on every node's PATH. */
   readonly bin: string;
+  readonly caFiles?: readonly string[] | undefined;
 }
 
 /** Provides Docker as the nodes' container runtime. Images are loaded once, and shared through hard links. */
@@ -48,11 +49,11 @@ export class DockerEngine {
 
   /** Unpacks Debian's Docker Engine, which most clusters do not need and the root filesystem therefore lacks. */
   async installPrograms(progress: (detail: string) => void): Promise<void> {
-    const { cache, deployDirectory, bin } = this.#options;
+    const { cache, deployDirectory, bin, caFiles } = this.#options;
     const programs = path.join(cache, 'node-docker');
     if (!existsSync(programs)) {
       await removePath(`${programs}.new`);
-      await addPackages('docker', `${programs}.new`, { cache, deployDirectory, progress });
+      await addPackages('docker', `${programs}.new`, { cache, deployDirectory, progress, caFiles });
       await rename(`${programs}.new`, programs);
     }
     for (const [name, target] of Object.entries({

@@ -77,7 +77,8 @@ export class NamespaceDriver implements NodeDriver {
     const cache = path.join(options.stateDirectory, 'cache');
     this.#cache = cache;
     this.#images = new ImageStore(path.join(cache, 'containerd'));
-    this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin });
+    const caFiles = options.settings?.network.caFiles;
+    this.#docker = new DockerEngine({ deployDirectory: options.deployDirectory, cache, bin: this.#paths.bin, caFiles });
     this.#network = new SandboxNetwork({
       paths: this.#paths,
       settings: options.settings?.network,

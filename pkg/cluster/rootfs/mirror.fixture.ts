@@ -1,0 +1,103 @@
+import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo, Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { gzipSync } from 'node:zlib';
+import type { Environment } from '../images/host-user.ts';
+import { hostArchitecture, type DebianFile } from './package-list.ts';
+import { packageSources, type PackageSources } from './package-sources.ts';
+
+export const sha256Of = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
+
+/** A package whose content is its name. */
+export const debian = (name: string): DebianFile => ({ path: `pool/${name}.deb`, sha256: sha256Of(name) });
+
+export async function listen(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+const counted = (count: number, bytes: Buffer): Buffer => Buffer.concat([Buffer.of(count >> 8, count & 255), bytes]);
+const integer = (bytes: Buffer): Buffer => counted(8 * bytes.length, bytes);
+
+function armoredPacket(label: string, tag: number, ...parts: readonly Buffer[]): string {
+  const body = Buffer.concat(parts);
+  const packet = Buffer.concat([Buffer.of(0x81 | (tag << 2)), counted(body.length, body)]);
+  return `-----BEGIN PGP ${label}-----\n\n${packet.toString('base64')}\n-----END PGP ${label}-----\n`;
+}
+
+function keyringOf(key: KeyObject): string {
+  const { n = '', e = '' } = key.export({ format: 'jwk' });
+  const numbers = [n, e].map((text) => integer(Buffer.from(text, 'base64url')));
+  return armoredPacket('PUBLIC KEY BLOCK', 6, Buffer.of(4, 0, 0, 0, 0, 1), ...numbers);
+}
+
+function clearSign(text: string, key: KeyObject): string {
+  const header = Buffer.of(4, 1, 1, 8, 0, 0);
+  const signed = Buffer.concat([Buffer.from(text.replaceAll('\n', '\r\n')), header, Buffer.of(4, 255, 0, 0, 0, 6)]);
+  const signature = armoredPacket('SIGNATURE', 2, header, Buffer.alloc(4), integer(sign('sha256', signed, key)));
+  return `-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n${text}\n${signature}`;
+}
+
+/** Returns true if it has handled the request. `count` numbers the requests from 1. */
+export type Fault = (request: IncomingMessage, response: ServerResponse, count: number) => unknown;
+
+/** A Debian mirror at /mirror and an archive at /archive, on the loopback interface. It is reset before each test. */
+export class MockMirror {
+  readonly files = new Map<string, string | Buffer>();
+  readonly requests: string[] = [];
+  fault: Fault = () => false;
+  base = '';
+  /** A temporary directory that holds the user's cache and `deploy`. */
+  home = '';
+  readonly #key = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey;
+
+  constructor() {
+    const server = createServer(this.serve);
+    beforeAll(async () => void (this.base = `http://127.0.0.1:${await listen(server)}`));
+    beforeEach(() => {
+      this.files.clear();
+      this.requests.length = 0;
+      this.fault = () => false;
+      this.home = mkdtempSync(path.join(tmpdir(), 'mirror-'));
+      mkdirSync(path.join(this.home, 'deploy/images'), { recursive: true });
+      writeFileSync(this.sources().keyring, keyringOf(this.#key));
+    });
+    afterEach(() => rmSync(this.home, { recursive: true }));
+    afterAll(() => server.close().closeAllConnections());
+  }
+
+  readonly serve = (request: IncomingMessage, response: ServerResponse): void => {
+    const { url = '' } = request;
+    if (this.fault(request, response, this.requests.push(url))) return;
+    const body = this.files.get(url);
+    response.writeHead(body === undefined ? 404 : 200).end(body);
+  };
+
+  /** Returns sources that retry without delay. */
+  sources(env: Environment = {}, caFiles: readonly string[] = []): PackageSources {
+    const own = { DEBIAN_MIRROR: `${this.base}/mirror`, DEBIAN_ARCHIVE: `${this.base}/archive` };
+    const options = { deployDirectory: path.join(this.home, 'deploy'), caFiles };
+    const sources = packageSources({ ...own, HOME: this.home, XDG_CACHE_HOME: this.home, ...env }, options);
+    return { ...sources, retry: { ...sources.retry, baseMs: 0 } };
+  }
+
+  publish(names: readonly string[], where = '/mirror'): void {
+    for (const name of names) this.files.set(`${where}/${debian(name).path}`, name);
+  }
+
+  /** Publishes a signed index of trixie. */
+  publishIndex(names: readonly string[], { where = '/mirror', codename = 'trixie', date = '2026-02-01' } = {}): void {
+    const stanza = (name: string): string =>
+      `Package: ${name.split('_')[0]}\nFilename: ${debian(name).path}\nSHA256: ${debian(name).sha256}\n`;
+    const index = gzipSync(names.map(stanza).join('\n'));
+    const name = `main/binary-${hostArchitecture().debian}/Packages.gz`;
+    const fields = `Codename: ${codename}\nDate: ${new Date(date).toUTCString()}`;
+    const release = `${fields}\nSHA256:\n ${sha256Of(index)} ${index.length} ${name}`;
+    this.files.set(`${where}/dists/trixie/${name}`, index);
+    this.files.set(`${where}/dists/trixie/InRelease`, clearSign(release, this.#key));
+  }
+}

@@ -1,0 +1,67 @@
+import { createReadStream } from 'node:fs';
+import { mkdtemp, readFile, rm, stat } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { createGunzip } from 'node:zlib';
+import { ClusterError } from '../cluster-error.ts';
+import { download, downloadError, downloadUrl } from './download.ts';
+import { signedText } from './openpgp.ts';
+import { parseIndex, type IndexedPackage } from './package-list.ts';
+import type { PackageSources } from './package-sources.ts';
+
+export interface PackageIndex {
+  /** When Debian published the index. */
+  readonly dateMs: number;
+  readonly packages: ReadonlyMap<string, IndexedPackage>;
+}
+
+export interface IndexRequest {
+  readonly suite: string;
+  readonly architecture: string;
+  /** An older index is rejected, so that a server cannot bring back packages that Debian has replaced. */
+  readonly notBeforeMs: number;
+}
+
+/** Debian's have about 150 kB. */
+const maxReleaseBytes = 4 * 2 ** 20;
+
+/** Returns the text of a verified InRelease file, or undefined when the server has none. */
+async function signedRelease(url: string, work: string, sources: PackageSources): Promise<string | undefined> {
+  const keyring = await readFile(sources.keyring, 'utf8');
+  let release: string | undefined;
+  const verify = async (file: string): Promise<void> => {
+    if ((await stat(file)).size <= maxReleaseBytes) release = signedText(await readFile(file, 'utf8'), keyring);
+    if (release === undefined) throw new Error("the file has no valid signature of Debian's archive keys");
+  };
+  await downloadUrl(url, path.join(work, 'InRelease'), verify, sources);
+  return release;
+}
+
+/** Returns a release's packages as Debian signed them, or undefined when the server does not have that release. */
+export async function fetchIndex(
+  base: string,
+  { suite, architecture, notBeforeMs }: IndexRequest,
+  sources: PackageSources,
+): Promise<PackageIndex | undefined> {
+  const [directory, name] = [`${base}/dists/${suite}`, `main/binary-${architecture}/Packages.gz`];
+  const rejected = (problem: string): ClusterError =>
+    new ClusterError('bad-file', `${directory}/InRelease ${problem}`, 'set DEBIAN_MIRROR to an up-to-date mirror');
+  const work = await mkdtemp(path.join(tmpdir(), 'coxswain-index-'));
+  try {
+    const release = await signedRelease(`${directory}/InRelease`, work, sources);
+    if (release === undefined) return undefined;
+    if (/^Codename: (.*)$/m.exec(release)?.[1] !== suite) throw rejected(`is not the index of Debian ${suite}`);
+    const dateMs = Date.parse(/^Date: (.*)$/m.exec(release)?.[1] ?? '');
+    if (!(dateMs >= notBeforeMs)) throw rejected('is older than the packages that Coxswain needs');
+    const sha256 = [...release.matchAll(/^ ([0-9a-f]{64}) +\d+ (.*)$/gm)].find((row) => row[2] === name)?.[1];
+    if (sha256 === undefined) throw rejected(`does not list ${name}`);
+    if (!(await download(directory, { path: name, sha256 }, work, sources)))
+      throw downloadError(`${directory}/${name}`, 'the server responded with 404');
+    const index = await pipeline(createReadStream(path.join(work, 'Packages.gz')), createGunzip(), text);
+    return { dateMs, packages: parseIndex(index) };
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,44 @@
+import path from 'node:path';
+import { hostCaBundle } from '../images/host-cas.ts';
+import { proxyFor } from '../images/host-proxy.ts';
+import type { Environment } from '../images/host-user.ts';
+import { defaultRetryPolicy, type DownloadOptions } from './download.ts';
+import { httpClient } from './http-get.ts';
+import { sharedDownloads } from './shared-cache.ts';
+
+/** The Debian archives from which packages come, and the settings for downloading them. */
+export interface PackageSources extends DownloadOptions {
+  /** A base URL. */
+  readonly mirror: string;
+  /** The base URL of the releases that mirrors have dropped. */
+  readonly archive: string;
+  /** The file with the OpenPGP keys that sign the archives' indexes. */
+  readonly keyring: string;
+}
+
+/** Files are verified by checksum, so Debian's servers are used over HTTP, unless only HTTPS has a proxy. */
+function debianUrl(hostname: string, env: Environment): string {
+  const hasProxy = (scheme: string): boolean => proxyFor(new URL(`${scheme}://${hostname}`), env) !== undefined;
+  try {
+    return `${!hasProxy('http') && hasProxy('https') ? 'https' : 'http'}://${hostname}/debian`;
+  } catch {
+    // An invalid proxy variable is reported by the first download. A cached build needs none.
+    return `https://${hostname}/debian`;
+  }
+}
+
+/** `caFiles` are trusted in addition to the host's CAs. */
+export function packageSources(
+  env: Environment,
+  { deployDirectory, caFiles }: { readonly deployDirectory: string; readonly caFiles?: readonly string[] | undefined },
+): PackageSources {
+  const base = (name: string, hostname: string): string => (env[name] || debianUrl(hostname, env)).replace(/\/$/, '');
+  return {
+    mirror: base('DEBIAN_MIRROR', 'deb.debian.org'),
+    archive: base('DEBIAN_ARCHIVE', 'archive.debian.org'),
+    keyring: path.join(deployDirectory, 'images/debian-archive-keyring.asc'),
+    get: httpClient(env, () => hostCaBundle(env, caFiles)),
+    retry: defaultRetryPolicy,
+    store: sharedDownloads(env),
+  };
+}
