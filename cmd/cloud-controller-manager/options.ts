@@ -5,7 +5,8 @@ import { optionRows as managerRows } from '../kube-controller-manager/options.ts
 
 /** Also the name of the Lease. */
 export const componentName = 'cloud-controller-manager';
-const shared = /^(kubeconfig|master|leader-elect.*|bind-address|secure-port|tls-cert-file|tls-private-key-file|v)$/;
+const shared =
+  /^(kubeconfig|master|leader-elect.*|bind-address|secure-port|tls-cert-file|tls-private-key-file|v|vmodule|log.*)$/;
 export const optionRows: readonly OptionRow[] = [
   {
     name: 'cloud-provider',

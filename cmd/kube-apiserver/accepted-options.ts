@@ -1,7 +1,7 @@
 import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import { loggingFlags } from '../../pkg/base/logging-flags.ts';
 
 const oneVersion = 'only the APIs of the emulated version are served';
-const jsonLines = 'logs are JSON lines on stderr, or human-readable on a terminal';
 const ownWatch = 'the etcd connection is monitored with keepalive pings';
 const allMetrics = 'the set of metrics is fixed';
 const noCoordination = 'leader election is not coordinated by the server';
@@ -41,12 +41,7 @@ const warned: readonly AcceptedFlag[] = [
   ['allow-metric-labels-manifest', 'string', '', allMetrics],
   ['disabled-metrics', 'list', '', allMetrics],
   ['show-hidden-metrics-for-version', 'string', '', allMetrics],
-  ['log-flush-frequency', 'duration', '5s', jsonLines],
-  ['log-json-info-buffer-size', 'string', '', jsonLines],
-  ['log-json-split-stream', 'bool', 'false', jsonLines],
-  ['log-text-info-buffer-size', 'string', '', jsonLines],
-  ['log-text-split-stream', 'bool', 'false', jsonLines],
-  ['vmodule', 'list', '', '--v applies to all modules'],
+  ...loggingFlags,
   ['coordinated-leadership-lease-duration', 'duration', '15s', noCoordination],
   ['coordinated-leadership-renew-deadline', 'duration', '10s', noCoordination],
   ['coordinated-leadership-retry-period', 'duration', '2s', noCoordination],

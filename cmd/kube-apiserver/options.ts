@@ -243,13 +243,6 @@ export const optionRows: readonly OptionRow[] = [
     ignored: true,
     description: 'The reconciler always uses leases.',
   },
-  {
-    name: 'logging-format',
-    type: 'string',
-    default: 'text',
-    ignored: true,
-    description: 'Logs are JSON, or readable on a terminal.',
-  },
   ...securityRows,
   ...acceptedRows(acceptedFlags),
 ];

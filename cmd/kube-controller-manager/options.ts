@@ -1,4 +1,5 @@
 import { featureRows } from '../kube-apiserver/feature-options.ts';
+import { loggingRows } from '../../pkg/base/logging-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { formatGoDuration } from '../../pkg/api/codec/time.ts';
 import { defaultOptions } from '../../pkg/controller/default-options.ts';
@@ -221,6 +222,7 @@ export const optionRows: readonly OptionRow[] = [
     description: 'Delete objects whose owners no longer exist.',
   },
   { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every retry.', short: 'v' },
+  ...loggingRows,
   {
     name: 'cluster-name',
     type: 'string',

@@ -1,6 +1,7 @@
 import type { AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
 import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { loggingFlags } from '../../pkg/base/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */
@@ -129,17 +130,11 @@ export const acceptedFlags: AcceptedFlags = {
     ['kube-api-burst', 'int', '10', notNeeded],
     ['kube-api-qps', 'float', '5', notNeeded],
     ['kube-api-content-type', 'string', 'application/vnd.kubernetes.protobuf', 'the client always uses JSON'],
-    ['log-flush-frequency', 'duration', '5s', 'logs are not buffered'],
-    ['log-json-info-buffer-size', 'string', '', notNeeded],
-    ['log-json-split-stream', 'bool', 'false', notNeeded],
-    ['log-text-info-buffer-size', 'string', '', notNeeded],
-    ['log-text-split-stream', 'bool', 'false', notNeeded],
-    ['logging-format', 'string', 'text', 'logs are JSON, or text on a terminal'],
     ['machine-id-file', 'string', '/etc/machine-id,/var/lib/dbus/machine-id', notNeeded],
     ['oom-score-adj', 'int', '-999', 'the kubelet sets it for the pod'],
     ['profiling', 'bool', 'false', 'profiling is not supported'],
     ['show-hidden-metrics-for-version', 'string', '', 'there are no hidden metrics'],
-    ['vmodule', 'string', '', notNeeded],
+    ...loggingFlags,
   ],
   refused: [
     ['init-only', 'bool', 'false', 'kernel settings are applied at every start and cannot be applied separately'],

@@ -1,4 +1,5 @@
 import { featureRows } from '../kube-apiserver/feature-options.ts';
+import { loggingRows } from '../../pkg/base/logging-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { accessRows } from '../kube-controller-manager/access.ts';
 
@@ -51,5 +52,6 @@ export const optionRows: readonly OptionRow[] = [
   },
   ...featureRows,
   { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more for debugging.' },
+  ...loggingRows,
   ...accessRows,
 ];

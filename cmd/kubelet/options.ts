@@ -1,4 +1,5 @@
 import { defaultGitVersion, defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
+import { loggingRows } from '../../pkg/base/logging-flags.ts';
 import type { CommandOptions } from '../../pkg/base/options.ts';
 
 /**
@@ -201,6 +202,7 @@ export const kubeletOptions: CommandOptions = {
       default: '',
       description: 'Set to external if a cloud controller manager initializes the node and sets its addresses.',
     },
-    { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every decision.' },
+    { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log verbosity; 4 or more logs every decision.' },
+    ...loggingRows,
   ],
 };

@@ -5,6 +5,7 @@ import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
 import { createRegistry } from '../../pkg/base/metrics.ts';
+import { loggingRows } from '../../pkg/base/logging-flags.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
@@ -77,6 +78,7 @@ const rows: readonly OptionRow[] = [
     description: 'Register the metrics API for this Service, as NAMESPACE/NAME, whenever it has no APIService.',
   },
   { name: 'v', type: 'int', default: '0', short: 'v', description: 'Log level; 4 or more for debugging.' },
+  ...loggingRows,
   ...accessRows,
 ];
 const shortestResolutionMs = 10_000;
