@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
 import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
@@ -79,4 +80,16 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
   return warnings;
+}
+
+/** Checks a spec on the standard input for `startCluster()`, which does not contain the components' option tables. */
+export function checkComponentsOfInput(): void {
+  let result: { readonly warnings: readonly string[] } | { readonly error: string };
+  try {
+    result = { warnings: checkComponents(JSON.parse(readFileSync(0, 'utf8')) as ClusterSpec) };
+  } catch (err) {
+    if (!(err instanceof OptionError)) throw err;
+    result = { error: err.message };
+  }
+  process.stdout.write(JSON.stringify(result));
 }

@@ -117,3 +117,30 @@ test.each([
   const known = { clusters: () => ['dev', 'test'], nodes: (name?: string) => Promise.resolve([`w1-${name}`]) };
   expect((await complete(typed.split(' '), known)).join(' ')).toBe(candidates);
 });
+
+test.each([
+  ['mount', 'mounts', '.:/src'],
+  ['ca', 'caFiles', 'commands.ts'],
+  ['mirror', 'mirrors', 'docker.io=https://mirror.example'],
+  ['port', 'ports', '[::1]:8080:80/udp@w1-k8s'],
+] as const)('--%s=none empties the list', (flag, field, value) => {
+  expect(specOfFlags(parse('start', `--${flag}=none`), __dirname)[field]).toEqual([]);
+  expect(specOf(`--${flag}=none --${flag}=${value}`, specOf(`--${flag}=${value}`))[field]).toHaveLength(1);
+});
+
+test.each(['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet', 'kube-proxy'])(
+  "%s accepts upstream's logging flags",
+  (component) => {
+    const flags = [
+      'vmodule=a=4',
+      'logging-format=json',
+      'log-flush-frequency=1s',
+      'log-json-split-stream',
+      'log-text-split-stream',
+      'log-json-info-buffer-size=1Ki',
+      'log-text-info-buffer-size=1Ki',
+    ];
+    const warnings = checkComponents(specOf(['v=4', ...flags].map((flag) => `--arg=${component}:${flag}`).join(' ')));
+    expect(warnings).toHaveLength(flags.length);
+  },
+);

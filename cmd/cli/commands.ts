@@ -68,6 +68,13 @@ const hostAccess: readonly FlagRow[] = [
     completes: 'file',
     description: 'Mount a host directory on all nodes.',
   },
+  {
+    name: 'port',
+    short: 'p',
+    value: 'HOST:NODE',
+    repeats: true,
+    description: 'Forward a host port to a port of m-k8s. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
+  },
   { name: 'offline', description: 'Block outbound network access from nodes and pods (default: $COXSWAIN_OFFLINE).' },
   {
     name: 'registry',
@@ -184,7 +191,8 @@ export const commands = {
   start: {
     group: clusters,
     summary: 'Start a stopped cluster, or repair a running one',
-    details: 'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes.',
+    details:
+      'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes. A repeatable flag replaces its list, and the value "none" empties it.',
     ...byName,
     flags: [
       ...selection,

@@ -43,7 +43,7 @@ export function commandHelp(name: string, command: CommandRow): string {
 }
 
 export const nameRule =
-  'Without a NAME, a command uses $COXSWAIN_CLUSTER, or "default". If you have only one cluster, commands other than create, delete and reset use that one; if you have none, they use the cluster in .coxswain.';
+  'Without a NAME, a command uses $COXSWAIN_CLUSTER, or "default". Commands other than create, delete and reset prefer your only cluster, or that of the current kubeconfig context, to "default"; if you have none, they use the cluster in .coxswain.';
 
 export function overview(): string {
   const rows: readonly (readonly [string, CommandRow])[] = Object.entries(commands);

@@ -66,7 +66,8 @@ async function creating(
 
 export async function create(line: CommandLine, session: Session): Promise<void> {
   const file = line.text('config');
-  const config = file === undefined ? undefined : readConfigFile(file);
+  const config =
+    file === undefined ? undefined : readConfigFile(file, { hasSnapshot: line.text('from') !== undefined });
   for (const warning of config?.warnings ?? []) session.warn(warning);
   const requested = specOfFlags(line, process.cwd(), config?.spec);
   const from = pathFlag(line, 'from') ?? config?.from;

@@ -31,7 +31,7 @@ export function environmentName(): string | undefined {
 
 /**
  * Returns the existing cluster that a command applies to. If the user has no named clusters, it falls back to the one
- * in .coxswain. Destructive commands never fall back.
+ * in .coxswain. Destructive commands never fall back, and ignore the current context: any tool may have changed it.
  */
 export function selectCluster(
   line: CommandLine,
@@ -56,6 +56,7 @@ export function selectCluster(
   if (driverName !== undefined) throw new OptionError('--driver: the driver of an existing cluster cannot be changed');
   const name = given ?? environmentName() ?? (losesData ? defaultName : clusters.impliedName());
   const cluster = clusters.get(name);
-  session.selector = { name };
+  // Without its name, a suggested command could select another cluster than "default".
+  session.selector = { name, isAmbiguous: name !== clusters.impliedName() };
   return { name, cluster, clusters, host };
 }

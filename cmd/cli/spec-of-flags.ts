@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
 import { withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
 import {
@@ -8,15 +10,24 @@ import {
   parseFeatureGates,
   parseMirror,
   parseMount,
+  parsePort,
 } from '../../pkg/cluster/named/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
 import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
 
+/** This value of a repeatable flag empties its list. */
+const emptyList = 'none';
+
 /** Merges flags into the settings of a config file. Flags override values and extend lists. */
 export function specOfFlags(line: CommandLine, directory: string, file: ClusterSpec = {}): ClusterSpec {
   const added = <T>(flag: string, listed: readonly T[] | undefined, parse: (text: string) => T) => {
-    const given = line.all(flag)?.map((text) => withSource(`--${flag}`, () => parse(text)));
-    return given === undefined ? undefined : [...(listed ?? []), ...given];
+    const texts = line.all(flag);
+    if (texts === undefined) return undefined;
+    // A file of that name is still a path.
+    const isPath = (flag === 'mount' || flag === 'ca') && existsSync(path.join(directory, emptyList));
+    const start = isPath ? 0 : texts.lastIndexOf(emptyList) + 1;
+    const given = texts.slice(start).map((text) => withSource(`--${flag}`, () => parse(text)));
+    return [...(start === 0 ? (listed ?? []) : []), ...given];
   };
   const choice = <T extends string>(flag: string, choices: readonly T[]): T | undefined => {
     const text = line.text(flag);
@@ -37,6 +48,7 @@ export function specOfFlags(line: CommandLine, directory: string, file: ClusterS
     featureGates: gates && { ...file.featureGates, ...withSource('--feature-gates', () => parseFeatureGates(gates)) },
     extraArgs: added('arg', file.extraArgs, parseComponentArg),
     mounts: added('mount', file.mounts, (text) => parseMount(text, directory)),
+    ports: added('port', file.ports, parsePort),
     offline: line.boolean('offline'),
     mirrors: added('mirror', file.mirrors, parseMirror),
     caFiles: added('ca', file.caFiles, (text) => caFile(text, directory)),

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import path from 'node:path';
 import { must } from '../../pkg/base/assert.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
@@ -8,6 +9,7 @@ import { runMain } from '../../pkg/base/main.ts';
 import type { Options } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
+import { portMappingsFile } from '../../pkg/cluster/config/port-mappings.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { Reachability } from '../../pkg/cluster/images/reachability.ts';
 import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';
@@ -30,6 +32,7 @@ import { DashboardServer } from '../../pkg/dashboard/server/dashboard-server.ts'
 
 /** The hidden subcommands of `coxswain cluster`: the processes that a cluster starts itself. */
 export const internalCommands: Readonly<Record<string, (options: Options) => Promise<void>>> = {
+  'check-components': async () => (await import('../cli/check-components.ts')).checkComponentsOfInput(),
   forward: serve,
   page: serve,
   'export-images': async (options) =>
@@ -54,9 +57,11 @@ function serviceForwarders(options: Options, logger: Logger): readonly ServiceFo
   const kubeconfig = options.optional('kubeconfig');
   if (kubeconfig === undefined) return [];
   const [stateFile, nodes] = [options.required('state-file'), options.list('machines')];
+  const root = options.optional('lab-dir');
+  const mappingsFile = root === undefined ? undefined : portMappingsFile(path.dirname(root));
   return [
     new ServiceForwarder(
-      { kubeconfig, stateFile, nodes, open: openHostPorts },
+      { kubeconfig, stateFile, mappingsFile, nodes, open: openHostPorts },
       { clock: new SystemClock(), random: new SystemRandom(), logger },
     ),
   ];

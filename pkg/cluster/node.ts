@@ -57,13 +57,15 @@ export interface ClusterNode {
   powerOn(): Promise<void>;
 }
 
-/** A Service port that is published on 127.0.0.1 of the host. */
+/** A port of a Service or a node that is published on the host. */
 export interface ForwardedPort {
-  /** The Service, as NAMESPACE/NAME. */
+  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
   readonly service: string;
   readonly servicePort: number;
   readonly protocol: 'TCP' | 'UDP';
-  readonly kind: 'NodePort' | 'LoadBalancer';
+  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The host address of a mapping. Other ports are published on 127.0.0.1. */
+  readonly address?: string;
   /** The preferred host port. */
   readonly wanted: number;
   /** The actual host port. Undefined if no port was free. */

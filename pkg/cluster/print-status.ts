@@ -4,10 +4,11 @@ import { builtInKubectl } from './host/built-in-kubectl.ts';
 import { quorumWarning } from './bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from './node.ts';
 
-function portLine({ service, servicePort, protocol, kind, port, wanted }: ForwardedPort): string {
-  const taken = port === wanted ? '' : `  (${wanted} is not available on this host)`;
+function portLine({ service, servicePort, protocol, kind, port, wanted, address }: ForwardedPort): string {
+  const taken = port === wanted || wanted === 0 ? '' : `  (${wanted} is not available on this host)`;
   const scheme = protocol === 'UDP' ? 'udp' : servicePort === 443 ? 'https' : 'http';
-  const url = port === undefined ? 'no free port' : `${scheme}://localhost:${port}`;
+  const host = address === undefined || address === '127.0.0.1' ? 'localhost' : address.replace(/.*:.*/, '[$&]');
+  const url = port === undefined ? 'no free port' : `${scheme}://${host}:${port}`;
   return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
 }
 
@@ -32,13 +33,14 @@ export async function printStatus(
     return false;
   }
   const ports = driver.hostPorts?.() ?? [];
+  const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
   write(
     [
       ...nodes.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
       driver.pageAddress === undefined ? '' : `Dashboard: ${driver.pageAddress}\n`,
-      ports.length === 0 ? '' : '\nPublished at 127.0.0.1:\n',
+      ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
       ...ports.map(portLine),
       quorumWarning(nodes),
     ].join(''),

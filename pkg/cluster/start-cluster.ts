@@ -1,6 +1,10 @@
 import path from 'node:path';
 import type { JsonObject } from '../base/json.ts';
+import { OptionError } from '../base/option-error.ts';
 import { runningCluster } from './bootstrap/bring-up.ts';
+import { builtInCommand } from './host/built-in-kubectl.ts';
+import { mustRun } from './host/run-command.ts';
+import type { ClusterSpec } from './named/cluster-spec.ts';
 import { Fields } from './named/config-fields.ts';
 import { specOfFields } from './named/config-file.ts';
 import { LocalCluster } from './named/local-cluster.ts';
@@ -54,16 +58,28 @@ export interface ClusterOptions {
     | string
     | { readonly hostPath: string; readonly nodePath: string; readonly readOnly?: boolean }
   )[];
+  /** Ports of the host to forward to nodes, as `[ADDRESS:]HOST:NODE[/udp][@NAME]`, such as `8080:80`. */
+  readonly ports?: readonly string[];
   /** Blocks outbound network access from nodes and pods. Default: true if COXSWAIN_OFFLINE is set. */
   readonly offline?: boolean;
   /** The URL of a mirror for each registry, such as `{ 'docker.io': 'https://mirror.example.com' }`. */
   readonly mirrors?: Readonly<Record<string, string>>;
-  /** PEM files with CAs that nodes trust in addition to the host's. */
+  /** PEM or DER files with CAs that nodes trust in addition to the host's. */
   readonly caFiles?: readonly string[];
   /** Runs a registry that accepts pushes on this port of localhost. `true` selects port 5001. */
   readonly registry?: boolean | number;
   /** Receives a line for each startup phase, with its duration. */
   readonly onProgress?: (text: string) => void;
+}
+
+/** Validates feature gates and flags in a short-lived process that has the components' tables. Returns warnings. */
+async function checkComponents(spec: ClusterSpec, bundle: string): Promise<readonly string[]> {
+  if (spec.featureGates === undefined && spec.extraArgs === undefined) return [];
+  const [program, ...args] = builtInCommand(bundle, ['cluster', 'check-components']);
+  const output = await mustRun(program, args, { input: JSON.stringify(spec) });
+  const { warnings = [], error } = JSON.parse(output) as { readonly warnings?: string[]; readonly error?: string };
+  if (error !== undefined) throw new OptionError(error);
+  return warnings;
 }
 
 /**
@@ -85,6 +101,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
     progress: new Progress(onProgress, () => performance.now(), false),
     print: (line: string) => onProgress(`${line}\n`),
   };
+  for (const warning of await checkComponents(spec, host.bundle)) host.print(`Warning: ${warning}`);
   const cluster = new LocalCluster(path.resolve(stateDirectory), host, {
     ...spec,
     driver: spec.driver ?? platformDriver,

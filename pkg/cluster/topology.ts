@@ -29,9 +29,17 @@ export function nodeSpecsOf(controlPlanes: number, workers: number): readonly No
   ];
 }
 
+/** Returns a node's address on the network of the address `neighbor`. Every driver uses the same last octet. */
+export function addressOfNode(name: string, neighbor: string): string {
+  const number = Number(/\d+(?=-)/.exec(name)?.[0] ?? 1);
+  return neighbor.replace(/\d+$/, String(isControlPlane({ name }) ? 10 * number : 100 + number));
+}
+
 /** The virtual IP of a highly available control plane. */
 export const sharedAddress = '192.168.1.100';
 
+/** The network of nodes that are Linux namespaces. */
+export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
 /** Returns a range of unused addresses on the node network, for load balancers. */
 export const balancerPool = (nodeIp: string): string =>

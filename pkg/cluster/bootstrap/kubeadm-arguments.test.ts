@@ -55,3 +55,16 @@ test("join gets the kubelet's flags for that node", async () => {
     controlPlane: { certificateKey: 'key' },
   });
 });
+
+test('init gets extra volumes instead of the mounts that they cover, and the Service range of the API server', async () => {
+  const { node, fieldsOf } = fakeNode('m-k8s');
+  const volume = { name: 'policy', hostPath: '/aud', mountPath: '/audit', readOnly: true, pathType: 'Directory' };
+  const range = { component: 'kube-apiserver', name: 'service-cluster-ip-range', value: '10.200.0.0/16' } as const;
+  const extraVolumes = [{ component: 'kube-apiserver', ...volume }] as const;
+  const extraArgs = [...(settings.extraArgs ?? []), range];
+  await initArguments(node, undefined, { ...settings, extraArgs, extraVolumes }, token);
+  expect(fieldsOf('ClusterConfiguration')).toMatchObject({
+    networking: { serviceSubnet: '10.200.0.0/16' },
+    apiServer: { extraVolumes: [volume] },
+  });
+});

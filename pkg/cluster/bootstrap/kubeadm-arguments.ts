@@ -1,7 +1,8 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
-import type { HostMount } from '../config/cluster-settings.ts';
+import { serviceRangeOf } from '../config/address-ranges.ts';
+import { isAtOrBelow, type HostMount } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
 import type { ClusterNode } from '../node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
@@ -46,13 +47,17 @@ async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
 
 function staticPod(settings: KubeadmSettings, component: ComponentName): object {
   const extraArgs = argsOf(settings, component);
-  const extraVolumes = mountsNamedBy(extraArgs, settings.mounts ?? []).map(({ nodePath, readOnly }, index) => ({
+  const given = (settings.extraVolumes ?? []).flatMap(({ component: owner, ...volume }) =>
+    owner === component ? [volume] : [],
+  );
+  const uncovered = extraArgs.filter(({ value }) => !given.some(({ mountPath }) => isAtOrBelow(value, mountPath)));
+  const automatic = mountsNamedBy(uncovered, settings.mounts ?? []).map(({ nodePath, readOnly }, index) => ({
     name: `${component}-mount-${index}`,
     hostPath: nodePath,
     mountPath: nodePath,
     readOnly,
   }));
-  return { extraArgs, extraVolumes };
+  return { extraArgs, extraVolumes: [...automatic, ...given] };
 }
 
 /** Returns the arguments of `kubeadm init`, and writes the files that they refer to on the node. */
@@ -78,7 +83,8 @@ export async function initArguments(
       kind: 'ClusterConfiguration',
       kubernetesVersion,
       controlPlaneEndpoint,
-      networking: { podSubnet },
+      // The API server's certificate and the address of the DNS Service depend on the Service range.
+      networking: { podSubnet, serviceSubnet: serviceRangeOf(settings) },
       featureGates: allInOne ? { AllInOne: true } : undefined,
       apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
       controllerManager: staticPod(settings, 'kube-controller-manager'),

@@ -2,9 +2,16 @@
 export interface HostMount {
   /** An absolute path on the host. */
   readonly hostPath: string;
-  /** An absolute path on the host. */
+  /** An absolute path on the nodes. */
   readonly nodePath: string;
   readonly readOnly: boolean;
+  /** Set if `hostPath` was a regular file when the mount was added. */
+  readonly isFile?: boolean;
+}
+
+/** Reports whether a normalized path on a node is `directory`, or is inside it. */
+export function isAtOrBelow(file: string, directory: string): boolean {
+  return `${file}/`.startsWith(`${directory}/`);
 }
 
 /** Nodes try `url` first when they pull images from `registry`. */
@@ -19,7 +26,7 @@ export interface NetworkSettings {
   /** Nodes and pods have no outbound access, and only built-in and loaded images exist. */
   readonly offline: boolean;
   readonly mirrors: readonly RegistryMirror[];
-  /** Absolute paths of PEM files with CAs that nodes trust in addition to the host's. */
+  /** Absolute paths of PEM or DER files with CAs that nodes trust in addition to the host's. */
   readonly caFiles: readonly string[];
   /** Serves a registry that accepts pushes at this port of localhost. */
   readonly localRegistryPort?: number;

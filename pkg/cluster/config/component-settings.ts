@@ -1,5 +1,5 @@
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { HostMount } from './cluster-settings.ts';
+import { isAtOrBelow, type HostMount } from './cluster-settings.ts';
 
 export const componentNames = [
   'etcd',
@@ -21,11 +21,31 @@ export interface ComponentArg {
   readonly node?: string;
 }
 
+/** A path of the node that a control-plane pod mounts, as in kubeadm's ClusterConfiguration. */
+export interface ComponentVolume {
+  readonly component: ComponentName;
+  readonly name: string;
+  readonly hostPath: string;
+  readonly mountPath: string;
+  readonly readOnly: boolean;
+  readonly pathType?: string | undefined;
+}
+
 /** How the Kubernetes components of a new cluster differ from their defaults. */
 export interface ComponentSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
   readonly extraArgs?: readonly ComponentArg[] | undefined;
+  readonly extraVolumes?: readonly ComponentVolume[] | undefined;
+}
+
+/** Returns the value of an extra flag. The last one wins, as on a command line. */
+export function lastArg(
+  { extraArgs = [] }: ComponentSettings,
+  component: ComponentName,
+  name: string,
+): string | undefined {
+  return extraArgs.findLast((arg) => arg.component === component && arg.name === name)?.value;
 }
 
 /** The components that take all feature gates. etcd has none. */
@@ -71,5 +91,5 @@ export function mountsNamedBy(
   args: readonly Pick<ComponentArg, 'value'>[],
   mounts: readonly HostMount[],
 ): readonly HostMount[] {
-  return mounts.filter(({ nodePath }) => args.some(({ value }) => `${value}/`.startsWith(`${nodePath}/`)));
+  return mounts.filter(({ nodePath }) => args.some(({ value }) => isAtOrBelow(value, nodePath)));
 }

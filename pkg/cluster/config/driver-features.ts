@@ -7,7 +7,7 @@ export type DriverName = (typeof driverNames)[number];
 /** Flags and commands, as the user types them. */
 const containerFeatures = [
   ...['--disable', '--pod-network-cidr', '--feature-gates', '--arg', '--mount', '--mirror', '--ca', '--registry'],
-  ...['load', 'upgrade --kubernetes-version'],
+  ...['--port', 'load', 'upgrade --kubernetes-version'],
 ] as const;
 const namespaceFeatures = [
   ...['--control-planes', '--quick', '--runtime', '--from'],

@@ -11,6 +11,10 @@ export const stoppingFile = 'coxswain-stopping';
 export const engineFile = 'coxswain-engine.json';
 /** The virtual machines of a Vagrant cluster. */
 export const vmsFile = 'coxswain-vms.json';
+/** The port mappings, for the port forwarder. */
+export const portsFile = 'coxswain-ports.json';
+/** Holds copies of the files that component flags name. Each has its percent-encoded path on the nodes as its name. */
+export const flagFilesDirectory = 'coxswain-flag-files';
 export const sshConfigFile = 'vagrant-ssh-config';
 export const kubectlCacheDirectory = 'kubectl-cache';
 /** The files that are written through a temporary file. */
@@ -18,6 +22,7 @@ export const replacedFiles: readonly string[] = [
   recordFile,
   engineFile,
   vmsFile,
+  portsFile,
   'kubeconfig',
   'docker-forward.kubeconfig',
   'docker-forward.ports.json',

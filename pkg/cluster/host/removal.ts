@@ -17,6 +17,8 @@ import { ClusterError } from '../cluster-error.ts';
 import { toolboxFor, type Command } from '../drivers/namespaces/toolbox.ts';
 import { isWithin, mountPoints } from './mount-points.ts';
 import {
+  flagFilesDirectory,
+  portsFile,
   targetOfTemporary,
   kubectlCacheDirectory,
   ownedDirectories,
@@ -182,4 +184,13 @@ export async function pruneCache(cache: string, bundle: string, withInstallation
   for (const entry of entries) await removePath(entry);
   await removeEmpty(cache);
   return names.filter((name) => name !== 'lock').sort();
+}
+
+/** Removes the port mappings, and the copies of the files that component flags name. */
+export async function removeSettingFiles(stateDirectory: string): Promise<void> {
+  const copies = path.join(stateDirectory, flagFilesDirectory);
+  for (const entry of await namesIn(copies))
+    if ((targetOfTemporary(entry) ?? entry).startsWith('%2F')) await removePath(path.join(copies, entry));
+  await removeEmpty(copies);
+  await removePath(path.join(stateDirectory, portsFile));
 }

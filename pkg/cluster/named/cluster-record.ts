@@ -9,6 +9,7 @@ import { addOnNames, type ClusterSpec } from './cluster-spec.ts';
 import { findDriver } from '../config/driver-features.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { recordFile } from '../host/owned-files.ts';
+import { removeSettingFiles } from '../host/removal.ts';
 
 /** The cluster metadata that is stored in a state directory. */
 export interface ClusterRecord {
@@ -60,8 +61,10 @@ export function writeRecord(stateDirectory: string, record: ClusterRecord): Prom
   return replaceFile(recordPath(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
 }
 
-export function removeRecord(stateDirectory: string): Promise<void> {
-  return rm(recordPath(stateDirectory), { force: true });
+/** Removes the record, and the files that belong to its settings. */
+export async function removeRecord(stateDirectory: string): Promise<void> {
+  await removeSettingFiles(stateDirectory);
+  await rm(recordPath(stateDirectory), { force: true });
 }
 
 /** The add-ons that these phases of `kubeadm init` install. */

@@ -7,6 +7,7 @@ import {
   type RegistryMirror,
 } from '../config/cluster-settings.ts';
 import type { ComponentSettings } from '../config/component-settings.ts';
+import type { PortMapping } from '../config/port-mappings.ts';
 import type { Environment } from '../images/host-user.ts';
 import { nodeSpecsOf, type NodeSpec } from '../topology.ts';
 import { requireFeatures, type DriverFeature, type DriverName } from '../config/driver-features.ts';
@@ -41,6 +42,7 @@ export interface ClusterSpec extends ComponentSettings {
   readonly caFiles?: readonly string[] | undefined;
   readonly registryPort?: number | undefined;
   readonly mounts?: readonly HostMount[] | undefined;
+  readonly ports?: readonly PortMapping[] | undefined;
   /** docker: where the node image is built. */
   readonly build?: 'host' | 'container' | undefined;
   /** vagrant: the first three octets of the nodes' addresses. */
@@ -54,8 +56,8 @@ export function withChanges(base: ClusterSpec, changes: ClusterSpec): ClusterSpe
 
 /** The fields that can change after a cluster was created. */
 export function changeableFields(spec: ClusterSpec): ClusterSpec {
-  const { workers, apiPort, offline, mirrors, caFiles, registryPort, mounts } = spec;
-  return { workers, apiPort, offline, mirrors, caFiles, registryPort, mounts };
+  const { workers, apiPort, offline, mirrors, caFiles, registryPort, mounts, ports } = spec;
+  return { workers, apiPort, offline, mirrors, caFiles, registryPort, mounts, ports };
 }
 
 export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings {
@@ -105,6 +107,7 @@ export function featuresOf(spec: ClusterSpec): readonly DriverFeature[] {
     ['--feature-gates', Object.keys(spec.featureGates ?? {}).length > 0],
     ['--arg', (spec.extraArgs ?? []).length > 0],
     ['--mount', (spec.mounts ?? []).length > 0],
+    ['--port', (spec.ports ?? []).length > 0],
     ['--mirror', (spec.mirrors ?? []).length > 0],
     ['--ca', (spec.caFiles ?? []).length > 0],
     ['--registry', spec.registryPort !== undefined],
@@ -112,7 +115,7 @@ export function featuresOf(spec: ClusterSpec): readonly DriverFeature[] {
   return used.flatMap(([feature, isUsed]) => (isUsed ? [feature] : []));
 }
 
-/** Throws an OptionError for a value out of range, and for settings that exclude each other. */
+/** Throws an OptionError for a value out of range, or one that the kind of cluster lacks. See also `checkConflicts`. */
 export function checkSpec(spec: ClusterSpec): void {
   const { controlPlanes = 1, disable = [], extraArgs = [] } = spec;
   if (![1, 3, 5].includes(controlPlanes))
@@ -154,5 +157,7 @@ export function checkRestorable(spec: ClusterSpec): void {
   };
   const [flag] = Object.entries(fixed).find(([, value]) => value !== undefined) ?? [];
   if (flag !== undefined)
-    throw new OptionError(`--${flag}: the snapshot determines this setting; omit this flag or --from`);
+    throw new OptionError(
+      `--${flag}: the snapshot determines this setting; omit it (as a flag, or in the config file) or --from`,
+    );
 }

@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { checkSpec } from './cluster-spec.ts';
+import { checkRestorable, checkSpec } from './cluster-spec.ts';
 import { parseConfig } from './config-file.ts';
 
 const parent = path.dirname(__dirname);
@@ -50,7 +50,14 @@ test.each([
   ['apiVersion: k3d.io/v1alpha5', 'apiVersion: must be'],
   ['mounts: ["missing:/a"]', 'mounts[0]: "'],
   ['mounts: [".:relative"]', 'must be absolute'],
-  ['caFiles: [config-file.ts]', 'is not a readable PEM certificate'],
+  ['', 'is empty'],
+  ['# only a comment\n---\n', 'is empty'],
+  ['caFiles: [.]', 'is not a file'],
+  ['ports: ["80"]', 'is not [ADDRESS:]HOST:NODE'],
+  ['ports: ["80:70000"]', 'must be 1 to 65535'],
+  ['ports: ["example.com:80:80"]', 'is not an IP address'],
+  ['ports: ["80:80/sctp"]', 'must be one of TCP, UDP'],
+  ['{driver: vagrant, ports: ["80:80"]}', '--port: not supported by the vagrant driver'],
   ['mirrors: {docker.io: mirror}', 'must be an http:// or https:// URL'],
   ['extraArgs: {coredns: [--v]}', 'extraArgs.coredns: unknown field'],
   ['extraArgs: {kubelet: ["--node-labels=a=$(b)"]}', 'cannot contain'],
@@ -77,9 +84,11 @@ kubeadmConfigPatches:
   kind: ClusterConfiguration
   apiServer:
     extraArgs: [{name: event-ttl, value: 10m}]
+    extraVolumes: [{name: log, hostPath: /var/log/audit/, mountPath: /log, pathType: DirectoryOrCreate}]
 nodes:
 - role: worker
   labels: {tier: web}
+  extraPortMappings: [{containerPort: 53, protocol: udp, listenAddress: 0.0.0.0}]
   extraMounts: [{hostPath: named, containerPath: /data}]
 - kubeadmConfigPatches:
   - |
@@ -87,7 +96,7 @@ nodes:
     nodeRegistration:
       kubeletExtraArgs: {node-labels: ingress-ready=true}
   extraMounts: [{hostPath: named, containerPath: /data}]
-  extraPortMappings: [{containerPort: 30080, hostPort: 30080}]
+  extraPortMappings: [{containerPort: 30080, hostPort: 3000}]
 `);
   expect([name, warnings]).toEqual(['app', []]);
   expect(spec).toEqual({
@@ -98,6 +107,20 @@ nodes:
     disable: ['node-network'],
     featureGates: { DRADeviceTaintRules: true },
     mounts: [{ hostPath: __dirname, nodePath: '/data', readOnly: false }],
+    ports: [
+      { listenAddress: '127.0.0.1', hostPort: 3000, node: 'm-k8s', containerPort: 30080, protocol: 'TCP' },
+      { listenAddress: '0.0.0.0', hostPort: 0, node: 'w1-k8s', containerPort: 53, protocol: 'UDP' },
+    ],
+    extraVolumes: [
+      {
+        component: 'kube-apiserver',
+        name: 'log',
+        hostPath: '/var/log/audit',
+        mountPath: '/log',
+        readOnly: false,
+        pathType: 'DirectoryOrCreate',
+      },
+    ],
     extraArgs: [
       { component: 'kube-proxy', name: 'proxy-mode', value: 'nftables' },
       { component: 'kube-apiserver', name: 'runtime-config', value: 'api/beta=true' },
@@ -117,7 +140,7 @@ kubeadmConfigPatchesJSON6902: [{kind: a}]
 kubeadmConfigPatches: ["kind: KubeletConfiguration", "{kind: ClusterConfiguration, dns: {a: 1}, scheduler: {extraEnvs: [a]}}"]
 nodes:
 - image: kindest/node:v1.30.0
-  extraPortMappings: [{containerPort: 80, hostPort: 8080}]
+  extraPortMappings: [{containerPort: 80, hostPort: 8080, protocol: SCTP}]
   extraMounts: [{hostPath: ., containerPath: /a, selinuxRelabel: true, propagation: Bidirectional}]
 - role: worker
 `);
@@ -150,4 +173,17 @@ test('an unsupported Kubernetes version is rejected with the supported ones', ()
   expect(() => parseConfig('kubernetesVersion: 1.35', '/', '/')).toThrow(
     'kubernetesVersion: unsupported Kubernetes version "1.35"; use 1.36 (v1.36.2) or 1.37 (v1.37.0)',
   );
+});
+
+test.each([
+  ['', 0],
+  ['nodes: [{extraPortMappings: [{containerPort: 80}]}]', 0],
+  ['nodes: [{}, {role: worker}]', 1],
+  ['networking: {podSubnet: 10.244.0.0/16}\nfeatureGates: {MemoryQoS: true}', 1],
+])("kind's %j can be combined with a snapshot", (text, warningCount) => {
+  const { spec, warnings } = parseConfig(`apiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', '/', {
+    hasSnapshot: true,
+  });
+  expect(() => checkRestorable(spec)).not.toThrow();
+  expect([spec.workers, spec.ports, warnings.length]).toEqual([undefined, kind(text).spec.ports, warningCount]);
 });

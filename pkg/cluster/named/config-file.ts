@@ -20,6 +20,7 @@ import {
   hostPathOf,
   choiceOf,
   parseMount,
+  parsePort,
   registryMirror,
 } from './spec-values.ts';
 import { parseDriver } from '../config/driver-features.ts';
@@ -28,6 +29,7 @@ const apiVersion = 'coxswain.io/v1alpha1';
 
 const specFields = [
   ...['driver', 'controlPlanes', 'workers', 'quick', 'allInOne', 'runtime', 'apiPort', 'podNetworkCidr', 'disable'],
+  'ports',
   ...['featureGates', 'extraArgs', 'mounts', 'offline', 'mirrors', 'caFiles', 'registry', 'kubernetesVersion'],
 ];
 
@@ -71,8 +73,9 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
     featureGates: fields.switches('featureGates'),
     extraArgs: extraArgs.length === 0 ? undefined : extraArgs,
     mounts: fields.list('mounts', (item, source) => mountOf(item, source, directory)),
+    ports: fields.strings('ports', parsePort),
     offline: fields.boolean('offline'),
-    mirrors: mirrors.names.length === 0 ? undefined : mirrors.names.flatMap(mirror),
+    mirrors: fields.value('mirrors') === undefined ? undefined : mirrors.names.flatMap(mirror),
     caFiles: fields.strings('caFiles', (name) => caFile(name, directory)),
     registryPort: registry === false ? undefined : registry === true ? defaultRegistryPort : fields.number('registry'),
   };
@@ -82,15 +85,22 @@ export function specOfFields(fields: Fields, directory: string): ClusterSpec {
  * Parses a Coxswain or kind config file. Relative paths start at `directory` in a Coxswain file, and at the working
  * directory in a kind file, as they do in kind.
  */
-export function parseConfig(content: Uint8Array | string, directory: string, workingDirectory: string): ClusterConfig {
+export function parseConfig(
+  content: Uint8Array | string,
+  directory: string,
+  workingDirectory: string,
+  { hasSnapshot = false } = {},
+): ClusterConfig {
   const [document, ...others] = [...readYamlDocuments(content, rejectRepeatedKeys)].filter((row) => row !== null);
+  // A failed command that writes to a pipe must not create the default cluster.
+  if (document === undefined) throw new OptionError('is empty; omit --config for the default settings');
   if (others.length > 0) throw new OptionError('must contain only one YAML document');
   const heading = new Fields(document, 'any');
   const version = heading.string('apiVersion') ?? apiVersion;
   if (version !== apiVersion && version !== kindApiVersion)
     throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
   heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
-  if (version === kindApiVersion) return kindConfig(document, workingDirectory);
+  if (version === kindApiVersion) return kindConfig(document, workingDirectory, hasSnapshot);
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);
   return {
     name: fields.string('name'),
@@ -101,8 +111,8 @@ export function parseConfig(content: Uint8Array | string, directory: string, wor
   };
 }
 
-/** "-" is the standard input. */
-export function readConfigFile(file: string): ClusterConfig {
+/** "-" is the standard input. Set `hasSnapshot` if the command has --from. */
+export function readConfigFile(file: string, options: { readonly hasSnapshot?: boolean } = {}): ClusterConfig {
   return withSource(file === '-' ? 'standard input' : file, () => {
     let content: Buffer;
     try {
@@ -111,7 +121,7 @@ export function readConfigFile(file: string): ClusterConfig {
       throw new OptionError(`cannot read the config file: ${errorMessage(cause)}`, { cause });
     }
     try {
-      return parseConfig(content, path.dirname(path.resolve(file)), process.cwd());
+      return parseConfig(content, path.dirname(path.resolve(file)), process.cwd(), options);
     } catch (cause) {
       throw cause instanceof YamlError ? new OptionError(cause.message, { cause }) : cause;
     }

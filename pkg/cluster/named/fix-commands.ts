@@ -1,7 +1,8 @@
 import { shellQuote } from '../../base/persistent-shell.ts';
 
 /** How a command line selects a cluster. */
-export type ClusterSelector = { readonly name: string } | { readonly stateDirectory: string };
+export type ClusterSelector =
+  { readonly name: string; readonly isAmbiguous?: boolean } | { readonly stateDirectory: string };
 
 const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect';
 
@@ -15,7 +16,8 @@ export function shellArgument(word: string): string {
  * user selected the cluster, and without the flag the command would act on the default cluster.
  */
 export function withClusterSelector(selector: ClusterSelector | undefined, text: string): string {
-  if (selector === undefined || ('name' in selector && selector.name === 'default')) return text;
+  if (selector === undefined || ('name' in selector && selector.name === 'default' && selector.isAmbiguous !== true))
+    return text;
   return text.replace(
     new RegExp(`"coxswain (${commands})((?: [^"]*)?)"`, 'g'),
     (whole, command: string, rest: string) => {

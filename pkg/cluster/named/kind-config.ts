@@ -1,4 +1,6 @@
 /** Translates kind's v1alpha4 configuration. An unknown field is an error, as in kind; an unsupported one is a warning. */
+import path from 'node:path';
+import { checkDns1123Label } from '../../api/names.ts';
 import { YamlError } from '../../api/yaml/errors.ts';
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonValue } from '../../base/json.ts';
@@ -6,11 +8,12 @@ import { findKubernetesVersion, type KubernetesVersion } from '../../base/kubern
 import { OptionError } from '../../base/option-error.ts';
 import { supportedVersionsText } from '../../base/parse-kubernetes-version.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
-import type { ComponentArg, ComponentName } from '../config/component-settings.ts';
+import type { ComponentArg, ComponentName, ComponentVolume } from '../config/component-settings.ts';
+import type { PortMapping } from '../config/port-mappings.ts';
 import { nodeSpecsOf } from '../topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
 import { Fields, type ClusterConfig } from './config-fields.ts';
-import { withSource, hostMount, choiceOf } from './spec-values.ts';
+import { withSource, hostMount, choiceOf, portMapping } from './spec-values.ts';
 
 export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
 
@@ -28,6 +31,7 @@ const known = {
     ...['kubeProxyMode', 'dnsSearch'],
   ],
   mount: ['containerPath', 'hostPath', 'readOnly', 'selinuxRelabel', 'propagation'],
+  volume: ['name', 'hostPath', 'mountPath', 'readOnly', 'pathType'],
   port: ['containerPort', 'hostPort', 'listenAddress', 'protocol'],
 };
 
@@ -46,6 +50,8 @@ interface KindNode {
 class Translation {
   readonly warnings: string[] = [];
   readonly extraArgs: ComponentArg[] = [];
+  readonly extraVolumes: ComponentVolume[] = [];
+  readonly ports: PortMapping[] = [];
   readonly mounts = new Map<string, HostMount>();
 
   /** Warns about a field unless it is unset or has one of the `honored` values. */
@@ -76,13 +82,35 @@ class Translation {
   }
 }
 
-const onlyFlags = 'only extraArgs and kubeletExtraArgs of a kubeadm patch are supported';
+const onlyFlags = 'only extraArgs, extraVolumes and kubeletExtraArgs of a kubeadm patch are supported';
+
+const pathTypes = ['', 'DirectoryOrCreate', 'Directory', 'FileOrCreate', 'File', 'Socket', 'CharDevice', 'BlockDevice'];
+
+function volumeOf(component: ComponentName, item: JsonValue, source: string): ComponentVolume {
+  const volume = new Fields(item, known.volume, source);
+  const absolute = (field: string): string => {
+    const text = path.posix.normalize(volume.required(field)).replace(/\/$/, '');
+    if (!text.startsWith('/')) throw new OptionError(`${volume.pathOf(field)}: must be absolute and other than /`);
+    return text;
+  };
+  const name = volume.required('name');
+  const [problem] = checkDns1123Label(name);
+  if (problem !== undefined) throw new OptionError(`${volume.pathOf('name')}: ${problem}`);
+  return {
+    component,
+    name,
+    hostPath: absolute('hostPath'),
+    mountPath: absolute('mountPath'),
+    readOnly: volume.boolean('readOnly') ?? false,
+    pathType: volume.parsed('pathType', (type) => choiceOf(type, pathTypes)),
+  };
+}
 
 function clusterPatch(patch: Fields, result: Translation): void {
   for (const [field, component] of Object.entries(controlPlaneParts)) {
     const part = patch.mapping(field);
     result.addArgs(part, 'extraArgs', component);
-    result.ignore(part, 'extraVolumes', 'control-plane pods automatically get the mounts that their flags refer to');
+    result.extraVolumes.push(...(part.list('extraVolumes', (item, source) => volumeOf(component, item, source)) ?? []));
     result.ignoreOthers(part, ['extraArgs', 'extraVolumes'], onlyFlags);
   }
   const etcd = patch.mapping('etcd');
@@ -148,13 +176,17 @@ function applyNode(node: KindNode, result: Translation): void {
   result.ignore(fields, 'gpus', 'nodes have no GPUs');
   fields.list('extraPortMappings', (item, source) => {
     const port = new Fields(item, known.port, source);
-    const [inside = 0, outside] = [port.number('containerPort'), port.number('hostPort')];
-    const isNodePort = inside >= 30000 && inside <= 32767;
-    if (isNodePort && outside === inside && (port.string('listenAddress') ?? '127.0.0.1') === '127.0.0.1') return;
-    result.warnings.push(
-      isNodePort
-        ? `${source} is ignored: the node port ${inside} is published at 127.0.0.1:${inside} once a Service has it`
-        : `${source} is ignored: host ports of pods are not published; use a NodePort, a LoadBalancer or an Ingress`,
+    const protocol = port.string('protocol') || undefined;
+    if (protocol?.toUpperCase() === 'SCTP')
+      return void result.warnings.push(`${source} is ignored: SCTP is not forwarded`);
+    // For kind, 0 and -1 mean any free port.
+    const hostPort = Math.max(port.number('hostPort') ?? 0, 0);
+    const [containerPort, listenAddress] = [
+      port.number('containerPort') ?? 0,
+      port.string('listenAddress') || undefined,
+    ];
+    result.ports.push(
+      withSource(source, () => portMapping({ hostPort, containerPort, listenAddress, protocol, node: name })),
     );
   });
   const labels = fields.mapping('labels');
@@ -211,7 +243,18 @@ function versionOfImages(nodes: readonly KindNode[], result: Translation): Kuber
   return version;
 }
 
-export function kindConfig(document: JsonValue | undefined, directory: string): ClusterConfig {
+/** Keeps the settings that a restored cluster can have. A kind file always implies nodes, so it cannot omit them. */
+function besideSnapshot(spec: ClusterSpec, result: Translation): ClusterSpec {
+  const { apiPort, kubernetesVersion, mounts, ports, controlPlanes, workers, ...others } = spec;
+  const hasNodes = controlPlanes !== 1 || workers !== 0;
+  if (hasNodes)
+    result.warnings.push('the number of nodes is ignored: the snapshot determines it; use --workers to change it');
+  if (Object.values(others).some((value) => value !== undefined))
+    result.warnings.push('networking, labels, feature gates and patches are ignored: the snapshot determines them');
+  return { apiPort, kubernetesVersion, mounts, ports };
+}
+
+export function kindConfig(document: JsonValue | undefined, directory: string, hasSnapshot: boolean): ClusterConfig {
   const cluster = new Fields(document, known.cluster);
   const [nodes, result] = [nodesOf(cluster), new Translation()];
   const networking = networkingOf(cluster.mapping('networking', known.networking), result);
@@ -232,7 +275,13 @@ export function kindConfig(document: JsonValue | undefined, directory: string): 
     workers,
     featureGates: cluster.switches('featureGates'),
     extraArgs: result.extraArgs.length === 0 ? undefined : result.extraArgs,
+    extraVolumes: result.extraVolumes.length === 0 ? undefined : result.extraVolumes,
+    ports: result.ports.length === 0 ? undefined : result.ports,
     mounts: result.mounts.size === 0 ? undefined : [...result.mounts.values()],
   };
-  return { name: cluster.string('name'), spec, warnings: result.warnings };
+  return {
+    name: cluster.string('name'),
+    spec: hasSnapshot ? besideSnapshot(spec, result) : spec,
+    warnings: result.warnings,
+  };
 }

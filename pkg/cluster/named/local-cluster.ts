@@ -27,7 +27,10 @@ import {
 } from './cluster-record.ts';
 import { changeableFields, checkSpec, settingsOf, withChanges, type ClusterSpec } from './cluster-spec.ts';
 import { freePort, isFreePort } from './free-port.ts';
+import { withoutGonePaths } from './host-paths.ts';
+import { waitForMappings } from './host-ports.ts';
 import type { ClusterPaths } from './namespaces-options.ts';
+import { checkRestoredWorkers, checkStart, writeSettingFiles } from './prepare-start.ts';
 import { resetNodes, restoreCluster, saveCluster, withForkFile, type SaveResult } from './snapshots.ts';
 import { driverTraits, supports, requireFeatures } from '../config/driver-features.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
@@ -115,7 +118,8 @@ export class LocalCluster {
       : spec;
   }
 
-  #options(spec: ClusterSpec, hasImages = false): BringUpOptions {
+  #options(stored: ClusterSpec, hasImages = false): BringUpOptions {
+    const { spec } = withoutGonePaths(stored, this.stateDirectory);
     const { deployDirectory, bundle, driverOf, env, progress } = this.#host;
     const paths = { stateDirectory: this.stateDirectory, deployDirectory, bundle };
     const { allInOne = false, disable = [], podNetworkCidr, featureGates, extraArgs, mounts, kubernetesVersion } = spec;
@@ -128,6 +132,7 @@ export class LocalCluster {
         podNetworkCidr,
         featureGates,
         extraArgs,
+        extraVolumes: spec.extraVolumes,
         mounts,
         kubernetesVersion,
       },
@@ -138,6 +143,10 @@ export class LocalCluster {
       shutDown: () => shutDownFirst(options, this.#host),
     };
     return options;
+  }
+
+  #warn(warnings: readonly string[]): void {
+    for (const warning of warnings) this.#host.print(`Warning: ${warning}`);
   }
 
   /** Runs `work` while no other command changes the cluster. Calls can be nested. */
@@ -176,6 +185,12 @@ export class LocalCluster {
     if (from !== undefined && wanted !== undefined && stored?.isComplete !== true)
       await checkSavedVersion(from, wanted, this.#host.bundle);
     const options = this.#options(spec, hasImages);
+    const start = {
+      spec,
+      stored: stored?.isComplete === true ? stored.spec : undefined,
+      savedNodes: manifest?.machines,
+    };
+    this.#warn(await checkStart({ ...start, driver: options.driver, paths: options, env: this.#host.env }));
     const first: ClusterSpec = {
       ...spec,
       driver: options.driver.name,
@@ -194,7 +209,10 @@ export class LocalCluster {
     if (!record.isComplete) await this.write(record);
     if (from !== undefined && !(await restoreCluster(options, from)))
       this.#host.print(`The cluster was already restored from ${from}; keeping its changes`);
+    if (from !== undefined) checkRestoredWorkers(spec, this.stateDirectory);
+    await writeSettingFiles(record.spec, this.stateDirectory);
     const { nodes, notReady } = await this.#bringUp(options);
+    if (spec.ports !== undefined) this.#warn(await waitForMappings(options.driver, spec.ports));
     const canUpgrade = !isQuick(options) && supports(options.driver.name, 'upgrade');
     if (canUpgrade && wanted === undefined && existing.some(({ isUp }) => isUp) && (await runsOtherRelease(nodes)))
       this.#host.print('The cluster runs another release of Coxswain. Run "coxswain upgrade" to upgrade it.');
@@ -309,6 +327,7 @@ export class LocalCluster {
           'a quick cluster cannot be upgraded while it is running',
           'run "coxswain stop" and "coxswain start": the cluster then runs this release, and its pods restart',
         );
+      this.#warn(withoutGonePaths(this.record?.spec ?? {}, this.stateDirectory).warnings);
       return upgradeCluster(options);
     });
   }
@@ -362,11 +381,13 @@ export class LocalCluster {
    */
   fork<T>(stateDirectory: string, create: (spec: ClusterSpec, options: StartOptions) => Promise<T>): Promise<T> {
     return this.locked(async () => {
-      const { spec = {} } = this.record ?? {};
+      const { spec, warnings } = withoutGonePaths(this.record?.spec ?? {}, this.stateDirectory);
+      this.#warn(warnings);
       const registryPort = spec.registryPort === undefined ? undefined : await freePort();
       const inherited = {
         ...spec,
         apiPort: undefined,
+        ports: undefined,
         workers: undefined,
         controlPlanes: undefined,
         kubernetesVersion: undefined,

@@ -222,3 +222,15 @@ test('the library keeps its former names, and validates the driver before it sta
   );
   expect(existsSync(stateDirectory)).toBe(false);
 });
+
+test.each([
+  ['current-context: coxswain-a', 'a'],
+  ['current-context: coxswain-deleted', 'default'],
+  ['current-context: production', 'default'],
+  ['{damaged', 'default'],
+])('with the kubeconfig %j, a command without a name selects %s', async (text, name) => {
+  const { clusters } = rig();
+  for (const each of ['a', 'b']) await clusters.create(each, docker);
+  writeFileSync(userFile(), text);
+  expect(clusters.impliedName()).toBe(name);
+});

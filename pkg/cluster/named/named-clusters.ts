@@ -10,6 +10,7 @@ import { namesIn } from '../host/state-directory.ts';
 import { lockHolder } from './cluster-lock.ts';
 import { hasRecord, readRecord, removeRecord, type ClusterRecord } from './cluster-record.ts';
 import { checkSpec, type ClusterSpec } from './cluster-spec.ts';
+import { clusterOfCurrentContext } from './current-context.ts';
 import { freePort, isFreePort } from './free-port.ts';
 import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
@@ -79,10 +80,12 @@ export class NamedClusters {
     return names.filter((name) => namePattern.test(name) && isCluster(this.directoryOf(name)));
   }
 
-  /** Returns the cluster for a command without a name: the only cluster, or else "default". */
+  /** Returns the cluster for a command without a name: the only one, that of the current context, or "default". */
   impliedName(): string {
     const [only, ...others] = this.names();
-    return only !== undefined && others.length === 0 ? only : defaultName;
+    return only !== undefined && others.length === 0
+      ? only
+      : (clusterOfCurrentContext(this.names(), this.#host.env) ?? defaultName);
   }
 
   /** Throws when there is no such cluster. */

@@ -1,11 +1,12 @@
 /** Parses the values that flags, config files and the library share. Errors name the value; callers add its source. */
-import { X509Certificate } from 'node:crypto';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg, type ComponentName } from '../config/component-settings.ts';
+import type { PortMapping } from '../config/port-mappings.ts';
 
 export const defaultRegistryPort = 5001;
 
@@ -36,7 +37,7 @@ export function hostMount({ hostPath, nodePath, readOnly }: HostMount, directory
   const target = path.posix.normalize(nodePath).replace(/\/$/, '');
   if (!target.startsWith('/'))
     throw new OptionError(`the path on the nodes must be absolute and other than /, not "${nodePath}"`);
-  return { hostPath: absolute, nodePath: target, readOnly };
+  return { hostPath: absolute, nodePath: target, readOnly, ...(statSync(absolute).isFile() && { isFile: true }) };
 }
 
 /** Parses HOST[:NODE][:ro|rw]. NODE defaults to the host path. */
@@ -47,6 +48,34 @@ export function parseMount(text: string, directory: string): HostMount {
     { hostPath: host, nodePath: node ?? hostPathOf(host, directory), readOnly: mode === 'ro' },
     directory,
   );
+}
+
+type PortFields = Pick<PortMapping, 'containerPort' | 'hostPort'> & {
+  readonly [Field in 'listenAddress' | 'node' | 'protocol']?: string | undefined;
+};
+
+/** Validates a mapping. Unlike kind's, it listens on the loopback interface by default. */
+export function portMapping(fields: PortFields): PortMapping {
+  const { hostPort, containerPort, listenAddress = '127.0.0.1', node = 'm-k8s', protocol = 'TCP' } = fields;
+  const wrong = [hostPort || 1, containerPort].find((port) => !Number.isInteger(port) || port < 1 || port > 65535);
+  if (wrong !== undefined) throw new OptionError(`a port must be 1 to 65535, not ${wrong}`);
+  if (isIP(listenAddress) === 0) throw new OptionError(`"${listenAddress}" is not an IP address`);
+  const known = withSource('the protocol', () => choiceOf(protocol.toUpperCase(), ['TCP', 'UDP'] as const));
+  return { listenAddress, hostPort, node, containerPort, protocol: known };
+}
+
+/** Parses [ADDRESS:]HOST_PORT:NODE_PORT[/PROTOCOL][@NODE]. An IPv6 address is in brackets. */
+export function parsePort(text: string): PortMapping {
+  const [, ipv6, ipv4, host, inside, protocol, node] =
+    /^(?:\[(.+)\]:|([^:]+):)?(\d+):(\d+)(?:\/(\w+))?(?:@(.+))?$/.exec(text) ?? [];
+  if (host === undefined) throw new OptionError(`"${text}" is not [ADDRESS:]HOST:NODE[/udp][@NAME], such as 8080:80`);
+  return portMapping({
+    listenAddress: ipv6 ?? ipv4,
+    hostPort: Number(host),
+    containerPort: Number(inside),
+    protocol,
+    node,
+  });
 }
 
 export function registryMirror(registry: string, url: string): RegistryMirror {
@@ -65,14 +94,10 @@ export function parseMirror(text: string): RegistryMirror {
   return registryMirror(registry, url);
 }
 
+/** Resolves the path. `hostCaBundle` checks the content before the cluster starts. */
 export function caFile(name: string, directory: string): string {
   const file = hostPathOf(name, directory);
   if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) throw new OptionError(`${file} is not a file`);
-  try {
-    new X509Certificate(readFileSync(file, 'utf8'));
-  } catch (cause) {
-    throw new OptionError(`${file} is not a readable PEM certificate`, { cause });
-  }
   return file;
 }
 

@@ -1,5 +1,5 @@
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
-import { checkSettings } from './container-settings.ts';
+import { checkSettings, checkSubnet } from './container-settings.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
 
 const plain = defaultSettings({});
@@ -28,4 +28,10 @@ test('a proxy or mirror at localhost gets the name of the host, with a warning w
   expect(content('/etc/containerd/certs.d/docker.io/hosts.toml')).toContain('http://host.docker.internal:5002/v2');
   expect(warnings).toEqual([]);
   expect((await nodeSetup({ ...options, engine: { reachesHostLoopback: false } })).warnings).toHaveLength(1);
+});
+
+test("the engine's network must not overlap the pod or Service range", () => {
+  expect(() => checkSubnet('172.18.0.0/16', plain)).not.toThrow();
+  expect(() => checkSubnet('172.18.0.0/16', plain, '172.16.0.0/12')).toThrow("the cluster's range 172.16.0.0/12");
+  expect(() => checkSubnet('10.100.0.0/24', plain)).toThrow("the cluster's range 10.96.0.0/12");
 });

@@ -1,8 +1,9 @@
 import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
+import { defaultServiceCidr, rangesOverlap } from '../../config/address-ranges.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../cluster-error.ts';
-import { apiPort } from '../../topology.ts';
+import { apiPort, podNetworkCidr } from '../../topology.ts';
 import { pushPort } from './node-files.ts';
 
 /** A node mounts over these paths when it boots, or needs its image's files there. */
@@ -35,6 +36,19 @@ export function checkSettings(settings: ClusterSettings, created: ClusterSetting
         'choose another path',
       );
   }
+}
+
+/** The engine chooses the nodes' network, so it is checked only once it exists, before the first node is created. */
+export function checkSubnet(subnet: string, { network }: ClusterSettings, pods = podNetworkCidr): void {
+  const taken = [pods, defaultServiceCidr, ...(network.clusterRanges ?? [])].find((cidr) =>
+    rangesOverlap(cidr, subnet),
+  );
+  if (taken !== undefined)
+    throw new ClusterError(
+      'boot-failed',
+      `the container engine gave the nodes the network ${subnet}, which overlaps the cluster's range ${taken}`,
+      "choose another pod range, such as --pod-network-cidr=10.244.0.0/16, or change the engine's default-address-pools",
+    );
 }
 
 export function mountsOf({ mounts }: ClusterSettings): Docker.MountConfig {

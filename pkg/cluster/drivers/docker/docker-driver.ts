@@ -8,7 +8,7 @@ import type { DownOptions, ForwardedPort, ClusterNode, NodeDriver } from '../../
 import { apiPort, isControlPlane, defaultNodeSpecs, nodeSpecsOf, nodeImage, type NodeSpec } from '../../topology.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
-import { checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
+import { checkSettings, checkSubnet, mountsOf, publishedPorts } from './container-settings.ts';
 import { DockerNode } from './docker-node.ts';
 import { isConflict, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
@@ -162,6 +162,7 @@ export class DockerDriver implements NodeDriver {
     await ensureNodeImage(docker, parts, progress);
     const [network] = await docker.listNetworks({ filters: this.#filters });
     const subnet = await (network ? subnetOf(docker, network.Id) : createNetwork(docker, this.#prefix, this.#labels));
+    if (existing.length === 0) checkSubnet(subnet, settings, this.#options.podNetworkCidr);
     const plan = { settings, engine, subnet };
     for (const spec of this.wanted)
       if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);

@@ -7,6 +7,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
+import { portMappingsFile } from '../../config/port-mappings.ts';
 import type { HostListener, PortRequest } from '../namespaces/forward-listen.ts';
 import { ServiceForwarder } from '../namespaces/forward-services.ts';
 import type { ForwardedPort } from '../../node.ts';
@@ -16,9 +17,12 @@ import { RelayClient } from './relay.ts';
 
 const exitWaitMs = 5_000;
 
-async function listenOn(protocol: PortRequest['protocol'], port: number): Promise<HostListener | undefined> {
-  const address = '127.0.0.1';
-  const server = protocol === 'UDP' ? createSocket('udp4').bind(port, address) : createServer().listen(port, address);
+async function listenOn(
+  { protocol, address = '127.0.0.1' }: PortRequest,
+  port: number,
+): Promise<HostListener | undefined> {
+  const type = address.includes(':') ? 'udp6' : 'udp4';
+  const server = protocol === 'UDP' ? createSocket(type).bind(port, address) : createServer().listen(port, address);
   try {
     await once(server, 'listening');
     return { server, port: (server.address() as AddressInfo).port };
@@ -30,9 +34,9 @@ async function listenOn(protocol: PortRequest['protocol'], port: number): Promis
 
 async function openPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
   const listeners: (HostListener | undefined)[] = [];
-  for (const { protocol, candidates } of requests) {
+  for (const request of requests) {
     let listener: HostListener | undefined;
-    for (const port of candidates) listener ??= await listenOn(protocol, port);
+    for (const port of request.candidates) listener ??= await listenOn(request, port);
     listeners.push(listener);
   }
   return listeners;
@@ -103,6 +107,7 @@ export class PortForwarder {
       const options = {
         kubeconfig: this.#file('kubeconfig'),
         stateFile: this.#file('ports.json'),
+        mappingsFile: portMappingsFile(this.#stateDirectory),
         nodes: nodes.map(({ ip }) => ip),
         open: openPorts,
         pass: relay.pass.bind(relay),

@@ -16,21 +16,23 @@ export interface PortRequest {
   readonly protocol: 'TCP' | 'UDP';
   /** Ports in order of preference. 0 means any free port. */
   readonly candidates: readonly number[];
+  /** Default: 127.0.0.1. */
+  readonly address?: string;
 }
 
-function listen(port: number): Promise<Server> {
+function listen(port: number, address: string): Promise<Server> {
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once('error', reject);
-    server.listen(port, '127.0.0.1', () => resolve(server));
+    server.listen(port, address, () => resolve(server));
   });
 }
 
-function bind(port: number): Promise<Socket> {
+function bind(port: number, address: string): Promise<Socket> {
   return new Promise((resolve, reject) => {
-    const socket = createSocket('udp4');
-    socket.once('error', reject);
-    socket.bind({ port, address: '127.0.0.1', exclusive: true }, () => resolve(socket));
+    const socket = createSocket(address.includes(':') ? 'udp6' : 'udp4');
+    socket.once('error', (err) => socket.close(() => reject(err)));
+    socket.bind({ port, address, exclusive: true }, () => resolve(socket));
   });
 }
 
@@ -58,9 +60,11 @@ export function servePorts(inherited: number, [program = '', ...args]: readonly 
 
 async function sendPorts(requests: readonly string[], to: Partial<Pick<ChildProcess, 'send'>>): Promise<void> {
   for (const [index, request] of requests.entries()) {
-    const [list = '', protocol = 'TCP'] = request.split('/');
+    const [list = '', protocol = 'TCP', host = '127.0.0.1'] = request.split('/');
     for (const candidate of list.split(',').map(Number)) {
-      const socket = await (protocol === 'UDP' ? bind(candidate) : listen(candidate)).catch(() => undefined);
+      const socket = await (protocol === 'UDP' ? bind(candidate, host) : listen(candidate, host)).catch(
+        () => undefined,
+      );
       const address = socket?.address();
       if (socket === undefined || address === null || typeof address !== 'object') continue;
       const message: Opened = { index, port: address.port };
@@ -80,8 +84,8 @@ export interface HostListener {
   readonly server: Server | Socket;
 }
 
-function requestText({ protocol, candidates }: PortRequest): string {
-  return `${candidates.join(',')}/${protocol}`;
+function requestText({ protocol, candidates, address }: PortRequest): string {
+  return `${candidates.join(',')}/${protocol}${address === undefined ? '' : `/${address}`}`;
 }
 
 /** Responses carry no ID, so requests are sent one at a time. */
@@ -106,7 +110,7 @@ function requestFromParent(requests: readonly PortRequest[]): Promise<readonly (
 }
 
 /**
- * Opens ports on the host's 127.0.0.1 from inside the sandbox, through a short-lived process. The result is undefined
+ * Opens ports on the host from inside the sandbox, through a short-lived process. The result is undefined
  * for a request whose candidates are all taken.
  */
 export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {

@@ -1,3 +1,6 @@
+import type { PortMapping } from '../../config/port-mappings.ts';
+import { addressOfNode } from '../../topology.ts';
+
 type Labels = Readonly<Record<string, string>> | undefined;
 
 /** The fields of an IngressClass that the forwarder reads. */
@@ -32,13 +35,15 @@ interface PortRow {
   readonly protocol?: string | undefined;
 }
 
-/** A Service port to publish on the host's 127.0.0.1. */
+/** A port of a Service or a node to publish on the host. */
 export interface PlannedPort {
-  /** The Service, as NAMESPACE/NAME. */
+  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
   readonly service: string;
   readonly servicePort: number;
   readonly protocol: 'TCP' | 'UDP';
-  readonly kind: 'NodePort' | 'LoadBalancer';
+  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The host address of a mapping. Other ports are published on 127.0.0.1. */
+  readonly address?: string;
   /** Changes when an ingress controller gains or loses its priority, so that the port is opened again. */
   readonly role: 'ingress' | 'displaced' | 'other';
   /** Host ports in order of preference. 0 means any free port. */
@@ -47,8 +52,30 @@ export interface PlannedPort {
   readonly targets: readonly { readonly host: string; readonly port: number }[];
 }
 
-export const idOf = ({ service, servicePort, protocol, kind, role }: PlannedPort): string =>
-  `${kind} ${service} ${servicePort}/${protocol} ${kind === 'LoadBalancer' ? role : ''}`;
+export const idOf = ({ service, servicePort, protocol, kind, role, address, candidates }: PlannedPort): string =>
+  `${kind} ${service} ${servicePort}/${protocol} ${{ LoadBalancer: role, NodePort: '', Mapping: `${address} ${candidates[0]}` }[kind]}`;
+
+/** Returns the user's mappings, followed by the Service ports that they do not publish already. */
+export function withMappings(
+  ofServices: readonly PlannedPort[],
+  mappings: readonly PortMapping[],
+  [anyNode = '']: readonly string[],
+): readonly PlannedPort[] {
+  const isMapped = ({ kind, protocol, candidates: [port] }: PlannedPort): boolean =>
+    kind === 'NodePort' &&
+    mappings.some((row) => row.protocol === protocol && row.hostPort === port && row.containerPort === port);
+  return [
+    ...mappings.map(
+      ({ listenAddress, hostPort, node, containerPort, protocol }): PlannedPort => ({
+        ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
+        kind: 'Mapping',
+        role: 'other',
+        targets: [{ host: addressOfNode(node, anyNode), port: containerPort }],
+      }),
+    ),
+    ...ofServices.filter((port) => !isMapped(port)),
+  ];
+}
 
 /** The label that the manifests and charts of ingress controllers put on both their IngressClass and their Service. */
 const appLabel = 'app.kubernetes.io/name';

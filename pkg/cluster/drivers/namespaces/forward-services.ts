@@ -1,5 +1,5 @@
 import { Socket } from 'node:dgram';
-import { existsSync } from 'node:fs';
+import { existsSync, unwatchFile, watchFile } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { sleep } from '../../../base/clock.ts';
@@ -10,17 +10,27 @@ import { connectClient } from '../../../client/connect-client.ts';
 import { Informer } from '../../../client/informer.ts';
 import { loadKubeconfig, type ClientConfig } from '../../../client/kubeconfig.ts';
 import { ingressClasses, services } from '../../../client/resources.ts';
+import { readPortMappings, type PortMapping } from '../../config/port-mappings.ts';
 import type { ForwardedPort } from '../../node.ts';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
 import type { HostListener, PortRequest } from './forward-listen.ts';
-import { planPorts, idOf, type ClassFields, type PlannedPort, type ServiceFields } from './forward-plan.ts';
+import {
+  planPorts,
+  idOf,
+  withMappings,
+  type ClassFields,
+  type PlannedPort,
+  type ServiceFields,
+} from './forward-plan.ts';
 
 export interface ServiceForwarderOptions {
   /** The administrator's kubeconfig on the control plane node. It may not exist yet. */
   readonly kubeconfig: string;
   /** The file to which the published ports are written, for `coxswain status`. */
   readonly stateFile: string;
+  /** The file with the user's port mappings. It may appear, change and disappear. */
+  readonly mappingsFile?: string | undefined;
   readonly nodes: readonly string[];
   readonly open: (requests: readonly PortRequest[]) => Promise<readonly (HostListener | undefined)[]>;
   /** Overrides how traffic is forwarded, for a process that cannot reach the targets directly. */
@@ -34,11 +44,12 @@ interface Open {
 
 const lookAgainMs = 500;
 
-/** Watches Services, and publishes their node ports and load balancers on the host's 127.0.0.1. */
+/** Watches Services, and publishes their node ports and load balancers on the host, beside the user's mappings. */
 export class ServiceForwarder implements Runnable {
   readonly name = 'forward services';
   readonly #options: ServiceForwarderOptions;
   readonly #deps: ClientDependencies;
+  #mappings = '[]';
   readonly #open = new Map<string, Open>();
   constructor(options: ServiceForwarderOptions, deps: ClientDependencies) {
     this.#options = options;
@@ -58,11 +69,16 @@ export class ServiceForwarder implements Runnable {
     const queue = new WorkQueue({ name: this.name, clock, logger, workers: 1 });
     const classes = new Informer(client, ingressClasses, {}, this.#deps);
     for (const source of [informer, classes]) source.onChange(() => queue.add('ports'));
-    const sync = (): Promise<void> => this.sync(informer.list(), classes.list());
+    const { mappingsFile: file } = this.#options;
+    const onMappings = (): void => queue.add('ports');
+    if (file !== undefined) watchFile(file, { interval: lookAgainMs, persistent: false }, onMappings);
+    const sync = (): Promise<void> =>
+      this.sync(informer.list(), classes.list(), file === undefined ? [] : readPortMappings(file));
     const follow = { name: 'ports', run: (stop: AbortSignal) => queue.run(sync, stop) };
     try {
       await runServices([informer, classes, follow], signal);
     } finally {
+      if (file !== undefined) unwatchFile(file, onMappings);
       for (const { listener } of this.#open.values()) listener?.server.close();
       client.close();
     }
@@ -78,11 +94,21 @@ export class ServiceForwarder implements Runnable {
     }
   }
 
-  async sync(rows: readonly ServiceFields[], classes: readonly ClassFields[]): Promise<void> {
-    const wanted = new Map(planPorts(rows, this.#options.nodes, classes).map((port) => [idOf(port), port]));
+  async sync(
+    rows: readonly ServiceFields[],
+    classes: readonly ClassFields[],
+    mappings: readonly PortMapping[] = [],
+  ): Promise<void> {
+    const { nodes } = this.#options;
+    const wanted = new Map(
+      withMappings(planPorts(rows, nodes, classes), mappings, nodes).map((port) => [idOf(port), port]),
+    );
+    // Mappings have priority, so a change reassigns all ports. Established connections stay open.
+    const isRemapped = JSON.stringify(mappings) !== this.#mappings;
+    this.#mappings = JSON.stringify(mappings);
     let isChanged = false;
-    for (const [id, { listener }] of this.#open)
-      if (!wanted.has(id)) {
+    for (const [id, { plan, listener }] of this.#open)
+      if (!wanted.has(id) || isRemapped || (plan.kind === 'Mapping' && listener === undefined)) {
         listener?.server.close();
         this.#open.delete(id);
         isChanged = true;
@@ -108,15 +134,17 @@ export class ServiceForwarder implements Runnable {
       else if (server !== undefined) forwardConnections(server, () => open.plan.targets);
       const { service, servicePort, protocol, candidates } = plan;
       const fields = { service, servicePort, protocol, port: open.listener?.port };
-      if (open.listener?.port === candidates[0]) this.#deps.logger.info(fields, 'published port on the host');
+      if (open.listener !== undefined && [open.listener.port, 0].includes(candidates[0] ?? 0))
+        this.#deps.logger.info(fields, 'published port on the host');
       else this.#deps.logger.warn({ ...fields, taken: candidates[0] }, 'port is already in use on the host');
     }
   }
 
   async #write(): Promise<void> {
     const rows = [...this.#open.values()].map(
-      ({ plan: { service, servicePort, protocol, kind, candidates }, listener }): ForwardedPort => ({
+      ({ plan: { service, servicePort, protocol, kind, candidates, address }, listener }): ForwardedPort => ({
         ...{ service, servicePort, protocol, kind, wanted: candidates[0] ?? 0 },
+        ...(address !== undefined && { address }),
         ...(listener !== undefined && { port: listener.port }),
       }),
     );

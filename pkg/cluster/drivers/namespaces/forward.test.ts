@@ -2,7 +2,7 @@ import { createSocket, type Socket } from 'node:dgram';
 import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { forwardConnections } from './forward.ts';
 import { forwardDatagrams } from './forward-datagrams.ts';
-import { idOf, planPorts, type ServiceFields } from './forward-plan.ts';
+import { idOf, planPorts, withMappings, type ServiceFields } from './forward-plan.ts';
 
 const nodes = ['192.168.1.10', '192.168.1.101'];
 const service = (name: string, spec: ServiceFields['spec'], ip?: string): ServiceFields => ({
@@ -109,4 +109,28 @@ test('datagrams go to the first target that accepts them, and replies go back to
       expect(await answer).toBe(`got ${text} ${index}`);
     }
   for (const socket of [...clients, front, echo]) socket.close();
+});
+
+test('a mapping goes to its node, comes first, and replaces the node port that it publishes', () => {
+  const ofServices = planPorts(
+    [
+      service('web', {
+        type: 'NodePort',
+        ports: [
+          { port: 80, nodePort: 30080 },
+          { port: 81, nodePort: 30081 },
+        ],
+      }),
+    ],
+    nodes,
+  );
+  const mappings = [
+    { listenAddress: '127.0.0.1', hostPort: 30080, node: 'm-k8s', containerPort: 30080, protocol: 'TCP' },
+    { listenAddress: '::1', hostPort: 5353, node: 'w2-k8s', containerPort: 53, protocol: 'UDP' },
+  ] as const;
+  expect(withMappings(ofServices, mappings, ['172.18.0.10'])).toMatchObject([
+    { kind: 'Mapping', candidates: [30080], targets: [{ host: '172.18.0.10', port: 30080 }] },
+    { address: '::1', protocol: 'UDP', candidates: [5353], targets: [{ host: '172.18.0.102', port: 53 }] },
+    { kind: 'NodePort', servicePort: 81 },
+  ]);
 });

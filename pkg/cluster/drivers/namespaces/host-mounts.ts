@@ -40,9 +40,11 @@ export function checkedMounts(
   return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);
 }
 
+/** A mount whose source has gone is left out, so that it neither restarts running nodes nor keeps one from booting. */
 export function savedMounts(root: string): readonly HostMount[] {
   const file = path.join(root, mountsFile);
-  return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly HostMount[]) : [];
+  const mounts = existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly HostMount[]) : [];
+  return mounts.filter(({ hostPath }) => existsSync(hostPath));
 }
 
 export async function saveMounts(root: string, mounts: readonly HostMount[]): Promise<void> {

@@ -36,7 +36,10 @@ export const localRegistryDirectory = (root: string): string => path.join(root, 
 /** Returns undefined also to a user who may list the cluster's nodes, but not read its key. */
 export function readRegistryConfig(root: string): RegistryConfig | undefined {
   try {
-    return JSON.parse(readFileSync(registryConfigFile(root), 'utf8')) as RegistryConfig;
+    const config = JSON.parse(readFileSync(registryConfigFile(root), 'utf8')) as RegistryConfig;
+    // A CA file that has gone neither restarts running nodes nor keeps one from booting.
+    const caFiles = config.network.caFiles.filter((file) => existsSync(file));
+    return { ...config, network: { ...config.network, caFiles } };
   } catch (err) {
     if (isNotFound(err) || errorCode(err) === 'EACCES') return undefined;
     throw err;
