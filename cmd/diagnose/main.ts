@@ -3,7 +3,7 @@ import { errorMessage } from '../../pkg/base/errors.ts';
 import { ProgressLine } from '../../pkg/base/progress-line.ts';
 import { diagnoseCluster } from '../../pkg/diagnosis/client/diagnose-cluster.ts';
 import { diagnosisJson, escapeControls, formatDiagnosis } from '../../pkg/diagnosis/client/findings.ts';
-import { isAtLeast, type Severity } from '../../pkg/diagnosis/model/severity.ts';
+import { reachesSeverity, type Severity } from '../../pkg/diagnosis/model/severity.ts';
 import type { Flags } from '../../pkg/kubectl/flags/flags.ts';
 import { chooseContext, LazyTransport } from '../../pkg/kubectl/host/connection.ts';
 import { KubeconfigFiles } from '../../pkg/kubectl/host/kubeconfig-files.ts';
@@ -33,7 +33,7 @@ async function run(flags: Flags, threshold: Severity): Promise<number> {
     });
     progress.end();
     process.stdout.write(flags.text('output') === 'json' ? diagnosisJson(diagnosis) : formatDiagnosis(diagnosis));
-    return diagnosis.findings.some(({ severity }) => isAtLeast(severity, threshold)) ? findingsCode : 0;
+    return diagnosis.findings.some(({ severity }) => reachesSeverity(severity, threshold)) ? findingsCode : 0;
   } catch (err) {
     throw withServerAddress(err, context.server, flags.has('server'));
   } finally {

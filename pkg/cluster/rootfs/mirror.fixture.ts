@@ -9,6 +9,7 @@ import { gzipSync } from 'node:zlib';
 import type { Environment } from '../images/host-user.ts';
 import { hostArchitecture, type DebianFile } from './package-list.ts';
 import { packageSources, type PackageSources } from './package-sources.ts';
+import { serveInOrder } from '../../base/http-order.ts';
 
 export const sha256Of = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 
@@ -56,7 +57,7 @@ export class MockMirror {
   readonly #key = generateKeyPairSync('rsa', { modulusLength: 1024 }).privateKey;
 
   constructor() {
-    const server = createServer(this.serve);
+    const server = serveInOrder(createServer(this.serve));
     beforeAll(async () => void (this.base = `http://127.0.0.1:${await listen(server)}`));
     beforeEach(() => {
       this.files.clear();

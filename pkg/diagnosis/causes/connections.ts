@@ -4,7 +4,7 @@ import { blockingPolicies, peerOf, policyIds, policyNames, portOf } from '../mod
 import { relatedResources } from '../model/related.ts';
 import { codeList, type Context } from '../rules/problem.ts';
 import {
-  backendsOf,
+  podsOfService,
   configuredAddresses,
   isIp,
   serviceAt,
@@ -27,7 +27,7 @@ export function blockedByPolicy(
 ): Cause | undefined {
   const { name, namespace = '' } = service.metadata;
   const cluster = withPoliciesOf(namespace, context);
-  const verdicts = (backendsOf(service, context.related) ?? []).map((server) => {
+  const verdicts = (podsOfService(service, context.related) ?? []).map((server) => {
     const port = portOf(server, servicePort.targetPort ?? servicePort.port, servicePort.protocol);
     if (port === undefined || server.metadata.uid === client.metadata.uid || client.spec?.hostNetwork) return undefined;
     const egress = blockingPolicies(cluster, client, 'Egress', peerOf(server), port);
@@ -49,7 +49,7 @@ export function blockedByPolicy(
 
 function unreachableBackends(service: StoredService, port: ServicePort, { view, context }: Failure): Cause | undefined {
   const { name } = service.metadata;
-  const pods = backendsOf(service, context.related);
+  const pods = podsOfService(service, context.related);
   if (pods === undefined) return undefined;
   const client = view.pod.pod;
   const ready = service.spec?.publishNotReadyAddresses ? pods : pods.filter(isPodReady);

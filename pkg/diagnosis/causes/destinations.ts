@@ -41,14 +41,14 @@ export function configuredAddresses(container: ContainerSpec, related: Related):
 export const serviceId = (service: StoredService): string => idOf('services', '', service);
 
 /** The parts of a name in cluster DNS. */
-export interface ServiceName {
+export interface ServiceReading {
   readonly pod?: string | undefined;
   readonly service: string;
   readonly namespace: string;
 }
 
 /** Returns the ways to read a host as the name of a Service, or of a pod behind one. */
-export function readingsOf(host: string, own: string): readonly ServiceName[] {
+export function readingsOf(host: string, own: string): readonly ServiceReading[] {
   const [first = '', second, third, more] = host
     .toLowerCase()
     .replace(/\.svc(\..*)?$|\.$/, '')
@@ -76,7 +76,7 @@ export function serviceAt(host: string, namespace: string, related: Related): St
 }
 
 /** Returns the pods that a Service selects, or undefined if they are unknown or it has no selector. */
-export function backendsOf({ metadata, spec }: Service, related: Related): readonly Pod[] | undefined {
+export function podsOfService({ metadata, spec }: Service, related: Related): readonly Pod[] | undefined {
   const selector = Object.entries(spec?.selector ?? {});
   if (selector.length === 0) return undefined;
   return related

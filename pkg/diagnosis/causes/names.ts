@@ -4,7 +4,7 @@ import { policiesBlockingDns, policyIds, policyNames } from '../model/network-po
 import { relatedResources } from '../model/related.ts';
 import { similarName } from '../model/similar-name.ts';
 import { allowDnsCommand, patchTemplateCommand } from '../rules/commands.ts';
-import { backendsOf, isIp, readingsOf, serviceAt, serviceId, type StoredService } from './destinations.ts';
+import { podsOfService, isIp, readingsOf, serviceAt, serviceId, type StoredService } from './destinations.ts';
 import type { Cause, Failure } from './failure.ts';
 
 /** Explains why a pod cannot resolve any name of the cluster. */
@@ -32,7 +32,7 @@ export function brokenResolver({ view, context, workload }: Failure, isClusterNa
       evidence: policyIds(policies),
     };
   const dns = context.related.get<Service>(relatedResources.services, 'kube-system', 'kube-dns');
-  if (typeof dns !== 'object' || backendsOf(dns, context.related)?.some(isPodReady) !== false) return undefined;
+  if (typeof dns !== 'object' || podsOfService(dns, context.related)?.some(isPodReady) !== false) return undefined;
   return { details: 'Cluster DNS is down: Service `kube-dns` in `kube-system` has no ready pods.' };
 }
 
@@ -51,7 +51,7 @@ function missingRecord(host: string, service: StoredService, { context, workload
       details: `Service \`${name}\` is an alias for \`${externalName}\`, which must be a fully qualified name that resolves.`,
       evidence,
     };
-  const pods = backendsOf(service, context.related);
+  const pods = podsOfService(service, context.related);
   const wanted = readingsOf(host, workload.namespace).find(
     (one) => one.service === name && one.namespace === namespace,
   )?.pod;

@@ -6,5 +6,5 @@ export const severities = ['error', 'warning', 'note'] as const;
 
 export type Severity = (typeof severities)[number];
 
-export const isAtLeast = (severity: Severity, threshold: Severity): boolean =>
+export const reachesSeverity = (severity: Severity, threshold: Severity): boolean =>
   severities.indexOf(severity) <= severities.indexOf(threshold);

@@ -1,7 +1,7 @@
 import { isPodReady } from '../../api/pod.ts';
 import type { ValidatingWebhookConfiguration } from '../../generated/types/admissionregistration-v1.ts';
 import type { Service } from '../../generated/types/core-v1.ts';
-import { backendsOf } from '../causes/destinations.ts';
+import { podsOfService } from '../causes/destinations.ts';
 import { objectsOf } from '../model/model.ts';
 import { relatedResources } from '../model/related.ts';
 import { describeCommand } from './commands.ts';
@@ -14,7 +14,7 @@ function faultOf(namespace: string, name: string, port: number, { related }: Con
   if (typeof service !== 'object') return service && 'does not exist';
   if (service.spec?.type === 'ExternalName') return undefined;
   if (!service.spec?.ports?.some((one) => one.port === port)) return `has no port ${port}`;
-  return backendsOf(service, related)?.some(isPodReady) === false ? 'has no ready pods' : undefined;
+  return podsOfService(service, related)?.some(isPodReady) === false ? 'has no ready pods' : undefined;
 }
 
 /** Finds admission webhooks that the API server cannot call. */

@@ -54,7 +54,7 @@ const forgottenInit = {
 };
 
 /** Computes the status of one container. Pure. */
-export function containerStatus(inputs: ContainerStatusInputs, subject: StatusSubject): ContainerStatus {
+export function apiContainerStatus(inputs: ContainerStatusInputs, subject: StatusSubject): ContainerStatus {
   const { container, kind, previous } = subject;
   const [last, before] = inputs.state.containers.filter(({ name }) => name === container.name);
   const found = last === undefined ? missingStates(inputs, subject) : runtimeStates(inputs, subject, last, before);

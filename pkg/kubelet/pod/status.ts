@@ -6,7 +6,7 @@ import type { Container, ContainerStatus, PodCondition, PodStatus } from '../../
 import { observedGeneration } from '../contracts/labels.ts';
 import { restartAllCause, sandboxChange } from './actions.ts';
 import { podConditions } from './conditions.ts';
-import { containerStatus, type ContainerStatusInputs, type StatusSubject } from './container-status.ts';
+import { apiContainerStatus, type ContainerStatusInputs, type StatusSubject } from './container-status.ts';
 import { podPhase, type PodPhase } from './phase.ts';
 import { sortPodIps } from './pod-ips.ts';
 import { podResourceStatus } from './resource-status.ts';
@@ -83,7 +83,7 @@ function containerStatuses(inputs: StatusInputs, restartsAll: boolean): Statuses
     known: readonly ContainerStatus[] = [],
   ): ContainerStatus[] =>
     containers.map((container) =>
-      containerStatus(inputs, {
+      apiContainerStatus(inputs, {
         container,
         kind,
         isRestartingAll,
