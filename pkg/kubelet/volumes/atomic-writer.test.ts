@@ -2,9 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync, statSync 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { cleanPath, type Payload, writeAtomically } from './atomic-writer.ts';
+import { type Payload, writeAtomically } from './atomic-writer.ts';
 import { type BindMounter, bindSubPath } from './sub-path.ts';
 import { symlinkSync, mkdirSync } from 'node:fs';
+import { cleanPath } from './clean-path.ts';
 
 let directory: string;
 beforeEach(() => {

@@ -17,7 +17,6 @@ import {
 import path from 'node:path';
 import { removeTree } from '../../base/file-tree.ts';
 import { errorCode, isNotFound } from '../../base/errors.ts';
-import { KubeletError } from '../contracts/kubelet-error.ts';
 
 export interface ProjectedFile {
   readonly content: Buffer;
@@ -38,8 +37,6 @@ export interface AtomicWriteOptions {
 const dataLink = '..data';
 const nextLink = '..data_tmp';
 const dataDirectory = /^\.\.\d{4}(_\d\d){5}\.\w+$/;
-const pathBytesMax = 4096;
-const nameBytesMax = 255;
 
 /**
  * Replaces all files of a volume atomically, so that a container sees either the old files or the new ones:
@@ -87,24 +84,6 @@ export async function isWritten(directory: string): Promise<boolean> {
   // Containers reach the files through the links, which are created last.
   const linked = new Set(await readdir(directory));
   return names.every((name) => linked.has(name));
-}
-
-/** Returns the shortest form of a path in a volume: `./a//b/` is `a/b`. Throws KubeletError `volume` if it is invalid. */
-export function cleanPath(name: string): string {
-  const problem = pathProblem(name);
-  if (problem !== undefined) throw new KubeletError('volume', `invalid path: ${problem}`);
-  return path.posix.normalize(name).replace(/\/$/, '');
-}
-
-function pathProblem(name: string): string | undefined {
-  const parts = name.split('/');
-  if (name === '') return 'must not be empty: ""';
-  if (name.startsWith('/')) return `must be relative path: ${name}`;
-  if (Buffer.byteLength(name) > pathBytesMax) return `must be less than or equal to ${pathBytesMax} characters`;
-  if (parts.includes('..')) return `must not contain '..': ${name}`;
-  if (parts.some((part) => Buffer.byteLength(part) > nameBytesMax))
-    return `filenames must be less than or equal to ${nameBytesMax} characters`;
-  return name.startsWith('..') ? `must not start with '..': ${name}` : undefined;
 }
 
 async function currentDirectory(directory: string): Promise<string | undefined> {

@@ -7,12 +7,13 @@ import type { ClusterObjects } from '../cluster/cluster-objects.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podNamespace } from '../contracts/labels.ts';
 import type { NodeFacts } from '../pod/downward.ts';
-import { cleanPath, holdsInMemory, type Payload, type ProjectedFile, writeAtomically } from './atomic-writer.ts';
+import { holdsInMemory, type Payload, type ProjectedFile, writeAtomically } from './atomic-writer.ts';
 import { memoryVolumeBytes } from './empty-dir.ts';
 import type { Mounter } from './mounts.ts';
 import { makeMountPoints } from './nested-mounts.ts';
 import { tokenOwner } from './ownership.ts';
 import { downwardFiles, keyFiles, mergePayloads, modeDefault } from './payload.ts';
+import { cleanPath } from './clean-path.ts';
 
 const tokenSecondsDefault = 3600;
 

@@ -3,7 +3,8 @@ import { errorMessage } from '../../base/errors.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { podFieldValue, resourceValue, type NodeFacts } from '../pod/downward.ts';
 import type { DownwardAPIVolumeFile } from '../../generated/types/core-v1.ts';
-import { cleanPath, type Payload, type ProjectedFile } from './atomic-writer.ts';
+import type { Payload, ProjectedFile } from './atomic-writer.ts';
+import { cleanPath } from './clean-path.ts';
 
 export const modeDefault = 0o644;
 

@@ -139,7 +139,7 @@ function start(world: World, faultyRun: FaultyRun, volume: object): Started {
 
 async function setUp(world: World, faultyRun: FaultyRun, volume: object): Promise<void> {
   const { volumes, pod } = start(world, faultyRun, placed(world, volume));
-  const facts = { allocatable: { memory: '1Gi' } } as unknown as Parameters<PodVolumes['setUp']>[1];
+  const facts = { nodeName: 'w1', hostIps: [], podIps: [], allocatable: { memory: '1Gi' } };
   world.directory = (await volumes.setUp(pod, facts)).get('v') ?? '';
 }
 
