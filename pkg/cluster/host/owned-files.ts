@@ -60,7 +60,7 @@ export const ownedDirectories = {
 export type DirectoryName = keyof typeof ownedDirectories;
 
 /** The entries of the user's cache. A read-only installation unpacks itself into a directory named by its hash. */
-export const userCacheNames = /^(lock|layers|(images|clients)(\.new|\.(new|former)-\d+)?|[0-9a-f]{12})$/;
+export const userCacheNames = /^(lock|layers|downloads|(images|clients)(\.new|\.(new|former)-\d+)?|[0-9a-f]{12})$/;
 
 /** For a temporary file of `replaceFile` that a killed process left behind, returns the file that it was to replace. */
 export function targetOfTemporary(entry: string): string | undefined {

@@ -29,7 +29,7 @@ const clusterFiles = [
   'bin/coxswain.cjs',
   'cache/debs/a',
 ];
-const cacheFiles = ['images/layout/index.json', 'layers/a', 'clients/kubectl', '0123456789ab/dist/a'];
+const cacheFiles = ['images/layout/index.json', 'layers/a', 'downloads/a', 'clients/kubectl', '0123456789ab/dist/a'];
 
 let root: string;
 let engines: readonly FakeEngine[];
