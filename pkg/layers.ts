@@ -165,6 +165,37 @@ const kubeadm: Readonly<Record<string, PackageRule>> = {
   'pkg/kubeadm/config': kubeadmPart(''),
 };
 
+/** Each subpackage of pkg/cluster may use the contracts, and the subpackages that it lists. */
+const clusterPart = (siblings: string): PackageRule => ({
+  layer: 5,
+  uses: ['*', ...['contracts', ...siblings.split(' ')].filter(Boolean).map((name) => `pkg/cluster/${name}`)],
+});
+
+/** Ordered from the user's named clusters down to the host. */
+const cluster: Readonly<Record<string, PackageRule>> = {
+  'pkg/cluster/named': clusterPart('lifecycle settings bootstrap host'),
+  'pkg/cluster/operations': clusterPart('lifecycle bootstrap images host'),
+  'pkg/cluster/testcontainers': clusterPart('quick drivers/docker config host'),
+  'pkg/cluster/lifecycle': clusterPart(
+    'upgrade shutdown snapshot quick bootstrap drivers/namespaces drivers/docker drivers/vagrant rootfs images settings config host',
+  ),
+  'pkg/cluster/upgrade': clusterPart('quick bootstrap config'),
+  'pkg/cluster/shutdown': clusterPart('quick bootstrap images config host'),
+  'pkg/cluster/quick': clusterPart('snapshot bootstrap drivers/namespaces images config host'),
+  'pkg/cluster/snapshot': clusterPart('drivers/namespaces images config host'),
+  'pkg/cluster/bootstrap': clusterPart('rootfs config host'),
+  'pkg/cluster/drivers/namespaces': clusterPart('forwarding rootfs images config host'),
+  'pkg/cluster/drivers/docker': clusterPart('forwarding rootfs images config host'),
+  'pkg/cluster/drivers/vagrant': clusterPart('rootfs images config host'),
+  'pkg/cluster/forwarding': clusterPart('config host'),
+  'pkg/cluster/rootfs': clusterPart('images config host'),
+  'pkg/cluster/images': clusterPart('config host'),
+  'pkg/cluster/settings': clusterPart('config host'),
+  'pkg/cluster/config': clusterPart('host'),
+  'pkg/cluster/host': clusterPart(''),
+  'pkg/cluster/contracts': { layer: 5, uses: ['pkg/base'] },
+};
+
 const controllerImports = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client'];
 const optionalController = (optional: string): PackageRule => ({
   layer: 3,
@@ -370,7 +401,8 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/embedded/terminal': { layer: 4, uses: ['*', 'pkg/embedded/simulator'] },
   'pkg/embedded/browser/shims': { layer: 1, uses: ['pkg/base'] },
   'pkg/embedded/browser': { layer: 4, uses: ['*', 'pkg/embedded', 'pkg/embedded/simulator'] },
-  'pkg/cluster': { layer: 5, uses: ['*'] },
+  ...cluster,
+  'pkg/cluster': { layer: 5, uses: ['*', ...Object.keys(cluster)] },
   'pkg/what-if': { layer: 5, uses: ['*'] },
   'pkg/check-operator': { layer: 5, uses: ['*'] },
   ...dashboard,

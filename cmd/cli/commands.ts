@@ -1,9 +1,9 @@
 import { kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
-import { addOnNames } from '../../pkg/cluster/named/cluster-spec.ts';
-import { defaultRegistryPort } from '../../pkg/cluster/named/spec-values.ts';
+import { addOnNames } from '../../pkg/cluster/settings/cluster-spec.ts';
+import { defaultRegistryPort } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandRow, FlagRow } from './command-line.ts';
-import { driverNames } from '../../pkg/cluster/config/driver-features.ts';
+import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
 import type { CommandName } from './command-names.ts';
 
 const name: FlagRow = {

@@ -1,17 +1,17 @@
 /** Commands that report on the host and the installation. */
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
-import { automaticDrivers, checkDriver } from '../../pkg/cluster/named/drivers.ts';
+import { automaticDrivers, checkDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
-import { withSource } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import { isUsable, type HostCheck } from '../../pkg/cluster/host/host-check.ts';
-import { cacheDirectory } from '../../pkg/cluster/images/host-user.ts';
+import { cacheDirectory } from '../../pkg/cluster/host/host-user.ts';
 import type { CommandLine } from './command-line.ts';
 import { outputFormat } from './inspection.ts';
 import { driverTitle } from './reports.ts';
 import type { Session } from './session.ts';
-import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
+import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
 
 export function version(line: CommandLine, session: Session): void {
   const platform = `${process.platform}/${process.arch}`;

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { lockHolderVariable } from '../../pkg/cluster/named/cluster-lock.ts';
+import { lockHolderVariable } from '../../pkg/cluster/lifecycle/cluster-lock.ts';
 
 /**
  * Runs `cleanUp` on a termination signal, then exits unless it returned 'ignore'. Returns a function that removes the

@@ -1,6 +1,6 @@
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
-import { withSource, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
+import { withSource, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { parseCommandLine, type CommandLine } from './command-line.ts';
 import { commands, shells } from './commands.ts';
 import { complete, completionScripts } from './completion.ts';

@@ -1,16 +1,16 @@
 /** Output that `coxswain cluster` shares with the commands for named clusters. */
 import { chownSync } from 'node:fs';
 import path from 'node:path';
-import { settingsOf } from '../../pkg/cluster/named/cluster-spec.ts';
-import type { DriverChoice } from '../../pkg/cluster/named/drivers.ts';
-import type { LocalCluster, RunningCluster } from '../../pkg/cluster/named/local-cluster.ts';
-import { discardSave } from '../../pkg/cluster/named/snapshots.ts';
-import { invokingUser } from '../../pkg/cluster/images/host-user.ts';
+import { settingsOf } from '../../pkg/cluster/settings/cluster-spec.ts';
+import type { DriverChoice } from '../../pkg/cluster/lifecycle/drivers.ts';
+import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
+import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
 import { networkNotice } from '../../pkg/cluster/drivers/namespaces/sandbox-network.ts';
-import { notices } from '../../pkg/cluster/print-status.ts';
+import { notices } from '../../pkg/cluster/operations/print-status.ts';
 import { onInterruption } from './interruption.ts';
 import type { Session } from './session.ts';
-import { driverTraits } from '../../pkg/cluster/config/driver-features.ts';
+import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
   const { nodeKind, isSelfContained } = driverTraits[driver];

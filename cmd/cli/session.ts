@@ -1,10 +1,10 @@
 import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
-import { driverOfSpec } from '../../pkg/cluster/named/drivers.ts';
-import type { ClusterHost } from '../../pkg/cluster/named/local-cluster.ts';
-import { ClusterError } from '../../pkg/cluster/cluster-error.ts';
-import { Progress } from '../../pkg/cluster/progress.ts';
+import { driverOfSpec } from '../../pkg/cluster/lifecycle/drivers.ts';
+import type { ClusterHost } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
+import { Progress } from '../../pkg/cluster/contracts/progress.ts';
 import { onInterruption } from './interruption.ts';
 
 export interface Installation {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { withChanges, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
+import { withChanges, type ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import {
   withSource,
   caFile,
@@ -11,9 +11,9 @@ import {
   parseMirror,
   parseMount,
   parsePort,
-} from '../../pkg/cluster/named/spec-values.ts';
+} from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
-import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
+import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
 
 /** This value of a repeatable flag empties its list. */
 const emptyList = 'none';

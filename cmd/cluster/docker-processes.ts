@@ -8,7 +8,7 @@ import { pushPort } from '../../pkg/cluster/drivers/docker/node-files.ts';
 import { PortForwarder } from '../../pkg/cluster/drivers/docker/port-forwarder.ts';
 import { serveRelay } from '../../pkg/cluster/drivers/docker/relay.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
-import { apiPort } from '../../pkg/cluster/topology.ts';
+import { apiPort } from '../../pkg/cluster/contracts/topology.ts';
 
 /** Runs in a Docker node, started by `forward`. */
 export async function relay(): Promise<void> {

@@ -12,10 +12,10 @@ import { defaultSettings } from '../../pkg/cluster/config/cluster-settings.ts';
 import { portMappingsFile } from '../../pkg/cluster/config/port-mappings.ts';
 import { LocalRegistry } from '../../pkg/cluster/images/local-registry.ts';
 import { Reachability } from '../../pkg/cluster/images/reachability.ts';
-import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';
-import { ServiceForwarder } from '../../pkg/cluster/drivers/namespaces/forward-services.ts';
+import { handOverPorts, hostNetworkFd, openHostPorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
+import { ServiceForwarder } from '../../pkg/cluster/forwarding/forward-services.ts';
 import { uplinkForwarder } from '../../pkg/cluster/drivers/namespaces/forward-uplink.ts';
-import { SocketForwarder } from '../../pkg/cluster/drivers/namespaces/forward.ts';
+import { SocketForwarder } from '../../pkg/cluster/forwarding/forward.ts';
 import type { DashboardState } from '../../pkg/cluster/drivers/namespaces/dashboard-port.ts';
 import {
   localRegistryDirectory,
@@ -24,7 +24,7 @@ import {
   readRegistryConfig,
   registryAddress,
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
-import { LayoutRegistry } from '../../pkg/cluster/drivers/namespaces/registry.ts';
+import { LayoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';

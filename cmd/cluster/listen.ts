@@ -1,4 +1,4 @@
-import { handOverPorts, servePorts } from '../../pkg/cluster/drivers/namespaces/forward-listen.ts';
+import { handOverPorts, servePorts } from '../../pkg/cluster/forwarding/forward-listen.ts';
 
 /**
  * Usage: listen.cjs PORTS/PROTOCOL...

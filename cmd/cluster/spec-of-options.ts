@@ -1,10 +1,10 @@
 import { OptionError, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { addOnsOfPhases } from '../../pkg/cluster/named/cluster-record.ts';
-import { checkSpec, type ClusterSpec } from '../../pkg/cluster/named/cluster-spec.ts';
+import { addOnsOfPhases } from '../../pkg/cluster/lifecycle/cluster-record.ts';
+import { checkSpec, type ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { defaultStateDirectory, nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { withSource, choiceOf } from '../../pkg/cluster/named/spec-values.ts';
-import { parseDriver } from '../../pkg/cluster/config/driver-features.ts';
+import { withSource, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
+import { parseDriver } from '../../pkg/cluster/contracts/driver-features.ts';
 
 /** Only add-ons can be skipped: nodes would not join without the other phases. */
 function skippedAddOns(options: Options): readonly string[] | undefined {

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { sweepCgroups } from '../../pkg/cluster/drivers/namespaces/cgroups.ts';
+import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 
 const state = mkdtempSync(path.join(tmpdir(), 'check host-'));
 const server = createServer();

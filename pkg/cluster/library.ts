@@ -6,7 +6,7 @@ export {
   type ClusterErrorCode,
   /** @deprecated Use `ClusterError`. */
   ClusterError as MachineError,
-} from './cluster-error.ts';
+} from './contracts/cluster-error.ts';
 export type {
   Cluster,
   ClusterNode,
@@ -15,5 +15,5 @@ export type {
   StopOptions,
   /** @deprecated Use `ClusterNode`. */
   ClusterNode as Machine,
-} from './node.ts';
+} from './contracts/node.ts';
 export { startCluster, type ClusterOptions } from './start-cluster.ts';

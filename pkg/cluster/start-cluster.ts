@@ -4,14 +4,14 @@ import { OptionError } from '../base/option-error.ts';
 import { runningCluster } from './bootstrap/bring-up.ts';
 import { builtInCommand } from './host/built-in-kubectl.ts';
 import { mustRun } from './host/run-command.ts';
-import type { ClusterSpec } from './named/cluster-spec.ts';
-import { Fields } from './named/config-fields.ts';
-import { specOfFields } from './named/config-file.ts';
-import { LocalCluster } from './named/local-cluster.ts';
-import type { Cluster } from './node.ts';
+import type { ClusterSpec } from './settings/cluster-spec.ts';
+import { Fields } from './settings/config-fields.ts';
+import { specOfFields } from './settings/config-file.ts';
+import { LocalCluster } from './lifecycle/local-cluster.ts';
+import type { Cluster } from './contracts/node.ts';
 import { packageDirectory } from './host/package-directory.ts';
-import { Progress } from './progress.ts';
-import { driverOfSpec, platformDriver } from './named/drivers.ts';
+import { Progress } from './contracts/progress.ts';
+import { driverOfSpec, platformDriver } from './lifecycle/drivers.ts';
 
 /**
  * Options for `startCluster()`. Most match the fields of a config file for `coxswain create`. Relative paths are

@@ -22,7 +22,7 @@ import { pods } from '../../pkg/client/resources.ts';
 import { issuedStatus } from '../../pkg/client/testing/issue-pod-certificate.ts';
 import { until } from '../../pkg/client/testing/until.ts';
 import { mustRun } from '../../pkg/cluster/host/run-command.ts';
-import type { Cluster } from '../../pkg/cluster/node.ts';
+import type { Cluster } from '../../pkg/cluster/contracts/node.ts';
 import { startCluster } from '../../pkg/cluster/start-cluster.ts';
 import type { VolumeProjection } from '../../pkg/generated/types/core-v1.ts';
 import { createCa } from '../../pkg/pki/certificates.ts';

@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../../pkg/cluster/node.ts';
+import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
 import { type Point, type Tolerance, type Trend, trendOf } from './trend.ts';
 
 /** Mounts and rules follow the pods and Services that exist, so their tolerances cover one churn round. */

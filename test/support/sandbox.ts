@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { bootSandbox, cleanUpSandbox, killSandbox } from '../../pkg/cluster/drivers/namespaces/boot.ts';
-import { sweepCgroups } from '../../pkg/cluster/drivers/namespaces/cgroups.ts';
+import { sweepCgroups } from '../../pkg/cluster/host/cgroups.ts';
 import { whilePaused } from '../../pkg/cluster/drivers/namespaces/copy-disks.ts';
 import { NamespaceNode } from '../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import { startOutboundAccess } from '../../pkg/cluster/drivers/namespaces/outbound-access.ts';

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import type { ClusterNode, NodeDriver } from '../node.ts';
+import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 
 /**
  * Maps a node name to a time just before the node booted, on the node's clock. Any status from before that time is

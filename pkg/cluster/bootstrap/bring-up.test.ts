@@ -5,11 +5,11 @@ import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
 import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
-import type { NodeDriver } from '../node.ts';
-import { Progress } from '../progress.ts';
+import type { NodeDriver } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
 import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
-import { defaultNodeSpecs } from '../topology.ts';
+import { defaultNodeSpecs } from '../contracts/topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
 
 /** Returns dependencies whose API server lists these nodes as Ready. */

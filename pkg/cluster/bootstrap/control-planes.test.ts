@@ -1,7 +1,7 @@
 import { keepalivedConfig } from '../config/keepalived-config.ts';
 import { joinControlPlanes, quorumWarning, untaintControlPlanes } from './control-planes.ts';
 import { JoinToken, kubeadmConfigFile } from './join-token.ts';
-import { nodeSpecsOf } from '../topology.ts';
+import { nodeSpecsOf } from '../contracts/topology.ts';
 import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 
 const node = (name: string, isUp = true): FakeNode => Object.assign(new FakeNode(name), { isUp });

@@ -1,8 +1,8 @@
 import { must } from '../../base/assert.ts';
 import type { JoinToken } from './join-token.ts';
 import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import type { ClusterNode } from '../node.ts';
-import { isControlPlane } from '../topology.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import { isControlPlane } from '../contracts/topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { listObjects, mustExec } from './node-commands.ts';
 import { hasJoined, kubeadm } from './run-kubeadm.ts';

@@ -5,8 +5,8 @@ import type { ApiClient } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { Secret } from '../../generated/types/core-v1.ts';
 import { randomToken, tokenFrom } from '../../kubeadm/cluster/tokens.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { mustExec, readFileIfExists } from './node-commands.ts';
 
 /** Every kubeadm cluster of an earlier release has this token, without an expiration. */

@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 /**
  * Joins workers while the control plane is still starting. `kubeadm join` waits for the API server, so half of its work

@@ -1,6 +1,6 @@
 import { readDocuments } from '../../kubeadm/config/read-documents.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 function fakeNode(name: string): { readonly node: ClusterNode; readonly fieldsOf: (kind: string) => unknown } {
   let config = '';

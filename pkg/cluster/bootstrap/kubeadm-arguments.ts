@@ -4,9 +4,9 @@ import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-ve
 import { serviceRangeOf } from '../config/address-ranges.ts';
 import { isAtOrBelow, type HostMount } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
-import { apiPort, podNetworkCidr } from '../topology.ts';
+import { apiPort, podNetworkCidr } from '../contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 
 /** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */

@@ -1,6 +1,6 @@
 import { errorMessage, isNotFound } from '../../base/errors.ts';
-import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 export interface NodeCommandOptions {
   /** The fix to suggest if the command fails. */

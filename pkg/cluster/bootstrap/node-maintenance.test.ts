@@ -1,8 +1,8 @@
 import { createCa } from '../../pki/certificates.ts';
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { renewControlPlanes, renewIfExpiring, renewKubelets } from './renew-certificates.ts';
-import { runsOtherRelease, upgradeNode } from './upgrade.ts';
+import { runsOtherRelease, upgradeNode } from '../upgrade/upgrade.ts';
 
 const pki = '/etc/kubernetes/pki';
 const validFor = async (days: number): Promise<string> =>

@@ -1,5 +1,5 @@
-import type { CommandResult } from '../node.ts';
-import { Progress } from '../progress.ts';
+import type { CommandResult } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
 import { FakeNode, listResult, taintedNodes } from '../testing/fake-node.ts';
 import { removeWorkers } from './remove-workers.ts';
 

@@ -1,7 +1,7 @@
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
-import type { Progress } from '../progress.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import type { Progress } from '../contracts/progress.ts';
 import { untaintControlPlanes } from './control-planes.ts';
 import { listObjects, mustExec } from './node-commands.ts';
 

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { errorMessage } from '../../base/errors.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { hasFile, mustExec, readFileIfExists } from './node-commands.ts';
 
 /** kubeadm's certificates are valid for a year, and an upgrade renews them. */

@@ -1,7 +1,7 @@
 import { argsOf } from '../config/component-settings.ts';
 import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
-import type { ClusterNode, NodeDriver } from '../node.ts';
+import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
 import { hasFile, mustExec } from './node-commands.ts';
 

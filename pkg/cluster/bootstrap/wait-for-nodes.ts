@@ -1,7 +1,7 @@
 import { type Clock, sleep } from '../../base/clock.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 /** Sends a GET request to the API server. Resolves with undefined if the request fails. */
 export type ApiPoller = <T>(path: string) => Promise<T | undefined>;

@@ -1,5 +1,5 @@
 import { type Clock, sleep } from '../../base/clock.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 
 /** The fields of a Pod that show whether it has restarted. */

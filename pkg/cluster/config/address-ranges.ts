@@ -1,5 +1,5 @@
 import { cidrContains, formatIp, parseCidr } from '../../api/addresses.ts';
-import { podNetworkCidr } from '../topology.ts';
+import { podNetworkCidr } from '../contracts/topology.ts';
 import { lastArg, type ComponentSettings } from './component-settings.ts';
 
 /** An address range, and what it is used for, as messages name it. */

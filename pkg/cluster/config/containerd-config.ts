@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { pauseImage } from '../topology.ts';
+import { pauseImage } from '../contracts/topology.ts';
 
 export interface ContainerdConfigOptions {
   /** Set this if the node lacks CAP_SYS_RESOURCE, and so cannot lower the OOM score of containers. */

@@ -1,4 +1,4 @@
-import { apiPort } from '../topology.ts';
+import { apiPort } from '../contracts/topology.ts';
 
 /**
  * Returns /etc/keepalived/keepalived.conf for a node of a highly available control plane. The nodes use VRRP, not etcd,

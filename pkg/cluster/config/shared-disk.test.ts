@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from './shared-disk.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 

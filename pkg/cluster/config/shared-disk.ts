@@ -1,4 +1,4 @@
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 const folder = '/etc/kubernetes/patches';
 /** Disables disk pressure eviction with zero thresholds, and keeps upstream's default for memory. */

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import type { CommandOptions, CommandResult } from '../node.ts';
+import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 import { kubectlEnvironment } from './state-directory.ts';
 import { runCommand } from './run-command.ts';
 

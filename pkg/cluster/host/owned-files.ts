@@ -15,6 +15,8 @@ export const vmsFile = 'coxswain-vms.json';
 export const portsFile = 'coxswain-ports.json';
 /** Holds copies of the files that component flags name. Each has its percent-encoded path on the nodes as its name. */
 export const flagFilesDirectory = 'coxswain-flag-files';
+/** In the sandbox's directory: the snapshot that the cluster was restored from. */
+export const savedDirectory = 'saved';
 export const sshConfigFile = 'vagrant-ssh-config';
 export const kubectlCacheDirectory = 'kubectl-cache';
 /** The files that are written through a temporary file. */

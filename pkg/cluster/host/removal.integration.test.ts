@@ -9,13 +9,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SeededRandom } from '../../base/random.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { connectClusterEngine, recordEngine } from '../drivers/docker/cluster-engine.ts';
-import { driverOfSpec } from '../named/drivers.ts';
+import { driverOfSpec } from '../lifecycle/drivers.ts';
 import { withContext } from '../named/kubeconfig-text.ts';
-import { LocalCluster } from '../named/local-cluster.ts';
+import { LocalCluster } from '../lifecycle/local-cluster.ts';
 import { NamedClusters } from '../named/named-clusters.ts';
-import { Progress } from '../progress.ts';
+import { Progress } from '../contracts/progress.ts';
 import { startFakeEngine, writeFakeVagrant, type FakeEngine } from '../testing/fake-providers.ts';
 import { pruneCache } from './removal.ts';
 

@@ -13,8 +13,8 @@ import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { removeTree, walkTree } from '../../base/file-tree.ts';
 import { shellQuote } from '../../base/persistent-shell.ts';
-import { ClusterError } from '../cluster-error.ts';
-import { toolboxFor, type Command } from '../drivers/namespaces/toolbox.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { toolboxFor, type Command } from './toolbox.ts';
 import { isWithin, mountPoints } from './mount-points.ts';
 import {
   flagFilesDirectory,

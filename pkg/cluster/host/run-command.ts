@@ -2,8 +2,8 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { ClusterError } from '../cluster-error.ts';
-import type { CommandOptions, CommandResult } from '../node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../contracts/node.ts';
 
 type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
 

@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { kubectlCacheDirectory, ownedDirectories, type DirectoryName, type OwnedDirectory } from './owned-files.ts';
 
 /** Lists a directory, or returns nothing if there is none. */

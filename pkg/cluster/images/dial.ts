@@ -5,7 +5,7 @@ import { BlockList, connect, isIP, type LookupFunction, type Socket } from 'node
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
 import { hostnameOf, isLoopback, portOf, proxyFor } from './host-proxy.ts';
-import type { Environment } from './host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 
 /** The host's loopback addresses, and the cloud metadata services that hand out the host's credentials. */
 const hostOnly = new BlockList();

@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { isComponentImage, isPackagedImage } from './built-in-images.ts';
 import { dockerArchive, ociArchive } from './image-archives.ts';
 import { imageName, layoutImages, loadedAnnotation, type LayoutImage } from './layout-index.ts';

@@ -3,8 +3,8 @@ import { readdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import tls from 'node:tls';
 import { errorMessage } from '../../base/errors.ts';
-import { ClusterError } from '../cluster-error.ts';
-import { invokingUser, type Environment } from './host-user.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { invokingUser, type Environment } from '../host/host-user.ts';
 
 /** The system's bundle on Debian and Arch, Fedora, openSUSE, and Alpine and macOS. */
 const systemBundles = [

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import type { HostUser } from './host-user.ts';
+import type { HostUser } from '../host/host-user.ts';
 
 /** One entry of `auths` in Docker's config.json. */
 export interface RegistryLogin {

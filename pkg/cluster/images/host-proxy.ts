@@ -1,7 +1,7 @@
 import { BlockList, isIP } from 'node:net';
-import { ClusterError } from '../cluster-error.ts';
-import { podNetworkCidr } from '../topology.ts';
-import type { Environment } from './host-user.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { podNetworkCidr } from '../contracts/topology.ts';
+import type { Environment } from '../host/host-user.ts';
 
 /** Entries for NO_PROXY: the Service and pod ranges, and the names of Services. */
 export const clusterNoProxy: readonly string[] = ['10.96.0.0/12', podNetworkCidr, '.svc', '.cluster.local'];

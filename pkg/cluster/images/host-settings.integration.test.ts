@@ -5,7 +5,7 @@ import { X509Certificate } from 'node:crypto';
 import { mustRun } from '../host/run-command.ts';
 import { hostCaBundle } from './host-cas.ts';
 import { hostCredentials, hostDockerConfig } from './host-credentials.ts';
-import { invokingUser } from './host-user.ts';
+import { invokingUser } from '../host/host-user.ts';
 
 const home = mkdtempSync(path.join(tmpdir(), 'host-settings-'));
 chmodSync(home, 0o755);

@@ -1,4 +1,4 @@
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import type { RegistryMirror } from '../config/cluster-settings.ts';
 
 export interface HostsOptions {

@@ -1,4 +1,4 @@
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { encodeIndex, imageName, type LayoutImage } from './layout-index.ts';
 import { layoutMarker, type OciLayout } from './oci-layout.ts';
 import { blobFile } from './oci.ts';

@@ -6,9 +6,9 @@ import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { Parser, type ReadEntry } from 'tar';
 import { errorMessage } from '../../base/errors.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { writeBlob } from './blob-writer.ts';
-import type { Environment } from './host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 import { blobFile } from './oci.ts';
 
 /** Returns the file that holds a member of an archive or a layout, or undefined when there is no such member. */

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { NetworkSettings } from '../config/cluster-settings.ts';
 import { dial, secure } from './dial.ts';
-import type { Environment } from './host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 import { mirrorApi } from './hosts-files.ts';
 
 /** A probe that succeeds late still counts for later pulls. */

@@ -9,7 +9,7 @@ import { isJsonObject, type JsonObject } from '../../base/json.ts';
 import { normalizeImage } from '../../cri/client/image-name.ts';
 import { nameAnnotation } from './layout-index.ts';
 import { writeBlob } from './blob-writer.ts';
-import type { Environment } from './host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 import { compressionOf, openSource, readOutput, sourceError, type SourceFiles } from './image-source.ts';
 import {
   blobFile,

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import path from 'node:path';
-import { invokingUser, type Environment, type HostUser } from '../images/host-user.ts';
+import { invokingUser, type Environment, type HostUser } from '../host/host-user.ts';
 
 /** Returns the user who ran `sudo coxswain`. A shell or script that sudo started counts as root's own session. */
 export function sudoUser(env: Environment): HostUser | undefined {

@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, 
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode, NodeDriver } from '../node.ts';
-import { Progress } from '../progress.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { withClusterSelector } from './fix-commands.ts';
-import type { ClusterSpec } from './cluster-spec.ts';
-import { chooseDriver } from './drivers.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { chooseDriver } from '../lifecycle/drivers.ts';
 import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';

@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { readTextFile } from '../../base/text-file.ts';
-import type { Environment, HostUser } from '../images/host-user.ts';
-import { ClusterError } from '../cluster-error.ts';
+import type { Environment, HostUser } from '../host/host-user.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { ownHome, sudoUser } from './home-directories.ts';
 import { checkKubeconfig, KubeconfigTextError } from './kubeconfig-text.ts';
 

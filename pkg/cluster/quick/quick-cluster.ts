@@ -6,14 +6,14 @@ import { trackBoots } from '../bootstrap/boot-times.ts';
 import { connectNodeWaiter, ensureImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
-import { ClusterError, type ClusterErrorCode } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
-import { apiPort } from '../topology.ts';
+import { apiPort } from '../contracts/topology.ts';
 import { ControlClient } from './control-client.ts';
 import { exitReasonFromLog } from './exit-reason.ts';
-import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from './quick-node.ts';
+import { adminFile, controlSocket, joinFile, externalAdminFile, logFile } from '../config/quick-node.ts';
 
 export type QuickOptions = Omit<BringUpOptions, 'driver'> & { readonly driver: NamespaceDriver };
 

@@ -3,12 +3,12 @@ import { constants, existsSync, statSync } from 'node:fs';
 import { chmod, copyFile, lstat, mkdir, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';
 import { packageSources, type PackageSources } from './package-sources.ts';
 import { linkedLibraries } from './rootfs-files.ts';
-import { currentRootfs, installRootfs } from './rootfs.ts';
+import { currentRootfs, installRootfs } from '../host/rootfs.ts';
 import { singleIdFilter } from './single-id-filter.ts';
 import { excludedFiles, missingUnpackTools, unpackPackages } from './unpack-packages.ts';
 

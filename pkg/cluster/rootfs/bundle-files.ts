@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { copyFile, mkdir, open, readFile, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import type { Toolbox } from '../drivers/namespaces/toolbox.ts';
+import type { Toolbox } from '../host/toolbox.ts';
 import type { Layer } from '../images/layer.ts';
 import { inParallel } from './in-parallel.ts';
 

@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { toolboxFor } from '../host/toolbox.ts';
 import { findExecutable } from '../host/find-executable.ts';
 import { mustRun } from '../host/run-command.ts';
-import { currentRootfs } from './rootfs.ts';
+import { currentRootfs } from '../host/rootfs.ts';
 
 export const busyboxSource = {
   path: 'pool/main/b/busybox/busybox_1.35.0.orig.tar.bz2',

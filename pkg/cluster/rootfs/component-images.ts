@@ -2,12 +2,12 @@ import { constants, existsSync, readdirSync, readFileSync, readlinkSync } from '
 import { copyFile, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { imageTag } from '../../base/kubernetes-version.ts';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { toolboxFor } from '../host/toolbox.ts';
 import { Layer } from '../images/layer.ts';
 import { imageName, loadedAnnotation } from '../images/layout-index.ts';
 import { linkOrCopy, type ContainerConfig, type StoredLayer } from '../images/oci-layout.ts';
 import { blobFile } from '../images/oci.ts';
-import { pauseImage } from '../topology.ts';
+import { pauseImage } from '../contracts/topology.ts';
 import { addCoxswainCommand, bundleRelease, commandFiles, withMatchingCodeCaches } from './bundle-files.ts';
 import {
   addBusybox,
@@ -18,7 +18,7 @@ import {
   tryInLayer,
   type ImageBuildContext,
 } from './image-build.ts';
-import { hostArchitecture } from './package-list.ts';
+import { hostArchitecture } from '../host/architecture.ts';
 import { copyFromRoot, librariesOf, libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { stripSymbols } from './strip-symbols.ts';
 

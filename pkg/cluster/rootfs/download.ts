@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Backoff, type BackoffOptions } from '../../base/backoff.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { SystemRandom } from '../../base/random.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DownloadStore } from './download-store.ts';
 import { HttpError, type HttpGet } from './http-get.ts';
 import type { DebianFile } from './package-list.ts';

@@ -4,7 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { fetchPackages } from './fetch-packages.ts';
 import { fetchImagePackages } from './image-packages.ts';
 import { debian, MockMirror } from './mirror.fixture.ts';
-import { groupSuites, hostArchitecture, pinnedGroup, type PackageGroup } from './package-list.ts';
+import { hostArchitecture } from '../host/architecture.ts';
+import { groupSuites, pinnedGroup, type PackageGroup } from './package-list.ts';
 
 const mirror = new MockMirror();
 const directory = (): string => path.join(mirror.home, 'debs');

@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { download, downloadError } from './download.ts';
 import { inParallel } from './in-parallel.ts';
 import { fetchIndex, type PackageIndex } from './package-index.ts';
-import { hostArchitecture, packageName, type DebianFile, type PinnedGroup } from './package-list.ts';
+import { hostArchitecture } from '../host/architecture.ts';
+import { packageName, type DebianFile, type PinnedGroup } from './package-list.ts';
 import type { PackageSources } from './package-sources.ts';
 
 export function missingRelease(suite: string, { mirror }: PackageSources): ClusterError {

@@ -5,7 +5,7 @@ import type { LookupFunction } from 'node:net';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { dial, proxyLogin, secure } from '../images/dial.ts';
 import { proxyFor } from '../images/host-proxy.ts';
-import type { Environment } from '../images/host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 
 const redirectsMax = 5;
 

@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../base/replace-file.ts';
-import { standardPath, toolboxFor } from '../drivers/namespaces/toolbox.ts';
+import { standardPath, toolboxFor } from '../host/toolbox.ts';
 import type { Layer } from '../images/layer.ts';
 import type { OciLayout } from '../images/oci-layout.ts';
 import type { Busybox } from './busybox.ts';
-import { hostArchitecture } from './package-list.ts';
+import { hostArchitecture } from '../host/architecture.ts';
 import { libraryDirectory } from './rootfs-files.ts';
 
 /** Increase this when a change to the code alters the pause, busybox, nginx or base image. Caches then rebuild them. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { busyboxSource } from './busybox.ts';
 import { download } from './download.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';

@@ -6,8 +6,9 @@ import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gzipSync } from 'node:zlib';
-import type { Environment } from '../images/host-user.ts';
-import { hostArchitecture, type DebianFile } from './package-list.ts';
+import type { Environment } from '../host/host-user.ts';
+import { hostArchitecture } from '../host/architecture.ts';
+import { type DebianFile } from './package-list.ts';
 import { packageSources, type PackageSources } from './package-sources.ts';
 import { serveInOrder } from '../../base/http-order.ts';
 

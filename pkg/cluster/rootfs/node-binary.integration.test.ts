@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { Toolbox } from '../drivers/namespaces/toolbox.ts';
+import { Toolbox } from '../host/toolbox.ts';
 import { withMatchingCodeCaches } from './bundle-files.ts';
 import { stripSymbols } from './strip-symbols.ts';
 

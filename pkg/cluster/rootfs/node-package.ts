@@ -1,14 +1,14 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { mustRun } from '../host/run-command.ts';
 import { imageName } from '../images/layout-index.ts';
 import { linkOrCopy, OciLayout } from '../images/oci-layout.ts';
 import { blobFile } from '../images/oci.ts';
 import { bundleRelease } from './bundle-files.ts';
 import { baseLayerFile } from './component-images.ts';
-import { installRootfs } from './rootfs.ts';
+import { installRootfs } from '../host/rootfs.ts';
 
 /** The release artifact with the nodes' root filesystem and the built-in images: an npm package without code. */
 export interface NodePackage {

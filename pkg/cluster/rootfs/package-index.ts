@@ -5,7 +5,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip } from 'node:zlib';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { download, downloadError, downloadUrl } from './download.ts';
 import { signedText } from './openpgp.ts';
 import { parseIndex, type IndexedPackage } from './package-list.ts';

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { ClusterError } from '../cluster-error.ts';
+import { hostArchitecture } from '../host/architecture.ts';
 
 /** One file of a Debian archive. */
 export interface DebianFile {
@@ -19,28 +19,6 @@ export const groupSuites = {
   bullseye: 'bullseye',
 } as const;
 export type PackageGroup = keyof typeof groupSuites;
-
-export interface Architecture {
-  readonly debian: string;
-  /** The directory of libraries below /usr/lib. */
-  readonly triplet: string;
-  /** The file name of the dynamic loader. */
-  readonly loader: string;
-  /** Where executables expect the loader. */
-  readonly loaderDirectory: string;
-}
-
-const architectures: Readonly<Record<string, Architecture>> = {
-  x64: { debian: 'amd64', triplet: 'x86_64-linux-gnu', loader: 'ld-linux-x86-64.so.2', loaderDirectory: 'usr/lib64' },
-  arm64: { debian: 'arm64', triplet: 'aarch64-linux-gnu', loader: 'ld-linux-aarch64.so.1', loaderDirectory: 'usr/lib' },
-};
-
-export function hostArchitecture(): Architecture {
-  const found = architectures[process.arch];
-  if (found === undefined)
-    throw new ClusterError('boot-failed', `nodes cannot run on ${process.arch}`, 'use an x86-64 or arm64 host');
-  return found;
-}
 
 export interface PinnedGroup {
   readonly suite: string;

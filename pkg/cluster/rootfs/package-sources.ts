@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { hostCaBundle } from '../images/host-cas.ts';
 import { proxyFor } from '../images/host-proxy.ts';
-import type { Environment } from '../images/host-user.ts';
+import type { Environment } from '../host/host-user.ts';
 import { defaultRetryPolicy, type DownloadOptions } from './download.ts';
 import { httpClient } from './http-get.ts';
 import { sharedDownloads } from './shared-cache.ts';

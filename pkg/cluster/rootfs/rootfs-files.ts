@@ -3,8 +3,8 @@ import { lstatSync, readlinkSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import type { Layer } from '../images/layer.ts';
-import { hostArchitecture } from './package-list.ts';
-import { withOwnLibraries } from './rootfs.ts';
+import { hostArchitecture } from '../host/architecture.ts';
+import { withOwnLibraries } from '../host/rootfs.ts';
 
 /** The kernel's limit. */
 const symlinksMax = 40;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { buildRootfs } from './build-rootfs.ts';
-import { currentRootfs } from './rootfs.ts';
+import { currentRootfs } from '../host/rootfs.ts';
 
 /** Gives a test's state directory a root filesystem. It is built once for all tests, which may run in parallel. */
 export async function linkTestRootfs(stateDirectory: string): Promise<void> {

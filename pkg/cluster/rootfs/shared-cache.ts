@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { chmod, copyFile, link, mkdir, readdir, readlink, rename, rm, stat, symlink } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { cacheDirectory, type Environment } from '../images/host-user.ts';
+import { cacheDirectory, type Environment } from '../host/host-user.ts';
 import { DownloadStore } from './download-store.ts';
 import { finishAll } from './in-parallel.ts';
 

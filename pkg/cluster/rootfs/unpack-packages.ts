@@ -7,7 +7,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { isMainThread } from 'node:worker_threads';
 import { findExecutable } from '../host/find-executable.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { checkResult } from '../host/run-command.ts';
 import { inParallel } from './in-parallel.ts';
 

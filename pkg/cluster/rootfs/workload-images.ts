@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { Layer } from '../images/layer.ts';
 import {
   addBusybox,
@@ -12,7 +12,7 @@ import {
   tryInLayer,
   type ImageBuildContext,
 } from './image-build.ts';
-import { hostArchitecture } from './package-list.ts';
+import { hostArchitecture } from '../host/architecture.ts';
 import { libraryDirectory, resolveInRoot } from './rootfs-files.ts';
 import { unpackPackages } from './unpack-packages.ts';
 

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '../../base/clock.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import type { CommandOptions, CommandResult } from '../node.ts';
-import { Progress } from '../progress.ts';
+import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
 import { FakeNode } from '../testing/fake-node.ts';
 import { isHalfStopped, shutDown, shutDownFirst } from './shut-down.ts';
 

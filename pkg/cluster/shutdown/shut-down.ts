@@ -3,11 +3,11 @@ import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { stoppingFile } from '../host/owned-files.ts';
-import type { ClusterNode } from '../node.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { flushState, hasStateInMemory, isQuick } from '../quick/quick-cluster.ts';
-import { isControlPlane } from '../topology.ts';
+import { isControlPlane } from '../contracts/topology.ts';
 import { stopWorkloads } from './stop-workloads.ts';
 import { withinTime } from './within-time.ts';
 

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises';
 import type { Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { checkResult } from '../host/run-command.ts';
-import type { ClusterNode, CommandOptions } from '../node.ts';
-import type { Progress } from '../progress.ts';
+import type { ClusterNode, CommandOptions } from '../contracts/node.ts';
+import type { Progress } from '../contracts/progress.ts';
 import { graceSecondsMax, parsePodReport } from './pod-report.ts';
 import { withinTime } from './within-time.ts';
 

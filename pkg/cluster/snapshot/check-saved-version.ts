@@ -1,5 +1,5 @@
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { builtInCommand } from '../host/built-in-kubectl.ts';
 import { runCommand } from '../host/run-command.ts';
 import { readManifest } from './open-cluster.ts';

@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { errorMessage } from '../../base/errors.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 
 /**
  * Matches the disk full errors of Node.js, most commands, and GNU tar after a short write. No exit code identifies

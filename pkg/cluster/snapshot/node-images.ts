@@ -3,8 +3,8 @@ import { isComponentImage } from '../images/built-in-images.ts';
 import { imageName, layoutImages, loadedNames, nameAnnotation } from '../images/layout-index.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import { blobFile, manifestType } from '../images/oci.ts';
-import { ClusterError } from '../cluster-error.ts';
-import type { ClusterNode } from '../node.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 
 /** An image reference in a node's containerd, and its target. */
 export interface ImageName {

@@ -6,23 +6,21 @@ import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
 import { extractTar, outputOf } from '../../base/extract-tar.ts';
 import { replaceFile } from '../../base/replace-file.ts';
 import { TarError } from '../../base/tar-header.ts';
-import { toolboxFor } from '../drivers/namespaces/toolbox.ts';
-import { ClusterError } from '../cluster-error.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
-import type { Progress } from '../progress.ts';
-import { saveQuickFlags } from '../quick/quick-node.ts';
+import type { Progress } from '../contracts/progress.ts';
+import { saveQuickFlags } from '../config/quick-node.ts';
 import { listArchive, memberStream } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk, requireSpace } from './disk-full.ts';
-import { isUsedByHost } from './host-paths.ts';
+import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
 import { clusterSchema, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
 import { parseManifest, requireArchitecture } from '../../embedded/saved-file/manifest.ts';
 import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
 import { damaged, SavedFileError } from '../../embedded/saved-file/saved-file-error.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
-
-/** The subdirectory that holds the snapshot that the cluster was restored from. */
-export const savedDirectory = 'saved';
+import { savedDirectory } from '../host/owned-files.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 async function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {

@@ -16,7 +16,7 @@ import { defaultSettings } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
 import { nodeSetup } from '../drivers/docker/node-files.ts';
-import { nodeImage } from '../topology.ts';
+import { nodeImage } from '../contracts/topology.ts';
 import { noteCluster, recordCluster, type RecordOptions } from '../../recording/record-on-failure.ts';
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
-import type { CommandResult } from '../../../pkg/cluster/node.ts';
+import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 
 export const repository = path.resolve(__dirname, '../../..');

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { printStatus } from '../../../pkg/cluster/print-status.ts';
+import { printStatus } from '../../../pkg/cluster/operations/print-status.ts';
 import {
   curl,
   driver,

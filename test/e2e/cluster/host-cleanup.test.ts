@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
-import { sandboxPid, nodePids } from '../../../pkg/cluster/drivers/namespaces/sandbox-process.ts';
+import { sandboxPid, nodePids } from '../../../pkg/cluster/host/sandbox-process.ts';
 import { eventually, repository } from './cluster.ts';
 
 // A separate cluster, which reuses the shared cluster's images.

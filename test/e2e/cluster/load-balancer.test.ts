@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import type { ForwardedPort } from '../../../pkg/cluster/node.ts';
+import type { ForwardedPort } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import {
   apply,

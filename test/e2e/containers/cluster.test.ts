@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { CoreV1Api, KubeConfig, NetworkingV1Api, Watch } from '@kubernetes/client-node';
 import { GenericContainer, Network, type StartedNetwork } from 'testcontainers';
 import { CoxswainContainer, type StartedCoxswainContainer } from '../../../pkg/cluster/testcontainers/library.ts';
-import { nodeImage } from '../../../pkg/cluster/topology.ts';
+import { nodeImage } from '../../../pkg/cluster/contracts/topology.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { makeLocalImage } from './local-image.ts';
 import { until } from './until.ts';

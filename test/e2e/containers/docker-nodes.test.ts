@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
-import type { CommandResult } from '../../../pkg/cluster/node.ts';
+import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { mustRun, runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { makeLocalImage } from './local-image.ts';
 import { startMockHub, type MockHub } from './mock-hub.ts';

@@ -6,7 +6,7 @@ import {
   type StartedTestContainer,
 } from 'testcontainers';
 import { ensurePackagedNodeImage } from '../../../pkg/cluster/drivers/docker/packaged-node-image.ts';
-import { nodeImage } from '../../../pkg/cluster/topology.ts';
+import { nodeImage } from '../../../pkg/cluster/contracts/topology.ts';
 import { until } from './until.ts';
 
 const debianEtcd = '/usr/bin/etcd';

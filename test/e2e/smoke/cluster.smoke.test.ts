@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
-import type { Cluster } from '../../../pkg/cluster/node.ts';
+import type { Cluster } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { startCluster } from '../../../pkg/cluster/start-cluster.ts';
 import { eventually, isReady, repository, type PodRow } from '../cluster/cluster.ts';

@@ -1,6 +1,6 @@
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { isConflict, hasStatus } from './engine.ts';
 
 const mtuOption = 'com.docker.network.driver.mtu';

@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import type { Container, ContainerCreateOptions } from 'dockerode';
 import { create, Header, Parser, type ReadEntry } from 'tar';
 import { imageTag } from '../../../base/kubernetes-version.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { proxyVariables } from '../../images/host-proxy.ts';

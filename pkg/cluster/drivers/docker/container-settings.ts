@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { defaultServiceCidr, rangesOverlap } from '../../config/address-ranges.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import { apiPort, podNetworkCidr } from '../../topology.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { apiPort, podNetworkCidr } from '../../contracts/topology.ts';
 import { pushPort } from './node-files.ts';
 
 /** A node mounts over these paths when it boots, or needs its image's files there. */

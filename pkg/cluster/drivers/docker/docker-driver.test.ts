@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { nodeSpecsOf } from '../../topology.ts';
+import { nodeSpecsOf } from '../../contracts/topology.ts';
 import { DockerDriver } from './docker-driver.ts';
 
 let [directory, previous]: (string | undefined)[] = [];

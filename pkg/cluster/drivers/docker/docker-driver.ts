@@ -3,9 +3,16 @@ import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import type { DownOptions, ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
-import { apiPort, isControlPlane, defaultNodeSpecs, nodeSpecsOf, nodeImage, type NodeSpec } from '../../topology.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { DownOptions, ForwardedPort, ClusterNode, NodeDriver } from '../../contracts/node.ts';
+import {
+  apiPort,
+  isControlPlane,
+  defaultNodeSpecs,
+  nodeSpecsOf,
+  nodeImage,
+  type NodeSpec,
+} from '../../contracts/topology.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, checkSubnet, mountsOf, publishedPorts } from './container-settings.ts';

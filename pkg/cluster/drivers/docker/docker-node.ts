@@ -4,10 +4,10 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
-import { writeFileCommand } from '../write-file-command.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { writeFileCommand } from '../../host/write-file-command.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { isConflict } from './engine.ts';
-import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
 import { attachCommand, exitCodeOf } from './node-shell.ts';
 

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import type { DockerOptions } from 'dockerode';
 import { errorCode, errorMessage } from '../../../base/errors.ts';
-import { invokingUser, type Environment } from '../../images/host-user.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import { listDirectory } from '../namespaces/proc.ts';
+import { invokingUser, type Environment } from '../../host/host-user.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { listDirectory } from '../../host/proc.ts';
 
 /** Where a container engine listens. */
 export interface EngineAddress {

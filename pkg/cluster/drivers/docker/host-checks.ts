@@ -1,8 +1,8 @@
 import { errorMessage } from '../../../base/errors.ts';
 import type { HostCheck } from '../../host/host-check.ts';
 import { isLoopback } from '../../images/host-proxy.ts';
-import type { Environment } from '../../images/host-user.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import type { Environment } from '../../host/host-user.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { EngineAddress } from './engine-address.ts';
 import { connectEngine, engineFacts, type EngineFacts } from './engine.ts';
 

@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { loadImages, type LoadedImage, type LoadOptions } from '../../images/load-images.ts';
 import { decodeIndex, encodeIndex, imageName, type LayoutImage } from '../../images/layout-index.ts';
-import { isControlPlane } from '../../topology.ts';
+import { isControlPlane } from '../../contracts/topology.ts';
 import type { DockerNode } from './docker-node.ts';
-import { listedImages, markLoaded } from './served-images.ts';
+import { listedImages, markLoaded } from '../../images/served-images.ts';
 
 /** The index of the control plane's registry, which serves blobs from that node's containerd. */
 const servedIndex = '/var/lib/coxswain/served/index.json';

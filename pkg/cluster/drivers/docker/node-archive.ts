@@ -12,10 +12,10 @@ import { addCoxswainCommand, commandFiles, withMatchingCodeCaches } from '../../
 import { baseLayerBinaries, baseLayerFile } from '../../rootfs/component-images.ts';
 import { pathVariable } from '../../rootfs/image-build.ts';
 import { copyFromRoot, librariesOf, resolveInRoot } from '../../rootfs/rootfs-files.ts';
-import { currentRootfs } from '../../rootfs/rootfs.ts';
-import { nodeImage } from '../../topology.ts';
-import { ImageStore } from '../namespaces/image-store.ts';
-import { toolboxFor } from '../namespaces/toolbox.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { nodeImage } from '../../contracts/topology.ts';
+import { ImageStore } from '../../images/image-store.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 
 export interface NodeArchiveBuild {

@@ -5,7 +5,7 @@ import type { NetworkSettings, RegistryMirror } from '../../config/cluster-setti
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
 import { hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
-import { invokingUser, type Environment } from '../../images/host-user.ts';
+import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
 import type { EngineFacts } from './engine.ts';
 import { hostName } from './node-container.ts';

@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { buildImages } from '../../rootfs/build-images.ts';
 import { packageDirectory } from '../../host/package-directory.ts';
-import { Progress } from '../../progress.ts';
+import { Progress } from '../../contracts/progress.ts';
 import { ensureNodeImage, type ImageEngine } from './node-image.ts';
 
 /** Builds this installation's node image unless Docker has it. Packages and layers are cached in `.coxswain`. */

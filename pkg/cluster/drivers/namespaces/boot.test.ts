@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { loadBridgeFilter, unloadBridgeFilter, type BridgeFilterHost } from './bridge-filter.ts';
 import { persistentPaths } from './copy-disks.ts';
-import { unusableImages } from './import-images.ts';
+import { unusableImages } from '../../images/import-images.ts';
 import { encodeFstab, legacyDiskPaths, readCgroupLayout, systemMounts } from './mount-table.ts';
-import { listDirectory, readValue } from './proc.ts';
+import { listDirectory, readValue } from '../../host/proc.ts';
 
 let directory = '';
 beforeEach(() => {

@@ -3,11 +3,11 @@ import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { shellQuote } from '../../../base/persistent-shell.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import { currentRootfs } from '../../rootfs/rootfs.ts';
-import { atimeSpecEdits } from './atime-options.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { currentRootfs } from '../../host/rootfs.ts';
+import { atimeSpecEdits } from '../../host/atime-options.ts';
 import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
-import { delegatedScope, delegationProblem } from './cgroup-support.ts';
+import { delegatedScope, delegationProblem } from '../../host/cgroup-support.ts';
 import {
   canCreateCgroups,
   cgroupRoot,
@@ -15,7 +15,7 @@ import {
   removeCgroupTree,
   sweepCgroups,
   thawKilled,
-} from './cgroups.ts';
+} from '../../host/cgroups.ts';
 import { savedMounts } from './host-mounts.ts';
 import {
   diskDirectories,
@@ -28,11 +28,17 @@ import {
   systemMounts,
   type CgroupLayout,
 } from './mount-table.ts';
-import { poll } from './poll.ts';
-import { childPids, isRunning, listDirectory, readValue, signalProcess } from './proc.ts';
-import { bootProcesses, sandboxCgroup, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
-import { Toolbox } from './toolbox.ts';
-import { isInUserNamespace, isRoot } from './user-namespace.ts';
+import { poll } from '../../host/poll.ts';
+import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
+import {
+  bootProcesses,
+  sandboxCgroup,
+  sandboxHasCgroups,
+  sandboxPid,
+  type SandboxPaths,
+} from '../../host/sandbox-process.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.

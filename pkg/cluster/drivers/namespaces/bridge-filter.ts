@@ -1,8 +1,8 @@
 import { existsSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { runCommand } from '../../host/run-command.ts';
-import { listDirectory, readValue } from './proc.ts';
-import { standardPath, type Toolbox } from './toolbox.ts';
+import { listDirectory, readValue } from '../../host/proc.ts';
+import { standardPath, type Toolbox } from '../../host/toolbox.ts';
 
 // The kernel module br_netfilter passes bridged pod traffic through iptables. Loading it also turns filtering on in the
 // host's own network namespace, where the rules of Docker or a firewall would then apply to bridged virtual machines.

@@ -4,10 +4,10 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
-import { addToSandboxCgroup, freezerOf } from './cgroups.ts';
+import { addToSandboxCgroup, freezerOf } from '../../host/cgroups.ts';
 import { copyDisks } from './copy-disks.ts';
-import { poll } from './poll.ts';
-import { sandboxCgroup } from './sandbox-process.ts';
+import { poll } from '../../host/poll.ts';
+import { sandboxCgroup } from '../../host/sandbox-process.ts';
 
 const repository = path.resolve(__dirname, '../../../..');
 const canBoot =

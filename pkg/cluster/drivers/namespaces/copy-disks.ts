@@ -4,12 +4,12 @@ import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { extractTar, tarCreateFlags } from '../../../base/extract-tar.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import { freezeCgroup, freezerOf } from './cgroups.ts';
-import { poll } from './poll.ts';
-import { childPids, processState, signalProcess } from './proc.ts';
-import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
-import { toolboxFor } from './toolbox.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import { freezeCgroup, freezerOf } from '../../host/cgroups.ts';
+import { poll } from '../../host/poll.ts';
+import { childPids, processState, signalProcess } from '../../host/proc.ts';
+import { enclosingCgroup, sandboxCgroup, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 
 type Paths = Pick<SandboxPaths, 'root' | 'scripts'>;

@@ -5,11 +5,10 @@ import { dockerArchive } from '../../images/image-archives.ts';
 import { layoutHash, layoutImages } from '../../images/layout-index.ts';
 import { OciLayout } from '../../images/oci-layout.ts';
 import { addPackages } from '../../rootfs/build-rootfs.ts';
-import { pauseImage } from '../../topology.ts';
-import { seedImages } from './seed-images.ts';
-import type { NodeService } from './services.ts';
-import { withTemporaryDaemon } from './temporary-daemon.ts';
-import { standardPath, toolboxFor } from './toolbox.ts';
+import { pauseImage, type NodeService } from '../../contracts/topology.ts';
+import { seedImages } from '../../images/seed-images.ts';
+import { withTemporaryDaemon } from '../../images/temporary-daemon.ts';
+import { standardPath, toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 
 const registry = '192.168.1.1:5000';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { HostMount } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 
 /** Stored in the sandbox's directory, and read whenever a node boots. */
 const mountsFile = 'mounts.json';

@@ -1,9 +1,9 @@
 import { lstatSync, readlinkSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { HostMount } from '../../config/cluster-settings.ts';
-import { atimeOptions } from './atime-options.ts';
-import { cgroupRoot, isUnified } from './cgroups.ts';
-import { listDirectory } from './proc.ts';
+import { atimeOptions } from '../../host/atime-options.ts';
+import { cgroupRoot, isUnified } from '../../host/cgroups.ts';
+import { listDirectory } from '../../host/proc.ts';
 
 /** One line of an fstab. */
 export type Mount = readonly [source: string, target: string, type: string, options: string];

@@ -3,29 +3,35 @@ import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from '
 import path from 'node:path';
 import { replaceFile } from '../../../base/replace-file.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { checkResult } from '../../host/run-command.ts';
-import type { ForwardedPort, ClusterNode, NodeDriver } from '../../node.ts';
+import type { ForwardedPort, ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import { checkRemovable, removeClusterFiles, removeEmpty, removePath, requireUnmounted } from '../../host/removal.ts';
 import { claimDirectories } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
-import { currentRootfs, removeUnusedRootfs } from '../../rootfs/rootfs.ts';
+import { currentRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
-import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../topology.ts';
+import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../contracts/topology.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
-import { requireUsableHost } from './host-checks.ts';
+import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
-import { ImageStore } from './image-store.ts';
+import { ImageStore } from '../../images/image-store.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
-import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from './sandbox-process.ts';
+import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { containerd, prepareBoot, startCommand } from './services.ts';
 import { startScript } from './start-script.ts';
-import { isRoot } from './user-namespace.ts';
-import { adminFile, saveQuickFlags, externalAdminFile, quickFlags, singleNodeService } from '../../quick/quick-node.ts';
-import { savedDirectory } from '../../snapshot/open-cluster.ts';
-import { RestoredImages } from '../../snapshot/restored-images.ts';
+import { isRoot } from '../../host/user-namespace.ts';
+import {
+  adminFile,
+  saveQuickFlags,
+  externalAdminFile,
+  quickFlags,
+  singleNodeService,
+} from '../../config/quick-node.ts';
+import { savedDirectory } from '../../host/owned-files.ts';
+import { RestoredImages } from '../../images/restored-images.ts';
 
 export interface NamespaceDriverOptions {
   /** Holds the nodes' disks, logs and PID files. */

@@ -4,16 +4,16 @@ import { existsSync, readFileSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import path from 'node:path';
-import { ClusterError } from '../../cluster-error.ts';
-import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
-import type { NodeSpec } from '../../topology.ts';
-import { writeFileCommand } from '../write-file-command.ts';
+import type { NodeSpec } from '../../contracts/topology.ts';
+import { writeFileCommand } from '../../host/write-file-command.ts';
 import { bootNode } from './boot.ts';
-import { delegatedScope, isBelowUserManager } from './cgroup-support.ts';
-import { thawKilled } from './cgroups.ts';
-import { poll } from './poll.ts';
-import { listDirectory, signalProcess } from './proc.ts';
+import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
+import { thawKilled } from '../../host/cgroups.ts';
+import { poll } from '../../host/poll.ts';
+import { listDirectory, signalProcess } from '../../host/proc.ts';
 import {
   hostPidOfNode,
   nodePids,
@@ -21,9 +21,9 @@ import {
   sandboxHasCgroups,
   sandboxPid,
   type SandboxPaths,
-} from './sandbox-process.ts';
-import { standardPath, Toolbox, type Command } from './toolbox.ts';
-import { hasSingleId, isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
+} from '../../host/sandbox-process.ts';
+import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
+import { hasSingleId, isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
 
 const home = '/var/lib/root';
 const adminKubeconfig = '/etc/kubernetes/admin.conf';

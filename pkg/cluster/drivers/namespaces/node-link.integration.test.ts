@@ -5,7 +5,7 @@ import path from 'node:path';
 import { bootSandbox } from './boot.ts';
 import { NamespaceDriver } from './namespace-driver.ts';
 import { enter, NamespaceNode } from './namespace-node.ts';
-import { sandboxPid } from './sandbox-process.ts';
+import { sandboxPid } from '../../host/sandbox-process.ts';
 
 const deployDirectory = path.resolve(__dirname, '../../../../deploy');
 const scripts = path.join(deployDirectory, 'node');

@@ -1,12 +1,12 @@
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import path from 'node:path';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { writeStateFile } from './boot.ts';
-import { addToSandboxCgroup } from './cgroups.ts';
-import { readValue } from './proc.ts';
-import { sandboxCgroup } from './sandbox-process.ts';
-import { toolboxFor } from './toolbox.ts';
+import { addToSandboxCgroup } from '../../host/cgroups.ts';
+import { readValue } from '../../host/proc.ts';
+import { sandboxCgroup } from '../../host/sandbox-process.ts';
+import { toolboxFor } from '../../host/toolbox.ts';
 import { releaseHostMounts } from './release-mounts.ts';
 
 /** The default Service, pod and node ranges. */

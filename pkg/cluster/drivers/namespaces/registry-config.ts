@@ -3,8 +3,8 @@ import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
-import { savedDirectory } from '../../snapshot/open-cluster.ts';
-import type { NodeImagesOptions } from './registry.ts';
+import { savedDirectory } from '../../host/owned-files.ts';
+import type { NodeImagesOptions } from '../../images/layout-registry.ts';
 
 /** Where nodes reach the cluster's registry, which is also the proxy of their container runtimes. */
 export const registryAddress = { host: '192.168.1.1', port: 5000 } as const;

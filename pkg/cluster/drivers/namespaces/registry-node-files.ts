@@ -6,10 +6,10 @@ import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { clusterNoProxy, hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { nodeHeader, pullsFromOutside, registryAddress, registryUrl, type RegistryConfig } from './registry-config.ts';
-import { keyHeader } from './registry.ts';
-import type { NodeService } from './services.ts';
+import { keyHeader } from '../../images/layout-registry.ts';
+import type { NodeService } from '../../contracts/topology.ts';
 
 /** Below a node's /etc. It holds the node's key, so it is not part of a command line. */
 const proxyFile = 'coxswain/proxy.env';

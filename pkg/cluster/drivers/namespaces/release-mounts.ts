@@ -3,9 +3,9 @@ import path from 'node:path';
 import { isWithin, mountPoints, type MountPoint } from '../../host/mount-points.ts';
 import { runCommand } from '../../host/run-command.ts';
 import { savedMounts } from './host-mounts.ts';
-import type { SandboxPaths } from './sandbox-process.ts';
-import { Toolbox } from './toolbox.ts';
-import { joinUserNamespaceFlags } from './user-namespace.ts';
+import type { SandboxPaths } from '../../host/sandbox-process.ts';
+import { Toolbox } from '../../host/toolbox.ts';
+import { joinUserNamespaceFlags } from '../../host/user-namespace.ts';
 
 const systemDirectories = ['/dev', '/etc', '/proc', '/run', '/sys', '/tmp', '/usr'];
 /** Where the toolbox has the host's root directory. */

@@ -7,13 +7,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
 import { defaultSettings, type NetworkSettings } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import type { ForwardedPort } from '../../node.ts';
-import { apiPort, isControlPlane, type NodeSpec } from '../../topology.ts';
-import { tunFix, tunProblem } from './host-checks.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { ForwardedPort } from '../../contracts/node.ts';
+import { apiPort, isControlPlane, type NodeSpec, type NodeService } from '../../contracts/topology.ts';
+import { tunFix, tunProblem } from '../../host/namespace-checks.ts';
 import { isListening } from './is-listening.ts';
 import { startOutboundAccess } from './outbound-access.ts';
-import { sandboxPid, uplinkPid, type SandboxPaths } from './sandbox-process.ts';
+import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { DashboardPort } from './dashboard-port.ts';
 import {
   pullsFromOutside,
@@ -23,7 +23,6 @@ import {
   type RegistryConfig,
 } from './registry-config.ts';
 import { checkNetworkSettings, withUplink, writeRegistryFiles } from './registry-node-files.ts';
-import type { NodeService } from './services.ts';
 import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 
 /** The properties of a cluster that its network depends on. */

@@ -5,17 +5,9 @@ import { shellQuote } from '../../../base/persistent-shell.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
-import { rejectHostLinks } from '../../snapshot/host-paths.ts';
-import { isControlPlane, type NodeSpec } from '../../topology.ts';
-import { isInUserNamespace, isRoot } from './user-namespace.ts';
-
-/** A process that runs for as long as its node is on. */
-export interface NodeService {
-  readonly name: string;
-  /** Started once this file exists. */
-  readonly condition?: string;
-  readonly command: readonly string[];
-}
+import { rejectHostLinks } from './disk-paths.ts';
+import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
+import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 
 export const containerd: NodeService = { name: 'containerd', command: ['containerd'] };
 /** Starts once kubeadm has configured it. */

@@ -2,9 +2,9 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import path from 'node:path';
 import { enterCommand } from './namespace-node.ts';
-import { sandboxPid, type SandboxPaths } from './sandbox-process.ts';
-import { standardPath, Toolbox, type Command } from './toolbox.ts';
-import { isRoot, joinUserNamespaceFlags } from './user-namespace.ts';
+import { sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
+import { standardPath, Toolbox, type Command } from '../../host/toolbox.ts';
+import { isRoot, joinUserNamespaceFlags } from '../../host/user-namespace.ts';
 
 function spawnDetached(
   paths: SandboxPaths,

@@ -6,7 +6,7 @@ import { errorMessage } from '../../../base/errors.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { dial, DialError, proxyLogin, secure, splice } from '../../images/dial.ts';
 import { portOf } from '../../images/host-proxy.ts';
-import type { Environment } from '../../images/host-user.ts';
+import type { Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
 import { RegistryError, statusText } from '../../images/registry-api.ts';
 

@@ -10,7 +10,7 @@ import type { Logger } from '../../../base/log.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostCredentials } from '../../images/host-credentials.ts';
 import { hostnameOf, isLoopback } from '../../images/host-proxy.ts';
-import { cacheDirectory, invokingUser, type Environment } from '../../images/host-user.ts';
+import { cacheDirectory, invokingUser, type Environment } from '../../host/host-user.ts';
 import { mirrorApi } from '../../images/hosts-files.ts';
 import { LayerCache } from '../../images/layer-cache.ts';
 import { isDigest } from '../../images/oci.ts';
@@ -23,7 +23,7 @@ import {
   type ContentRequest,
 } from '../../images/registry-api.ts';
 import { nodeHeader, nodeImagesOptions, type RegistryConfig } from './registry-config.ts';
-import { keyHeader, NodeImages } from './registry.ts';
+import { keyHeader, NodeImages } from '../../images/layout-registry.ts';
 import { UplinkProxy } from './uplink-proxy.ts';
 
 export interface UplinkOptions {

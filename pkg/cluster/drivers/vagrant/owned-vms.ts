@@ -3,9 +3,9 @@ import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/replace-file.ts';
-import { ClusterError } from '../../cluster-error.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
 import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
-import { listDirectory, readValue } from '../namespaces/proc.ts';
+import { listDirectory, readValue } from '../../host/proc.ts';
 import { isCopyOf } from '../../host/state-directory.ts';
 
 interface VmRecord {

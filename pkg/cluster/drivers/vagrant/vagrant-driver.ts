@@ -4,13 +4,13 @@ import { writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { ClusterSettings } from '../../config/cluster-settings.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import type { ClusterNode, DownOptions, NodeDriver } from '../../node.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { ClusterNode, DownOptions, NodeDriver } from '../../contracts/node.ts';
 import { mustRun, runCommand } from '../../host/run-command.ts';
 import { VagrantNode } from './vagrant-node.ts';
 import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
 import { removeKubeconfig, removePath } from '../../host/removal.ts';
-import { apiPort, nodeSpecsOf } from '../../topology.ts';
+import { apiPort, nodeSpecsOf } from '../../contracts/topology.ts';
 import { OwnedVms } from './owned-vms.ts';
 
 export interface VagrantDriverOptions {

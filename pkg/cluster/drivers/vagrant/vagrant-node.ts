@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { shellQuote } from '../../../base/persistent-shell.ts';
-import { writeFileCommand } from '../write-file-command.ts';
-import { ClusterError } from '../../cluster-error.ts';
-import type { CommandOptions, CommandResult, ClusterNode } from '../../node.ts';
+import { writeFileCommand } from '../../host/write-file-command.ts';
+import { ClusterError } from '../../contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { runCommand } from '../../host/run-command.ts';
 
 export interface VagrantNodeOptions {

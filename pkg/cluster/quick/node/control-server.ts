@@ -9,7 +9,7 @@ import { serveInOrder } from '../../../base/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';
-import type { ImageIndex } from './image-index.ts';
+import type { ImageIndex } from '../../images/image-index.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
 interface Reply {

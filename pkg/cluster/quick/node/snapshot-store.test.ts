@@ -1,7 +1,7 @@
 import { VirtualClock } from '../../../base/clock.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { listedImages } from '../../drivers/docker/served-images.ts';
-import { partialImages } from './image-index.ts';
+import { listedImages } from '../../images/served-images.ts';
+import { partialImages } from '../../images/image-index.ts';
 import { podGroups } from './pod-processes.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import { snapshotOf } from '../../testing/snapshot-of.ts';

@@ -1,7 +1,7 @@
 import { cidrContains, parseCidr } from '../../../api/addresses.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { dnsServiceName } from '../../quick/node/dns.ts';
+import { dnsServiceName } from '../../contracts/topology.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 

@@ -14,8 +14,8 @@ import {
   type SavedManifest,
   type SavedPart,
 } from '../../../embedded/saved-file/node-file.ts';
-import { freezeCgroup, thawCgroup } from '../../drivers/namespaces/cgroups.ts';
-import type { ImageIndex } from '../../quick/node/image-index.ts';
+import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
+import type { ImageIndex } from '../../images/image-index.ts';
 import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 

@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs';
+import path from 'node:path';
+import {
+  defaultKubernetesVersion,
+  findKubernetesVersion,
+  type KubernetesVersion,
+} from '../../base/kubernetes-version.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { balancerPool, isControlPlane, type NodeService, type NodeSpec } from '../contracts/topology.ts';
+import { pathExists } from '../host/path-exists.ts';
+
+/** The file on the node that persists objects and keys between starts. */
+const stateFile = '/var/lib/coxswain/state.tar';
+export const adminFile = '/etc/kubernetes/admin.conf';
+/** The administrator's kubeconfig for processes outside the node. `adminFile` points to the node's loopback address. */
+export const externalAdminFile = '/etc/kubernetes/lab-admin.conf';
+export const controlSocket = '/run/coxswain.sock';
+export const logFile = '/var/log/single-node.log';
+
+/** Holds the flags of `coxswain single-node`. It exists only for a quick cluster. */
+const quickFile = 'quick.json';
+
+export function quickFlags(root: string): readonly string[] | undefined {
+  const file = path.join(root, quickFile);
+  return pathExists(file) ? (JSON.parse(readFileSync(file, 'utf8')) as readonly string[]) : undefined;
+}
+
+export async function saveQuickFlags(root: string, flags: readonly string[]): Promise<void> {
+  await replaceFile(path.join(root, quickFile), JSON.stringify(flags));
+}
+
+const versionFlag = '--kubernetes-version=';
+
+export function versionOfQuickFlags(flags: readonly string[]): KubernetesVersion {
+  const value = flags.find((flag) => flag.startsWith(versionFlag))?.slice(versionFlag.length);
+  return findKubernetesVersion(value ?? '') ?? defaultKubernetesVersion;
+}
+
+/** The default version has no flag, so that earlier releases can run the cluster. */
+export function withQuickVersion(flags: readonly string[], version: KubernetesVersion): readonly string[] {
+  const others = flags.filter((flag) => !flag.startsWith(versionFlag));
+  return version === defaultKubernetesVersion ? others : [...others, `${versionFlag}${version}`];
+}
+
+/** The kubeconfig that a worker waits for. It is not kubelet.conf, where earlier releases left an admin certificate. */
+export const joinFile = '/etc/kubernetes/node.conf';
+
+/** Returns the only service of a quick node apart from its container runtime. */
+export function singleNodeService(flags: readonly string[], node: NodeSpec): NodeService {
+  const controls = [
+    `--state=${stateFile}`,
+    `--control-socket=${controlSocket}`,
+    `--load-balancer-addresses=${balancerPool(node.ip)}`,
+  ];
+  const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
+  return {
+    name: 'single-node',
+    command: ['coxswain', 'single-node', `--node-name=${node.name}`, ...own, ...flags],
+  };
+}

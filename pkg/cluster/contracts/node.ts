@@ -1,0 +1,150 @@
+import type { DriverName } from './driver-features.ts';
+
+/** The result of a command. `code` is the exit code, or 128 + n if signal n terminated it. */
+export interface CommandResult {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export interface CommandOptions {
+  /** Text to write to the command's stdin. */
+  readonly input?: string;
+  /** Environment variables to set. A value of undefined unsets the variable. */
+  readonly env?: Readonly<Record<string, string | undefined>>;
+  /** Called with each complete line of stdout while the command runs. */
+  readonly onLine?: (line: string) => void;
+  readonly signal?: AbortSignal;
+  /** Keeps the terminal's Ctrl+C from reaching the command. */
+  readonly detached?: boolean;
+}
+
+/** A node of a cluster: a set of Linux namespaces, a container or a virtual machine. */
+export interface ClusterNode {
+  readonly name: string;
+  readonly ip: string;
+  readonly isUp: boolean;
+  /** Instructions for reading the kubelet's log, for use in error messages. */
+  readonly kubeletLog: string;
+  /** The CRI socket, if the container runtime is not containerd. */
+  readonly criSocket?: string;
+  /** Whether the node stores its files on the host's disk. */
+  readonly sharesDisk?: boolean;
+  /** Describes a feature that this node lacks, for display to the user. */
+  readonly notice?: string | undefined;
+  /** How long to wait for the node's components. An emulated virtual machine is ten times slower than a real one. */
+  readonly readyTimeoutMs: number;
+  /** Runs a command on the node and waits for it to exit. It does not reject on a non-zero exit code. */
+  exec(command: readonly string[], options?: CommandOptions): Promise<CommandResult>;
+  /**
+   * Runs a command, or an interactive shell, attached to the standard streams of this process. Returns its exit code.
+   */
+  shell?(command?: readonly string[]): Promise<number>;
+  /** Writes a text file on the node. */
+  writeFile(path: string, content: string, mode?: number): Promise<void>;
+  /** Reads a text file on the node. */
+  readFile(path: string): Promise<string>;
+  /** Lists a directory recursively, as relative paths. Absent if the driver would have to run a command to do so. */
+  listFiles?(directory: string): Promise<readonly string[]>;
+  /** Powers the node off without a graceful shutdown, as in a power failure. Its disk is kept. */
+  powerOff(): Promise<void>;
+  /**
+   * Disconnects the node from the network, or reconnects it. Its processes keep running, and connections to it stay
+   * open until they time out. Absent if the driver cannot disconnect a node.
+   */
+  setLink?(isUp: boolean): Promise<void>;
+  /** Boots the node and starts its services. It does not wait until they are ready. */
+  powerOn(): Promise<void>;
+}
+
+/** A port of a Service or a node that is published on the host. */
+export interface ForwardedPort {
+  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
+  readonly service: string;
+  readonly servicePort: number;
+  readonly protocol: 'TCP' | 'UDP';
+  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The host address of a mapping. Other ports are published on 127.0.0.1. */
+  readonly address?: string;
+  /** The preferred host port. */
+  readonly wanted: number;
+  /** The actual host port. Undefined if no port was free. */
+  readonly port?: number;
+}
+
+/**
+ * Creates and runs nodes as Linux namespaces, Docker containers or Vagrant machines. Bootstrapping is the same for all.
+ */
+export interface NodeDriver {
+  readonly name: DriverName;
+  /** The API server's URL on the host, if it differs from the URL that the nodes use. */
+  readonly apiServer?: string;
+  /** The Service ports that are published on 127.0.0.1, for drivers whose nodes the host cannot reach directly. */
+  hostPorts?(): readonly ForwardedPort[];
+  /** The dashboard's URL, including its token. Undefined if the current user cannot read the token. */
+  readonly pageAddress?: string | undefined;
+  /** The virtual IP of a highly available control plane. Absent with a single control-plane node. */
+  readonly sharedAddress?: string | undefined;
+  /** Reports whether the nodes already include this build's images, so that none need to be built. */
+  hasImages?(): Promise<boolean>;
+  /** Unpacks the images in advance, which `up` would otherwise do first. */
+  prepare?(images: string, progress: (detail: string) => void): Promise<void>;
+  /**
+   * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
+   * Workers may still be booting when it resolves; commands on them wait until they are up. If running nodes must
+   * restart to get new settings, it stops them with `shutDown`, which defaults to `halt`.
+   */
+  up(
+    images: string,
+    progress: (detail: string) => void,
+    shutDown?: () => Promise<void>,
+  ): Promise<readonly ClusterNode[]>;
+  /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
+  readonly surplus?: readonly ClusterNode[];
+  /** Powers a node off and deletes its disk. */
+  remove?(node: ClusterNode): Promise<void>;
+  /** Whether nodes exist and all of them are stopped. */
+  readonly isHalted?: boolean;
+  /** Returns the current nodes, or none if the cluster is down. */
+  nodes(): readonly ClusterNode[] | Promise<readonly ClusterNode[]>;
+  /**
+   * Powers all nodes off without stopping their pods. Their disks are kept, and `up` boots them again. A virtual
+   * machine's operating system shuts down first, unless `force` is set.
+   */
+  halt(options?: { readonly force: boolean }): Promise<void>;
+  /** Removes the nodes that this cluster has created, with their processes, mounts, interfaces and cgroups. */
+  down(options: DownOptions): Promise<void>;
+}
+
+export interface DownOptions {
+  /** Also removes the built images. */
+  readonly purge: boolean;
+  /** With `purge`, keeps the images in a container engine, which other clusters use too. */
+  readonly keepsSharedImages?: boolean | undefined;
+}
+
+export interface StopOptions {
+  /** Also removes the built images and downloaded packages, so the next start has to build them again. */
+  readonly purge?: boolean;
+  /** Does not wait for pods to exit. */
+  readonly force?: boolean;
+}
+
+/** A running cluster. */
+export interface Cluster {
+  /** The content of an administrator's kubeconfig, for clients on the host. */
+  readonly kubeconfig: string;
+  /** The path of that kubeconfig, for the KUBECONFIG variable. */
+  readonly kubeconfigFile: string;
+  /** The nodes, to run commands on or to power off. */
+  readonly nodes: readonly ClusterNode[];
+  /** @deprecated Use `nodes`. */
+  readonly machines: readonly ClusterNode[];
+  /**
+   * Deletes the cluster: terminates its processes and removes its disks, mounts and network interfaces. If the cluster
+   * has a writable mount, its pods are stopped gracefully first.
+   */
+  stop(options?: StopOptions): Promise<void>;
+  /** Calls `stop`, to support `await using cluster = await startCluster()`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}

@@ -1,0 +1,59 @@
+import { imageTag } from '../../base/kubernetes-version.ts';
+
+/** The name, address and role of a node. */
+export interface NodeSpec {
+  readonly name: string;
+  readonly ip: string;
+  readonly role: 'control-plane' | 'worker';
+}
+
+/** A process that runs for as long as its node is on. */
+export interface NodeService {
+  readonly name: string;
+  /** Started once this file exists. */
+  readonly condition?: string;
+  readonly command: readonly string[];
+}
+
+export const defaultNodeSpecs: readonly NodeSpec[] = [
+  { name: 'm-k8s', ip: '192.168.1.10', role: 'control-plane' },
+  { name: 'w1-k8s', ip: '192.168.1.101', role: 'worker' },
+  { name: 'w2-k8s', ip: '192.168.1.102', role: 'worker' },
+];
+
+/** Control-plane nodes are named m-k8s, m2-k8s, m3-k8s and so on. */
+export function isControlPlane({ name }: { readonly name: string }): boolean {
+  return /^m\d*-/.test(name);
+}
+
+/** Returns the nodes of a cluster. Addresses from .11 to .19 are left free for load balancers. */
+export function nodeSpecsOf(controlPlanes: number, workers: number): readonly NodeSpec[] {
+  const numbers = (count: number): readonly number[] => Array.from({ length: count }, (_, index) => index + 1);
+  return [
+    ...numbers(controlPlanes).map(
+      (n): NodeSpec => ({ name: `m${n === 1 ? '' : n}-k8s`, ip: `192.168.1.${10 * n}`, role: 'control-plane' }),
+    ),
+    ...numbers(workers).map((n): NodeSpec => ({ name: `w${n}-k8s`, ip: `192.168.1.${100 + n}`, role: 'worker' })),
+  ];
+}
+
+/** Returns a node's address on the network of the address `neighbor`. Every driver uses the same last octet. */
+export function addressOfNode(name: string, neighbor: string): string {
+  const number = Number(/\d+(?=-)/.exec(name)?.[0] ?? 1);
+  return neighbor.replace(/\d+$/, String(isControlPlane({ name }) ? 10 * number : 100 + number));
+}
+
+/** The virtual IP of a highly available control plane. */
+export const sharedAddress = '192.168.1.100';
+
+/** The network of nodes that are Linux namespaces. */
+export const nodeNetworkCidr = '192.168.1.0/24';
+export const podNetworkCidr = '172.16.0.0/16';
+/** Returns a range of unused addresses on the node network, for load balancers. */
+export const balancerPool = (nodeIp: string): string =>
+  `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
+export const dnsServiceName = 'kube-dns';
+export const apiPort = 6443;
+export const pauseImage = 'registry.k8s.io/pause:3.10.1';
+/** The Docker image of a node. It is built locally. */
+export const nodeImage = `coxswain/node:${imageTag}`;

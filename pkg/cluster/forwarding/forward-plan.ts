@@ -1,0 +1,125 @@
+import type { PortMapping } from '../config/port-mappings.ts';
+import { addressOfNode } from '../contracts/topology.ts';
+
+type Labels = Readonly<Record<string, string>> | undefined;
+
+/** The fields of an IngressClass that the forwarder reads. */
+export interface ClassFields {
+  readonly metadata: { readonly labels?: Labels };
+}
+
+/** The fields of a Service that the forwarder reads. */
+export interface ServiceFields {
+  readonly metadata: {
+    readonly name?: string | undefined;
+    readonly namespace?: string | undefined;
+    readonly creationTimestamp?: string | undefined;
+    readonly labels?: Labels;
+  };
+  readonly spec: {
+    readonly type?: string | undefined;
+    readonly ports?: readonly PortRow[] | undefined;
+  };
+  readonly status?:
+    | {
+        readonly loadBalancer?:
+          | { readonly ingress?: readonly { readonly ip?: string | undefined }[] | undefined }
+          | undefined;
+      }
+    | undefined;
+}
+
+interface PortRow {
+  readonly port: number;
+  readonly nodePort?: number | undefined;
+  readonly protocol?: string | undefined;
+}
+
+/** A port of a Service or a node to publish on the host. */
+export interface PlannedPort {
+  /** The Service, as NAMESPACE/NAME, or the node of a mapping. */
+  readonly service: string;
+  readonly servicePort: number;
+  readonly protocol: 'TCP' | 'UDP';
+  readonly kind: 'NodePort' | 'LoadBalancer' | 'Mapping';
+  /** The host address of a mapping. Other ports are published on 127.0.0.1. */
+  readonly address?: string;
+  /** Changes when an ingress controller gains or loses its priority, so that the port is opened again. */
+  readonly role: 'ingress' | 'displaced' | 'other';
+  /** Host ports in order of preference. 0 means any free port. */
+  readonly candidates: readonly number[];
+  /** Traffic goes to the first target that accepts it. */
+  readonly targets: readonly { readonly host: string; readonly port: number }[];
+}
+
+export const idOf = ({ service, servicePort, protocol, kind, role, address, candidates }: PlannedPort): string =>
+  `${kind} ${service} ${servicePort}/${protocol} ${{ LoadBalancer: role, NodePort: '', Mapping: `${address} ${candidates[0]}` }[kind]}`;
+
+/** Returns the user's mappings, followed by the Service ports that they do not publish already. */
+export function withMappings(
+  ofServices: readonly PlannedPort[],
+  mappings: readonly PortMapping[],
+  [anyNode = '']: readonly string[],
+): readonly PlannedPort[] {
+  const isMapped = ({ kind, protocol, candidates: [port] }: PlannedPort): boolean =>
+    kind === 'NodePort' &&
+    mappings.some((row) => row.protocol === protocol && row.hostPort === port && row.containerPort === port);
+  return [
+    ...mappings.map(
+      ({ listenAddress, hostPort, node, containerPort, protocol }): PlannedPort => ({
+        ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
+        kind: 'Mapping',
+        role: 'other',
+        targets: [{ host: addressOfNode(node, anyNode), port: containerPort }],
+      }),
+    ),
+    ...ofServices.filter((port) => !isMapped(port)),
+  ];
+}
+
+/** The label that the manifests and charts of ingress controllers put on both their IngressClass and their Service. */
+const appLabel = 'app.kubernetes.io/name';
+/** The built-in ingress controller's Service, which serves http://NAME.localhost. */
+const ingressName = 'ingress';
+/** Added to a port that is taken, so 80 becomes 8080 and 443 becomes 8443. */
+const fallbackOffset = 8000;
+
+/**
+ * Returns the TCP and UDP ports to publish on the host. A node port is forwarded to the nodes. A load balancer's port
+ * is forwarded to its address, or to the nodes until it has one. An ingress controller that the user has installed has
+ * priority, followed by the built-in one and the oldest Service.
+ */
+export function planPorts(
+  services: readonly ServiceFields[],
+  nodes: readonly string[],
+  classes: readonly ClassFields[] = [],
+): readonly PlannedPort[] {
+  const controllers = new Set(classes.flatMap(({ metadata }) => metadata.labels?.[appLabel] ?? []));
+  const isInstalled = ({ metadata, spec }: ServiceFields): boolean =>
+    spec.type === 'LoadBalancer' && controllers.has(metadata.labels?.[appLabel] ?? '');
+  const builtInRole = services.some(isInstalled) ? 'displaced' : 'ingress';
+  const roleOf = (service: ServiceFields): PlannedPort['role'] =>
+    isInstalled(service) ? 'ingress' : service.metadata.name === ingressName ? builtInRole : 'other';
+  const rank = (service: ServiceFields): string => {
+    const { creationTimestamp = '', namespace, name } = service.metadata;
+    return `${['ingress', 'displaced', 'other'].indexOf(roleOf(service))} ${creationTimestamp} ${namespace}/${name}`;
+  };
+  const result: PlannedPort[] = [];
+  for (const service of [...services].sort((a, b) => (rank(a) < rank(b) ? -1 : 1))) {
+    const { metadata, spec, status } = service;
+    if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') continue;
+    const role = roleOf(service);
+    const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+    for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
+      if (protocol !== 'TCP' && protocol !== 'UDP') continue;
+      const about = { service: `${metadata.namespace}/${metadata.name}`, servicePort: port, protocol, role } as const;
+      const onNodes = nodePort === 0 ? [] : nodes.map((host) => ({ host, port: nodePort }));
+      if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
+      if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
+      const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onNodes;
+      const candidates = [port, ...(port + fallbackOffset < 65_536 ? [port + fallbackOffset] : []), 0];
+      if (targets.length > 0) result.push({ ...about, kind: 'LoadBalancer', candidates, targets });
+    }
+  }
+  return result;
+}

@@ -1,0 +1,79 @@
+import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Runnable } from '../../base/lifecycle.ts';
+import { aborted } from '../../base/signals.ts';
+
+export interface Target {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A node that is off does not respond at all, so the next one is tried after this timeout. */
+const connectTimeoutMs = 1_000;
+
+/** Connects to the first target that accepts; rejects when none does. */
+export async function connectFirst(targets: readonly Target[]): Promise<Socket> {
+  let cause: unknown = new Error('there is no target');
+  for (const [index, { host, port }] of targets.entries())
+    try {
+      return await new Promise<Socket>((resolve, reject) => {
+        const socket = connect({ host, port, allowHalfOpen: true, noDelay: true });
+        // The last target gets the operating system's timeout.
+        const timer = setTimeout(() => socket.destroy(new Error('timed out')), connectTimeoutMs);
+        if (index === targets.length - 1) clearTimeout(timer);
+        socket.once('error', (err) => {
+          clearTimeout(timer);
+          reject(err);
+        });
+        socket.once('connect', () => {
+          clearTimeout(timer);
+          resolve(socket);
+        });
+      });
+    } catch (err) {
+      cause = err;
+    }
+  throw cause;
+}
+
+/** Forwards a server's connections. `targets` is called for each connection. */
+export function forwardConnections(server: Server, targets: () => readonly Target[]): void {
+  // Set here because the server may come from another process.
+  (server as { allowHalfOpen?: boolean }).allowHalfOpen = true;
+  server.on('connection', (client) => {
+    client.on('error', () => client.destroy());
+    client.setNoDelay(true);
+    connectFirst(targets()).then(
+      (target) => {
+        client.on('close', () => {
+          if (client.errored !== null) target.destroy();
+        });
+        target.on('error', () => client.destroy());
+        if (client.destroyed) target.destroy();
+        client.pipe(target);
+        target.pipe(client);
+      },
+      () => client.resetAndDestroy(),
+    );
+  });
+}
+
+/** Forwards TCP connections from an inherited socket in another network namespace to `host:port` in this one. */
+export class SocketForwarder implements Runnable {
+  readonly name = 'forward';
+  readonly #fd: number;
+  readonly #target: Target;
+  constructor(fd: number, host: string, port: number) {
+    this.#fd = fd;
+    this.#target = { host, port };
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const server = createServer();
+    forwardConnections(server, () => [this.#target]);
+    await new Promise<void>((resolve, reject) => {
+      server.once('error', reject).listen({ fd: this.#fd }, resolve);
+    });
+    await aborted(signal);
+    server.close();
+  }
+}

@@ -1,0 +1,62 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { findExecutable } from './find-executable.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+
+/** The controllers that enforce pod limits. */
+const needed = ['cpu', 'memory', 'pids'];
+
+/** Throws if no cgroups are mounted below `root`, or if the kernel lacks a controller that pods need. */
+export function requireControllers(root = '/sys/fs/cgroup'): void {
+  const unified = path.join(root, 'cgroup.controllers');
+  const present = existsSync(unified)
+    ? readFileSync(unified, 'utf8').trim().split(' ')
+    : needed.filter((name) => existsSync(path.join(root, name)));
+  const missing = needed.filter((name) => !present.includes(name));
+  if (missing.length === 0) return;
+  if (!existsSync(unified) && present.length === 0)
+    throw new ClusterError(
+      'boot-failed',
+      `no cgroups are mounted at ${root}`,
+      `run "mount -t cgroup2 cgroup2 ${root}" as root`,
+    );
+  throw new ClusterError(
+    'boot-failed',
+    `cannot enforce pod limits: this host has no cgroup controller for ${missing.join(', ')}`,
+    `boot with ${missing.map((name) => `cgroup_enable=${name}`).join(' ')} on the kernel command line; in a container, check that it has all controllers`,
+  );
+}
+
+const runtimeDirectory = (): string => `/run/user/${process.getuid?.()}`;
+const userManager = (): string => `user.slice/user-${process.getuid?.()}.slice/user@${process.getuid?.()}.service`;
+
+/** Returns why systemd cannot delegate a cgroup with all controllers to this user, or undefined if it can. */
+export function delegationProblem(root = '/sys/fs/cgroup'): string | undefined {
+  if (!existsSync(path.join(root, 'cgroup.controllers'))) return 'the host does not use cgroup v2';
+  const file = path.join(root, userManager(), 'cgroup.controllers');
+  const isManaged = existsSync(file) && existsSync(`${runtimeDirectory()}/systemd/private`);
+  if (!isManaged || findExecutable('systemd-run') === undefined) return 'systemd runs no service manager for this user';
+  const missing = needed.filter((name) => !readFileSync(file, 'utf8').trim().split(' ').includes(name));
+  return missing.length === 0 ? undefined : `systemd does not delegate these controllers: ${missing.join(', ')}`;
+}
+
+let systemdVersion: number | undefined;
+
+/** Returns a prefix that runs a command in a new cgroup, which the user's systemd delegates and later removes. */
+export function delegatedScope(): readonly string[] {
+  const program = findExecutable('systemd-run') ?? 'systemd-run';
+  systemdVersion ??= Number(/\d+/.exec(spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout)?.[0]);
+  return [
+    ...['/usr/bin/env', `XDG_RUNTIME_DIR=${runtimeDirectory()}`, program, '--user', '--scope', '--quiet', '--collect'],
+    ...(systemdVersion >= 254 ? ['--expand-environment=no'] : []),
+    ...['--description=Coxswain', '--property=Delegate=yes', '--'],
+  ];
+}
+
+/**
+ * Whether this process may move itself to a delegated cgroup. Only systemd can move it out of a login session's cgroup.
+ */
+export function isBelowUserManager(): boolean {
+  return readFileSync('/proc/self/cgroup', 'utf8').includes(`/${userManager()}/`);
+}

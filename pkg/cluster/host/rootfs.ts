@@ -1,0 +1,46 @@
+import { existsSync } from 'node:fs';
+import { readdir, readlink, rename, rm, symlink } from 'node:fs/promises';
+import path from 'node:path';
+import { hostArchitecture } from './architecture.ts';
+
+/** In a cache: a symbolic link to the directory `rootfs-ID` that nodes boot from. */
+export function currentRootfs(cache: string): string {
+  return path.join(cache, 'rootfs');
+}
+
+/** Returns the command that runs one of a root filesystem's programs on the host, with that filesystem's libraries. */
+export function withOwnLibraries(rootfs: string, program: string): readonly [string, ...string[]] {
+  const { triplet, loader } = hostArchitecture();
+  // The loader splits this path at colons before it expands $ORIGIN, so the root filesystem's path may contain them.
+  const libraries = `$ORIGIN/../lib/${triplet}`;
+  return [path.join(rootfs, 'usr/lib', triplet, loader), '--library-path', libraries, path.join(rootfs, program)];
+}
+
+/**
+ * Makes the root filesystem `id` the current one. `fill` is called with a new directory unless it exists already.
+ * Earlier ones stay, because nodes may be running on them.
+ */
+export async function installRootfs(
+  cache: string,
+  id: string,
+  fill: (directory: string) => Promise<void>,
+): Promise<void> {
+  const [link, name] = [currentRootfs(cache), `rootfs-${id}`];
+  const directory = path.join(cache, name);
+  if (!existsSync(directory)) {
+    await rm(`${directory}.new`, { recursive: true, force: true });
+    await fill(`${directory}.new`);
+    await rename(`${directory}.new`, directory);
+  }
+  if ((await readlink(link).catch(() => undefined)) === name) return;
+  await rm(`${link}.new`, { force: true });
+  await symlink(name, `${link}.new`);
+  await rename(`${link}.new`, link);
+}
+
+/** Removes all root filesystems but the current one. Call it only while no node runs. */
+export async function removeUnusedRootfs(cache: string): Promise<void> {
+  const current = path.basename(await readlink(currentRootfs(cache)));
+  for (const name of await readdir(cache))
+    if (name.startsWith('rootfs-') && name !== current) await rm(path.join(cache, name), { recursive: true });
+}

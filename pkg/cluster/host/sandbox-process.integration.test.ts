@@ -1,0 +1,65 @@
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { bootSandbox } from '../drivers/namespaces/boot.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { sandboxPid, nodePids, uplinkPid } from './sandbox-process.ts';
+
+const deployDirectory = path.resolve(__dirname, '../../../deploy');
+const scripts = path.join(deployDirectory, 'node');
+const isRoot = process.getuid?.() === 0;
+const canBoot = isRoot && spawnSync('sh', ['-c', 'command -v tini-static && unshare -n true']).status === 0;
+
+let stateDirectory = '';
+let root = '';
+const unrelatedProcesses: ChildProcess[] = [];
+
+/** Starts an unrelated process with the name of one of the cluster's. */
+function unrelatedProcess(name: string): number {
+  const process = spawn('sleep', ['60'], { argv0: name });
+  unrelatedProcesses.push(process);
+  return process.pid ?? 0;
+}
+const isAlive = (pid: number): boolean =>
+  existsSync(`/proc/${pid}`) && /^State:\s+[^Z]/m.test(readFileSync(`/proc/${pid}/status`, 'utf8'));
+
+beforeEach(() => {
+  stateDirectory = mkdtempSync(path.join(tmpdir(), 'lab-process-'));
+  root = path.join(stateDirectory, 'lab');
+  mkdirSync(path.join(root, 'nodes/m-k8s'), { recursive: true });
+});
+afterEach(() => {
+  for (const process of unrelatedProcesses.splice(0)) process.kill();
+  rmSync(stateDirectory, { recursive: true, force: true });
+});
+
+test('processes that reuse the PIDs in the state files after a reboot are left alone', async () => {
+  const [first, uplink] = [unrelatedProcess('tini-static'), unrelatedProcess('slirp4netns')];
+  writeFileSync(path.join(root, 'cgroup'), 'coxswain-lab.0123abcd.77\n');
+  writeFileSync(path.join(root, 'pid'), `${first}\n`);
+  writeFileSync(path.join(root, 'nodes/m-k8s/pid'), '1\n');
+  writeFileSync(path.join(root, 'uplink.pid'), `${uplink}\n`);
+  expect([sandboxPid(root), nodePids(root, 'm-k8s'), uplinkPid(root)]).toEqual([undefined, undefined, undefined]);
+  const driver = new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' });
+  expect(driver.nodes()).toEqual([]);
+  writeFileSync(path.join(root, 'host-port'), '7443');
+  expect(driver.apiServer).toBe('https://127.0.0.1:7443'); // The previous port is kept.
+  await driver.down({ purge: false });
+  expect([first, uplink].map(isAlive)).toEqual([true, true]);
+  expect(existsSync(root)).toBe(false);
+});
+
+(canBoot ? test : test.skip)(
+  '"down" kills a sandbox whose start was interrupted before it wrote its PID file (needs root)',
+  async () => {
+    await bootSandbox({ root, scripts });
+    const pid = sandboxPid(root) ?? 0;
+    expect(readFileSync(`/proc/${pid}/comm`, 'utf8')).toBe('tini-static\n');
+    rmSync(path.join(root, 'pid'));
+    expect(sandboxPid(root)).toBeUndefined();
+    await new NamespaceDriver({ stateDirectory, deployDirectory, bundle: '' }).down({ purge: false });
+    expect(isAlive(pid)).toBe(false);
+  },
+  30_000,
+);

@@ -1,0 +1,98 @@
+import { existsSync, lstatSync, realpathSync } from 'node:fs';
+import path from 'node:path';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { packageDirectory } from './package-directory.ts';
+import { currentRootfs, withOwnLibraries } from './rootfs.ts';
+import { checkResult, runCommand } from './run-command.ts';
+import { sandboxPid } from './sandbox-process.ts';
+import { isRoot, joinUserNamespaceFlags, newUserNamespaceFlags } from './user-namespace.ts';
+
+/** A program and its arguments. */
+export type Command = readonly [string, ...string[]];
+
+export const standardPath = '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/**
+ * Runs the tools of the nodes' root filesystem on the host, which therefore needs none of its own. Without a root
+ * filesystem, as in the state directory of an earlier release, it runs the host's tools.
+ */
+export class Toolbox {
+  readonly #stateDirectory: string;
+  constructor(stateDirectory: string) {
+    this.#stateDirectory = stateDirectory;
+  }
+
+  get #rootfs(): string | undefined {
+    const link = currentRootfs(path.join(this.#stateDirectory, 'cache'));
+    return existsSync(link) ? realpathSync(link) : undefined;
+  }
+
+  get hasTools(): boolean {
+    return this.#rootfs !== undefined;
+  }
+
+  /** Returns the command for nsenter, in the caller's own namespaces. */
+  nsenter(args: readonly string[]): Command {
+    const rootfs = this.#rootfs;
+    return rootfs === undefined ? ['nsenter', ...args] : [...withOwnLibraries(rootfs, 'usr/bin/nsenter'), ...args];
+  }
+
+  /**
+   * Wraps a command so that it sees the host's files, processes and network, but the root filesystem's /usr. For an
+   * ordinary user it runs as root of a user namespace: the cluster's if that is running, otherwise a new one.
+   */
+  command(command: readonly string[]): Command {
+    const rootfs = this.#rootfs;
+    if (rootfs === undefined) return [command[0] ?? '', ...command.slice(1)];
+    const deploy = realpathSync(path.join(packageDirectory(), 'deploy'));
+    const kept = [path.dirname(deploy), realpathSync(this.#stateDirectory)];
+    const script = [path.join(rootfs, 'usr/bin/busybox'), 'sh', path.join(deploy, 'node/toolbox.sh'), rootfs, ...kept];
+    const unshare = (flags: readonly string[]): Command => [
+      ...withOwnLibraries(rootfs, 'usr/bin/unshare'),
+      // When the host unmounts a disk, the copy of its mount must not keep it in use.
+      ...[...flags, '--mount', '--propagation=slave', '--', ...script, ...command],
+    ];
+    if (isRoot()) return unshare([]);
+    const pid = sandboxPid(path.join(this.#stateDirectory, 'lab'));
+    if (pid === undefined) return unshare(newUserNamespaceFlags());
+    return this.nsenter([...joinUserNamespaceFlags(pid), '--', ...unshare([])]);
+  }
+
+  /** `prefix` is a command of the host that starts the toolbox. */
+  async run(command: readonly string[], options: ToolOptions = {}): Promise<CommandResult> {
+    const start = (wanted: readonly string[], settings?: CommandOptions): Promise<CommandResult> => {
+      const [program = '', ...args] = [...(options.prefix ?? []), ...this.command(wanted)];
+      return runCommand(program, args, settings);
+    };
+    const result = await start(command, options);
+    // If even `true` fails, the toolbox itself does not work.
+    if (result.code !== 0 && (await start(['true'])).code !== 0)
+      throw new ClusterError(
+        'not-root',
+        `cannot create the cluster's namespaces: ${result.stderr.trim()}`,
+        'run "coxswain doctor", which explains what an administrator must allow',
+      );
+    return result;
+  }
+
+  /** Returns the command's output, and throws when it fails. */
+  async mustRun(command: readonly string[], options: ToolOptions = {}): Promise<string> {
+    return checkResult(command, await this.run(command, options), options.fix);
+  }
+}
+
+export interface ToolOptions extends CommandOptions {
+  readonly fix?: string;
+  readonly prefix?: readonly string[];
+}
+
+/** Returns the toolbox of the state directory that contains `file`. */
+export function toolboxFor(file: string): Toolbox {
+  for (let directory = path.resolve(file); ; directory = path.dirname(directory)) {
+    // Its executables are run, so a root filesystem that another user left in a parent directory is ignored.
+    const link = currentRootfs(path.join(directory, 'cache'));
+    if (existsSync(link) && lstatSync(link).uid === process.getuid?.()) return new Toolbox(directory);
+    if (directory === path.dirname(directory)) return new Toolbox('/nonexistent');
+  }
+}

@@ -1,0 +1,59 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { layoutHash } from './layout-index.ts';
+import { importImages } from './import-images.ts';
+import { isSeeded, seedImages } from './seed-images.ts';
+import { removePath } from '../host/removal.ts';
+
+/** containerd's metadata database, relative to its root. It is created with the first image. */
+const database = 'io.containerd.metadata.v1.bolt/meta.db';
+
+/**
+ * A containerd root with every image imported and unpacked, made once for each set of images. Each
+ * node's own root starts as a copy of it.
+ */
+export class ImageStore {
+  readonly #directory: string;
+  constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** The containerd root from which nodes are seeded. */
+  get template(): string {
+    return path.join(this.#directory, 'root');
+  }
+
+  /** Imports the layout unless the template has exactly its images. Returns the hash that identifies them. */
+  async prepare(layout: string, progress: (detail: string) => void): Promise<string> {
+    const digest = layoutHash(layout);
+    const stamp = path.join(this.#directory, 'digest');
+    if (existsSync(path.join(this.template, database)) && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest)
+      return digest;
+    progress('unpacking images');
+    const fresh = path.join(this.#directory, 'fresh');
+    await removePath(fresh);
+    await importImages(fresh, { layout });
+    // The stamp is removed first and written last, so an interrupted import leaves none.
+    await rm(stamp, { force: true });
+    await removePath(this.template);
+    await rename(path.join(fresh, 'root'), this.template);
+    await removePath(fresh);
+    await writeFile(stamp, digest);
+    return digest;
+  }
+
+  /** Like `prepare`, but only if one of these containerd roots needs the template. Loading an image outdates it. */
+  async prepareFor(roots: readonly string[], layout: string, progress: (detail: string) => void): Promise<string> {
+    return roots.every(isSeeded) ? layoutHash(layout) : this.prepare(layout, progress);
+  }
+
+  /** `template` is called only if the node has no images yet. */
+  async seed(
+    root: string,
+    digest: string,
+    template = (): Promise<string> => Promise.resolve(this.template),
+  ): Promise<void> {
+    await seedImages(template, root, digest);
+  }
+}

@@ -1,0 +1,83 @@
+import { existsSync } from 'node:fs';
+import { link, mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { containerdConfig } from '../config/containerd-config.ts';
+import { ociArchive } from './image-archives.ts';
+import { layoutImages } from './layout-index.ts';
+import { OciLayout } from './oci-layout.ts';
+import { withTemporaryDaemon } from './temporary-daemon.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+
+/** An additional name for an image. */
+export interface Alias {
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface ImportOptions {
+  /** An OCI layout. Absent when there are only aliases. */
+  readonly layout?: string;
+  readonly aliases?: readonly Alias[];
+  /** Set if the layout may contain pulled images, which lack the blobs of other platforms. */
+  readonly onlyOwnPlatform?: boolean;
+}
+
+const state = '/run/coxswain-import';
+const socket = `${state}/containerd.sock`;
+const ctr = ['ctr', '--address', socket, '--namespace', 'k8s.io'];
+
+/** Returns the images that are incomplete or not unpacked, from the table that `ctr images check` prints. */
+export function unusableImages(table: string): readonly string[] {
+  return table
+    .split('\n')
+    .slice(1)
+    .map((line) => line.trim().split(/\s+/))
+    .filter((columns) => columns[0] !== '' && !(columns.includes('complete') && columns.at(-1) === 'true'))
+    .map(([name = '']) => name);
+}
+
+/** Replaces containerd's copies of the layout's blobs with hard links. Neither side modifies a blob. */
+async function shareBlobs(layout: OciLayout, root: string): Promise<void> {
+  const blobs = path.join(root, 'io.containerd.content.v1.content/blobs/sha256');
+  for (const name of existsSync(blobs) ? await readdir(blobs) : []) {
+    const temporary = path.join(root, '..', name);
+    // This only saves space, so a failure is ignored.
+    await link(path.join(layout.blobs, name), temporary)
+      .then(() => rename(temporary, path.join(blobs, name)))
+      .catch(() => undefined);
+  }
+}
+
+/** Imports and unpacks images into the containerd root `directory/root`. */
+export async function importImages(directory: string, options: ImportOptions): Promise<void> {
+  const { aliases = [], onlyOwnPlatform = false } = options;
+  const layout = options.layout === undefined ? undefined : new OciLayout(options.layout);
+  const [root, config] = [path.resolve(directory, 'root'), path.resolve(directory, 'config.toml')];
+  await mkdir(root, { recursive: true });
+  await writeFile(
+    config,
+    containerdConfig({ restrictOomScoreAdjust: true, root, state }).replace(
+      'disabled_plugins = [',
+      'disabled_plugins = ["io.containerd.grpc.v1.cri", ',
+    ),
+  );
+  const logFile = path.join(directory, 'containerd.log');
+  const command = ['containerd', '--config', config];
+  const daemon = { toolbox: toolboxFor(directory), command, socket, probe: [...ctr, 'version'], logFile };
+  await withTemporaryDaemon(daemon, async (run) => {
+    if (layout !== undefined) {
+      const archive = ociArchive(layout, layoutImages(layout.directory));
+      await run([...ctr, 'images', 'import', ...(onlyOwnPlatform ? [] : ['--all-platforms']), '-'], archive);
+      const unusable = unusableImages(await run([...ctr, 'images', 'check']));
+      if (unusable.length > 0)
+        throw new ClusterError(
+          'command-failed',
+          `containerd did not unpack ${unusable.join(', ')}; its log is ${logFile}`,
+          'check that the disk has 2 GB free',
+        );
+    }
+    for (const { from, to } of aliases) await run([...ctr, 'images', 'tag', from, to]);
+  });
+  if (layout !== undefined) await shareBlobs(layout, root);
+}

@@ -1,0 +1,123 @@
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { serveInOrder } from '../../base/http-order.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import { ImageCatalog } from './image-catalog.ts';
+import type { PushedImages } from './pushed-images.ts';
+import {
+  isRepositoryName,
+  RegistryError,
+  registryListener,
+  sendContent,
+  serveUntil,
+  type Content,
+  type ContentRequest,
+} from './registry-api.ts';
+
+/** Carries the key that tells a node from a pod that shares the node's network. */
+export const keyHeader = 'x-coxswain-machine';
+
+export interface NodeImagesOptions {
+  /** Absent: every client counts as a node. */
+  readonly key?: string | undefined;
+  /** An OCI layout with the images that came with a saved cluster. Only nodes get them. */
+  readonly saved?: string | undefined;
+  /** The cluster's local registry. Only nodes get its images. */
+  readonly pushed?: { readonly port: number; readonly images: PushedImages } | undefined;
+  /** Built-in images are served only while this returns false. If absent, no registry is reachable. */
+  readonly isReachable?: ((registry: string) => Promise<boolean>) | undefined;
+  /**
+   * Returns advice for a missing image. Return undefined if the client tries the real registry next, because it would
+   * report this response instead of that registry's.
+   */
+  readonly advice?: ((registry: string) => string | undefined) | undefined;
+}
+
+/**
+ * Parses a request. containerd names the registry in `ns`. Docker cannot, so cri-docker prefixes the repository with
+ * it, and writes a colon as __.
+ */
+function parseRequest({ method, url = '/' }: IncomingMessage): ContentRequest | undefined {
+  const { pathname, searchParams } = new URL(url, 'http://registry');
+  const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(\w[\w.:-]*)$/.exec(pathname) ?? [];
+  if ((kind !== 'manifests' && kind !== 'blobs') || (method !== 'GET' && method !== 'HEAD')) return undefined;
+  const [first = '', ...rest] = name.split('/');
+  const isPrefixed = !searchParams.has('ns') && rest.length > 0 && /\.|__|^localhost$/.test(first);
+  const registry = isPrefixed ? first.replace('__', ':') : (searchParams.get('ns') ?? undefined);
+  const repository = isPrefixed ? rest.join('/') : name;
+  const isValid = isRepositoryName(repository) && /^(\w[\w.-]*|\[[\da-f:]+\])(:\d+)?$/i.test(registry ?? 'docker.io');
+  return isValid ? { registry, repository, kind, reference } : undefined;
+}
+
+/** The images that nodes get without an external registry, by full name: loaded, pushed, saved and built-in ones. */
+export class NodeImages {
+  readonly #options: NodeImagesOptions;
+  readonly #forNodes: ImageCatalog;
+  readonly #forOthers: ImageCatalog;
+  constructor(layout: string, options: NodeImagesOptions) {
+    this.#options = options;
+    this.#forNodes = new ImageCatalog(layout, options.saved);
+    this.#forOthers = new ImageCatalog(layout);
+  }
+
+  isNode({ headers }: IncomingMessage): boolean {
+    return this.#options.key === undefined || headers[keyHeader] === this.#options.key;
+  }
+
+  /** Whether a registry is the cluster's local one. */
+  isLocal(registry: string | undefined): boolean {
+    const port = this.#options.pushed?.port;
+    return port !== undefined && (registry === `localhost:${port}` || registry === `127.0.0.1:${port}`);
+  }
+
+  async #find(wanted: ContentRequest, isNode: boolean): Promise<Content | undefined> {
+    const { pushed, isReachable } = this.#options;
+    const found = (isNode ? this.#forNodes : this.#forOthers).find(wanted);
+    if (found?.origin !== 'loaded' && isNode && this.isLocal(wanted.registry))
+      return (await pushed?.images.find(wanted)) ?? found;
+    // A digest names the same content everywhere.
+    const isStandIn = found?.origin === 'built-in' && wanted.reference !== found.digest;
+    return isStandIn && (await isReachable?.(wanted.registry ?? 'docker.io')) === true ? undefined : found;
+  }
+
+  /** Serves a request, or throws RegistryError. `elsewhere` is tried first, and returns whether it has responded. */
+  async handle(
+    request: IncomingMessage,
+    response: ServerResponse,
+    elsewhere?: (wanted: ContentRequest) => Promise<boolean>,
+  ): Promise<void> {
+    if (request.url === '/v2/') {
+      response.end('{}');
+      return;
+    }
+    const [wanted, isNode] = [parseRequest(request), this.isNode(request)];
+    if (wanted === undefined) throw new RegistryError(404, 'UNSUPPORTED', 'not found');
+    const content = await this.#find(wanted, isNode);
+    if (content !== undefined) return sendContent(request, response, content);
+    if (isNode && !this.isLocal(wanted.registry) && (await elsewhere?.(wanted)) === true) return;
+    if (wanted.kind === 'blobs') throw new RegistryError(404, 'BLOB_UNKNOWN', 'blob unknown');
+    const advice = this.isLocal(wanted.registry)
+      ? `push it to ${wanted.registry} first`
+      : this.#options.advice?.(wanted.registry ?? 'docker.io');
+    if (advice === undefined) throw new RegistryError(404, 'MANIFEST_UNKNOWN', 'manifest unknown');
+    const absent = (isNode ? this.#forNodes : this.#forOthers).describeAbsent(wanted);
+    // containerd sends HEAD, and shows the status line of every response except 404. Docker shows the body of a 404.
+    throw new RegistryError(request.method === 'HEAD' ? 403 : 404, 'MANIFEST_UNKNOWN', `${absent}; ${advice}`);
+  }
+}
+
+/** A read-only registry for the images of one OCI layout. Nodes try it first for images of any registry. */
+export class LayoutRegistry implements Runnable {
+  readonly name = 'registry';
+  readonly #images: NodeImages;
+  readonly #place: { readonly host: string; readonly port: number };
+  constructor(layout: string, host: string, port: number, options: NodeImagesOptions = {}) {
+    this.#images = new NodeImages(layout, options);
+    this.#place = { host, port };
+  }
+
+  run(signal: AbortSignal): Promise<void> {
+    const server = createServer(registryListener((request, response) => this.#images.handle(request, response)));
+    serveInOrder(server);
+    return serveUntil(server, this.#place, signal);
+  }
+}

@@ -1,0 +1,47 @@
+import { existsSync } from 'node:fs';
+import { copyFile, mkdir, readdir, rename, rm, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { toolboxFor } from '../host/toolbox.ts';
+import { removePath } from '../host/removal.ts';
+
+/** These directories hold thousands of image files, and none of the runtime's databases. */
+const contents = new Set(['snapshots', 'overlay2', 'io.containerd.content.v1.content']);
+
+async function databases(directory: string): Promise<readonly string[]> {
+  const entries = await readdir(directory, { withFileTypes: true });
+  const below = entries.map(async (entry) => {
+    const file = path.join(directory, entry.name);
+    if (entry.isDirectory()) return contents.has(entry.name) ? [] : databases(file);
+    return entry.name.endsWith('.db') ? [file] : [];
+  });
+  return (await Promise.all(below)).flat();
+}
+
+export function isSeeded(root: string): boolean {
+  return existsSync(root) && existsSync(`${root}.images`);
+}
+
+/**
+ * Seeds a node's container runtime root from a template, and returns whether the root is new. Layers and blobs are
+ * immutable, so they are hard links. Databases are modified in place, so they are copied. An existing root is kept,
+ * because its pods may use images of an earlier release. It pulls missing images from the cluster's registry.
+ */
+export async function seedImages(
+  template: string | (() => Promise<string>),
+  root: string,
+  digest: string,
+): Promise<boolean> {
+  const stamp = `${root}.images`;
+  if (isSeeded(root)) return false;
+  await rm(stamp, { force: true });
+  const toolbox = toolboxFor(root);
+  await removePath(root);
+  await mkdir(path.dirname(root), { recursive: true });
+  await toolbox.mustRun(['cp', '-al', typeof template === 'string' ? template : await template(), root]);
+  for (const file of await databases(root)) {
+    await copyFile(file, `${file}.own`);
+    await rename(`${file}.own`, file);
+  }
+  await writeFile(stamp, digest);
+  return true;
+}

@@ -1,0 +1,181 @@
+/** Checks the settings that name paths of the host, and lets a cluster start after such a path has gone. */
+import { existsSync, statSync } from 'node:fs';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import path from 'node:path';
+import { OptionError } from '../../base/option-error.ts';
+import { replaceFile } from '../../base/replace-file.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { isAtOrBelow, type HostMount } from '../config/cluster-settings.ts';
+import type { ComponentArg } from '../config/component-settings.ts';
+import { flagFilesDirectory } from '../host/owned-files.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+
+/** A file that a component reads when it starts, such as an audit policy. */
+interface FlagFile {
+  readonly arg: ComponentArg;
+  readonly nodePath: string;
+  /** The innermost mount that contains the file. */
+  readonly mount: HostMount | undefined;
+  readonly hostPath: string | undefined;
+}
+
+/** The flags that name a file to read. Others with such a name are written, or optional. */
+const inputFlag = /^(?!log-|lock-|boot-id-|machine-id-)(.*-)?(file|config|kubeconfig)$/;
+/** Nodes have files of their own here. */
+const nodeDirectories =
+  /^\/(etc\/(kubernetes\/(pki\/|[^/]+\.conf$)|ssl\/|pki\/|ca-cert)|var\/(lib|run)\/|(usr|run|dev|proc)\/)/;
+
+function innermost<T>(items: readonly T[], pathOf: (item: T) => string, file: string): T | undefined {
+  const around = items.filter((item) => isAtOrBelow(file, pathOf(item)));
+  return around.sort((a, b) => pathOf(b).length - pathOf(a).length)[0];
+}
+
+function flagFiles({ extraArgs = [], extraVolumes = [], mounts = [] }: ClusterSpec): readonly FlagFile[] {
+  return extraArgs
+    .filter(({ name, value }) => inputFlag.test(name) && value.startsWith('/'))
+    .map((arg) => {
+      const file = path.posix.normalize(arg.value);
+      const volumes = extraVolumes.filter(({ component }) => component === arg.component);
+      const volume = innermost(volumes, ({ mountPath }) => mountPath, file);
+      const nodePath = volume === undefined ? file : volume.hostPath + file.slice(volume.mountPath.length);
+      const mount = innermost(mounts, (each) => each.nodePath, nodePath);
+      return {
+        arg,
+        nodePath,
+        mount,
+        hostPath: mount && path.join(mount.hostPath, nodePath.slice(mount.nodePath.length)),
+      };
+    });
+}
+
+const flagOf = ({ component, name, value }: ComponentArg): string => `${component}'s --${name}=${value}`;
+const isThere = (file: string | undefined): file is string => file !== undefined && existsSync(file);
+const isDirectory = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isDirectory() === true;
+
+/** Throws an OptionError for a flag of a new cluster whose file the component would not find. */
+export function checkFlagFiles(spec: ClusterSpec): void {
+  for (const { arg, nodePath, hostPath } of flagFiles(spec)) {
+    const hasNoMounts = spec.quick !== true && (arg.component === 'etcd' || arg.component === 'kube-proxy');
+    if (hasNoMounts && !nodeDirectories.test(nodePath))
+      throw new OptionError(`${flagOf(arg)} cannot be read, because that pod gets no mounts; omit the flag`);
+    if (hostPath !== undefined && !existsSync(hostPath))
+      throw new OptionError(`${flagOf(arg)} refers to ${hostPath}, which does not exist on this host; create it first`);
+    if (hostPath === undefined && !nodeDirectories.test(nodePath))
+      throw new OptionError(`${flagOf(arg)} is not a file on the nodes; mount it with --mount FILE:${nodePath}:ro`);
+  }
+}
+
+/** Directories of every node that a mount may replace. */
+const emptyDirectories = ['/tmp', '/mnt', '/srv', '/home', '/root', '/media', '/var/tmp'];
+
+/** Throws an OptionError for a mount that can have no mount point. */
+export function checkMountPoints(mounts: readonly HostMount[]): void {
+  for (const mount of mounts) {
+    const { hostPath, nodePath } = mount;
+    const fail = (why: string): never => {
+      throw new OptionError(`--mount: cannot mount ${hostPath} at ${nodePath}: ${why}`);
+    };
+    if (!isDirectory(hostPath) && emptyDirectories.includes(nodePath))
+      fail(`that is a directory; use ${nodePath}/${path.basename(hostPath)}`);
+    const outer = innermost(
+      mounts.filter((other) => other !== mount),
+      (other) => other.nodePath,
+      nodePath,
+    );
+    if (outer === undefined) continue;
+    const point = path.join(outer.hostPath, nodePath.slice(outer.nodePath.length));
+    if (!isDirectory(outer.hostPath)) fail(`${outer.nodePath} is a mounted file; choose another path on the nodes`);
+    if (existsSync(point) && isDirectory(point) !== isDirectory(hostPath))
+      fail(`it would cover ${point}, and only one of them is a directory; choose another path on the nodes`);
+    if (!existsSync(point) && outer.readOnly) fail(`${outer.nodePath} is read-only; create ${point} first`);
+  }
+}
+
+export interface UsableSettings {
+  readonly spec: ClusterSpec;
+  readonly warnings: readonly string[];
+  /** Says which file a flag needs, if it has gone and has no copy. */
+  readonly lost?: string;
+}
+
+const copyOf = (stateDirectory: string, { nodePath }: FlagFile): string =>
+  path.join(stateDirectory, flagFilesDirectory, encodeURIComponent(nodePath));
+
+/**
+ * Returns the settings without the mounts and CAs that have gone. A component keeps a file that its flags name, from a
+ * copy if necessary: without its encryption or authorization settings, it would lose data or expose it.
+ */
+export function withoutGonePaths(spec: ClusterSpec, stateDirectory: string): UsableSettings {
+  const warnings: string[] = [];
+  const caFiles = spec.caFiles?.filter((file) => {
+    if (!existsSync(file))
+      warnings.push(`${file} no longer exists, so nodes do not trust it; "coxswain start --ca=none" clears the list`);
+    return existsSync(file);
+  });
+  // The mounts of a container cannot change.
+  if (spec.driver === 'docker') return { spec: { ...spec, caFiles }, warnings };
+  const files = flagFiles(spec);
+  const kept = (spec.mounts ?? []).filter((mount) => {
+    const needed = [mount.hostPath, ...files.flatMap((file) => (file.mount === mount ? (file.hostPath ?? []) : []))];
+    const gone = needed.find((file) => !existsSync(file));
+    if (gone !== undefined)
+      warnings.push(
+        `${gone} no longer exists, so ${mount.nodePath} is not mounted; "coxswain start --mount=none" clears the list`,
+      );
+    return gone === undefined;
+  });
+  const single = new Map<string, HostMount>();
+  let lost: string | undefined;
+  for (const file of files.filter(({ mount }) => mount === undefined || !kept.includes(mount))) {
+    const { arg, nodePath, hostPath } = file;
+    const source = [hostPath, copyOf(stateDirectory, file)].find(isThere);
+    if (source !== undefined) single.set(nodePath, { hostPath: source, nodePath, readOnly: true });
+    else if (hostPath !== undefined) lost = `${flagOf(arg)} needs ${hostPath}, which no longer exists`;
+    if (source !== undefined && source !== hostPath)
+      warnings.push(`${flagOf(arg)} uses a copy of the file from an earlier start`);
+  }
+  const mounts = spec.mounts && [...kept, ...single.values()];
+  return { spec: { ...spec, caFiles, mounts }, warnings, ...(lost !== undefined && { lost }) };
+}
+
+/** A configuration file is far smaller. */
+const copyBytesMax = 4 * 2 ** 20;
+
+/** Copies the files that flags name, for `withoutGonePaths`. */
+export async function copyFlagFiles(spec: ClusterSpec, stateDirectory: string): Promise<void> {
+  if (spec.driver === 'docker') return;
+  for (const file of flagFiles(spec)) {
+    const stats = isThere(file.hostPath) ? statSync(file.hostPath) : undefined;
+    if (file.hostPath === undefined || stats?.isFile() !== true || stats.size > copyBytesMax) continue;
+    await mkdir(path.join(stateDirectory, flagFilesDirectory), { recursive: true, mode: 0o700 });
+    await replaceFile(copyOf(stateDirectory, file), await readFile(file.hostPath), { mode: 0o600 });
+  }
+}
+
+export function lostFileError(lost: string): ClusterError {
+  return new ClusterError(
+    'bad-file',
+    lost,
+    'restore the file, or mount another one in its place with "coxswain start --mount"',
+  );
+}
+
+/** A container does not start without the sources of its mounts, so those that have gone are created again, empty. */
+export async function recreateMountSources(spec: ClusterSpec): Promise<readonly string[]> {
+  if (spec.driver !== 'docker') return [];
+  const lost = flagFiles(spec).find(({ hostPath }) => hostPath !== undefined && !existsSync(hostPath));
+  if (lost !== undefined)
+    throw new ClusterError(
+      'bad-file',
+      `${flagOf(lost.arg)} needs ${lost.hostPath}, which no longer exists`,
+      'restore the file',
+    );
+  const gone = (spec.mounts ?? []).filter(({ hostPath }) => !existsSync(hostPath));
+  for (const { hostPath, isFile = false } of gone) {
+    await mkdir(isFile ? path.dirname(hostPath) : hostPath, { recursive: true });
+    if (isFile) await writeFile(hostPath, '', { flag: 'wx' });
+  }
+  return gone.map(
+    ({ hostPath }) => `${hostPath} had gone and was created again, empty: the mounts of Docker nodes cannot change`,
+  );
+}

@@ -1,0 +1,96 @@
+/** Checks that the host can provide the ports of a cluster, and waits until its port mappings are published. */
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
+import { errorCode } from '../../base/errors.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
+import type { ForwardedPort, NodeDriver } from '../contracts/node.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { isFreePort } from '../host/free-port.ts';
+
+/** Returns the error code with which listening fails, if it does. */
+async function listenError({ listenAddress, hostPort, protocol }: PortMapping): Promise<string | undefined> {
+  const socket =
+    protocol === 'UDP'
+      ? createSocket(listenAddress.includes(':') ? 'udp6' : 'udp4').bind(hostPort, listenAddress)
+      : createServer().listen(hostPort, listenAddress);
+  try {
+    await once(socket, 'listening');
+    return undefined;
+  } catch (err) {
+    return errorCode(err) ?? 'unknown error';
+  } finally {
+    await new Promise<void>((resolve) => void socket.close(() => resolve()));
+  }
+}
+
+/** Throws a ClusterError if a port that is new in `spec` is taken. The cluster itself holds the ports `published`. */
+export async function checkHostPorts(
+  spec: ClusterSpec,
+  before: ClusterSpec | undefined,
+  published: readonly ForwardedPort[],
+): Promise<void> {
+  const own = [before?.apiPort, before?.registryPort];
+  // A new cluster's driver reports these two before it boots a node.
+  const moved = before === undefined ? {} : { 'api-port': spec.apiPort, registry: spec.registryPort };
+  for (const [flag, port] of Object.entries(moved))
+    if (port !== undefined && !own.includes(port) && !(await isFreePort(port)))
+      throw new ClusterError(
+        'port-taken',
+        `cannot listen on 127.0.0.1:${port}`,
+        `choose another port with --${flag}=PORT, or stop the process that uses this one`,
+      );
+  for (const mapping of spec.ports ?? []) {
+    const isStored = before?.ports?.some((other) => isDeepStrictEqual(other, mapping)) === true;
+    const isOwn = published.some(({ port, protocol }) => port === mapping.hostPort && protocol === mapping.protocol);
+    const code = isStored || isOwn ? undefined : await listenError(mapping);
+    // Most kind files map port 80, which only root may open. The cluster is still useful without it.
+    if (code === undefined || code === 'EACCES') continue;
+    throw new ClusterError(
+      'port-taken',
+      `cannot listen on ${hostEndOf(mapping)}: ${code === 'EADDRINUSE' ? 'the port is in use' : `this host does not have that address (${code})`}`,
+      code === 'EADDRINUSE'
+        ? 'choose another host port, or stop the process that uses this one'
+        : 'choose an address of this host, such as 127.0.0.1',
+    );
+  }
+}
+
+const publishMsMax = 30_000;
+
+/** Waits until the port forwarder has exactly these mappings. Returns a warning for each that is not published. */
+export async function waitForMappings(
+  driver: NodeDriver,
+  mappings: readonly PortMapping[],
+): Promise<readonly string[]> {
+  const rows = (): readonly ForwardedPort[] => driver.hostPorts?.().filter(({ kind }) => kind === 'Mapping') ?? [];
+  const rowOf = (mapping: PortMapping): ForwardedPort | undefined =>
+    rows().find(({ address, wanted, service, servicePort, protocol }) =>
+      isDeepStrictEqual(mapping, {
+        listenAddress: address,
+        hostPort: wanted,
+        node: service,
+        containerPort: servicePort,
+        protocol,
+      }),
+    );
+  const isApplied = (): boolean =>
+    rows().length <= mappings.length && mappings.every((mapping) => rowOf(mapping) !== undefined);
+  for (const deadline = Date.now() + publishMsMax; !isApplied(); await delay(100))
+    if (Date.now() > deadline) return ['the port mappings are not in effect; run "coxswain stop" and "coxswain start"'];
+  const warnings: string[] = [];
+  for (const mapping of mappings.filter((each) => rowOf(each)?.port === undefined)) {
+    const code = await listenError(mapping);
+    // The forwarder tries again, because the start has rewritten its file.
+    if (code === undefined || rowOf(mapping)?.port !== undefined) continue;
+    const cause =
+      code === 'EACCES'
+        ? `only root may open it; map another host port, or run "sudo sysctl net.ipv4.ip_unprivileged_port_start=${mapping.hostPort}"`
+        : 'it is not available on this host; free it';
+    warnings.push(`${hostEndOf(mapping)} is not published: ${cause}, then run "coxswain start"`);
+  }
+  return warnings;
+}

@@ -1,0 +1,141 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createCa } from '../../pki/certificates.ts';
+import type { NodeDriver } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { parseConfig } from '../settings/config-file.ts';
+import { LocalCluster } from './local-cluster.ts';
+
+let root = '';
+const at = (file: string): string => path.join(root, file);
+const specOf = (text: string): ClusterSpec => parseConfig(text, root, root).spec;
+
+beforeEach(async () => {
+  root = mkdtempSync(path.join(tmpdir(), 'prepare-start-'));
+  for (const directory of ['src', 'audit']) mkdirSync(at(directory));
+  writeFileSync(at('audit/policy.yaml'), 'rules');
+  writeFileSync(at('ca.cer'), new X509Certificate((await createCa('example', 0, Date.now())).certPem).raw);
+});
+afterEach(() => rmSync(root, { recursive: true }));
+
+/** A cluster whose driver records the settings of each boot. */
+function rig(name: NodeDriver['name'] = 'namespaces') {
+  const [boots, lines]: [ClusterSpec[], string[]] = [[], []];
+  const nodes = (): readonly FakeNode[] =>
+    boots.length === 0 ? [] : [Object.assign(new FakeNode('m-k8s'), { isUp: false })];
+  const driverOf = (spec: ClusterSpec): NodeDriver => ({
+    name,
+    nodes,
+    up: () => Promise.resolve(boots.push(spec)).then(nodes),
+    halt: () => Promise.resolve(),
+    down: () => Promise.resolve(),
+  });
+  const cluster = new LocalCluster(
+    at('state'),
+    {
+      ...{ deployDirectory: '/opt/coxswain/deploy', bundle: '', driverOf, env: {} },
+      bringUp: ({ driver }) => driver.up('', () => undefined),
+      progress: new Progress(
+        () => undefined,
+        () => 0,
+        false,
+      ),
+      print: (line) => void lines.push(line),
+    },
+    { driver: name },
+  );
+  return { cluster, boots, lines, start: (text = '{}') => cluster.start({}, specOf(text)) };
+}
+
+const audit = 'extraArgs: {kube-apiserver: [audit-policy-file=/audit/policy.yaml]}';
+
+test.each([
+  ['podNetworkCidr: 192.168.0.0/16', 'overlaps the node network'],
+  ['mounts: ["src:/usr"]', 'which nodes need'],
+  ['mounts: ["ca.cer:/tmp"]', 'use /tmp/ca.cer'],
+  ['mounts: ["src:/src:ro", "audit:/src/audit"]', '/src is read-only'],
+  ['mounts: ["ca.cer:/src", "audit:/src/audit"]', '/src is a mounted file'],
+  ['mounts: ["audit:/a", "src:/a/policy.yaml"]', 'only one of them is a directory'],
+  [audit, 'mount it with --mount FILE:/audit/policy.yaml:ro'],
+  [`{mounts: ["src:/audit"], ${audit}}`, 'src/policy.yaml, which does not exist on this host'],
+  ['{mounts: ["audit:/audit"], extraArgs: {etcd: [config-file=/audit/policy.yaml]}}', 'gets no mounts'],
+  ['caFiles: [audit/policy.yaml]', 'cannot read a CA certificate'],
+  ['mirrors: {docker.io: "https://user:password@mirror.example"}', 'contains credentials'],
+])('%s is rejected before anything is created', async (text, message) => {
+  const { start, boots } = rig();
+  await expect(start(text)).rejects.toThrow(message);
+  expect([boots, readdirSync(root).includes('state')]).toEqual([[], false]);
+});
+
+test.each(['apiPort: PORT', 'registry: PORT', 'ports: ["PORT:80"]'])(
+  'a change to %s is rejected if the port is taken',
+  async (text) => {
+    const { start, boots } = rig();
+    await start();
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const change = text.replace('PORT', String((server.address() as AddressInfo).port));
+    await expect(start(change).finally(() => server.close())).rejects.toMatchObject({ code: 'port-taken' });
+    expect(boots).toHaveLength(1);
+  },
+);
+
+test.each([
+  ['mounts', 'mounts: ["src:/src"]', 'src', '--mount=none'],
+  ['caFiles', 'caFiles: [ca.cer]', 'ca.cer', '--ca=none'],
+] as const)('a cluster starts without %s that have gone, and keeps the setting', async (field, text, file, fix) => {
+  const { cluster, start, boots, lines } = rig();
+  await start(text);
+  rmSync(at(file), { recursive: true });
+  await start();
+  expect(boots.map((spec) => spec[field]?.length)).toEqual([1, 0]);
+  expect(lines).toEqual([expect.stringMatching(new RegExp(`${file} no longer exists.*${fix}`))]);
+  expect(cluster.record?.spec[field]).toHaveLength(1);
+});
+
+test.each([
+  ['mounts', 'mounts: ["src:/src"]', 'mounts: []'],
+  ['caFiles', 'caFiles: [ca.cer]', 'caFiles: []'],
+  ['mirrors', 'mirrors: {docker.io: "https://mirror.example"}', 'mirrors: {}'],
+] as const)('%s can be emptied', async (field, text, empty) => {
+  const { cluster, start } = rig();
+  await start(text);
+  await start(empty);
+  expect(cluster.record?.spec[field]).toEqual([]);
+});
+
+test.each([
+  ['its directory has gone', 'audit', '{}'],
+  ['it has gone', 'audit/policy.yaml', '{}'],
+  ['its mount was removed', 'src', 'mounts: []'],
+])("a flag's file is replaced by a copy if %s", async (_, gone, change) => {
+  const { cluster, start, boots, lines } = rig();
+  await start(`{mounts: ["audit:/audit"], ${audit}}`);
+  rmSync(at(gone), { recursive: true });
+  await start(change);
+  const mounts = boots.at(-1)?.mounts ?? [];
+  expect(mounts.map(({ nodePath, hostPath }) => [nodePath, readFileSync(hostPath, 'utf8')])).toEqual([
+    ['/audit/policy.yaml', 'rules'],
+  ]);
+  expect(lines.at(-1)).toContain('uses a copy');
+  await cluster.delete();
+  expect(readdirSync(at('state'))).toEqual([]);
+});
+
+test('the sources of the mounts of Docker nodes are created again', async () => {
+  const { start, lines } = rig('docker');
+  await start('mounts: ["src:/src", "audit/policy.yaml:/policy.yaml"]');
+  for (const directory of ['src', 'audit']) rmSync(at(directory), { recursive: true });
+  await start();
+  expect([statSync(at('src')).isDirectory(), statSync(at('audit/policy.yaml')).isFile(), lines.length]).toEqual([
+    true,
+    true,
+    2,
+  ]);
+});

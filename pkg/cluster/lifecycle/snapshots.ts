@@ -1,0 +1,134 @@
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import path from 'node:path';
+import { ensureImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { runningVersion } from '../upgrade/change-version.ts';
+import { findExecutable } from '../host/find-executable.ts';
+import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
+import { toolboxFor } from '../host/toolbox.ts';
+import { isRoot } from '../host/user-namespace.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { flushState } from '../quick/quick-cluster.ts';
+import { currentRootfs } from '../host/rootfs.ts';
+import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
+import {
+  copyCluster,
+  copyDirectory,
+  packCopy,
+  partialName,
+  type ClusterCopy,
+  type SnapshotPaths,
+} from '../snapshot/save-cluster.ts';
+import { assert } from '../../base/assert.ts';
+import { requireFeatures, type DriverFeature } from '../contracts/driver-features.ts';
+import { pathExists } from '../host/path-exists.ts';
+import { removePath, removePathSync } from '../host/removal.ts';
+
+/** Returns the driver of a cluster whose disks can be saved and replaced. Throws for other clusters. */
+function snapshotDriver({ driver }: BringUpOptions, command: DriverFeature): NamespaceDriver {
+  requireFeatures(driver.name, command);
+  assert(driver instanceof NamespaceDriver, 'only the namespaces driver supports snapshots');
+  if (driver.runtime === 'docker')
+    throw new ClusterError(
+      'command-failed',
+      `${command}: not supported with --runtime=docker, because Docker's images cannot be saved`,
+      'create a cluster without --runtime=docker',
+    );
+  return driver;
+}
+
+function pathsOf({ stateDirectory, deployDirectory }: BringUpOptions): SnapshotPaths {
+  return {
+    root: path.join(stateDirectory, 'lab'),
+    scripts: path.join(deployDirectory, 'node'),
+    layout: path.join(stateDirectory, 'cache', 'layout'),
+  };
+}
+
+async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<ClusterCopy> {
+  if (driver.quick !== undefined) await flushState({ driver });
+  const nodes = driver.nodes();
+  return copyCluster(pathsOf(cluster), nodes, cluster.progress, () => runningVersion(cluster, nodes));
+}
+
+/** Fails before the cluster is copied, which can take minutes. */
+function requireWritable(file: string): void {
+  const directory = path.dirname(file);
+  if (!existsSync(directory))
+    throw new ClusterError(
+      'bad-file',
+      `${directory} does not exist`,
+      `create it with "mkdir -p ${directory}", or choose another path`,
+    );
+  if (existsSync(file) && !statSync(file).isFile())
+    throw new ClusterError('bad-file', `${file} is not a file`, 'specify the path of a regular file');
+}
+
+export interface SaveResult {
+  readonly bytes: number;
+  /** How long the cluster was paused. */
+  readonly pausedMs: number;
+}
+
+export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SaveResult> {
+  const driver = snapshotDriver(cluster, 'save');
+  requireWritable(file);
+  const copy = await copyOf(cluster, driver);
+  try {
+    return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.pausedMs };
+  } finally {
+    await removePath(copy.folder);
+  }
+}
+
+/** Removes what an unfinished `saveCluster` has written. Synchronous, for signal handlers. */
+export function discardSave(stateDirectory: string, file: string): void {
+  rmSync(partialName(file), { force: true });
+  removePathSync(path.join(stateDirectory, 'lab', copyDirectory));
+}
+
+/** Copies the image cache with hard links, which take no space, or in full if the target is on another file system. */
+async function cloneCache(stateDirectory: string, target: string): Promise<void> {
+  const [toolbox, source] = [toolboxFor(stateDirectory), path.join(stateDirectory, 'cache')];
+  if ((await toolbox.run(['cp', '-al', source, target])).code === 0) return;
+  await removePath(target);
+  await toolbox.mustRun(['cp', '-a', source, target]);
+}
+
+/** Saves a running cluster to a temporary file for a copy in `stateDirectory`, and calls `start` with that file. */
+export async function withForkFile<T>(
+  cluster: BringUpOptions,
+  stateDirectory: string,
+  start: (file: string) => Promise<T>,
+): Promise<T> {
+  const copy = await copyOf(cluster, snapshotDriver(cluster, 'fork'));
+  const file = path.join(copy.folder, 'fork.tar');
+  try {
+    await packCopy(copy, file, cluster.progress);
+    await mkdir(stateDirectory, { recursive: true });
+    const cache = path.join(stateDirectory, 'cache');
+    if (!existsSync(cache)) await cloneCache(cluster.stateDirectory, cache);
+    return await start(file);
+  } finally {
+    await removePath(copy.folder);
+  }
+}
+
+/** Creates stopped nodes from a snapshot. Returns false if the cluster was already restored from that snapshot. */
+export async function restoreCluster(cluster: BringUpOptions, file: string): Promise<boolean> {
+  const { hostPort } = snapshotDriver(cluster, '--from');
+  // Otherwise the disks are extracted with the root filesystem's tools, in a user namespace.
+  const canUseHost = isRoot() && ['tar', 'zstd', 'gzip'].every((name) => findExecutable(name) !== undefined);
+  if (!canUseHost && !existsSync(currentRootfs(path.join(cluster.stateDirectory, 'cache'))))
+    await ensureImages(cluster);
+  return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
+}
+
+/** Stops the nodes and restores their initial disks. Returns whether the disks came from a snapshot. */
+export async function resetNodes(cluster: BringUpOptions, halt: () => Promise<void>): Promise<boolean> {
+  snapshotDriver(cluster, 'reset');
+  const { root } = pathsOf(cluster);
+  if (!pathExists(path.join(root, 'machines.json')))
+    throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
+  return resetDisks(root, halt, cluster.progress);
+}

@@ -1,0 +1,57 @@
+import { gitVersionOf, unrecordedVersion } from '../../base/kubernetes-version.ts';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { builtInKubectl } from '../host/built-in-kubectl.ts';
+import { quorumWarning } from '../bootstrap/control-planes.ts';
+import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
+
+function portLine({ service, servicePort, protocol, kind, port, wanted, address }: ForwardedPort): string {
+  const taken = port === wanted || wanted === 0 ? '' : `  (${wanted} is not available on this host)`;
+  const scheme = protocol === 'UDP' ? 'udp' : servicePort === 443 ? 'https' : 'http';
+  const host = address === undefined || address === '127.0.0.1' ? 'localhost' : address.replace(/.*:.*/, '[$&]');
+  const url = port === undefined ? 'no free port' : `${scheme}://${host}:${port}`;
+  return `${url.padEnd(26)} ${kind.padEnd(12)} ${service}:${servicePort}${taken}\n`;
+}
+
+/** One line for each node that lacks a feature. */
+export function notices(nodes: readonly ClusterNode[]): string {
+  return nodes.map(({ name, notice }) => (notice === undefined ? '' : `${name} ${notice}\n`)).join('');
+}
+
+/** Prints the nodes, the published ports and the pods. Returns false unless the API server responds. */
+export async function printStatus(
+  cluster: Pick<BringUpOptions, 'driver' | 'stateDirectory' | 'bundle' | 'kubernetesVersion'>,
+  write: (text: string) => void,
+): Promise<boolean> {
+  const { driver } = cluster;
+  const nodes = await driver.nodes();
+  if (!nodes.some(({ isUp }) => isUp)) {
+    write(
+      nodes.length > 0 || driver.isHalted === true
+        ? 'the cluster is stopped; run "coxswain start" to start it with its data\n'
+        : 'no cluster is up; run "coxswain create" to create one\n',
+    );
+    return false;
+  }
+  const ports = driver.hostPorts?.() ?? [];
+  const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
+  write(
+    [
+      ...nodes.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
+      notices(nodes),
+      `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
+      driver.pageAddress === undefined ? '' : `Dashboard: ${driver.pageAddress}\n`,
+      ports.length === 0 ? '' : `\nPublished at ${[...addresses].join(', ')}:\n`,
+      ...ports.map(portLine),
+      quorumWarning(nodes),
+    ].join(''),
+  );
+  for (const args of [
+    ['get', 'nodes', '-o', 'wide'],
+    ['get', 'pods', '-A', '-o', 'wide'],
+  ]) {
+    const result = await builtInKubectl(cluster)([...args, '--request-timeout=10s']);
+    write(`\n$ kubectl ${args.join(' ')}\n${result.stdout}${result.stderr}`);
+    if (result.code !== 0) return false;
+  }
+  return true;
+}

@@ -1,0 +1,210 @@
+/** Checks the settings of a cluster against each other. It does not look at the host. */
+import { isDeepStrictEqual } from 'node:util';
+import { parseCidr } from '../../api/addresses.ts';
+import { OptionError } from '../../base/option-error.ts';
+import { podRangeOf, rangesOverlap, serviceRangeOf, specialRanges, type NamedRange } from '../config/address-ranges.ts';
+import { isAtOrBelow } from '../config/cluster-settings.ts';
+import { lastArg, type ComponentName } from '../config/component-settings.ts';
+import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
+import { apiPort, nodeNetworkCidr, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
+import type { ClusterSpec } from './cluster-spec.ts';
+
+/** Returns the nodes of a cluster that is created with `spec`. */
+export function plannedNodes({ controlPlanes, workers, quick }: ClusterSpec): readonly NodeSpec[] {
+  return nodeSpecsOf(controlPlanes ?? 1, workers ?? (quick === true || (controlPlanes ?? 1) > 1 ? 0 : 2));
+}
+
+/** The engine chooses the network of Docker nodes, so that driver checks it itself. */
+function driverRanges({ driver, runtime }: ClusterSpec): readonly NamedRange[] {
+  if (driver === 'vagrant') return [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }];
+  if (driver !== 'namespaces') return [];
+  return [
+    { cidr: nodeNetworkCidr, use: 'the node network' },
+    { cidr: '10.0.2.0/24', use: 'the network for outbound access' },
+    ...(runtime === 'docker' ? [{ cidr: '172.17.0.0/16', use: "the bridge of the nodes' Docker" }] : []),
+  ];
+}
+
+function overlap(spec: ClusterSpec, own: NamedRange, others: readonly NamedRange[]): string | undefined {
+  const found = [...specialRanges, ...driverRanges(spec), ...others].find(({ cidr }) => rangesOverlap(own.cidr, cidr));
+  return found && `${own.use} ${own.cidr} overlaps ${found.use} ${found.cidr}`;
+}
+
+const podRange = (spec: ClusterSpec): NamedRange => ({ cidr: podRangeOf(spec), use: 'the pod range' });
+const serviceRange = (spec: ClusterSpec): NamedRange => ({ cidr: serviceRangeOf(spec), use: 'the Service range' });
+const podRangeFix =
+  'create the cluster with another range, such as --pod-network-cidr=10.244.0.0/16 (podSubnet in a kind file)';
+
+function serviceRangeConflict(spec: ClusterSpec): string | undefined {
+  const range = serviceRange(spec);
+  const prefix = parseCidr(range.cidr)?.prefix ?? 0;
+  const problem =
+    prefix < 12 || prefix > 28 ? `"${range.cidr}" is not a range of /12 to /28` : overlap(spec, range, []);
+  return problem && `--service-cluster-ip-range: ${problem}; choose another range, such as 10.96.0.0/16`;
+}
+
+function podRangeOverlap(spec: ClusterSpec): string | undefined {
+  const problem = overlap(spec, podRange(spec), [serviceRange(spec)]);
+  return problem && `${problem}; ${podRangeFix}`;
+}
+
+function podRangeSize(spec: ClusterSpec): string | undefined {
+  const flag = (name: string): string | undefined => lastArg(spec, 'kube-controller-manager', name);
+  // Another pod network may allocate addresses itself.
+  const isOwnNetwork = spec.disable?.includes('node-network') !== true;
+  if (flag('allocate-node-cidrs') === 'false')
+    return isOwnNetwork
+      ? '--allocate-node-cidrs=false: the pod network needs them; add --disable=node-network'
+      : undefined;
+  const cidr = podRangeOf(spec);
+  const prefix = parseCidr(cidr)?.prefix;
+  if (prefix === undefined) return `--cluster-cidr: "${cidr}" is not a range; ${podRangeFix}`;
+  const mask = Number(flag('node-cidr-mask-size-ipv4') ?? flag('node-cidr-mask-size') ?? 24);
+  if (mask < prefix || mask > Math.min(prefix + 16, 29))
+    return `the pod range ${cidr} cannot be divided into a /${mask} for each node; change the range, or --node-cidr-mask-size of kube-controller-manager`;
+  const [room, nodes] = [2 ** (mask - prefix), plannedNodes(spec).length];
+  return nodes <= room || !isOwnNetwork
+    ? undefined
+    : `the pod range ${cidr} is too small for ${nodes} nodes: each node needs a /${mask}, and it has ${room}; use fewer workers, or ${podRangeFix}`;
+}
+
+function vagrantNetworkConflict(spec: ClusterSpec): string | undefined {
+  if (spec.driver !== 'vagrant' || spec.vagrantNetwork === undefined) return undefined;
+  const cidr = `${spec.vagrantNetwork}.0/24`;
+  const problem =
+    parseCidr(cidr)?.family === 'IPv4'
+      ? overlap(spec, { cidr, use: 'the node network' }, [podRange(spec), serviceRange(spec)])
+      : `"${spec.vagrantNetwork}" is not three octets`;
+  return problem && `--network: ${problem}; choose another network, such as 192.168.56`;
+}
+
+/** Flags, with the values that keep nodes from joining. */
+const joinBlockers: readonly (readonly [ComponentName, string, (value: string) => boolean])[] = [
+  ['kube-apiserver', 'anonymous-auth', (value) => value === 'false'],
+  ['kube-apiserver', 'enable-bootstrap-token-auth', (value) => value === 'false'],
+  ['kube-controller-manager', 'controllers', (value) => !/(^|,)bootstrap-?signer(-controller)?(,|$)/.test(value)],
+  [
+    'kube-controller-manager',
+    'controllers',
+    (value) => /(^|,)-(csr(approv|sign)ing|certificatesigningrequest-(approv|sign)ing-controller)(,|$)/.test(value),
+  ],
+];
+
+function joinConflict(spec: ClusterSpec): string | undefined {
+  if (spec.quick === true || plannedNodes(spec).length === 1) return undefined;
+  for (const [component, name, blocks] of joinBlockers) {
+    const value = lastArg(spec, component, name);
+    const fix = name === 'controllers' ? 'keep bootstrapsigner, csrapproving and csrsigning' : 'omit the flag';
+    if (value !== undefined && blocks(value))
+      return `${component}: with --${name}=${value}, no node can join; ${fix}, or use one node (--workers=0)`;
+  }
+  return undefined;
+}
+
+function identityConflict(spec: ClusterSpec): string | undefined {
+  const port = lastArg(spec, 'kube-apiserver', 'secure-port');
+  if (port !== undefined && port !== String(apiPort))
+    return `kube-apiserver: --secure-port must be ${apiPort}; choose the port on the host with --api-port`;
+  const renames = spec.extraArgs?.some(
+    ({ component, name }) => component === 'kubelet' && name === 'hostname-override',
+  );
+  return renames === true
+    ? 'kubelet: --hostname-override cannot be set, because node names are fixed; omit it'
+    : undefined;
+}
+
+const isWildcard = (address: string): boolean => address === '0.0.0.0' || address === '::';
+
+function shareHostPort(a: PortMapping, b: Pick<PortMapping, 'hostPort' | 'protocol' | 'listenAddress'>): boolean {
+  if (a.hostPort === 0 || a.hostPort !== b.hostPort || a.protocol !== b.protocol) return false;
+  return a.listenAddress === b.listenAddress || isWildcard(a.listenAddress) || isWildcard(b.listenAddress);
+}
+
+function portConflict({ ports = [], apiPort, registryPort }: ClusterSpec): string | undefined {
+  const own = { 'the API server': apiPort, 'the registry': registryPort };
+  for (const [index, port] of ports.entries()) {
+    const [user] =
+      Object.entries(own).find(([, hostPort = 0]) =>
+        shareHostPort(port, { hostPort, protocol: 'TCP', listenAddress: '127.0.0.1' }),
+      ) ?? (ports.slice(0, index).some((other) => shareHostPort(port, other)) ? ['another mapping'] : []);
+    if (user !== undefined) return `--port: ${user} also uses ${hostEndOf(port)}; choose another host port`;
+  }
+  return undefined;
+}
+
+function portNodeConflict(spec: ClusterSpec): string | undefined {
+  const names = plannedNodes(spec).map(({ name }) => name);
+  const port = spec.ports?.find(({ node }) => !names.includes(node));
+  return (
+    port &&
+    `--port: ${hostEndOf(port)} is mapped to ${port.node}, but the nodes are ${names.join(', ')}; change --port or --workers`
+  );
+}
+
+/** Each node writes its own files here. Through a mount, it would overwrite the host's and those of other nodes. */
+const writtenByNodes = [
+  ...['/etc/hostname', '/etc/hosts', '/etc/coxswain', '/etc/cni/net.d', '/etc/kubernetes/manifests', '/var/lib/cni'],
+  ...['/var/lib/kubelet/pki', '/var/lib/kubelet/pods', '/var/log/pods', '/var/log/containers', '/var/lib/etcd'],
+];
+/** Nothing can be mounted below these. */
+const closedDirectories = ['/proc', '/var/lib/containerd', '/var/lib/etcd'];
+
+function mountConflict(spec: ClusterSpec): string | undefined {
+  const { mounts = [] } = spec;
+  const isShared = plannedNodes(spec).length > 1;
+  for (const [index, { hostPath, nodePath, readOnly }] of mounts.entries()) {
+    const first = mounts.slice(0, index).find((other) => other.nodePath === nodePath);
+    if (first !== undefined)
+      return `--mount: two mounts use ${nodePath}; give ${first.hostPath} and ${hostPath} their own paths on the nodes`;
+    // A single node can keep its CA on the host.
+    const written = [...writtenByNodes, ...(isShared || readOnly ? ['/etc/kubernetes/pki'] : [])];
+    const needed =
+      written.find((own) => isAtOrBelow(own, nodePath)) ?? closedDirectories.find((own) => isAtOrBelow(nodePath, own));
+    if (needed !== undefined)
+      return `--mount: cannot mount ${hostPath} at ${nodePath}: each node needs its own ${needed}; choose another path on the nodes, such as /src`;
+  }
+  return undefined;
+}
+
+function volumeConflict({ extraVolumes = [], quick }: ClusterSpec): string | undefined {
+  for (const [index, { component, name, hostPath, mountPath }] of extraVolumes.entries()) {
+    const others = extraVolumes.slice(0, index).filter((other) => other.component === component);
+    if (others.some((other) => other.name === name || other.mountPath === mountPath))
+      return `${component}: two extraVolumes have the name ${name} or the mountPath ${mountPath}; remove one`;
+    if (quick === true && hostPath !== mountPath)
+      return `${component}: a quick cluster has no pod to mount the volume ${name} in; make its mountPath equal to its hostPath, or omit --quick`;
+  }
+  return undefined;
+}
+
+/** Returns the cause and a fix. */
+type Rule = (spec: ClusterSpec) => string | undefined;
+
+/** Each rule, with the changes of an existing cluster that it applies to. `nodes` stands for additional nodes. */
+const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = [
+  [serviceRangeConflict],
+  [podRangeOverlap, 'nodes'],
+  [podRangeSize, 'nodes'],
+  [vagrantNetworkConflict],
+  [identityConflict],
+  [joinConflict, 'nodes'],
+  [portConflict, 'ports', 'apiPort', 'registryPort'],
+  [portNodeConflict, 'ports', 'workers'],
+  [mountConflict, 'mounts'],
+  [volumeConflict],
+];
+
+/**
+ * Throws an OptionError for the first conflict. With the settings that a cluster had `before`, only the changes are
+ * checked, so that a cluster that an earlier release accepted still starts.
+ */
+export function checkConflicts(spec: ClusterSpec, before?: ClusterSpec): void {
+  const isChanged = (field: keyof ClusterSpec | 'nodes'): boolean =>
+    field === 'nodes'
+      ? plannedNodes(spec).length > plannedNodes(before ?? {}).length
+      : !isDeepStrictEqual(spec[field], before?.[field]);
+  for (const [rule, ...fields] of rules) {
+    const conflict = before === undefined || fields.some(isChanged) ? rule(spec) : undefined;
+    if (conflict !== undefined) throw new OptionError(conflict);
+  }
+}

@@ -1,0 +1,30 @@
+import type { NodeDriver } from '../contracts/node.ts';
+import { Progress } from '../contracts/progress.ts';
+import { FakeNode } from '../testing/fake-node.ts';
+import { changeKubeadmVersion, type VersionChange } from './change-version.ts';
+
+async function commandsOf(change: VersionChange): Promise<readonly string[]> {
+  const commands: string[] = [];
+  const nodes = ['m-k8s', 'w1-k8s', 'm2-k8s'].map(
+    (name) => new FakeNode(name, (command) => void commands.push(`${name}: ${command}`)),
+  );
+  const progress = new Progress(
+    () => undefined,
+    () => 0,
+    false,
+  );
+  await changeKubeadmVersion({ progress, driver: { name: 'docker' } as NodeDriver }, nodes, change);
+  return commands;
+}
+
+const controlPlanes = (version: string): readonly string[] => [
+  `m-k8s: kubeadm upgrade apply ${version} --yes --skip-phases=kubelet-config`,
+  'm2-k8s: kubeadm upgrade node --skip-phases=kubelet-config',
+];
+const kubelets = (version: string): readonly string[] =>
+  ['m-k8s', 'm2-k8s', 'w1-k8s'].map((name) => `${name}: kubeadm upgrade node phase kubelet-config ${version}`);
+
+test('no kubelet is ever newer than an API server', async () => {
+  expect(await commandsOf({ from: '1.36', to: '1.37' })).toEqual([...controlPlanes('v1.37.0'), ...kubelets('v1.37.0')]);
+  expect(await commandsOf({ from: '1.37', to: '1.36' })).toEqual([...kubelets('v1.36.2'), ...controlPlanes('v1.36.2')]);
+});

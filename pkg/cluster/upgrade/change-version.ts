@@ -1,0 +1,144 @@
+/** Changes the Kubernetes version of a running cluster. Every step is idempotent, and no step restarts containers. */
+import { checkFeatureGateFlags } from '../../api/features/check-gate-flags.ts';
+import { DowngradeError } from '../../base/downgrade-error.ts';
+import { emulatedVersionIn } from '../../base/emulated-version-flag.ts';
+import {
+  defaultKubernetesVersion,
+  gitVersionOf,
+  isAtLeast,
+  type KubernetesVersion,
+} from '../../base/kubernetes-version.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { checkDowngrade } from '../../client/check-downgrade.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { argsOf, componentNames } from '../config/component-settings.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
+import { sharedDiskFlags } from '../config/shared-disk.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import { bringUpQuick, isQuick, type QuickOptions } from '../quick/quick-cluster.ts';
+import { versionOfQuickFlags, withQuickVersion } from '../config/quick-node.ts';
+import { isControlPlane } from '../contracts/topology.ts';
+import { connectAdmin, createApiPoller, installsPodNetwork, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
+import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
+import { waitForNodes } from '../bootstrap/wait-for-nodes.ts';
+import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
+
+export interface VersionChange {
+  readonly from: KubernetesVersion;
+  readonly to: KubernetesVersion;
+}
+
+/** Returns the version that the first API server runs. The user may have changed it with kubeadm. */
+export async function runningVersion(
+  options: BringUpOptions,
+  nodes: readonly ClusterNode[],
+): Promise<KubernetesVersion> {
+  if (isQuick(options)) return versionOfQuickFlags(options.driver.quick ?? []);
+  const control = nodes.find(isControlPlane);
+  const manifest = control && (await readFileIfExists(control, apiServerManifest));
+  return manifest === undefined ? (options.kubernetesVersion ?? defaultKubernetesVersion) : emulatedVersionIn(manifest);
+}
+
+/** Throws if the cluster would lose data or would not start with this version. It changes nothing. */
+export async function checkVersionChange(
+  options: BringUpOptions,
+  to: KubernetesVersion,
+  client: Pick<ApiClient, 'raw'>,
+): Promise<void> {
+  const args = componentNames.flatMap((component) => (component === 'etcd' ? [] : argsOf(options, component)));
+  checkFeatureGateFlags(args, to, 'create a new cluster without it');
+  await checkDowngrade(client, to).catch((cause: unknown) => {
+    throw cause instanceof DowngradeError
+      ? new ClusterError('command-failed', cause.problem, cause.fix, { cause })
+      : cause;
+  });
+}
+
+/**
+ * Follows the version skew policy: an upgrade changes all control plane nodes and then the kubelets, and a downgrade
+ * changes the kubelets first.
+ */
+export async function changeKubeadmVersion(
+  { progress, driver }: Pick<BringUpOptions, 'progress' | 'driver'>,
+  nodes: readonly ClusterNode[],
+  { from, to }: VersionChange,
+): Promise<void> {
+  const [controls, version] = [nodes.filter(isControlPlane), gitVersionOf(to)];
+  const changeControlPlane = async (): Promise<void> => {
+    for (const [index, node] of controls.entries())
+      await progress.phase(`control plane on ${node.name} (${version})`, async (onLine) => {
+        const args = [...(index === 0 ? ['apply', version, '--yes'] : ['node']), '--skip-phases=kubelet-config'];
+        await mustExec(node, ['kubeadm', 'upgrade', ...args, ...(await sharedDiskFlags(node))], { fix, onLine });
+      });
+  };
+  const changeKubelets = async (): Promise<void> => {
+    for (const node of [...controls, ...nodes.filter((each) => !isControlPlane(each))])
+      await progress.phase(`kubelet on ${node.name} (${version})`, async (onLine) => {
+        const args = ['node', 'phase', 'kubelet-config', version, ...(await sharedDiskFlags(node))];
+        await mustExec(node, ['kubeadm', 'upgrade', ...args], { fix, onLine });
+        // These nodes may have a newer release than their kubelet, which kubeadm restarts only for new settings.
+        if (driverTraits[driver.name].isSelfContained)
+          await mustExec(node, ['systemctl', 'restart', 'kubelet'], { fix, onLine });
+      });
+  };
+  const steps = [changeControlPlane, changeKubelets];
+  for (const step of isAtLeast(to, from) ? steps : steps.toReversed()) await step();
+}
+
+/** Restarts the process of each node. The API server is unavailable meanwhile, and pods are briefly not Ready. */
+async function restartQuickNodes(
+  options: QuickOptions,
+  nodes: readonly ClusterNode[],
+  { from, to }: VersionChange,
+): Promise<void> {
+  const { driver, progress } = options;
+  await driver.setQuickFlags(withQuickVersion(driver.quick ?? [], to));
+  for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
+    await progress.phase(`${node.name} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
+  await bringUpQuick({ ...options, hasImages: true });
+}
+
+async function changeQuickVersion(
+  options: QuickOptions,
+  nodes: readonly ClusterNode[],
+  { from, to }: VersionChange,
+): Promise<void> {
+  try {
+    await restartQuickNodes(options, nodes, { from, to });
+  } catch (err) {
+    // The process refuses to start if an object that blocks the downgrade was created after the check.
+    if (!isAtLeast(to, from) && !(err instanceof WorkloadsNotReadyError))
+      await restartQuickNodes(options, nodes, { from: to, to: from });
+    throw err;
+  }
+}
+
+/** Checks the change, calls `onBegin`, and returns when every kubelet reports the new version. */
+export async function changeVersion(
+  options: BringUpOptions,
+  nodes: readonly ClusterNode[],
+  change: VersionChange,
+  onBegin: () => Promise<void>,
+): Promise<void> {
+  const { clock, progress } = options;
+  const client = connectAdmin(options);
+  try {
+    await checkVersionChange(options, change.to, client);
+    await onBegin();
+    await (isQuick(options)
+      ? changeQuickVersion(options, nodes, change)
+      : changeKubeadmVersion(options, nodes, change));
+    const wait = {
+      poll: createApiPoller(client, clock),
+      clock,
+      boots: new Map(),
+      needsReady: installsPodNetwork(options),
+    };
+    await progress.phase('nodes ready', (detail) =>
+      waitForNodes(nodes, { ...wait, detail, kubeletVersion: gitVersionOf(change.to) }),
+    );
+  } finally {
+    client.close();
+  }
+}
