@@ -4,6 +4,9 @@
 # Prepares a VM before the packages are installed.
 set -euo pipefail
 
+# On the first boot of a cloud image, SSH starts before cloud-init has configured apt. Warnings make it exit with 2.
+if command -v cloud-init >/dev/null; then cloud-init status --wait >/dev/null || true; fi
+
 # Pods do not use swap.
 swapoff -a
 sed -i -r 's/^([^#].*\sswap\s.*)/#\1/' /etc/fstab

@@ -6,7 +6,7 @@ set -euo pipefail
 export DEBIAN_FRONTEND=noninteractive
 here=$(dirname "$(readlink -f "$0")") build=$(dirname "$(readlink -f "$0")")/coxswain-build
 apt-get -q update
-apt-get -q install -y --no-install-recommends npm jq zstd unzip libjemalloc2 iptables nftables \
+apt-get -q -o DPkg::Lock::Timeout=600 install -y --no-install-recommends npm jq zstd unzip libjemalloc2 iptables nftables \
   conntrack ipset ipvsadm iproute2 ca-certificates debian-archive-keyring haproxy containerd
 # Only the executable is needed.
 systemctl disable --now --quiet haproxy.service || true

@@ -51,6 +51,9 @@ module HostCheck
 
   def kvm_problems(facts, emulation)
     return [] if facts.kvm || emulation
+    if facts.system != 'linux'
+      return [Problem.new('libvirt needs Linux with KVM', 'install VirtualBox, and run: vagrant up --provider=virtualbox')]
+    end
 
     [Problem.new('this host has no KVM (/dev/kvm does not exist), without which libvirt hangs',
                  "enable virtualization (VT-x, AMD-V) in the firmware, then: sudo modprobe kvm_intel or kvm_amd\n" \
@@ -70,7 +73,7 @@ module HostCheck
       found << Problem.new("VirtualBox #{facts.virtualbox} does not run on Apple Silicon", 'install VirtualBox 7.1 or newer')
     end
     if facts.arm && facts.vagrant < Gem::Version.new('2.4')
-      found << Problem.new("Vagrant #{facts.vagrant} fetches boxes for Intel CPUs only", 'install Vagrant 2.4 or newer')
+      found << Problem.new("Vagrant #{facts.vagrant} does not support VirtualBox on Apple Silicon", 'install Vagrant 2.4 or newer')
     end
     found
   end
@@ -96,9 +99,14 @@ module HostCheck
     version = `VBoxManage --version 2>#{File::NULL}`[/^\d+\.\d+\.\d+/] if Vagrant::Util::Which.which('VBoxManage')
     system = Vagrant::Util::Platform
     Facts.new(system: system.windows? ? 'windows' : system.darwin? ? 'darwin' : 'linux',
-              arm: Etc.uname[:machine].match?(/arm64|aarch64/i), virtualbox: version && Gem::Version.new(version),
+              arm: arm?, virtualbox: version && Gem::Version.new(version),
               vbox_ranges: vbox_ranges, kvm: File.exist?('/dev/kvm'), cpu_virtualization: cpu_virtualization,
               free_mb: free_mb, networks: networks, vagrant: Gem::Version.new(Vagrant::VERSION))
+  end
+
+  # Under Rosetta, uname reports x86_64, but the kernel's version still names the CPU.
+  def arm?(uname = Etc.uname)
+    uname[:machine].match?(/arm64|aarch64/i) || uname[:version].include?('RELEASE_ARM64')
   end
 
   def vbox_ranges
@@ -129,6 +137,10 @@ module HostCheck
 
   # Aborts "vagrant up" with the causes and fixes, and without a stack trace.
   class Failure < Vagrant::Errors::VagrantError
+    def self.of(cause, fix)
+      new([Problem.new(cause, fix)])
+    end
+
     def initialize(problems)
       @problems = problems
       super()

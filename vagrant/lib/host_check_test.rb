@@ -51,7 +51,16 @@ class HostCheckTest < Minitest::Test
 
   def test_apple_silicon_needs_newer_versions
     old = causes('virtualbox', system: 'darwin', arm: true, vagrant: Gem::Version.new('2.3.4'))
-    assert_equal ['VirtualBox 7.0.14 does not run on Apple Silicon', 'Vagrant 2.3.4 fetches boxes for Intel CPUs only'], old
+    assert_equal ['VirtualBox 7.0.14 does not run on Apple Silicon', 'Vagrant 2.3.4 does not support VirtualBox on Apple Silicon'], old
+  end
+
+  def test_apple_silicon_is_detected_under_rosetta
+    assert HostCheck.arm?(machine: 'x86_64', version: 'Darwin Kernel Version 24.1.0: root:xnu-11215/RELEASE_ARM64_T6000')
+    refute HostCheck.arm?(machine: 'x86_64', version: 'Darwin Kernel Version 24.1.0: root:xnu-11215/RELEASE_X86_64')
+  end
+
+  def test_libvirt_on_macos_is_sent_to_virtualbox
+    assert_equal ['libvirt needs Linux with KVM'], causes('libvirt', system: 'darwin', kvm: false)
   end
 
   def test_the_failure_names_each_cause_with_its_fix

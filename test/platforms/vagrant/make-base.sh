@@ -1,8 +1,9 @@
 #!/bin/bash
 # Usage: make-base.sh DIR
 #
-# Creates a Debian 13 root filesystem with what every Vagrant box has (SSH, the user vagrant, a kernel, GRUB) and the
-# dependencies of Coxswain's package. It is kept, so that a new package does not repeat this minute of work.
+# Creates a Debian 13 root filesystem like that of the official cloud image: a kernel, GRUB, SSH, cloud-init and netplan,
+# but no user and no network configuration. It also has the dependencies of Coxswain's package. It is kept, so that a
+# new package does not repeat this work.
 set -euo pipefail
 mkdir -p "$1"; root=$(readlink -f "$1")/root inputs=$(sha256sum <"$0")
 [ "$(cat "$root.inputs" 2>/dev/null)" != "$inputs" ] || exit 0
@@ -13,28 +14,22 @@ in_root() { chroot "$root" env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin DEBIAN_FRON
 # shellcheck disable=SC2016 # apt's own variable
 mirror=$(apt-get indextargets --format '$(REPO_URI)' 'Origin: Debian' | grep -v security | sort | uniq -c | sort -rn | awk 'NR == 1 {print $2}')
 rm -rf --one-file-system "$root" "$root.inputs"; mkdir -p "$root"
-debootstrap --variant=minbase --include=systemd,systemd-sysv,udev,dbus,openssh-server,sudo,iproute2,ifupdown,isc-dhcp-client,rsync,kmod,procps,ca-certificates,curl trixie "$root" "$mirror"
+debootstrap --variant=minbase --include=systemd,systemd-sysv,udev,dbus,openssh-server,sudo,iproute2,kmod,procps,ca-certificates,curl trixie "$root" "$mirror"
 printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"; chmod 755 "$root/usr/sbin/policy-rc.d"
 mount -t proc proc "$root/proc"; mount -t sysfs sys "$root/sys"; mount --rbind /dev "$root/dev"
 cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 echo "deb $mirror trixie main" >"$root/etc/apt/sources.list"
 in_root apt-get -q update
 in_root apt-get -q install -y --no-install-recommends initramfs-tools linux-image-cloud-amd64 grub-pc-bin grub-common busybox zstd \
+  cloud-init cloud-guest-utils e2fsprogs fdisk netplan.io \
   containerd runc containernetworking-plugins iptables conntrack etcd-client
 in_root apt-get -q clean
 
-in_root useradd -m -s /bin/bash vagrant
-install -d -m 700 "$root/home/vagrant/.ssh"
-cp "$(find / -xdev -path '*/vagrant-*/keys/vagrant.pub' -print -quit 2>/dev/null)" "$root/home/vagrant/.ssh/authorized_keys"
-chmod 600 "$root/home/vagrant/.ssh/authorized_keys"; in_root chown -R vagrant:vagrant /home/vagrant
-install -m 440 /dev/stdin "$root/etc/sudoers.d/vagrant" <<<'vagrant ALL=(ALL) NOPASSWD:ALL'
-echo 'UseDNS no' >"$root/etc/ssh/sshd_config.d/vagrant.conf"
+rm "$root"/etc/ssh/ssh_host_*
 echo debian13 >"$root/etc/hostname"; printf '127.0.0.1 localhost\n127.0.1.1 debian13\n' >"$root/etc/hosts"
-printf 'auto lo\niface lo inet loopback\nsource /etc/network/interfaces.d/*\n' >"$root/etc/network/interfaces"
-printf 'allow-hotplug eth0\niface eth0 inet dhcp\n' >"$root/etc/network/interfaces.d/eth0"
 printf 'LABEL=VMROOT / ext4 noatime,errors=remount-ro 0 1\n' >"$root/etc/fstab"
 in_root systemctl mask apt-daily.timer apt-daily-upgrade.timer man-db.timer e2scrub_all.timer fstrim.timer
-in_root systemctl enable ssh.service serial-getty@ttyS0.service
+in_root systemctl enable ssh.service systemd-networkd.service serial-getty@ttyS0.service
 : >"$root/etc/resolv.conf"; : >"$root/etc/machine-id"
 printf 'virtio_pci\nvirtio_blk\nvirtio_net\nvirtio_scsi\nvirtio_rng\n' >>"$root/etc/initramfs-tools/modules"
 sed -i 's/^MODULES=.*/MODULES=list/; s/^COMPRESS=.*/COMPRESS=zstd/' "$root/etc/initramfs-tools/initramfs.conf"
@@ -46,7 +41,7 @@ mkdir -p "$root/boot/grub"
 cat >"$root/boot/grub/grub.cfg" <<END
 set timeout=0
 search --no-floppy --label VMROOT --set=root
-linux /boot/vmlinuz-$kernel root=LABEL=VMROOT ro console=ttyS0 net.ifnames=0 mitigations=off quiet
+linux /boot/vmlinuz-$kernel root=LABEL=VMROOT ro console=ttyS0 mitigations=off quiet
 initrd /boot/initrd.img-$kernel
 boot
 END

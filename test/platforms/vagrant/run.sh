@@ -3,11 +3,11 @@
 # hour. Everything runs without an external network, and is removed afterwards.
 #
 # WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_LAB is a directory with a short
-# path, which caches the box.
+# path, which caches the image.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
 here=$PWD/test/platforms/vagrant work=${VAGRANT_LAB:-/tmp/coxswain-vagrant} workers=${WORKERS:-2} passed=0 failed=0
-export EMULATION=1 BOX=coxswain/debian13 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
+export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
 export KUBECONFIG=$work/state/kubeconfig
 # The VMs start one at a time, because they share the CPUs that emulate them.
 export VAGRANT_NO_PARALLEL=1
@@ -36,14 +36,16 @@ finish() {
 # Waits until the command succeeds, for half an hour.
 eventually() { local end=$((SECONDS + 1800)); until "$@"; do [ $SECONDS -lt $end ] || return 1; sleep 3; done; }
 
-box() { "$here/make-box.sh" "$work" dist/package/coxswain_*_amd64.deb; }
+image() { "$here/make-image.sh" "$work" dist/package/coxswain_*_amd64.deb; }
 start_libvirt() {
   "$here/fetch-qemu.sh" "$work/lab/qemu"
   "$here/libvirt.sh" start "$work/lab"
-  [ "$(cat "$work/lab/box" 2>/dev/null)" = "$(cat "$work/debian13.inputs")" ] && return
-  # Removes the VMs of the previous box, and libvirt's copy of it.
-  in_libvirt vagrant destroy --force; rm -f "$work"/lab/lib/images/*_box.img; in_libvirt virsh pool-refresh default || true
-  in_libvirt vagrant box add --force --name "$BOX" "$work/debian13.box"; cp "$work/debian13.inputs" "$work/lab/box"
+  # The server ends with libvirt's namespaces.
+  in_libvirt setsid --fork python3 -m http.server --bind 127.0.0.1 --directory "$work/mirror" 8099 &>/dev/null
+  # Removes what an earlier run has kept, so that "vagrant up" creates the box.
+  in_libvirt vagrant destroy --force
+  rm -rf "$work"/lab/lib/images/*_box_image_* "$work/lab/home/.vagrant.d/boxes"
+  in_libvirt virsh pool-refresh default || true
 }
 up() { in_libvirt node dist/coxswain.cjs cluster up --driver=vagrant --workers="$workers" --state-dir="$work/state"; }
 fails_without_kvm() { ! EMULATION='' in_libvirt vagrant up >"$work/refusal" 2>&1 && grep -q '^failed: this host has no KVM' "$work/refusal"; }
@@ -52,6 +54,7 @@ nodes_have_their_addresses() {
   for ((i = 1; i <= workers; i++)); do expected+="w$i-k8s=192.168.1.$((100 + i)) "; done
   [ "$(kubectl get nodes -o 'jsonpath={range .items[*]}{.metadata.name}={.status.addresses[?(@.type=="InternalIP")].address} {end}')" = "$expected" ]
 }
+disk_has_grown() { on m-k8s 'df -BG --output=size /' | grep -x ' *20G'; }
 kubelet_is_a_service() { on m-k8s 'systemctl status kubelet | grep "active (running)" && sudo journalctl -u kubelet | grep -m1 "kubelet\["'; }
 crictl_lists_the_control_plane() { # also checks etcdctl, which the backup lessons need
   on m-k8s 'sudo crictl ps --name "^(etcd|kube-apiserver)$" -q' | wc -l | grep -x 2
@@ -90,11 +93,12 @@ start_again() { in_libvirt vagrant up w1-k8s && eventually is_ready w1-k8s True 
 
 trap finish EXIT
 step 'package' make package
-step 'box of Debian 13 with the package' box
+step 'cloud image of Debian 13 with the package' image
 step 'libvirt in a network of its own' start_libvirt
 step 'a host without KVM is rejected with a fix' fails_without_kvm
 step "m-k8s and $workers workers, every node Ready (cluster up)" up
 step 'each node has its address of the host-only network' nodes_have_their_addresses
+step 'the file system fills the 20 GB disk' disk_has_grown
 step 'systemctl status kubelet, journalctl -u kubelet' kubelet_is_a_service
 step 'crictl ps, etcdctl member list' crictl_lists_the_control_plane
 step "a pod's limits are in the kernel's cgroup v2" pod_limits_are_in_the_kernel
