@@ -1,4 +1,4 @@
-import { checkAccepted, type AcceptedFlags } from '../pkg/base/accepted-flags.ts';
+import { checkAccepted, type AcceptedFlags } from '../pkg/base/flags/accepted-flags.ts';
 import { parseOptions, type OptionRow } from '../pkg/base/options.ts';
 import { optionRows as cloudOptions } from './cloud-controller-manager/options.ts';
 import { acceptedFlags as acceptedByEtcd } from './etcd/accepted-options.ts';

@@ -6,7 +6,7 @@
  * 1. Protocols, algorithms and API rules
  * 2. Clients and storage
  * 3. Kubernetes components and add-ons
- * 4. The embedded control plane
+ * 4. The simulator, the embedded control plane and the playground
  * 5. Clusters with containers, and front ends
  * 6. Commands, build scripts and tests
  */
@@ -54,7 +54,7 @@ const apiserver: Readonly<Record<string, PackageRule>> = {
   ),
   'pkg/apiserver/streams': apiserverPart('endpoints objects responses resources contracts files', 'pkg/transport/spdy'),
   'pkg/apiserver/flow-control': apiserverPart('routes contracts storage'),
-  'pkg/apiserver/routes': apiserverPart('custom responses resources contracts storage'),
+  'pkg/apiserver/routes': apiserverPart('custom responses resources contracts storage', 'pkg/etcd/status'),
   'pkg/apiserver/bootstrap': apiserverPart('authorization objects contracts storage'),
   'pkg/apiserver/custom': apiserverPart('webhook objects resources contracts storage'),
   'pkg/apiserver/services': apiserverPart('objects contracts storage'),
@@ -219,7 +219,7 @@ const optionalEtcdPart = (optional: string, ...others: readonly string[]): Packa
   uses: [...etcdImports, 'pkg/etcd', ...others],
 });
 
-const diagnosisImports = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/recording/history'];
+const diagnosisImports = ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/client', 'pkg/history'];
 const modelImports = [...diagnosisImports, 'pkg/diagnosis'];
 
 const dashboard: Readonly<Record<string, PackageRule>> = {
@@ -230,7 +230,7 @@ const dashboard: Readonly<Record<string, PackageRule>> = {
   'pkg/dashboard/lessons': { layer: 5, pure: true, uses: [...modelImports, 'pkg/dashboard/model'] },
   'pkg/dashboard/routing': { layer: 5, uses: [...modelImports, 'pkg/proxy', 'pkg/addons/dns', 'pkg/dashboard/model'] },
   'pkg/dashboard/source': { layer: 5, uses: ['*', 'pkg/dashboard/model'] },
-  'pkg/dashboard/model': { layer: 5, pure: true, uses: modelImports },
+  'pkg/dashboard/model': { layer: 5, pure: true, uses: [...modelImports, 'pkg/etcd/status'] },
   'pkg/dashboard/server': { layer: 5, uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/pki', 'pkg/dashboard/model'] },
 };
 
@@ -241,6 +241,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   'pkg/transport/http2': { layer: 1, uses: ['pkg/base'] },
   'pkg/transport/grpc': { layer: 1, uses: ['pkg/base', 'pkg/transport/http2'] },
   'pkg/transport/spdy': { layer: 1, uses: ['pkg/base'] },
+  'pkg/etcd/status': { layer: 1, pure: true, uses: [] },
   'pkg/etcd/raft': { layer: 1, pure: true, uses: ['pkg/base'] },
   'pkg/cel': { layer: 1, pure: true, uses: ['pkg/base'] },
   'pkg/cel/extensions': {
@@ -286,20 +287,24 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
       'pkg/etcd/mvcc',
       'pkg/etcd/lease',
       'pkg/etcd/bbolt',
+      'pkg/etcd/status',
       'pkg/pki',
     ],
   },
   'pkg/etcd/ctl': { layer: 3, uses: ['pkg/base'] },
   'pkg/etcd/utl': { layer: 3, uses: ['pkg/base', 'pkg/etcd', 'pkg/etcd/ctl', 'pkg/etcd/mvcc'] },
-  'pkg/etcd/client': { layer: 2, uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
+  'pkg/etcd/client': {
+    layer: 2,
+    uses: ['pkg/pki', 'pkg/base', 'pkg/generated', 'pkg/transport/grpc', 'pkg/etcd/status'],
+  },
   'pkg/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/transport/http2', 'pkg/pki'] },
   'pkg/cri/client': { layer: 2, uses: ['pkg/base', 'pkg/generated', 'pkg/transport/grpc'] },
-  'pkg/recording/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
+  'pkg/history': { layer: 2, pure: true, uses: ['pkg/base', 'pkg/client'] },
   'pkg/diagnosis/client': { layer: 2, uses: [...diagnosisImports, 'pkg/diagnosis'] },
   'pkg/diagnosis': { layer: 2, pure: true, uses: diagnosisImports },
   'pkg/recording': {
     layer: 2,
-    uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/recording/history', 'pkg/diagnosis/client'],
+    uses: ['pkg/base', 'pkg/api', 'pkg/client', 'pkg/history', 'pkg/diagnosis/client'],
   },
   'pkg/iptables': { layer: 2, uses: ['pkg/base'] },
   'pkg/pki': { layer: 2, uses: ['pkg/base', 'pkg/api'] },
@@ -333,7 +338,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
     uses: ['pkg/base', 'pkg/generated', 'pkg/api', 'pkg/cri/client', ...Object.keys(kubelet)],
   },
   // crictl is a client tool. It reuses the log reader and the streaming client of the components.
-  'pkg/cri/ctl': {
+  'pkg/crictl': {
     layer: 5,
     uses: [
       'pkg/base',
@@ -380,7 +385,7 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
   },
   ...kubeadm,
   'pkg/kubeadm': { layer: 3, uses: ['*', ...Object.keys(kubeadm)] },
-  'pkg/embedded/simulator': {
+  'pkg/simulator': {
     layer: 4,
     uses: [
       'pkg/base',
@@ -397,10 +402,10 @@ export const packageRules: Readonly<Record<string, PackageRule>> = {
     ],
   },
   'pkg/embedded/saved-file': { layer: 2, uses: ['pkg/base'] },
-  'pkg/embedded': { layer: 4, uses: ['*', 'pkg/embedded/simulator'] },
-  'pkg/embedded/terminal': { layer: 4, uses: ['*', 'pkg/embedded/simulator'] },
-  'pkg/embedded/browser/shims': { layer: 1, uses: ['pkg/base'] },
-  'pkg/embedded/browser': { layer: 4, uses: ['*', 'pkg/embedded', 'pkg/embedded/simulator'] },
+  'pkg/embedded': { layer: 4, uses: ['*', 'pkg/simulator'] },
+  'pkg/playground/terminal': { layer: 4, uses: ['*', 'pkg/simulator'] },
+  'pkg/playground/browser/shims': { layer: 1, uses: ['pkg/base'] },
+  'pkg/playground/browser': { layer: 4, uses: ['*', 'pkg/embedded', 'pkg/simulator'] },
   ...cluster,
   'pkg/cluster': { layer: 5, uses: ['*', ...Object.keys(cluster)] },
   'pkg/what-if': { layer: 5, uses: ['*'] },

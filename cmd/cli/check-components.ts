@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { checkPluginNames } from '../../pkg/apiserver/admission/admission.ts';
-import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import { acceptedRows, checkAccepted, type AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import type { ClusterSpec } from '../../pkg/cluster/settings/cluster-spec.ts';

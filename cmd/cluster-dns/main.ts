@@ -4,7 +4,7 @@ import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
-import { createRegistry } from '../../pkg/base/metrics.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { ClusterSources } from '../../pkg/addons/dns/cluster/cluster-sources.ts';

@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { coxswain, killProcesses, startProcess, stopProcess } from './test-process.ts';
+import { coxswain, killProcesses, startProcess, stopProcess } from '../../test/support/control-plane/test-process.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-program-'));
 beforeAll(() => void coxswain(), 120_000);

@@ -8,7 +8,7 @@ import type { Logger } from '../../pkg/base/log.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { setVariable } from '../../pkg/base/set-variable.ts';
+import { setVariable } from '../../pkg/base/shell/set-variable.ts';
 import { aborted } from '../../pkg/base/signals.ts';
 import { UnknownController } from '../../pkg/controller/registry.ts';
 import type { ControlPlaneOptions, Snapshot } from '../../pkg/embedded/control-plane.ts';

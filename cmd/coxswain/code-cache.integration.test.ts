@@ -81,7 +81,7 @@ test('shrinking the heap drops the cached functions that never ran, and they can
   run(`${loadEagerly} program.writeCache();`);
   const output = run(`${load}
 import { getHeapCodeStatistics } from 'node:v8';
-import { shrinkHeap } from '../../pkg/base/heap.ts';
+import { shrinkHeap } from '../../pkg/base/memory/heap.ts';
 program.run();
 const bytes = () => getHeapCodeStatistics().bytecode_and_metadata_size;
 const [before, alive] = [bytes(), setInterval(() => undefined, 10)];

@@ -3,7 +3,7 @@ import { compileBundle } from './code-cache.ts';
 
 /**
  * These run much more code at startup than `--help` does, so their caches hold all functions. Reading those costs less
- * than compiling the ones that are called, and `shrinkHeap` in pkg/base/heap.ts drops the others later.
+ * than compiling the ones that are called, and `shrinkHeap` in pkg/base/memory/heap.ts drops the others later.
  */
 const eagerPrograms = new Set([
   ...['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubeadm', 'kubelet', 'kube-proxy'],

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pkg/pki/certificates.ts';
-import { coxswain } from '../control-plane/test-process.ts';
+import { coxswain } from '../../test/support/control-plane/test-process.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'envtest-'));
 const assets = path.join(directory, 'assets');

@@ -1,4 +1,4 @@
-import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 
 const inMemory = 'data is kept in memory, so there is no database file while the member runs';
 const noDiscovery = 'list the members in --initial-cluster instead';

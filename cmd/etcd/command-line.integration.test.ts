@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { checkAccepted } from '../../pkg/base/accepted-flags.ts';
+import { checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
 import { parseOptions } from '../../pkg/base/options.ts';
 import { memberConfig, type MemberConfig } from '../../pkg/etcd/config.ts';
 import { grpcTarget, urlAddress } from '../../pkg/etcd/url-address.ts';

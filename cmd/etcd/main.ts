@@ -1,4 +1,4 @@
-import { checkAccepted } from '../../pkg/base/accepted-flags.ts';
+import { checkAccepted } from '../../pkg/base/flags/accepted-flags.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { createLogger, type LogLevel } from '../../pkg/base/create-logger.ts';

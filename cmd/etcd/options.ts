@@ -1,5 +1,5 @@
 import type { OptionRow } from '../../pkg/base/options.ts';
-import { acceptedRows } from '../../pkg/base/accepted-flags.ts';
+import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { clientOptions } from './client-options.ts';
 import { clusterOptions } from './cluster-options.ts';

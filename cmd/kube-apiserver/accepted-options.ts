@@ -1,5 +1,5 @@
-import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
-import { loggingFlags } from '../../pkg/base/logging-flags.ts';
+import type { AcceptedFlag, AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
+import { loggingFlags } from '../../pkg/base/flags/logging-flags.ts';
 
 const oneVersion = 'only the APIs of the emulated version are served';
 const ownWatch = 'the etcd connection is monitored with keepalive pings';

@@ -1,4 +1,4 @@
-import { acceptedRows } from '../../pkg/base/accepted-flags.ts';
+import { acceptedRows } from '../../pkg/base/flags/accepted-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { acceptedFlags } from './accepted-options.ts';
 import { securityRows } from './security-options.ts';

@@ -6,7 +6,7 @@ import { OptionError, type Options } from '../../pkg/base/options.ts';
 import type { AuditConfig } from '../../pkg/apiserver/audit/audit.ts';
 import type { AuditMode } from '../../pkg/apiserver/audit/batch.ts';
 import type { ApiServerConfig, ServingConfig } from '../../pkg/apiserver/config.ts';
-import { tlsLimits } from '../../pkg/base/tls-limits.ts';
+import { tlsLimits } from '../../pkg/base/crypto/tls-limits.ts';
 
 type Present<T> = { [K in keyof T]?: NonNullable<T[K]> };
 

@@ -2,7 +2,7 @@ import { DelegatedAccess } from '../../pkg/apiserver/delegated/delegated-access.
 import { pathMatcher } from '../../pkg/apiserver/delegated/path-matcher.ts';
 import { errorMessage } from '../../pkg/base/errors.ts';
 import { OptionError, type OptionRow, type Options } from '../../pkg/base/options.ts';
-import { readTextFile } from '../../pkg/base/text-file.ts';
+import { readTextFile } from '../../pkg/base/files/text-file.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';
 import { inClusterConfig, KubeconfigError, loadKubeconfig, type ClientConfig } from '../../pkg/client/kubeconfig.ts';

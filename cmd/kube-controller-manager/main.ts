@@ -1,6 +1,6 @@
 import { featureMetrics } from '../../pkg/api/features/feature-metrics.ts';
 import { loadMetricsFormat } from '../../pkg/api/features/metrics-format.ts';
-import { createRegistry } from '../../pkg/base/metrics.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { defaultGitVersion, gitVersionOf } from '../../pkg/base/kubernetes-version.ts';
 import { featureSettings } from '../kube-apiserver/feature-options.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';

@@ -1,9 +1,9 @@
 import { hostname } from 'node:os';
-import { HealthServer, type HealthServerOptions } from '../../pkg/base/health-server.ts';
+import { HealthServer, type HealthServerOptions } from '../../pkg/base/http/health-server.ts';
 import type { Runnable } from '../../pkg/base/lifecycle.ts';
-import { createRegistry } from '../../pkg/base/metrics.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { OptionError, type Options } from '../../pkg/base/options.ts';
-import type { Registry } from '../../pkg/base/registry.ts';
+import type { Registry } from '../../pkg/base/metrics/registry.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import type { ApiClient, ClientDependencies } from '../../pkg/client/api-client.ts';
 import { runLeaderElection } from '../../pkg/client/leader-election.ts';

@@ -1,7 +1,7 @@
-import type { AcceptedFlags } from '../../pkg/base/accepted-flags.ts';
+import type { AcceptedFlags } from '../../pkg/base/flags/accepted-flags.ts';
 import type { JsonObject, JsonValue } from '../../pkg/base/json.ts';
 import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
-import { loggingFlags } from '../../pkg/base/logging-flags.ts';
+import { loggingFlags } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow, Options } from '../../pkg/base/options.ts';
 
 /** Upstream's flags that override a field of the configuration file: flag, type, path of the field, description. */

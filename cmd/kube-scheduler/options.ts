@@ -1,5 +1,5 @@
 import { featureRows } from '../kube-apiserver/feature-options.ts';
-import { loggingRows } from '../../pkg/base/logging-flags.ts';
+import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { OptionRow } from '../../pkg/base/options.ts';
 import { accessRows } from '../kube-controller-manager/access.ts';
 

@@ -1,5 +1,5 @@
 import { defaultGitVersion, defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
-import { loggingRows } from '../../pkg/base/logging-flags.ts';
+import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import type { CommandOptions } from '../../pkg/base/options.ts';
 
 /**

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { SystemClock } from '../../pkg/base/clock.ts';
-import { HealthServer } from '../../pkg/base/health-server.ts';
+import { HealthServer } from '../../pkg/base/http/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
-import { createRegistry } from '../../pkg/base/metrics.ts';
-import { loggingRows } from '../../pkg/base/logging-flags.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
+import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
 import { OptionError, parseOptions, type OptionRow, type Options } from '../../pkg/base/options.ts';
 import { createSelfSigned } from '../../pkg/pki/certificates.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';

@@ -1,10 +1,10 @@
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
-import { HealthServer } from '../../pkg/base/health-server.ts';
+import { HealthServer } from '../../pkg/base/http/health-server.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { createLogger } from '../../pkg/base/create-logger.ts';
-import { createRegistry } from '../../pkg/base/metrics.ts';
+import { createRegistry } from '../../pkg/base/metrics/metrics.ts';
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';
 import { connectClient } from '../../pkg/client/connect-client.ts';

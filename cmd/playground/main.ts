@@ -6,7 +6,7 @@ import { errorCode, errorMessage } from '../../pkg/base/errors.ts';
 import { runServices } from '../../pkg/base/lifecycle.ts';
 import { runMain } from '../../pkg/base/main.ts';
 import { OptionError, parseOptions, type OptionRow } from '../../pkg/base/options.ts';
-import { findSite, SiteServer, siteRoot } from '../../pkg/embedded/browser/site-server.ts';
+import { findSite, SiteServer, siteRoot } from '../../pkg/playground/browser/site-server.ts';
 
 /** Browser storage is per origin, port included. A fixed default port restores the cluster of the last visit. */
 const usualPort = 8136;

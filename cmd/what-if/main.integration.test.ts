@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SmallCluster } from '../../pkg/what-if/testing/small-cluster.ts';
 import { blockOf } from '../../test/docs/code-blocks.ts';
-import { coxswain } from '../control-plane/test-process.ts';
+import { coxswain } from '../../test/support/control-plane/test-process.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'what-if-'));
 let cluster: SmallCluster;

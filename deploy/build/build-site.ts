@@ -13,8 +13,8 @@ const compressed = (names: Iterable<string>): string => {
 };
 
 async function buildSite(): Promise<void> {
-  const { buildPage } = await import('./build-page.mjs');
-  await buildPage();
+  const { buildDashboard } = await import('./build-dashboard.mjs');
+  await buildDashboard();
   rmSync(site, { recursive: true, force: true });
   await writeSite(site);
   const names = readdirSync(site);

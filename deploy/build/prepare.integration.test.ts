@@ -14,8 +14,8 @@ function prepare(installed: readonly string[], environment: (checkout: string) =
     writeFileSync(inCheckout('npm.cjs'), "console.log('npm', ...process.argv.slice(2, 6))");
     writeFileSync(inCheckout('deploy/build/build.mjs'), "console.log('build')");
     writeFileSync(
-      inCheckout('deploy/build/build-programs.mjs'),
-      "export const buildPrograms = () => console.log('programs')",
+      inCheckout('deploy/build/build-commands.mjs'),
+      "export const buildCommands = () => console.log('programs')",
     );
     writeFileSync(inCheckout('deploy/package/pack-programs.mjs'), "console.log('pack')");
     const env = { npm_execpath: inCheckout('npm.cjs'), ...environment(checkout) };

@@ -7,7 +7,7 @@ const hasCompiler = existsSync('node_modules/@typescript/native');
 
 if (!hasCompiler && command !== 'pack' && INIT_CWD === process.cwd() && existsSync('node_modules/esbuild')) {
   // "npm ci --omit=dev" in this checkout.
-  await (await import('./build-programs.mjs')).buildPrograms();
+  await (await import('./build-commands.mjs')).buildCommands();
 } else {
   // npm installs no dependencies into a directory that another project installs. Under "npm install -g", the npm that
   // is started here would inherit the global setting.

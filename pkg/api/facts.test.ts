@@ -6,7 +6,7 @@ import type { JsonObject, JsonValue } from '../base/json.ts';
 import { kinds } from '../generated/schema.ts';
 import type { ServiceSpec } from '../generated/types/core-v1.ts';
 import type { FieldError } from './behavior.ts';
-import { keyPairErrors } from '../base/key-pair.ts';
+import { keyPairErrors } from '../base/crypto/key-pair.ts';
 import { behaviorsWith } from './kinds/behaviors.ts';
 import { keepAllocatedValues, needsHealthPort } from './kinds/core/service-update.ts';
 import { canonicalObject, decodeTyped } from './decode/decode.ts';

@@ -8,8 +8,8 @@
  * A value that needs more than nine decimals is rounded away from zero. As upstream does, one with a binary suffix is
  * capped at 2^63 - 1.
  */
-import { BoundedCache } from '../base/bounded-cache.ts';
-import { copyString } from '../base/copy-string.ts';
+import { BoundedCache } from '../base/collections/bounded-cache.ts';
+import { copyString } from '../base/memory/copy-string.ts';
 import { spend } from '../base/work.ts';
 
 export type QuantityFormat = 'DecimalSI' | 'BinarySI' | 'DecimalExponent';

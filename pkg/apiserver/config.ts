@@ -3,7 +3,7 @@ import type { Features } from '../api/features/features.ts';
 import type { AuditConfig } from './audit/audit.ts';
 import type { AuthenticationConfig } from './authentication/authentication.ts';
 import type { AuthorizationConfig } from './authorization/authorization.ts';
-import type { TlsLimits } from '../base/tls-limits.ts';
+import type { TlsLimits } from '../base/crypto/tls-limits.ts';
 import type { PublicHandler } from './request/public-handler.ts';
 import type { StorageMediaType } from './storage/value-codec.ts';
 

@@ -1,6 +1,6 @@
 import type { Storage } from './storage/storage.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import type { Registry } from '../base/registry.ts';
+import type { Registry } from '../base/metrics/registry.ts';
 import type { Auditor } from './audit/audit.ts';
 import type { ServerDeps } from './contracts/server-deps.ts';
 import type { ApiServerConfig } from './config.ts';

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, test } from '@jest/globals';
 import { compareBytes, prefixEnd } from './bytes.ts';
-import { Channel } from './channel.ts';
+import { Channel } from './collections/channel.ts';
 import { SystemClock, VirtualClock, afterIoTimeout, atTime, sleep } from './clock.ts';
 import { runServices } from './lifecycle.ts';
 import { OptionError, type OptionRow, type Options, parseOptions } from './options.ts';

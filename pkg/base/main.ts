@@ -1,5 +1,5 @@
 import { setMaxListeners } from 'node:events';
-import { collectAfterStart } from './heap.ts';
+import { collectAfterStart } from './memory/heap.ts';
 import type { Logger } from './log.ts';
 import { OptionError } from './option-error.ts';
 

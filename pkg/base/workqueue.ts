@@ -1,6 +1,6 @@
 import { backoffMs, type BackoffOptions } from './backoff.ts';
 import type { Clock, Timer } from './clock.ts';
-import { Counter, Histogram, exponentialBounds, published } from './instruments.ts';
+import { Counter, Histogram, exponentialBounds, published } from './metrics/instruments.ts';
 import type { Logger } from './log.ts';
 import { errorMessage } from './errors.ts';
 

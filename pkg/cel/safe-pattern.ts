@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js';
-import { BoundedCache } from '../base/bounded-cache.ts';
+import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { spend } from '../base/work.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { sha256 } from '../base/digest.ts';
-import { BoundedCache } from '../base/bounded-cache.ts';
+import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import type { Clock } from '../base/clock.ts';
 import type { ResourceAttributes } from '../generated/types/authorization-v1.ts';
 import type { ApiClient } from './api-client.ts';

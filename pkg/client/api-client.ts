@@ -1,13 +1,13 @@
 import { readJson } from '../api/decode/json-text.ts';
 import { afterIoTimeout, type Clock, sleep } from '../base/clock.ts';
-import { Counter, Histogram, published } from '../base/instruments.ts';
+import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
 import type { JsonObject, JsonValue } from '../base/json.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
 import { Cancellation, linkSignal } from '../base/signals.ts';
-import type { StepRecorder } from '../base/step.ts';
-import { workListener } from '../base/work-listener.ts';
+import type { StepRecorder } from '../base/tracing/step.ts';
+import { workListener } from '../base/tracing/work-listener.ts';
 import type { DeleteOptions, ListMeta } from '../generated/types/meta-v1.ts';
 import { ClientError, connectionError, errorFromResponse } from './client-error.ts';
 import type { ClientConfig } from './kubeconfig.ts';

@@ -1,4 +1,4 @@
-import { downgradeCheckPath, DowngradeError, type DataLoss } from '../base/downgrade-error.ts';
+import { downgradeCheckPath, DowngradeError, type DataLoss } from '../api/downgrade-error.ts';
 import { findKubernetesVersion, isAtLeast, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { ApiClient } from './api-client.ts';
 

@@ -1,4 +1,4 @@
-import { Counter, published } from '../base/instruments.ts';
+import { Counter, published } from '../base/metrics/instruments.ts';
 
 const reasons = ['rate_limited', 'queue_full', 'unavailable', 'rejected', 'namespace_deleted', 'shutdown'] as const;
 

@@ -1,6 +1,6 @@
 import { VirtualClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
-import { createRegistry } from '../base/metrics.ts';
+import { createRegistry } from '../base/metrics/metrics.ts';
 import { SeededRandom } from '../base/random.ts';
 import { ApiClient } from './api-client.ts';
 import { connectionError } from './client-error.ts';

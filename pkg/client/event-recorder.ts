@@ -1,6 +1,6 @@
 import { formatTime } from '../api/meta/time.ts';
 import { wellFormed } from '../api/text.ts';
-import { copyString } from '../base/copy-string.ts';
+import { copyString } from '../base/memory/copy-string.ts';
 import type { Event, ObjectReference } from '../generated/types/core-v1.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { readOrUndefined } from './client-error.ts';

@@ -1,9 +1,9 @@
 import { sleep } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { enableWorkTracking } from '../base/async-work-tracker.ts';
-import type { Step, StepRecorder } from '../base/step.ts';
-import { stopTracing } from '../base/step-scope.ts';
+import { enableWorkTracking } from '../base/tracing/async-work-tracker.ts';
+import type { Step, StepRecorder } from '../base/tracing/step.ts';
+import { stopTracing } from '../base/tracing/step-scope.ts';
 import type { ApiClient, ClientDependencies } from './api-client.ts';
 import { ClientError } from './client-error.ts';
 

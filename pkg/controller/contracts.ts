@@ -3,7 +3,7 @@ import type { Clock } from '../base/clock.ts';
 import type { Runnable } from '../base/lifecycle.ts';
 import type { Logger } from '../base/log.ts';
 import type { Random } from '../base/random.ts';
-import type { StepRecorder } from '../base/step.ts';
+import type { StepRecorder } from '../base/tracing/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import type { EventRecorder } from '../client/event-recorder.ts';
 import type { InformerSet } from '../client/informer-set.ts';

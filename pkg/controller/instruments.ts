@@ -1,4 +1,4 @@
-import { Counter, exponentialBounds, Histogram, published } from '../base/instruments.ts';
+import { Counter, exponentialBounds, Histogram, published } from '../base/metrics/instruments.ts';
 import type { Job, JobStatus } from '../generated/types/batch-v1.ts';
 
 /** The stable controller metrics, with upstream's names. */

@@ -1,5 +1,5 @@
 import type { Runnable } from '../base/lifecycle.ts';
-import { traceWork } from '../base/step-scope.ts';
+import { traceWork } from '../base/tracing/step-scope.ts';
 import { WorkQueue, type ReconcileResult } from '../base/workqueue.ts';
 import { isNamespaceTerminating } from '../client/client-error.ts';
 import type { Informer } from '../client/informer.ts';

@@ -1,4 +1,4 @@
-import type { Step } from '../base/step.ts';
+import type { Step } from '../base/tracing/step.ts';
 import type { ApiObject, Resource } from '../client/resource.ts';
 
 /** The source locations of the best-known controllers. Other controllers link to the shared loop. */

@@ -1,7 +1,7 @@
 import type { User } from '../apiserver/contracts/user.ts';
 import type { KubernetesVersion } from '../base/kubernetes-version.ts';
 import { type Runnable, runServices } from '../base/lifecycle.ts';
-import type { StepRecorder } from '../base/step.ts';
+import type { StepRecorder } from '../base/tracing/step.ts';
 import type { ApiClient, ClientDependencies } from '../client/api-client.ts';
 import { runControllers } from '../controller/controller-manager.ts';
 import { controllers, selectControllers, type ControllerOptions } from '../controller/registry.ts';

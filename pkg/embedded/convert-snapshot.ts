@@ -6,7 +6,7 @@ import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../b
 import { gitVersionOf, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Snapshot } from './core-types.ts';
 import { fakeReadyMessage } from './fake-nodes/fake-node.ts';
-import { simulatorOsImage } from './simulator/node-status.ts';
+import { simulatorOsImage } from '../simulator/node-status.ts';
 
 const fieldsOf = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 

@@ -4,7 +4,7 @@ import { get } from 'node:https';
 import { featuresOfVersion } from '../api/features/features-of-version.ts';
 import { versionOfSnapshot } from '../apiserver/storage/data-version.ts';
 import { SystemClock } from '../base/clock.ts';
-import { DowngradeError } from '../base/downgrade-error.ts';
+import { DowngradeError } from '../api/downgrade-error.ts';
 import { ApiClient } from '../client/api-client.ts';
 import { checkDowngrade } from '../client/check-downgrade.ts';
 import { CredentialFiles } from '../client/credentials.ts';

@@ -17,6 +17,6 @@ export type {
 export type { Faults } from './faults/faults.ts';
 export { VirtualClock } from '../base/clock.ts';
 
-import { enableWorkTracking } from '../base/async-work-tracker.ts';
+import { enableWorkTracking } from '../base/tracing/async-work-tracker.ts';
 
 enableWorkTracking();

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { CoreV1Api, KubeConfig } from '@kubernetes/client-node';
-import { History } from '../recording/history/history.ts';
-import { readRecording } from '../recording/history/recording.ts';
-import { Steps } from '../recording/history/steps.ts';
+import { History } from '../history/history.ts';
+import { readRecording } from '../history/recording.ts';
+import { Steps } from '../history/steps.ts';
 import { decompressRecording } from '../recording/compression.ts';
 import { recordOnFailure, startControlPlane, type ControlPlane } from './library.ts';
 

@@ -1,8 +1,8 @@
 import { SystemClock } from '../base/clock.ts';
 import { silentLogger } from '../base/log.ts';
-import { enableWorkTracking } from '../base/async-work-tracker.ts';
+import { enableWorkTracking } from '../base/tracing/async-work-tracker.ts';
 import { SystemRandom } from '../base/random.ts';
-import type { Step, TraceEvent } from '../base/step.ts';
+import type { Step, TraceEvent } from '../base/tracing/step.ts';
 import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { parseKubeconfig } from '../client/kubeconfig.ts';

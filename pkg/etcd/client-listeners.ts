@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import type { Logger } from '../base/log.ts';
-import { createRegistry } from '../base/metrics.ts';
+import { createRegistry } from '../base/metrics/metrics.ts';
 import { GrpcServer } from '../transport/grpc/grpc-server.ts';
 import type { MemberConfig } from './config.ts';
 import type { PeerTraffic } from './peer/peer-traffic.ts';

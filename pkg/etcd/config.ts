@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { type MemoryLimits, processMemoryLimits } from '../base/memory-limits.ts';
+import { type MemoryLimits, processMemoryLimits } from '../base/memory/memory-limits.ts';
 import { OptionError, type Options } from '../base/options.ts';
 import { clientApiConfig, type ClientApiConfig } from './client-config.ts';
 import { clusterConfig, peerCertRule, type ClusterConfig, type PeerCertRule } from './cluster-config.ts';

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { httpLimits } from '../base/http-limits.ts';
+import { httpLimits } from '../base/http/http-limits.ts';
 
 /** Options for a member's servers. Closing a dead client's connection frees its watches and locks. */
 export const connectionLimits = {

@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.ts';
 import { relaxed } from '../base/coalescing-clock.ts';
-import * as heap from '../base/heap.ts';
+import * as heap from '../base/memory/heap.ts';
 
 /** The subset of a member that idle detection uses. */
 export interface AppliedIndex {

@@ -1,4 +1,4 @@
-import { PersistentShell, type ShellResult } from '../base/persistent-shell.ts';
+import { PersistentShell, type ShellResult } from '../base/shell/persistent-shell.ts';
 import { splitTransaction } from './split-transaction.ts';
 
 export type IptablesBackend = 'nft' | 'legacy';

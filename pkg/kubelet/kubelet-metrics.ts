@@ -1,7 +1,7 @@
-import { reading, tally, type Instrument, type Reading } from '../base/instruments.ts';
+import { reading, tally, type Instrument, type Reading } from '../base/metrics/instruments.ts';
 import { gitVersionOf } from '../base/kubernetes-version.ts';
-import { createRegistry } from '../base/metrics.ts';
-import type { Registry } from '../base/registry.ts';
+import { createRegistry } from '../base/metrics/metrics.ts';
+import type { Registry } from '../base/metrics/registry.ts';
 import type { Kubelet } from './kubelet.ts';
 import { volumePluginName } from './contracts/instruments.ts';
 import { lastShutdown } from './shutdown/shutdown-manager.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
-import { savedAtFile } from '../base/restored-node.ts';
+import { savedAtFile } from './contracts/restored-node.ts';
 import { isNotFound } from '../base/errors.ts';
 import { CertificateSources } from './certificates/certificate-sources.ts';
 import { PodCgroups } from './cgroups/pod-cgroups.ts';

@@ -1,6 +1,6 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { savedAtFile } from '../base/restored-node.ts';
+import { savedAtFile } from './contracts/restored-node.ts';
 import type { ContainerStatus, Pod } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, test } from '@jest/globals';
 import * as x509 from '@peculiar/x509';
-import { certificateUser } from '../base/certificate-user.ts';
+import { certificateUser } from '../base/crypto/certificate-user.ts';
 import { createCa, createCertificate, createSelfSigned, signRequest } from './certificates.ts';
 import type { KeyAlgorithm } from './keys.ts';
 import { createSigningRequest, parseSigningRequest, tryParseSigningRequest } from './signing-requests.ts';

@@ -1,11 +1,11 @@
 import { constants, X509Certificate } from 'node:crypto';
 import { Agent, type AgentOptions } from 'node:https';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import { BoundedCache } from '../base/bounded-cache.ts';
+import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { sha256 } from '../base/digest.ts';
-import { noRoots } from '../base/insecure-tls.ts';
-import { pemBlocks } from '../base/pem.ts';
-import { checkServerName, serverChecks } from '../base/server-checks.ts';
+import { noRoots } from '../base/crypto/insecure-tls.ts';
+import { pemBlocks } from '../base/crypto/pem.ts';
+import { checkServerName, serverChecks } from '../base/crypto/server-checks.ts';
 import { sentIssuers, validChains, type ChainValidity } from './chains.ts';
 
 /**

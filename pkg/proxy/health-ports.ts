@@ -1,7 +1,7 @@
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { errorMessage } from '../base/errors.ts';
-import { endStalledClients, httpLimits } from '../base/http-limits.ts';
-import { serveInOrder } from '../base/http-order.ts';
+import { endStalledClients, httpLimits } from '../base/http/http-limits.ts';
+import { serveInOrder } from '../base/http/http-order.ts';
 import type { Logger } from '../base/log.ts';
 
 /** The number of backends that a Service has on this node. */

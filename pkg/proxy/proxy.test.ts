@@ -1,4 +1,4 @@
-import { instruments } from '../base/instruments.ts';
+import { instruments } from '../base/metrics/instruments.ts';
 import { endpointSlices, nodes, services } from '../client/resources.ts';
 import { AbortListenerCounter } from '../client/testing/abort-listener-counter.ts';
 import { advanceSeconds } from '../client/testing/virtual-time.ts';

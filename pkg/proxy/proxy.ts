@@ -1,9 +1,9 @@
 import type { Clock } from '../base/clock.ts';
 import { errorMessage } from '../base/errors.ts';
 import type { Runnable } from '../base/lifecycle.ts';
-import { Counter, Histogram, published } from '../base/instruments.ts';
+import { Counter, Histogram, published } from '../base/metrics/instruments.ts';
 import type { Logger } from '../base/log.ts';
-import type { StepRecorder } from '../base/step.ts';
+import type { StepRecorder } from '../base/tracing/step.ts';
 import { WorkQueue } from '../base/workqueue.ts';
 import type { Informer, InformerEvent } from '../client/informer.ts';
 import { ipFamily, type IpFamily } from '../api/addresses.ts';

@@ -1,4 +1,4 @@
-import { collectGarbage } from '../base/heap.ts';
+import { collectGarbage } from '../base/memory/heap.ts';
 import type { ChainPart } from './iptables/chains.ts';
 import { renderRules } from './iptables/render.ts';
 import { renderTable } from './nftables/render.ts';

@@ -1,6 +1,6 @@
 import type { Clock } from '../base/clock.ts';
-import type { StepRecorder } from '../base/step.ts';
-import { stepTimeMs } from '../base/step-scope.ts';
+import type { StepRecorder } from '../base/tracing/step.ts';
+import { stepTimeMs } from '../base/tracing/step-scope.ts';
 
 /** Records a step for the dashboard for each EndpointSlice whose change reached the kernel. */
 export function traceRules(

@@ -3,11 +3,11 @@ import { linkSignal } from '../base/signals.ts';
 import { collectionPath, type ApiObject, type Resource } from '../client/resource.ts';
 import type { Transport } from '../client/transport.ts';
 import { decodeWatch } from '../client/watch-stream.ts';
-import { idOf, type ObjectId } from './history/change.ts';
-import type { History } from './history/history.ts';
+import { idOf, type ObjectId } from '../history/change.ts';
+import type { History } from '../history/history.ts';
 import { getJson } from './get-json.ts';
 import { oldestRevision } from './oldest-revision.ts';
-import { watchedResources } from './history/watched-resources.ts';
+import { watchedResources } from '../history/watched-resources.ts';
 
 /**
  * After a watch has caught up with the list, it may still deliver objects that were created and deleted. It ends after

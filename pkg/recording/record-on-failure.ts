@@ -5,9 +5,9 @@ import { CredentialFiles } from '../client/credentials.ts';
 import { TlsTransport } from '../client/http2-transport.ts';
 import { parseKubeconfig } from '../client/kubeconfig.ts';
 import type { Transport } from '../client/transport.ts';
-import { History } from './history/history.ts';
-import { recordingText } from './history/recording.ts';
-import { Steps } from './history/steps.ts';
+import { History } from '../history/history.ts';
+import { recordingText } from '../history/recording.ts';
+import { Steps } from '../history/steps.ts';
 import { compressRecording } from './compression.ts';
 import { latestRevision, readHistory } from './read-history.ts';
 

@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isPodReady } from '../api/pod.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
-import { History } from './history/history.ts';
-import { readRecording } from './history/recording.ts';
-import { Steps } from './history/steps.ts';
+import { History } from '../history/history.ts';
+import { readRecording } from '../history/recording.ts';
+import { Steps } from '../history/steps.ts';
 import { decompressRecording } from './compression.ts';
 
 test('opens a recording from release 29933703 without loss', async () => {

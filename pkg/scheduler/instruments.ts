@@ -6,7 +6,7 @@ import {
   published,
   type Instrument,
   type InstrumentRow,
-} from '../base/instruments.ts';
+} from '../base/metrics/instruments.ts';
 
 /** The scheduler metrics that common dashboards and alerts use. */
 const outcome = ['profile', 'result'];

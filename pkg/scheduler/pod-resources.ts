@@ -1,7 +1,7 @@
 import { isPodTerminal } from '../api/pod.ts';
 import { quantityToNumber } from '../api/quantity.ts';
 import { podLimits, podRequests, type ResourceList } from '../api/resources.ts';
-import type { Instrument, InstrumentRow } from '../base/instruments.ts';
+import type { Instrument, InstrumentRow } from '../base/metrics/instruments.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 
 const units: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
-import type { SchedulingOutcome, Step, StepRecorder } from '../base/step.ts';
-import { stepTimeMs } from '../base/step-scope.ts';
+import type { SchedulingOutcome, Step, StepRecorder } from '../base/tracing/step.ts';
+import { stepTimeMs } from '../base/tracing/step-scope.ts';
 import type { Clock } from '../base/clock.ts';
 import { keyOf } from '../client/resource.ts';
 import type { Pod } from '../generated/types/core-v1.ts';

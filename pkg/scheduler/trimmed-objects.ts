@@ -1,4 +1,4 @@
-import { BoundedCache } from '../base/bounded-cache.ts';
+import { BoundedCache } from '../base/collections/bounded-cache.ts';
 import { jsonText } from '../base/json-text.ts';
 import type { Container, ContainerStatus, Node, Pod } from '../generated/types/core-v1.ts';
 

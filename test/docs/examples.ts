@@ -11,7 +11,7 @@ const running = 'test/e2e/cluster/documentation.test.ts';
 const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
-const images = 'test/support/registries/own-images.e2e.test.ts';
+const images = 'test/e2e/registries/own-images.e2e.test.ts';
 
 /**
  * Maps each Markdown file to the test that follows all of its steps, or maps a marker in each of its code blocks to the

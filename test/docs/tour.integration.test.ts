@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { shellQuote } from '../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../pkg/base/shell/persistent-shell.ts';
 import { blockOf, repository } from './code-blocks.ts';
 
 const tour = 'docs/development/tour.md';

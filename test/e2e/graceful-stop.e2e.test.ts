@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { removeTree } from '../../pkg/base/file-tree.ts';
+import { removeTree } from '../../pkg/base/files/file-tree.ts';
 import { mustRun, runCommand } from '../../pkg/cluster/host/run-command.ts';
 import { repository } from '../support/temporary-cluster.ts';
 import { eventually } from './cluster/cluster.ts';

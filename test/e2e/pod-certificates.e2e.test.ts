@@ -5,7 +5,7 @@ import path from 'node:path';
 import { featuresOfVersion } from '../../pkg/api/features/features-of-version.ts';
 import { isConditionTrue } from '../../pkg/api/meta/conditions.ts';
 import { SystemClock } from '../../pkg/base/clock.ts';
-import { removeTree } from '../../pkg/base/file-tree.ts';
+import { removeTree } from '../../pkg/base/files/file-tree.ts';
 import type { KubernetesVersion } from '../../pkg/base/kubernetes-version.ts';
 import { silentLogger } from '../../pkg/base/log.ts';
 import { SystemRandom } from '../../pkg/base/random.ts';

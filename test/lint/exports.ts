@@ -40,7 +40,7 @@ function isAlone({ file, text }: SourceFile, name: string, at: number): boolean 
 export function unusedExports(sources: readonly SourceFile[]): readonly string[] {
   const used = new Set(sources.flatMap(importedNames));
   return sources
-    .filter(({ file }) => !isGenerated(file) && !isTest(file) && !file.startsWith('pkg/embedded/browser/shims/'))
+    .filter(({ file }) => !isGenerated(file) && !isTest(file) && !file.startsWith('pkg/playground/browser/shims/'))
     .flatMap((source) =>
       exportsOf(source)
         .filter(({ name, index }) => !used.has(`${source.file} ${name}`) && isAlone(source, name, index))

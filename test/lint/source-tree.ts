@@ -70,7 +70,7 @@ export function packageOf(file: string): string | undefined {
 }
 
 /** Directories that hold several independent components. */
-const groups = /^pkg\/(addons\/[^/]+|etcd\/(raft|client|ctl)|cri\/[^/]+|embedded\/(simulator|browser))(?=\/|$)/;
+const groups = /^pkg\/(addons\/[^/]+|etcd\/(raft|client|ctl)|cri\/[^/]+)(?=\/|$)/;
 
 /** Returns the component that a path belongs to, such as `pkg/kubelet` for `pkg/kubelet/volumes`. */
 export function componentOf(file: string): string {

@@ -67,7 +67,7 @@ describe('the source tree', () => {
             const used = packageRules[use];
             if (used === undefined) return [`${name} uses ${use}, which has no rule`];
             // Libraries may use other libraries of their layer. Components may not use other components.
-            const isSibling = rule.layer < 3 || directoryOf(use) === directoryOf(name);
+            const isSibling = rule.layer < 3 || rule.layer === 4 || directoryOf(use) === directoryOf(name);
             return used.layer < rule.layer || (used.layer === rule.layer && isSibling)
               ? []
               : [`${name} (layer ${rule.layer}) uses ${use} (layer ${used.layer})`];
@@ -151,7 +151,7 @@ describe('the source tree', () => {
 
   test('only pkg/api/yaml parses YAML', () => {
     // The first bundles the package for the browser; the second edits a kubeconfig and keeps its comments.
-    const exceptions = ['pkg/embedded/browser/lazy/yaml.ts', 'pkg/cluster/named/kubeconfig-text.ts'];
+    const exceptions = ['pkg/playground/browser/lazy/yaml.ts', 'pkg/cluster/named/kubeconfig-text.ts'];
     const mayParse = (file: string): boolean =>
       isTest(file) || /^(test|pkg\/api\/yaml)\//.test(file) || exceptions.includes(file);
     expectNone(

@@ -1,5 +1,5 @@
 import type { Locator, Page } from 'playwright-core';
-import type { TypedResult } from '../../pkg/embedded/terminal/testing/test-terminal.ts';
+import type { TypedResult } from '../../pkg/playground/terminal/testing/test-terminal.ts';
 import { openBrowser } from '../integration/dashboard/browser.ts';
 import { serveSite } from '../integration/dashboard/site-server.ts';
 import { enterLine } from '../integration/dashboard/terminal.ts';

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { decode, encode, RECURSION_DESIRED, type Packet, type Question } from 'dns-packet';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { createRegistry } from '../../base/metrics.ts';
+import { createRegistry } from '../../base/metrics/metrics.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { endpointSlices, namespaces, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';

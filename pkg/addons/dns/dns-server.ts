@@ -1,4 +1,4 @@
-import type { Registry } from '../../base/registry.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';

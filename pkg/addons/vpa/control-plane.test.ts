@@ -3,7 +3,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
 import { sleep, SystemClock } from '../../base/clock.ts';
-import { HealthServer } from '../../base/health-server.ts';
+import { HealthServer } from '../../base/http/health-server.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';

@@ -1,5 +1,5 @@
 import { controllerOf, splitApiVersion, type MetaObject } from '../../api/meta/accessors.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import type { ApiClient, RequestOptions } from '../../client/api-client.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { apiVersionOf, type ApiObject, type Resource } from '../../client/resource.ts';

@@ -2,7 +2,7 @@
  * metadata.managedFields as a map from manager to fields. A manager is one name, operation, subresource and, for
  * updates, version, so a client that both applies and updates is two managers.
  */
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { parseTime } from '../meta/time.ts';

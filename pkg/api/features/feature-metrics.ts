@@ -1,4 +1,4 @@
-import { reading, type Instrument, type Reading } from '../../base/instruments.ts';
+import { reading, type Instrument, type Reading } from '../../base/metrics/instruments.ts';
 import { gitVersionOf, minorOf } from '../../base/kubernetes-version.ts';
 import {
   gateStateIn,

@@ -1,4 +1,4 @@
-import { Registry } from '../../base/registry.ts';
+import { Registry } from '../../base/metrics/registry.ts';
 import { readEmulatedVersion, readMinCompatibilityVersion } from './emulated-version.ts';
 import { featureMetrics } from './feature-metrics.ts';
 import { Features, switchableGates } from './features.ts';

@@ -1,5 +1,5 @@
-import { instruments } from '../../base/instruments.ts';
-import type { MetricsFormat } from '../../base/registry.ts';
+import { instruments } from '../../base/metrics/instruments.ts';
+import type { MetricsFormat } from '../../base/metrics/registry.ts';
 import type { Features } from './features.ts';
 
 /**
@@ -8,7 +8,7 @@ import type { Features } from './features.ts';
  */
 export async function loadMetricsFormat(features: Features): Promise<MetricsFormat | undefined> {
   if (!features.enabled('NativeHistograms')) return undefined;
-  const { protobufMetrics } = await import('../../base/protobuf-metrics.ts');
+  const { protobufMetrics } = await import('../../base/metrics/protobuf-metrics.ts');
   for (const instrument of instruments()) protobufMetrics.prepare(instrument);
   return protobufMetrics;
 }

@@ -4,7 +4,7 @@
  * bytes of a file, so that it can detect the encoding. No other module parses YAML.
  */
 import { compareUtf8 } from '../../base/bytes.ts';
-import { decodeText } from '../../base/decode-text.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
 import { endOfString } from '../../base/json-text.ts';
 import { DecodeError } from '../decode/errors.ts';

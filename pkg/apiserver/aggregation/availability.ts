@@ -1,5 +1,5 @@
 import { at } from '../../api/behavior.ts';
-import { Counter, published } from '../../base/instruments.ts';
+import { Counter, published } from '../../base/metrics/instruments.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { readToEnd } from '../outgoing/whole-body.ts';

@@ -1,4 +1,4 @@
-import { Counter, published } from '../../base/instruments.ts';
+import { Counter, published } from '../../base/metrics/instruments.ts';
 
 const prefix = 'apiserver_audit_';
 

@@ -8,7 +8,7 @@ import { CertificateVerifier } from './certificate-verifier.ts';
 import type { ServerDeps } from '../contracts/server-deps.ts';
 import { FrontProxyAuthenticator, identifyingHeaders, type RequestHeaderNames } from './front-proxy.ts';
 import { loadIssuers, webhookTokens, type AnonymousRule, type RemoteIdentityConfig } from './remote-identity.ts';
-import { parseCertificates } from '../../base/pem.ts';
+import { parseCertificates } from '../../base/crypto/pem.ts';
 import { ServiceAccountAuthenticator } from './service-account.ts';
 import { TokenUnion, type TokenAuthenticator } from './token-authenticator.ts';
 import { TokenCache } from './token-cache.ts';

@@ -2,7 +2,7 @@ import type { Authenticator, RequestCredentials } from '../contracts/authenticat
 import { headerLines, headersWithPrefix } from '../contracts/header-lines.ts';
 import type { User } from '../contracts/user.ts';
 import type { CertificateVerifier } from './certificate-verifier.ts';
-import { certificateUser } from '../../base/certificate-user.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 
 export interface RequestHeaderNames {
   /** Empty: any common name. */

@@ -1,6 +1,6 @@
 import { sha256 } from '../../base/digest.ts';
 import type { Random } from '../../base/random.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 
 const entriesMax = 4096;

@@ -2,7 +2,7 @@ import { hmacSha256 } from '../../base/digest.ts';
 import { isJsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import type { TokenAuthenticator, TokenIdentity } from './token-authenticator.ts';
 import { isListed } from '../../api/list-search.ts';
 

@@ -4,7 +4,7 @@ import type { Authenticator, RequestCredentials } from '../contracts/authenticat
 import { type User, credentialIdKey } from '../contracts/user.ts';
 import type { CertificateVerifier } from './certificate-verifier.ts';
 import { unauthorized } from '../contracts/api-error.ts';
-import { certificateUser } from '../../base/certificate-user.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 
 /**
  * Authenticates client certificates: the common name is the user, each organization a group. Rejects certificates that

@@ -1,5 +1,5 @@
 import { checkDomainPath } from '../../api/names.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import {
   type User,
   anonymousName,

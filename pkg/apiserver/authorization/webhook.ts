@@ -8,7 +8,7 @@ import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts'
 import type { Authorizer, Decision } from '../contracts/authorizer.ts';
 import type { RequestAttributes } from '../contracts/request-attributes.ts';
 import type { User } from '../contracts/user.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import type { JsonClient } from '../outgoing/json-client.ts';
 
 /** Evaluates a condition for the spec of a SubjectAccessReview. Throws when the evaluation fails. */

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { parseDerCertificate } from '../../base/pem.ts';
+import { parseDerCertificate } from '../../base/crypto/pem.ts';
 import { certificateDetails, type CertificateDetails } from '../../pki/certificate-details.ts';
 
 export interface ParsedCertificate {

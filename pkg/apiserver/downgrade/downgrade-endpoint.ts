@@ -1,5 +1,5 @@
 import { Features } from '../../api/features/features.ts';
-import { downgradeCheckPath } from '../../base/downgrade-error.ts';
+import { downgradeCheckPath } from '../../api/downgrade-error.ts';
 import { findKubernetesVersion, isAtLeast, kubernetesVersions } from '../../base/kubernetes-version.ts';
 import { badRequest, methodNotAllowed } from '../contracts/api-error.ts';
 import type { RouteHandler } from '../routes/routes.ts';

@@ -1,6 +1,6 @@
 import { type FieldError, at } from '../../api/behavior.ts';
 import { parsedValue } from '../../api/decode/json-text.ts';
-import type { DataLoss } from '../../base/downgrade-error.ts';
+import type { DataLoss } from '../../api/downgrade-error.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { sameJson } from '../../base/same-json.ts';
 import { setDefaults, validationForm } from '../objects/write-steps.ts';

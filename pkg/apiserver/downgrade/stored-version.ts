@@ -2,7 +2,7 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { Features } from '../../api/features/features.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
-import { DowngradeError } from '../../base/downgrade-error.ts';
+import { DowngradeError } from '../../api/downgrade-error.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Runnable } from '../../base/lifecycle.ts';

@@ -6,7 +6,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { aborted, type Cancellation } from '../../base/signals.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { ObjectMirror } from '../storage/object-mirror.ts';
 import type { User } from '../contracts/user.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';

@@ -1,5 +1,5 @@
-import { Counter, reading } from '../../base/instruments.ts';
-import type { Registry } from '../../base/registry.ts';
+import { Counter, reading } from '../../base/metrics/instruments.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import type { FlowController, PriorityLevel } from './flow-controller.ts';
 import type { RejectionReason } from './queue-set.ts';
 

@@ -1,4 +1,4 @@
-import { Histogram, published, type HistogramSeries } from '../../base/instruments.ts';
+import { Histogram, published, type HistogramSeries } from '../../base/metrics/instruments.ts';
 import type { Clock } from '../../base/clock.ts';
 import type { AdmissionOperation, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 

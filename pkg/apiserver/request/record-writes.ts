@@ -1,9 +1,9 @@
-import { StageTimes } from '../../base/stage-times.ts';
+import { StageTimes } from '../../base/tracing/stage-times.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';
 import { RecordingStorage } from '../steps/recording-storage.ts';
 import type { ServerContext } from './server-context.ts';
-import { copyString } from '../../base/copy-string.ts';
+import { copyString } from '../../base/memory/copy-string.ts';
 
 const reads: ReadonlySet<string> = new Set(['get', 'list', 'watch']);
 /** Heartbeats and reports, which are most of an idle cluster's writes and trigger nothing. */

@@ -2,7 +2,7 @@ import type { Aggregation } from '../aggregation/aggregation.ts';
 import type { Auditor } from '../audit/audit.ts';
 import type { Impersonation } from '../authorization/impersonation.ts';
 import type { Logger } from '../../base/log.ts';
-import type { MemoryPressure } from '../../base/memory-pressure.ts';
+import type { MemoryPressure } from '../../base/memory/memory-pressure.ts';
 import type { ConnectHandler, VirtualResource } from '../contracts/handlers.ts';
 import type { Authenticator } from '../contracts/authenticator.ts';
 import type { RequestInterceptor } from '../contracts/request-interceptor.ts';

@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { PressureLevel } from '../../base/memory-pressure.ts';
+import type { PressureLevel } from '../../base/memory/memory-pressure.ts';
 import { parseRequestInfo } from '../contracts/request-info.ts';
 import { sheddingPlugin, shedRequest } from './shed-load.ts';
 

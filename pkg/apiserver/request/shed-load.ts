@@ -1,5 +1,5 @@
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import type { MemoryPressure } from '../../base/memory-pressure.ts';
+import type { MemoryPressure } from '../../base/memory/memory-pressure.ts';
 import type { AdmissionAttributes, AdmissionPlugin } from '../contracts/admission-plugin.ts';
 import { type ApiError, tooManyRequests } from '../contracts/api-error.ts';
 import type { RequestInfo } from '../contracts/request-info.ts';

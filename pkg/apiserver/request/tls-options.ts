@@ -1,6 +1,6 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { X509Certificate } from 'node:crypto';
-import type { TlsLimits } from '../../base/tls-limits.ts';
+import type { TlsLimits } from '../../base/crypto/tls-limits.ts';
 
 export interface NamedCertificate {
   readonly cert: string;

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type { X509Certificate } from 'node:crypto';
 import type { JsonObject } from '../../base/json.ts';
-import type { StageTimes } from '../../base/stage-times.ts';
+import type { StageTimes } from '../../base/tracing/stage-times.ts';
 import type { Cancellation } from '../../base/signals.ts';
 import type { AuditRecord } from '../audit/record.ts';
 import type { HttpRequest, HttpResponse } from '../contracts/http.ts';

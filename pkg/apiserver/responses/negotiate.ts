@@ -1,4 +1,4 @@
-import { parseAccept, type AcceptClause } from '../../base/accept-header.ts';
+import { parseAccept, type AcceptClause } from '../../base/http/accept-header.ts';
 import { ApiError } from '../contracts/api-error.ts';
 
 export type WireFormat = 'json' | 'yaml' | 'protobuf';

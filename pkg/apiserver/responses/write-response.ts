@@ -1,6 +1,6 @@
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { httpDate } from '../../base/http-date.ts';
+import { httpDate } from '../../base/http/http-date.ts';
 import type { HttpResponse } from '../contracts/http.ts';
 import { acceptsGzip } from './accept-encoding.ts';
 import { GzipStream } from './gzip-stream.ts';

@@ -1,4 +1,4 @@
-import { parseAccept } from '../../base/accept-header.ts';
+import { parseAccept } from '../../base/http/accept-header.ts';
 import { sha512Hex } from '../../base/digest.ts';
 import { withoutTrailingSlashes } from '../../api/text.ts';
 import type { GroupRow, SubresourceRow } from '../../generated/schema-types.ts';

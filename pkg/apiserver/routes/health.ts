@@ -1,6 +1,6 @@
 import type { ReadyCheck } from '../contracts/handlers.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { HealthMetrics } from '../../base/health-metrics.ts';
+import { HealthMetrics } from '../../base/metrics/health-metrics.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { metricsType } from './metrics.ts';

@@ -1,4 +1,4 @@
-import type { Registry } from '../../base/registry.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import type { RouteHandler } from './routes.ts';
 
 export const metricsType = 'text/plain; version=0.0.4; charset=utf-8; escaping=underscores';

@@ -1,9 +1,9 @@
 import { sha512Hex } from '../../base/digest.ts';
 import { must } from '../../base/assert.ts';
-import { httpDateAfter } from '../../base/http-date.ts';
+import { httpDateAfter } from '../../base/http/http-date.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { jsonText } from '../../base/json-text.ts';
-import { parseAccept } from '../../base/accept-header.ts';
+import { parseAccept } from '../../base/http/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import { customDocument, customHashes, resourcesAt } from '../custom/open-api.ts';
 import type { ResourceTable } from '../resources/served-resource.ts';

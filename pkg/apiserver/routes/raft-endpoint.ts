@@ -1,4 +1,4 @@
-import type { EtcdClusterStatus } from '../../base/raft-state.ts';
+import type { EtcdClusterStatus } from '../../etcd/status/raft-state.ts';
 import { methodNotAllowed } from '../contracts/api-error.ts';
 import type { RouteHandler } from './routes.ts';
 

@@ -4,8 +4,8 @@ import {
   type CounterSeries,
   type HistogramSeries,
   type Instrument,
-} from '../../base/instruments.ts';
-import type { Registry } from '../../base/registry.ts';
+} from '../../base/metrics/instruments.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import type { Exchange } from '../responses/exchange.ts';
 import { isLongRunning, type RequestInfo } from '../contracts/request-info.ts';
 import type { ServedResource } from '../resources/served-resource.ts';

@@ -2,7 +2,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { Clock } from '../../base/clock.ts';
 import { formatTime } from '../../api/meta/time.ts';
 import { ApiError } from '../contracts/api-error.ts';
-import { parseAccept } from '../../base/accept-header.ts';
+import { parseAccept } from '../../base/http/accept-header.ts';
 import type { ApiResponse, Exchange } from '../responses/exchange.ts';
 import type { RouteHandler } from './routes.ts';
 

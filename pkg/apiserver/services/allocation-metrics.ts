@@ -1,5 +1,5 @@
-import { Counter } from '../../base/instruments.ts';
-import type { Registry } from '../../base/registry.ts';
+import { Counter } from '../../base/metrics/instruments.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 
 export type AllocationScope = 'static' | 'dynamic';
 

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 import type { OutgoingRequest } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';
 import { functionOutgoing, type FunctionResponse } from '../outgoing/function-outgoing.ts';

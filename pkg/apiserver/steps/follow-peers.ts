@@ -1,7 +1,7 @@
 import { sleep, type Clock } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { linkSignal, type LinkedSignal } from '../../base/signals.ts';
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
 import { requestedStep, peerName } from './query-peers.ts';
 import type { Journal } from './journal.ts';

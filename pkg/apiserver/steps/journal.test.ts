@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../base/clock.ts';
-import type { Step } from '../../base/step.ts';
+import type { Step } from '../../base/tracing/step.ts';
 import { Journal, journalBytesMax, stepBytesMax } from './journal.ts';
 import { Outbox, outboxBytesMax } from './outbox.ts';
 

@@ -1,8 +1,8 @@
 import type { Clock } from '../../base/clock.ts';
-import { HighResolutionTime } from '../../base/high-resolution-time.ts';
-import { stopTracing } from '../../base/step-scope.ts';
-import { Ring } from '../../base/ring.ts';
-import type { Step, StepRecorder, WriteRecord } from '../../base/step.ts';
+import { HighResolutionTime } from '../../base/tracing/high-resolution-time.ts';
+import { stopTracing } from '../../base/tracing/step-scope.ts';
+import { Ring } from '../../base/collections/ring.ts';
+import type { Step, StepRecorder, WriteRecord } from '../../base/tracing/step.ts';
 import { entryLine } from './outbox.ts';
 
 /** How many writes are kept, and how many steps: a few minutes of a busy cluster. */

@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 
 /**
  * Maximum bytes queued for one client; more than the journal holds. A client that falls further behind is disconnected

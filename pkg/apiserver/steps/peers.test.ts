@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import type { Step, TraceEvent, WriteRecord } from '../../base/step.ts';
+import type { Step, TraceEvent, WriteRecord } from '../../base/tracing/step.ts';
 import { createCa } from '../../pki/certificates.ts';
 import type { Outgoing, OutgoingRequest } from '../contracts/outgoing.ts';
 import { nodeOutgoing } from '../outgoing/node-outgoing.ts';

@@ -1,7 +1,7 @@
 import { at } from '../../api/behavior.ts';
 import type { Clock } from '../../base/clock.ts';
 import { linkSignal } from '../../base/signals.ts';
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 import { remoteHeaders, type ProxyIdentity } from '../aggregation/remote-server.ts';
 import type { Outgoing, OutgoingResponse } from '../contracts/outgoing.ts';
 import { storedAt } from '../contracts/stored-resources.ts';

@@ -1,5 +1,5 @@
 import { errorMessage } from '../../base/errors.ts';
-import type { Step, TraceEvent } from '../../base/step.ts';
+import type { Step, TraceEvent } from '../../base/tracing/step.ts';
 import type { ReadyEndpoint } from '../endpoints/ready-endpoints.ts';
 import type { Peers, PeerQuery } from './peers.ts';
 

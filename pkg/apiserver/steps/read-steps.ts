@@ -1,4 +1,4 @@
-import type { Step } from '../../base/step.ts';
+import type { Step } from '../../base/tracing/step.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import { nodeNameOfUser as nodeNameOf } from '../contracts/user.ts';
 import { checkJsonLimits } from '../../api/decode/json-text.ts';

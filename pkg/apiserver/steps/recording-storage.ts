@@ -1,5 +1,5 @@
 import type { JsonObject } from '../../base/json.ts';
-import type { WriteRecord } from '../../base/step.ts';
+import type { WriteRecord } from '../../base/tracing/step.ts';
 import type { ListOptions, ListResult, ObjectKey, Storage, StorageEvent, StorageResource } from '../storage/storage.ts';
 import type { Stored, WatchOptions } from '../storage/storage.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import { aborted } from '../../base/signals.ts';
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 import { warn, type ApiResponse, type Exchange } from '../responses/exchange.ts';
 import { badRequest, methodNotAllowed } from '../contracts/api-error.ts';
 import { queryBool } from '../contracts/request-info.ts';

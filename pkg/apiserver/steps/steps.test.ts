@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
-import type { TraceEvent, WriteRecord } from '../../base/step.ts';
+import type { TraceEvent, WriteRecord } from '../../base/tracing/step.ts';
 import { TestServer } from '../testdata/api-server.ts';
 
 const server = new TestServer();

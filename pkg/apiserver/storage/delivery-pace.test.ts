@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { Channel } from '../../base/channel.ts';
+import { Channel } from '../../base/collections/channel.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { DeliveryPace } from './delivery-pace.ts';
 

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.ts';
-import { Channel } from '../../base/channel.ts';
+import { Channel } from '../../base/collections/channel.ts';
 import type { DeliveryPace } from './delivery-pace.ts';
 import { heapBytes } from './heap-bytes.ts';
 import { History, type ChangeEvent } from './history.ts';

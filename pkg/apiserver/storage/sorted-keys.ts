@@ -1,4 +1,4 @@
-import { SortedRuns } from '../../base/sorted-runs.ts';
+import { SortedRuns } from '../../base/collections/sorted-runs.ts';
 import { compareKeyText } from './keys.ts';
 
 /** Only keys with such a code unit sort differently as bytes than as JavaScript strings. */

@@ -1,4 +1,4 @@
-import type { Instrument } from '../../base/instruments.ts';
+import type { Instrument } from '../../base/metrics/instruments.ts';
 import type { Storage, StorageResource } from './storage.ts';
 
 /**

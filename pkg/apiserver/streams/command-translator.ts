@@ -2,7 +2,7 @@ import type { WebSocket } from 'ws';
 import type { UpgradeResponse } from './upgrade.ts';
 import type { ExecOptions } from './pod-location.ts';
 import { SpdyClient, type SpdyStream } from '../../transport/spdy/client.ts';
-import { messageBuffer } from '../../base/web-socket.ts';
+import { messageBuffer } from '../../base/http/web-socket.ts';
 
 /** The first byte of every WebSocket message. */
 const channels = { stdin: 0, stdout: 1, stderr: 2, error: 3, resize: 4, close: 255 } as const;

@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { badRequest } from '../contracts/api-error.ts';
 import type { ConnectRequest } from '../contracts/handlers.ts';
 import type { OutgoingResponse } from '../contracts/outgoing.ts';
-import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/web-socket.ts';
+import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/http/web-socket.ts';
 
 /** The encoding by subprotocol: binary, or base64 text for clients without binary messages. */
 const protocols: Readonly<Record<string, 'binary' | 'base64'>> = {

@@ -9,7 +9,7 @@ import { sendFailure, spdyProtocol, translateCommand, translatedProtocols } from
 import { dialText, type KubeletEndpoint, type KubeletTransport } from './kubelet-transport.ts';
 import { assignedNode, chooseContainer, commandOptions, commandQuery, type ExecOptions } from './pod-location.ts';
 import { readUpgrade, splice, writeErrorResponse, writeSwitchingProtocols, type UpgradeResponse } from './upgrade.ts';
-import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/web-socket.ts';
+import { acceptWebSocket, isWebSocket, messageBuffer, offeredProtocols } from '../../base/http/web-socket.ts';
 
 type Upgrade = NonNullable<ConnectRequest['upgrade']>;
 

@@ -1,14 +1,14 @@
 import { request, type RequestOptions } from 'node:https';
 import { readJson } from '../../api/decode/json-text.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
-import { keyPairErrors } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { sleep, SystemClock } from '../../base/clock.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
-import { Registry } from '../../base/registry.ts';
+import { Registry } from '../../base/metrics/registry.ts';
 import type { ApiServerConfig } from '../config.ts';
 import type { Outgoing } from '../contracts/outgoing.ts';
 import { localConfig } from '../local-config.ts';

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, type KeyObject } from 'node:crypto';
 import { sha256 } from '../../base/digest.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { pemBlocks, memoizeLast } from '../../base/pem.ts';
+import { pemBlocks, memoizeLast } from '../../base/crypto/pem.ts';
 
 export interface VerificationKey {
   /** base64url of the SHA-256 of the key's SubjectPublicKeyInfo. */

@@ -6,7 +6,7 @@ import { headOf } from '../responses/encode.ts';
 import type { Target } from '../objects/target.ts';
 import { badRequest } from '../contracts/api-error.ts';
 import { JoinedWrites } from './joined-writes.ts';
-import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/web-socket.ts';
+import { acceptWebSocket, isWebSocket, offeredProtocols } from '../../base/http/web-socket.ts';
 import { acceptsGzip } from '../responses/accept-encoding.ts';
 import { GzipMembers } from '../responses/gzip-members.ts';
 

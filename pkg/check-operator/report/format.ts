@@ -1,4 +1,4 @@
-import { shellQuote } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/shell/persistent-shell.ts';
 import type { Finding, PlanOutcome, Report } from './finding.ts';
 
 const shownMax = 6;

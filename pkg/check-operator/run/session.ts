@@ -1,7 +1,7 @@
 import { mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { canConnect } from '../../base/can-connect.ts';
+import { canConnect } from '../../base/http/can-connect.ts';
 import type { ControlPlane } from '../../embedded/control-plane.ts';
 import type { ExecRule } from '../../embedded/fake-nodes/fake-exec.ts';
 import { processIdentity } from '../../embedded/identity.ts';

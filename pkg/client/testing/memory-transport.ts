@@ -1,4 +1,4 @@
-import { Channel } from '../../base/channel.ts';
+import { Channel } from '../../base/collections/channel.ts';
 import { ApiClient, type ClientDependencies } from '../api-client.ts';
 import { connectionError } from '../client-error.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../transport.ts';

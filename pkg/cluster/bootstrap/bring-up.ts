@@ -4,7 +4,7 @@ import { pollDelayMs } from '../../base/backoff.ts';
 import type { Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { isNotFound } from '../../base/errors.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { portsFile } from '../host/owned-files.ts';
 
 /** Forwards a port of the host to a port of one node, as kind's extraPortMappings do. */

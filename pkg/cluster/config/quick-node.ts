@@ -5,7 +5,7 @@ import {
   findKubernetesVersion,
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { balancerPool, isControlPlane, type NodeService, type NodeSpec } from '../contracts/topology.ts';
 import { pathExists } from '../host/path-exists.ts';
 

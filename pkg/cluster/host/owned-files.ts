@@ -2,7 +2,7 @@
  * The names that Coxswain writes in a state directory and in the user's cache. Either can be any directory, including
  * one in which the user has a `bin`, `cache` or `lab`, so entries are removed only by name. See removal.ts.
  */
-import { isTemporaryName } from '../../base/replace-file.ts';
+import { isTemporaryName } from '../../base/files/replace-file.ts';
 
 export const recordFile = 'coxswain-cluster.json';
 /** Exists while the pods of the cluster are being stopped. */

@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { errorMessage } from '../../base/errors.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { listedImages, markLoaded } from './served-images.ts';
 import { encodeIndex, imageName, layoutImages, loadedAnnotation, type LayoutImage } from './layout-index.ts';
 

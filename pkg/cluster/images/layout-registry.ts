@@ -1,5 +1,5 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { serveInOrder } from '../../base/http-order.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { ImageCatalog } from './image-catalog.ts';
 import type { PushedImages } from './pushed-images.ts';

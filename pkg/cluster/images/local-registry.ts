@@ -2,7 +2,7 @@ import { createHash, randomUUID, type Hash } from 'node:crypto';
 import { mkdir, open, rename, rm } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import path from 'node:path';
-import { serveInOrder } from '../../base/http-order.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { hostnameOf, isLoopback } from './host-proxy.ts';
 import { blobFile, isDigest, manifestBytesMax } from './oci.ts';

@@ -6,7 +6,7 @@ import { pipeline, type Readable } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createGunzip, createGzip } from 'node:zlib';
 import { errorCode } from '../../base/errors.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { writeBlob } from './blob-writer.ts';
 import { encodeIndex, imageName, nameAnnotation, type LayoutImage } from './layout-index.ts';
 import type { Layer } from './layer.ts';

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { writeBlob } from './blob-writer.ts';
 import { blobFile, childrenOf, digestOf, isDigest, mediaTypeOf, parseOciManifest } from './oci.ts';
 import { RegistryError, type Content, type ContentRequest } from './registry-api.ts';

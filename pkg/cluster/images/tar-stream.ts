@@ -1,6 +1,6 @@
 import { open } from 'node:fs/promises';
 import { Header, Pax, type HeaderData } from 'tar';
-import { tarBlockBytes, tarEnd, tarPadding } from '../../base/tar-header.ts';
+import { tarBlockBytes, tarEnd, tarPadding } from '../../base/archive/tar-header.ts';
 
 export type TarEntry =
   | { readonly type: 'directory'; readonly mode: number }

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { addOnNames, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { findDriver } from '../contracts/driver-features.ts';

@@ -1,6 +1,6 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { isJsonObject } from '../../base/json.ts';
-import { readTextFile } from '../../base/text-file.ts';
+import { readTextFile } from '../../base/files/text-file.ts';
 import type { Environment } from '../host/host-user.ts';
 import { entryNames } from './kubeconfig-text.ts';
 import { kubeconfigFiles } from './user-kubeconfig.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/shell/persistent-shell.ts';
 
 /** How a command line selects a cluster. */
 export type ClusterSelector =

@@ -5,7 +5,7 @@ import { Agent, request } from 'node:https';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ClientConfig, TextSource } from '../../client/kubeconfig.ts';
 
 const textOf = (source: TextSource | undefined): string | undefined =>

@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { canConnect } from '../../base/can-connect.ts';
+import { canConnect } from '../../base/http/can-connect.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { trackBoots } from '../bootstrap/boot-times.ts';
 import { connectNodeWaiter, ensureImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';

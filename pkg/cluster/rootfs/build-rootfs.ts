@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { constants, existsSync, statSync } from 'node:fs';
 import { chmod, copyFile, lstat, mkdir, readdir, readFile, realpath, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { fetchPackages, missingRelease } from './fetch-packages.ts';
 import { pinnedGroup, type PackageGroup } from './package-list.ts';

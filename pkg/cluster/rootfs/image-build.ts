@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { standardPath, toolboxFor } from '../host/toolbox.ts';
 import type { Layer } from '../images/layer.ts';
 import type { OciLayout } from '../images/oci-layout.ts';

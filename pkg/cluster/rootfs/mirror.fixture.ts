@@ -10,7 +10,7 @@ import type { Environment } from '../host/host-user.ts';
 import { hostArchitecture } from '../host/architecture.ts';
 import { type DebianFile } from './package-list.ts';
 import { packageSources, type PackageSources } from './package-sources.ts';
-import { serveInOrder } from '../../base/http-order.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 
 export const sha256Of = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');
 

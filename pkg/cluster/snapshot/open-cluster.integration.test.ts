@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { removeTree, walkTree } from '../../base/file-tree.ts';
+import { removeTree, walkTree } from '../../base/files/file-tree.ts';
 import { FaultyRun } from '../../base/testing/faulty-run.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { copyDirectory } from '../../kubelet/volumes/copy-directory.ts';

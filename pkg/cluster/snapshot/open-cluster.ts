@@ -1,11 +1,11 @@
 import { createReadStream } from 'node:fs';
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { savedAtFile } from '../../base/restored-node.ts';
+import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
 import { errorCode, errorMessage, isNotFound } from '../../base/errors.ts';
-import { extractTar, outputOf } from '../../base/extract-tar.ts';
-import { replaceFile } from '../../base/replace-file.ts';
-import { TarError } from '../../base/tar-header.ts';
+import { extractTar, outputOf } from '../../base/archive/extract-tar.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
+import { TarError } from '../../base/archive/tar-header.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';

@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { removeTree } from '../../base/file-tree.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import { createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import type { Cluster } from '../contracts/node.ts';

@@ -4,7 +4,7 @@ import { existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { removeTree } from '../../base/file-tree.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import { freePorts } from '../../base/testing/free-ports.ts';
 import type { NodeList, PodList } from '../../generated/types/core-v1.ts';
 import { mustRun, runCommand } from '../host/run-command.ts';

@@ -1,7 +1,7 @@
 /** Changes the Kubernetes version of a running cluster. Every step is idempotent, and no step restarts containers. */
 import { checkFeatureGateFlags } from '../../api/features/check-gate-flags.ts';
-import { DowngradeError } from '../../base/downgrade-error.ts';
-import { emulatedVersionIn } from '../../base/emulated-version-flag.ts';
+import { DowngradeError } from '../../api/downgrade-error.ts';
+import { emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import {
   defaultKubernetesVersion,
   gitVersionOf,

@@ -1,4 +1,4 @@
-import { published, reading } from '../../base/instruments.ts';
+import { published, reading } from '../../base/metrics/instruments.ts';
 import { keyOf } from '../../client/resource.ts';
 import { type Availability, availabilityOf, type StatefulView } from './plan.ts';
 

@@ -1,5 +1,5 @@
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
-import { instruments } from '../../base/instruments.ts';
+import { instruments } from '../../base/metrics/instruments.ts';
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { forgetAvailability, recordAvailability } from './availability-metrics.ts';

@@ -17,8 +17,8 @@ import type {
   VersionResponse,
 } from '../../generated/grpc/cri.ts';
 import type { Clock } from '../../base/clock.ts';
-import { Counter, Histogram, exponentialBounds, published } from '../../base/instruments.ts';
-import { workListener } from '../../base/work-listener.ts';
+import { Counter, Histogram, exponentialBounds, published } from '../../base/metrics/instruments.ts';
+import { workListener } from '../../base/tracing/work-listener.ts';
 import { CriChannel, type CallOptions } from './cri-channel.ts';
 import { CriError, isCriError } from './cri-error.ts';
 import { ListCache } from './list-cache.ts';

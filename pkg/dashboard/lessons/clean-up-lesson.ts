@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { PersistentVolume } from '../../generated/types/core-v1.ts';
-import { authorOf } from '../../recording/history/author.ts';
+import { authorOf } from '../../history/author.ts';
 import { untranslated } from '../../diagnosis/model/language.ts';
 import { LessonError } from './lesson-error.ts';
 import { runOrThrow, type Kubectl } from './lesson-kubectl.ts';

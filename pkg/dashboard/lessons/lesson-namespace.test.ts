@@ -3,7 +3,7 @@ import { startLesson, isSetupObserved, resumeLesson } from './start-lesson.ts';
 import { findUserChanges, cleanUpLesson } from './clean-up-lesson.ts';
 import type { Kubectl } from './lesson-kubectl.ts';
 import type { Lesson } from './lesson.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { lessons, lessonsOn } from './lessons.ts';
 import { LessonCluster } from './testing/lesson-cluster.ts';

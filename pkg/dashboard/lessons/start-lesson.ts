@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
-import type { Change } from '../../recording/history/change.ts';
+import type { Change } from '../../history/change.ts';
 import { runOrThrow, type Kubectl } from './lesson-kubectl.ts';
 import { cleanUpLesson } from './clean-up-lesson.ts';
 import { LessonError } from './lesson-error.ts';

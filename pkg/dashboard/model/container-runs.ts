@@ -1,6 +1,6 @@
 import type { ContainerStatus, Pod } from '../../generated/types/core-v1.ts';
 import type { ApiObject } from '../../client/resource.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import type { LogSource } from './log-buffer.ts';
 
 /** One run of a container whose log is still on the node. */

@@ -1,8 +1,8 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
 import { matchesGolden } from '../../../test/integration/dashboard/golden.ts';
 import type { ApiObject } from '../../client/resource.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
-import type { Change } from '../../recording/history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
+import type { Change } from '../../history/change.ts';
 import { isRoutine, describeChange } from './describe.ts';
 
 const { changes } = recordedHistory();

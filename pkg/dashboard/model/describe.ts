@@ -1,4 +1,4 @@
-import { partsOf, type Change } from '../../recording/history/change.ts';
+import { partsOf, type Change } from '../../history/change.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { describeDisruptionBudget, describeQuota, describeVolumeClaim } from './describe/storage-and-policy.ts';
 import { describeEvent } from './describe/event.ts';

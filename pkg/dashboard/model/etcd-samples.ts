@@ -1,4 +1,4 @@
-import type { StoreMember, EtcdClusterStatus } from '../../base/raft-state.ts';
+import type { StoreMember, EtcdClusterStatus } from '../../etcd/status/raft-state.ts';
 
 /** The last reported state of an etcd member. */
 export interface SampledMember extends StoreMember {

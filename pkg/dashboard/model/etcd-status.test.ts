@@ -1,4 +1,4 @@
-import type { StoreMember } from '../../base/raft-state.ts';
+import type { StoreMember } from '../../etcd/status/raft-state.ts';
 import { EtcdSamples } from './etcd-samples.ts';
 import { etcdStatus } from './etcd-status.ts';
 

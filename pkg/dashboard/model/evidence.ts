@@ -1,5 +1,5 @@
 import type { Event } from '../../generated/types/core-v1.ts';
-import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
 import { isRoutine, describeChange } from './describe.ts';
 import type { Problem } from '../../diagnosis/problems.ts';
 import { lookup } from '../../diagnosis/model/lookup.ts';

@@ -1,4 +1,4 @@
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { knownNodes } from './known-nodes.ts';
 

@@ -1,4 +1,4 @@
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 
 /** One run of a container. A restart creates a new source. */
 export interface LogSource {

@@ -1,5 +1,5 @@
 import type { ApiObject } from '../../client/resource.ts';
-import type { Change } from '../../recording/history/change.ts';
+import type { Change } from '../../history/change.ts';
 import type { LogLine } from './log-buffer.ts';
 import { splitAtMatches, filterLines, linesUntil, stripAnsi, deletedPods } from './log-view.ts';
 import type { Workload } from '../../diagnosis/model/workloads.ts';

@@ -1,5 +1,5 @@
 import { matchesLabels, requirementsOfMap } from '../../api/selectors/label-selector.ts';
-import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
 import type { LogLine } from './log-buffer.ts';
 import type { Workload } from '../../diagnosis/model/workloads.ts';
 

@@ -1,5 +1,5 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { modelOf, type Model } from '../../diagnosis/model/model.ts';
 import { problemsOf } from '../../diagnosis/problems.ts';
 

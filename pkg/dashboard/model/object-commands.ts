@@ -1,4 +1,4 @@
-import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../history/change.ts';
 
 /** Cluster users choose object names, and some kinds allow characters that a shell or kubectl would interpret. */
 const safeWord = /^\w[\w.:@-]*$/;

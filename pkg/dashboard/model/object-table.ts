@@ -1,5 +1,5 @@
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import { byName } from '../../diagnosis/model/by-name.ts';
 
 export interface ObjectRow {

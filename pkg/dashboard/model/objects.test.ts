@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
+import { resourceName } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { objectCommand, shellCommand } from './object-commands.ts';
 import { sortRows } from './object-table.ts';

@@ -1,5 +1,5 @@
 import { recordedHistory } from '../../../test/integration/dashboard/recorded-history.ts';
-import { History } from '../../recording/history/history.ts';
+import { History } from '../../history/history.ts';
 import { modelOf } from '../../diagnosis/model/model.ts';
 import { ProblemIntervals } from './problem-intervals.ts';
 import { problemsOf } from '../../diagnosis/problems.ts';

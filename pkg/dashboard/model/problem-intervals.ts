@@ -1,6 +1,6 @@
-import type { ObjectId } from '../../recording/history/change.ts';
-import type { History } from '../../recording/history/history.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ObjectId } from '../../history/change.ts';
+import type { History } from '../../history/history.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { modelOf, type Model } from '../../diagnosis/model/model.ts';
 import type { DiagnosisOptions, Problem } from '../../diagnosis/problems.ts';

@@ -1,6 +1,6 @@
-import type { Step } from '../../base/step.ts';
-import type { Author, Change } from '../../recording/history/change.ts';
-import type { Steps } from '../../recording/history/steps.ts';
+import type { Step } from '../../base/tracing/step.ts';
+import type { Author, Change } from '../../history/change.ts';
+import type { Steps } from '../../history/steps.ts';
 import type { Trace, TraceWrite } from './trace.ts';
 
 /** `actor` is the client that wrote, `server` the API server, `store` etcd, and `rules` kube-proxy. */

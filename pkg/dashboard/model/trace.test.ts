@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import type { TraceEvent } from '../../base/step.ts';
-import { History, type NewChange } from '../../recording/history/history.ts';
-import { Steps } from '../../recording/history/steps.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
+import { History, type NewChange } from '../../history/history.ts';
+import { Steps } from '../../history/steps.ts';
 import { changedFields } from './changed-fields.ts';
 import { traceRoots, traceChange, type Trace } from './trace.ts';
 import { spansOf } from './trace-spans.ts';

@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
-import type { Steps } from '../../recording/history/steps.ts';
+import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
+import type { Steps } from '../../history/steps.ts';
 import { podState } from '../../diagnosis/model/pod-view.ts';
 import { isRoutine } from './describe.ts';
 

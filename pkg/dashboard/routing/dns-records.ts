@@ -5,7 +5,7 @@ import type { ClusterNames, EndpointRow, ServiceRow } from '../../addons/dns/clu
 import { endpointRows, serviceRow } from '../../addons/dns/cluster/cluster-view.ts';
 import { ClusterZone } from '../../addons/dns/cluster/cluster-zone.ts';
 import type { DnsRecord } from '../../addons/dns/message.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { objectsOf } from '../../diagnosis/model/model.ts';
 
 /** Adapts a cluster state to the DNS server's view. The state is immutable, so cache tokens never expire. */

@@ -3,7 +3,7 @@ import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { rulesIn, type RuleTable } from '../../proxy/iptables/chains.ts';
 import { renderRules } from '../../proxy/iptables/render.ts';
 import { servicePorts, type ServicePortModel } from '../../proxy/service-model.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { objectsOf } from '../../diagnosis/model/model.ts';
 
 /** One line of iptables-save. */

@@ -1,5 +1,5 @@
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { policyVerdict } from './policies.ts';
 
 const pod = (namespace: string, app: string, podIP: string): Pod =>

@@ -9,7 +9,7 @@ import {
   type Peer,
 } from '../../diagnosis/model/network-policy.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 
 /** A request after load balancing, which is when NetworkPolicies apply. */
 export interface RoutedRequest {

@@ -3,7 +3,7 @@ import { replay } from '../../addons/dns/testing/transcript.ts';
 import { must } from '../../base/assert.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { backendsOf, pickBackend, type Backend } from './backends.ts';
 import { entryPointKey, entryPointsOf } from './entry-points.ts';
 import { kernelRules } from './kernel-rules.ts';

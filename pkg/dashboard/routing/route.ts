@@ -1,7 +1,7 @@
 import { isHeadless, isReadyEndpoint } from '../../api/service-backends.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Node, Service } from '../../generated/types/core-v1.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 import { backendsOf, balancingChain, type Backend } from './backends.ts';
 import type { EntryPoint } from './entry-points.ts';

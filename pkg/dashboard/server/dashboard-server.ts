@@ -2,8 +2,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { Server as SocketServer } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
-import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
-import { serveInOrder } from '../../base/http-order.ts';
+import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { contextPath, type KubeContext } from '../model/kube-context.ts';

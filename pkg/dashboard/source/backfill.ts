@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { WatchEvent } from '../../client/watch-stream.ts';
-import { idOf, type ObjectId } from '../../recording/history/change.ts';
-import type { NewChange } from '../../recording/history/history.ts';
+import { idOf, type ObjectId } from '../../history/change.ts';
+import type { NewChange } from '../../history/history.ts';
 import { oldestRevision } from '../../recording/oldest-revision.ts';
 import type { BrowserTransport } from './browser-transport.ts';
 import { listCollection, pathOf, type Listing } from './collection.ts';

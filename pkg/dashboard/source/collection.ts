@@ -2,7 +2,7 @@ import { ClientError } from '../../client/client-error.ts';
 import { apiVersionOf, collectionPath, type ApiObject, type Resource } from '../../client/resource.ts';
 import type { Transport } from '../../client/transport.ts';
 import { getJson } from '../../recording/get-json.ts';
-import { idOf, type ObjectId } from '../../recording/history/change.ts';
+import { idOf, type ObjectId } from '../../history/change.ts';
 
 /** The objects of one resource, optionally narrowed to a namespace or a name. */
 export interface Collection {

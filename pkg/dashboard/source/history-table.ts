@@ -1,7 +1,7 @@
 import { defaultColumns, defaultRow } from '../../api/columns.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import type { Objects } from '../../recording/history/cluster-state.ts';
+import { resourceName } from '../../history/change.ts';
+import type { Objects } from '../../history/cluster-state.ts';
 import type { ObjectTable } from '../model/object-table.ts';
 import { recordedKinds } from './recorded-kinds.ts';
 

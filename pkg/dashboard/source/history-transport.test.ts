@@ -1,7 +1,7 @@
 import { collectionPath } from '../../client/resource.ts';
 import { getJson } from '../../recording/get-json.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { HistoryTransport } from './history-transport.ts';
 
 const pod = {

@@ -5,8 +5,8 @@ import { parseLabelSelector } from '../../api/selectors/parse-label-selector.ts'
 import type { JsonObject } from '../../base/json.ts';
 import { apiVersionOf, type ApiObject } from '../../client/resource.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../client/transport.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { resourceName } from '../../history/change.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { recordedKinds, type RecordedKind } from './recorded-kinds.ts';
 
 interface Result {

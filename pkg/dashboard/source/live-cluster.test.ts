@@ -1,5 +1,5 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { History } from '../../recording/history/history.ts';
+import { History } from '../../history/history.ts';
 import type { BrowserSocket, BrowserTransport } from './browser-transport.ts';
 import { LiveCluster } from './live-cluster.ts';
 

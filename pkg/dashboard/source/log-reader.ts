@@ -1,4 +1,4 @@
-import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../history/change.ts';
 import { LogBuffer, type LogSource } from '../model/log-buffer.ts';
 import { readPodLog, type LogTransport } from './pod-log.ts';
 import type { TimestampedLine } from './log-line-parser.ts';

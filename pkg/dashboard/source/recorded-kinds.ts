@@ -20,7 +20,7 @@ import { networkPolicy } from '../../api/kinds/networking/network-policy.ts';
 import { podDisruptionBudget } from '../../api/kinds/policy/pod-disruption-budget.ts';
 import { kinds } from '../../generated/schema.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 
 type TableBehavior = Pick<KindBehavior, 'columns' | 'row' | 'compareRows' | 'selectableFields'>;
 

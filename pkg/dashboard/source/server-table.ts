@@ -2,7 +2,7 @@ import { ClientError } from '../../client/client-error.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Transport } from '../../client/transport.ts';
 import { getJson } from '../../recording/get-json.ts';
-import { idOf } from '../../recording/history/change.ts';
+import { idOf } from '../../history/change.ts';
 import type { ObjectTable } from '../model/object-table.ts';
 import { pathOf, type Collection } from './collection.ts';
 

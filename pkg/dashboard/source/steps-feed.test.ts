@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../base/step.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
 import type { BrowserSocket, BrowserTransport } from './browser-transport.ts';
 import { watchSteps } from './steps-feed.ts';
 

@@ -1,5 +1,5 @@
-import { History } from '../../recording/history/history.ts';
-import { Steps } from '../../recording/history/steps.ts';
+import { History } from '../../history/history.ts';
+import { Steps } from '../../history/steps.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
 import { readIdentity, type Identity } from '../source/identity.ts';
 import { LiveCluster } from '../source/live-cluster.ts';

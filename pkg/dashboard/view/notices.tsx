@@ -1,6 +1,6 @@
 import type { Text } from '../../diagnosis/model/language.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { labels } from './labels.ts';
 import { richText } from './rich-text.tsx';
 import type { Store } from './store.ts';

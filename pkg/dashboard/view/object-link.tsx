@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../history/change.ts';
 import type { Store } from './store.ts';
 
 interface ObjectLinkProps {

@@ -20,7 +20,7 @@ export function preloadEverything(): Promise<unknown> {
     loadTerminalPanel(),
     import('./lessons/lesson-drawer.tsx'),
     import('../source/history-transport.ts'),
-    import('../../embedded/simulator/commands/awk/awk.ts'),
-    import('../../embedded/terminal/jq/jq.ts'),
+    import('../../simulator/commands/awk/awk.ts'),
+    import('../../playground/terminal/jq/jq.ts'),
   ]);
 }

@@ -1,4 +1,4 @@
-import type { Author, Role } from '../../recording/history/change.ts';
+import type { Author, Role } from '../../history/change.ts';
 import type { Text } from '../../diagnosis/model/language.ts';
 
 /** The CSS class and color variable of each kind of author. */

@@ -1,8 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Resource } from '../../client/resource.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
-import { resourceName, type ObjectId } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName, type ObjectId } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { describeChange } from '../model/describe.ts';
 import { parseQuery } from '../model/search-query.ts';
 import { readTable } from '../source/server-table.ts';

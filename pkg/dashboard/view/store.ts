@@ -1,9 +1,9 @@
 import type { FunctionComponent } from 'preact';
-import type { TraceEvent } from '../../base/step.ts';
-import { partsOf, type Change, type ObjectId } from '../../recording/history/change.ts';
-import { History } from '../../recording/history/history.ts';
-import type { RecordingTitle } from '../../recording/history/recording.ts';
-import { Steps } from '../../recording/history/steps.ts';
+import type { TraceEvent } from '../../base/tracing/step.ts';
+import { partsOf, type Change, type ObjectId } from '../../history/change.ts';
+import { History } from '../../history/history.ts';
+import type { RecordingTitle } from '../../history/recording.ts';
+import { Steps } from '../../history/steps.ts';
 import type { Language, Text } from '../../diagnosis/model/language.ts';
 import { modelOf, type Model } from '../../diagnosis/model/model.ts';
 import type { Problem } from '../../diagnosis/problems.ts';

@@ -1,6 +1,6 @@
 import type { Resource } from '../../client/resource.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import type { BrowserTransport } from '../source/browser-transport.ts';
 import { listableResources } from '../source/discovery.ts';
 import type { Store } from './store.ts';

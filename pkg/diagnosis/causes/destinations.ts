@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod, Service } from '../../generated/types/core-v1.ts';
-import { idOf } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { idOf } from '../../history/change.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { isPodActive } from '../../api/pod.ts';
 import { relatedResources, type Related } from '../model/related.ts';
 import { commandLine } from '../rules/containers.ts';

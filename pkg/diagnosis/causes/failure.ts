@@ -1,4 +1,4 @@
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import type { Workload } from '../model/workloads.ts';
 import type { ContainerView } from '../rules/containers.ts';
 import type { Context } from '../rules/problem.ts';

@@ -1,7 +1,7 @@
 import { checkDns1123Label } from '../../api/names.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { Transport } from '../../client/transport.ts';
-import { partsOf } from '../../recording/history/change.ts';
+import { partsOf } from '../../history/change.ts';
 import { logOf } from '../causes/explain-failure.ts';
 import { modelOf } from '../model/model.ts';
 import type { Related } from '../model/related.ts';

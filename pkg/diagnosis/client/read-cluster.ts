@@ -5,9 +5,9 @@ import { apiVersionOf, collectionPath, objectPath, type ApiObject, type Resource
 import { pods } from '../../client/resources.ts';
 import type { Transport } from '../../client/transport.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { idOf, resourceName, type ObjectId } from '../../recording/history/change.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { idOf, resourceName, type ObjectId } from '../../history/change.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { objectsOf } from '../model/model.ts';
 import { policyResource } from '../model/network-policy.ts';
 import { isOtherResource, trimmed } from './other-resources.ts';

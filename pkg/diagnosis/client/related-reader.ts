@@ -3,7 +3,7 @@ import type { JsonObject } from '../../base/json.ts';
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import { configMaps, secrets } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { resourceName } from '../../recording/history/change.ts';
+import { resourceName } from '../../history/change.ts';
 import { flawOf, relatedIn, type Data, type DataEntry, type DataReference, type Related } from '../model/related.ts';
 import { inBatches, type ClusterReader, type ClusterSnapshot } from './read-cluster.ts';
 

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
-import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
+import type { Objects, ClusterState } from '../../history/cluster-state.ts';
 import { objectsOf } from './model.ts';
 
 type StoredEvent = Event & ApiObject;

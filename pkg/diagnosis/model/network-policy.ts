@@ -3,7 +3,7 @@ import { selectorMatches, type Labels } from '../../api/selectors/label-selector
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { LabelSelector } from '../../generated/types/meta-v1.ts';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../generated/types/networking-v1.ts';
-import type { ClusterState, Objects } from '../../recording/history/cluster-state.ts';
+import type { ClusterState, Objects } from '../../history/cluster-state.ts';
 import { objectsOf } from './model.ts';
 
 export const policyResource = 'networkpolicies.networking.k8s.io';

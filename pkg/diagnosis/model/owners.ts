@@ -1,8 +1,8 @@
 import { topController } from '../../api/meta/top-controller.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
-import type { Objects, ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ObjectId } from '../../history/change.ts';
+import type { Objects, ClusterState } from '../../history/cluster-state.ts';
 import { sameItems } from './reuse.ts';
 
 /** A workload resource that creates pods. */

@@ -2,7 +2,7 @@ import { quantityToNumber } from '../../api/quantity.ts';
 import { podRequests } from '../../api/resources.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 
 export type PodState = 'ready' | 'starting' | 'stopping' | 'done' | 'failing';
 

@@ -1,8 +1,8 @@
 import type { ApiObject, Resource } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
-import { resourceName } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName } from '../../history/change.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 
 const resource = (group: string, plural: string, kind: string, namespaced: boolean): Resource => ({
   group,

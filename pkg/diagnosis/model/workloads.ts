@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { Pod, PodTemplateSpec } from '../../generated/types/core-v1.ts';
-import { partsOf, type ObjectId } from '../../recording/history/change.ts';
-import { differingIds, type ClusterState } from '../../recording/history/cluster-state.ts';
+import { partsOf, type ObjectId } from '../../history/change.ts';
+import { differingIds, type ClusterState } from '../../history/cluster-state.ts';
 import { byName } from './by-name.ts';
 import { sameItems } from './reuse.ts';
 import { imagesOf, kinds, ownersOf, type Owners, type PodOwner, type Top, type Revision } from './owners.ts';

@@ -1,5 +1,5 @@
 import type { NetworkPolicy } from '../../generated/types/networking-v1.ts';
-import { partsOf, type ObjectId } from '../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../history/change.ts';
 import type { Workload } from '../model/workloads.ts';
 import { kubectlCommand } from './kubectl-command.ts';
 import { target, type PodOfWorkload } from './problem.ts';

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { resourceName, type ObjectId } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName, type ObjectId } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { conditionsOf, type NestedCondition } from '../model/conditions.ts';
 import { objectsOf } from '../model/model.ts';
 import type { Severity } from '../model/severity.ts';

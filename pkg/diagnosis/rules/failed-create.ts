@@ -4,7 +4,7 @@ import type { ApiObject } from '../../client/resource.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { ResourceQuota } from '../../generated/types/core-v1.ts';
 import type { Condition } from '../../generated/types/meta-v1.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import { eventsAbout, lastSeen } from '../model/events-about.ts';
 import { lookup } from '../model/lookup.ts';
 import type { PodOwner } from '../model/owners.ts';

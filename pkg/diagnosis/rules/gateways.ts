@@ -1,5 +1,5 @@
 import type { ApiObject } from '../../client/resource.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import type { NestedCondition } from '../model/conditions.ts';
 import { relatedResources } from '../model/related.ts';
 import { listCommand } from './commands.ts';

@@ -1,8 +1,8 @@
 import type { ApiObject } from '../../client/resource.ts';
 import type { CronJob, Job } from '../../generated/types/batch-v1.ts';
 import type { Event } from '../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
-import type { ClusterState, Objects } from '../../recording/history/cluster-state.ts';
+import type { ObjectId } from '../../history/change.ts';
+import type { ClusterState, Objects } from '../../history/cluster-state.ts';
 import { exitReason } from '../model/exit-reason.ts';
 import type { Text } from '../model/language.ts';
 import { lookup } from '../model/lookup.ts';

@@ -1,6 +1,6 @@
 import { podCondition } from '../../api/pod.ts';
 import type { ContainerStatus } from '../../generated/types/core-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import type { Text } from '../model/language.ts';
 import type { Model } from '../model/model.ts';
 import type { Related } from '../model/related.ts';

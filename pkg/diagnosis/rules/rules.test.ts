@@ -1,5 +1,5 @@
 import type { ApiObject } from '../../client/resource.ts';
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { modelOf, type Model } from '../model/model.ts';
 import { problemsOf as problemsAt, type Problem } from '../problems.ts';
 

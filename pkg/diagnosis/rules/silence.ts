@@ -1,5 +1,5 @@
-import { partsOf } from '../../recording/history/change.ts';
-import type { ClusterState } from '../../recording/history/cluster-state.ts';
+import { partsOf } from '../../history/change.ts';
+import type { ClusterState } from '../../history/cluster-state.ts';
 import type { Problem } from './problem.ts';
 
 /** Its value is a comma-separated list of reasons, or `*` for all. */

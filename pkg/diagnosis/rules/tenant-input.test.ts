@@ -1,5 +1,5 @@
 // A tenant chooses the text of events and the size of workloads, and an administrator's dashboard reads them.
-import { ClusterState } from '../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../history/cluster-state.ts';
 import { modelOf } from '../model/model.ts';
 import { problemsOf } from '../problems.ts';
 

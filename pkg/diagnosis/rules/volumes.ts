@@ -3,7 +3,7 @@ import { claimNames, classOf, selectedNodeAnnotation } from '../../api/volumes.t
 import type { ApiObject } from '../../client/resource.ts';
 import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { StorageClass } from '../../generated/types/storage-v1.ts';
-import type { ObjectId } from '../../recording/history/change.ts';
+import type { ObjectId } from '../../history/change.ts';
 import { eventsAbout } from '../model/events-about.ts';
 import type { Text } from '../model/language.ts';
 import { objectsOf } from '../model/model.ts';

@@ -1,8 +1,8 @@
 import { isPodReady, podCondition } from '../../api/pod.ts';
 import type { ApiObject } from '../../client/resource.ts';
 import type { Event, Node, PersistentVolumeClaim, Pod, Service } from '../../generated/types/core-v1.ts';
-import { resourceName, type ObjectId } from '../../recording/history/change.ts';
-import { watchedResources } from '../../recording/history/watched-resources.ts';
+import { resourceName, type ObjectId } from '../../history/change.ts';
+import { watchedResources } from '../../history/watched-resources.ts';
 import { conditionsOf } from '../model/conditions.ts';
 import { lastSeen } from '../model/events-about.ts';
 import { objectsOf } from '../model/model.ts';

@@ -7,7 +7,7 @@ import { Parser } from 'tar/parse';
 import type { ReadEntry } from 'tar/read-entry';
 import { must } from '../../base/assert.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
-import { outputOf } from '../../base/extract-tar.ts';
+import { outputOf } from '../../base/archive/extract-tar.ts';
 import { memberStream } from './archive.ts';
 import type { ClusterFile, Compression } from './cluster-file.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';

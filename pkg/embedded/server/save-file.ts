@@ -2,7 +2,7 @@ import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/options.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
 /** Checks the file at startup. A failure on exit would lose the state. */
 export function checkSaveFile(file: string): void {

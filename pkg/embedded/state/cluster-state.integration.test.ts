@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSync, appendFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { tarCreateFlags } from '../../base/extract-tar.ts';
+import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import { startControlPlane } from '../control-plane.ts';
 import { extractDiskFiles } from '../saved-file/disk-files.ts';
 import { openSavedFile } from '../saved-file/open-saved-file.ts';

@@ -8,7 +8,7 @@ import { withDataVersion } from '../../apiserver/storage/data-version.ts';
 import { storeKey } from '../../apiserver/storage/keys.ts';
 import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage.ts';
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
-import { keyPairErrors } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { Snapshot } from '../core-types.ts';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
-import { raftStatePath, type RaftState, type StoreMember, type EtcdClusterStatus } from '../../base/raft-state.ts';
+import { raftStatePath, type RaftState, type StoreMember, type EtcdClusterStatus } from '../status/raft-state.ts';
 import type { MemberListRequest, MemberListResponse } from '../../generated/grpc/etcd.ts';
 import { endpointPort, urlOf } from './endpoints.ts';
 import { MemberCalls, type TlsOptions } from './member-calls.ts';

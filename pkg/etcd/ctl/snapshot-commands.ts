@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { ISnapshotResponse } from 'etcd3';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import { onlyArgument, type CommandTable, type Invocation } from './command.ts';
 import { EtcdctlError, serverMessage } from './errors.ts';
 import type { FlagTable } from './flags.ts';

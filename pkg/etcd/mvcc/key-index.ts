@@ -1,4 +1,4 @@
-import { SortedRuns } from '../../base/sorted-runs.ts';
+import { SortedRuns } from '../../base/collections/sorted-runs.ts';
 import type { Key, KeyRange, Version } from './types.ts';
 import type { StoredVersion } from './value-arena.ts';
 

@@ -5,7 +5,7 @@ import {
   Histogram,
   type HistogramSeries,
   type Instrument,
-} from '../../base/instruments.ts';
+} from '../../base/metrics/instruments.ts';
 
 type Counted = Pick<Socket, 'bytesRead' | 'bytesWritten' | 'once'>;
 

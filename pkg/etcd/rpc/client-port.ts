@@ -4,8 +4,8 @@ import { createServer as createTls, type Server as TlsServer, type TLSSocket } f
 import type { Clock, Timer } from '../../base/clock.ts';
 import { relaxed } from '../../base/coalescing-clock.ts';
 import { errorMessage } from '../../base/errors.ts';
-import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
-import { serveInOrder } from '../../base/http-order.ts';
+import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Logger } from '../../base/log.ts';
 import type { GrpcServer } from '../../transport/grpc/grpc-server.ts';
 import { connectionLimits, endIfSilent } from '../connection-limits.ts';

@@ -1,5 +1,5 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
-import type { Registry } from '../../base/registry.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { MemberHealthChecks } from './health-checks.ts';
 import type { RpcMember } from './member.ts';

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { Histogram, reading, type Instrument, type Reading } from '../../base/instruments.ts';
-import type { Registry } from '../../base/registry.ts';
+import { Histogram, reading, type Instrument, type Reading } from '../../base/metrics/instruments.ts';
+import type { Registry } from '../../base/metrics/registry.ts';
 import { noMember } from '../raft/types.ts';
 import type { RpcMember } from './member.ts';
 import { codeName } from './rpc-counters.ts';

@@ -1,4 +1,4 @@
-import { TransientMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/collections/transient-map.ts';
 import { sleep, type Clock } from '../../base/clock.ts';
 
 /** How long a stopping member waits for pending calls to complete. */

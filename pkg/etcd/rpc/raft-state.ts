@@ -1,4 +1,4 @@
-import { raftStatePath, type RaftState } from '../../base/raft-state.ts';
+import { raftStatePath, type RaftState } from '../status/raft-state.ts';
 import { noMember, type MemberId } from '../raft/types.ts';
 import { checkNow } from '../server/permissions.ts';
 import type { Method } from './request.ts';

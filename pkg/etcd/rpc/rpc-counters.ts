@@ -1,6 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import type { Clock } from '../../base/clock.ts';
-import { Histogram, type HistogramSeries } from '../../base/instruments.ts';
+import { Histogram, type HistogramSeries } from '../../base/metrics/instruments.ts';
 import { PendingCalls } from './pending-calls.ts';
 
 export interface RpcCount {

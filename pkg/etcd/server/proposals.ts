@@ -1,4 +1,4 @@
-import { TransientMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/collections/transient-map.ts';
 import { atTime, type Clock, type Timer } from '../../base/clock.ts';
 import type { InternalRaftRequest } from '../../generated/grpc/etcd.ts';
 import type { EntryType } from '../raft/types.ts';

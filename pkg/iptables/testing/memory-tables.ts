@@ -1,4 +1,4 @@
-import type { ShellResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 
 type Chains = Map<string, string[]>;
 

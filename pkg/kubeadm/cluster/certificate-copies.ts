@@ -1,4 +1,4 @@
-import { decryptText, encryptText, nonceBytes } from '../../base/aes-gcm.ts';
+import { decryptText, encryptText, nonceBytes } from '../../base/crypto/aes-gcm.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { Random } from '../../base/random.ts';
 import { hasCode } from '../../client/client-error.ts';

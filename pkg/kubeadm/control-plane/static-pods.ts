@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { emulatedVersionFlags } from '../../base/emulated-version-flag.ts';
+import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { versionOf } from '../config/cluster-version.ts';
 import { kubeadmPaths } from '../config/constants.ts';

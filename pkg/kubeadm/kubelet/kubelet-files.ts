@@ -1,4 +1,4 @@
-import { emulatedVersionFlags, emulatedVersionIn } from '../../base/emulated-version-flag.ts';
+import { emulatedVersionFlags, emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { overDefaults } from '../config/defaults.ts';

@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { cp, lstat, mkdir, readdir, readFile, realpath, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
-import { isTemporaryName, replaceFile } from '../../base/replace-file.ts';
+import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
 
 /** Whether the path does not exist, or one of its parent directories is a file. */
 function isMissing(err: unknown): boolean {

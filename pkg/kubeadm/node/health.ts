@@ -1,4 +1,4 @@
-import { insecureTlsOptions } from '../../base/insecure-tls.ts';
+import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import { sendRequest } from '../connections/http-get.ts';
 import type { NodeFiles } from './files.ts';

@@ -7,7 +7,7 @@ import path from 'node:path';
 import { type Clock, sleep } from '../../base/clock.ts';
 import { explain, KubeadmError } from '../config/kubeadm-error.ts';
 import { checkHealth } from './health.ts';
-import type { ShellResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 import { runCommand } from './run-command.ts';
 
 export interface HostProcess {

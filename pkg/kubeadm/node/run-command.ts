@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import type { ShellResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 
 /** Runs a command on the node and waits for it. A command that cannot be started has exit code 127. */
 export function runCommand(program: string, args: readonly string[]): Promise<ShellResult> {

@@ -1,7 +1,7 @@
 import { createPublicKey, generateKeyPair, type KeyObject, X509Certificate } from 'node:crypto';
 import { promisify } from 'node:util';
 import { parseIp } from '../../api/addresses.ts';
-import { keyPairErrors } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { createCa, createCertificate, type CertificateRequest, type KeyPair } from '../../pki/certificates.ts';
 import type { ClusterConfiguration } from '../config/kinds.ts';

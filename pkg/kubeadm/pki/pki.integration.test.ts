@@ -2,11 +2,11 @@ import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { parse } from 'yaml';
-import { keyPairErrors } from '../../base/key-pair.ts';
+import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import { parseSigningRequest } from '../../pki/signing-requests.ts';
 import type { ControlPlaneNode } from '../plan/control-plane-node.ts';
 import { createFixture, nodeOf, settingsOf, startMs, type NodeFixture } from '../testing/fixture.ts';
-import { encryptText } from '../../base/aes-gcm.ts';
+import { encryptText } from '../../base/crypto/aes-gcm.ts';
 import { decrypt } from '../cluster/certificate-copies.ts';
 import {
   caSpecs,
@@ -22,7 +22,7 @@ import { caExpirations, certificateExpirations, expirationText } from './expirat
 import { ensureKubeconfig, kubeconfigRows, type KubeconfigRow } from './kubeconfigs.ts';
 import { renewableOf, renewCertificate } from './renew.ts';
 import { writeSigningRequests } from './signing-requests.ts';
-import { certificateUser } from '../../base/certificate-user.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 
 // Each test generates a dozen keys.
 const pki = '/etc/kubernetes/pki';

@@ -6,7 +6,7 @@ import type { NodeFiles } from '../node/files.ts';
 import { caSpecs, leafLifetime, leafCertificates, neededRows, readCa, writePair, type CaSpec } from './certificates.ts';
 import { contextInUse, withCurrentContext } from './kubeconfig-file.ts';
 import { kubeconfigRows } from './kubeconfigs.ts';
-import { certificateUser } from '../../base/certificate-user.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 
 /** A renewable certificate, in its own file or embedded in a kubeconfig. */
 export interface RenewableRow {

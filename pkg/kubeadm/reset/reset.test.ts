@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
 import { completeReset } from '../config/defaults.ts';
-import type { ShellResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 import { runPhases } from '../phases/phase.ts';
 import { createFixture, type NodeFixture } from '../testing/fixture.ts';
 import { resetPhases } from './reset-phases.ts';

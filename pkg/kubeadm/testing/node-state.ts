@@ -2,7 +2,7 @@ import { createHash, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { isJsonObject, type JsonValue } from '../../base/json.ts';
-import { isTemporaryName } from '../../base/replace-file.ts';
+import { isTemporaryName } from '../../base/files/replace-file.ts';
 import { kubeadmPaths } from '../config/constants.ts';
 import type { SimulatedNode } from './simulated-node.ts';
 

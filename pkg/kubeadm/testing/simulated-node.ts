@@ -19,7 +19,7 @@ import { Patches } from '../node/patches.ts';
 import type { EtcdClusterMember, EtcdMembership } from '../connections/etcd-members.ts';
 import { NodeFiles } from '../node/files.ts';
 import type { Host } from '../node/host.ts';
-import type { ShellResult } from '../../base/persistent-shell.ts';
+import type { ShellResult } from '../../base/shell/persistent-shell.ts';
 import type { RunContext } from '../node/run-context.ts';
 import { parseKubeletFlags } from '../kubelet/start-kubelet.ts';
 import { kubeadmPaths } from '../config/constants.ts';

@@ -1,4 +1,4 @@
-import { emulatedVersionIn } from '../../base/emulated-version-flag.ts';
+import { emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import type { ClusterSession } from '../cluster/session.ts';

@@ -1,5 +1,5 @@
 import { readYaml } from '../../api/yaml/read-yaml.ts';
-import { emulatedVersionIn } from '../../base/emulated-version-flag.ts';
+import { emulatedVersionIn } from '../../base/flags/emulated-version-flag.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { configMaps, daemonSets, deployments, nodes, pods } from '../../client/resources.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';

@@ -3,7 +3,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { isNotFound } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json.ts';
-import { replaceFileSync } from '../../base/replace-file.ts';
+import { replaceFileSync } from '../../base/files/replace-file.ts';
 import { Failure } from '../failure.ts';
 import {
   emptyKubeconfig,

@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { compareUtf8 } from '../../base/bytes.ts';
 import type { Clock } from '../../base/clock.ts';
-import { decodeText } from '../../base/decode-text.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { Failure } from '../failure.ts';
@@ -99,7 +99,7 @@ export function processTerminal(
     realPath: realpath,
     isLink: async (path) => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true,
     keyPairProblem: async (certificate, key) =>
-      (await import('../../base/key-pair.ts')).keyPairErrors(certificate, key)[0],
+      (await import('../../base/crypto/key-pair.ts')).keyPairErrors(certificate, key)[0],
     out: (text) => void stdout.write(text),
     outBytes: (bytes) => void stdout.write(bytes),
     err: (text) => void stderr.write(text),

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { errorMessage } from '../../base/errors.ts';
-import { serveInOrder } from '../../base/http-order.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import { Failure } from '../failure.ts';
 import type { ProxyOptions } from '../terminal.ts';
 import type { LazyTransport } from './connection.ts';

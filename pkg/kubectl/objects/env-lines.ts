@@ -1,4 +1,4 @@
-import { decodeText } from '../../base/decode-text.ts';
+import { decodeText } from '../../base/files/decode-text.ts';
 
 export interface EnvFileOptions {
   readonly file: string;

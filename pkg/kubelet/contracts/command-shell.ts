@@ -1,4 +1,4 @@
-import { PersistentShell } from '../../base/persistent-shell.ts';
+import { PersistentShell } from '../../base/shell/persistent-shell.ts';
 import { KubeletError } from './kubelet-error.ts';
 
 /** The maximum length of command output in an error. */

@@ -1,4 +1,4 @@
-import { Counter, Histogram, published, TimeLeft } from '../../base/instruments.ts';
+import { Counter, Histogram, published, TimeLeft } from '../../base/metrics/instruments.ts';
 import type { ContainerStatus, Pod, PodStatus, Volume } from '../../generated/types/core-v1.ts';
 
 /** Kubelet counters and histograms. Metrics that are computed at scrape time are in `kubelet-metrics.ts`. */

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { isNotFound } from '../../base/errors.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
 /** Returns the parsed JSON, or undefined if there is no file. */
 export async function readStateFile(file: string): Promise<unknown> {

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { encryptText } from '../../base/aes-gcm.ts';
+import { encryptText } from '../../base/crypto/aes-gcm.ts';
 import { VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import type { Image } from '../../cri/client/messages.ts';

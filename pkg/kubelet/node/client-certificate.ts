@@ -7,7 +7,7 @@ import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
-import { replaceFileSync } from '../../base/replace-file.ts';
+import { replaceFileSync } from '../../base/files/replace-file.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { hasCode } from '../../client/client-error.ts';

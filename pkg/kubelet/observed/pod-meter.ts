@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { measureTree } from '../../base/file-tree.ts';
+import { measureTree } from '../../base/files/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodCgroups } from '../cgroups/pod-cgroups.ts';
 import { containerNameLabel, podUid, podUidLabel } from '../contracts/labels.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { isNotFound } from '../../base/errors.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 
 interface Named {
   readonly id: string;

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http2';
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
-import { insecureTlsOptions } from '../../base/insecure-tls.ts';
+import { insecureTlsOptions } from '../../base/crypto/insecure-tls.ts';
 import type { Clock } from '../../base/clock.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { HTTPHeader } from '../../generated/types/core-v1.ts';

@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
-import { removeTree } from '../../base/file-tree.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import type { ContainerRuntime } from '../contracts/container-runtime.ts';
 import type { SandboxConfig } from '../../cri/client/messages.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { errorMessage } from '../../base/errors.ts';
-import { endStalledClients, httpLimits } from '../../base/http-limits.ts';
-import { serveInOrder } from '../../base/http-order.ts';
+import { endStalledClients, httpLimits } from '../../base/http/http-limits.ts';
+import { serveInOrder } from '../../base/http/http-order.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import { aborted } from '../../base/signals.ts';
 import { sendStatusResponse, type StatusResponse, statusEndpoint, type StatusView } from './status-endpoints.ts';

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateUser } from '../../base/certificate-user.ts';
+import { certificateUser } from '../../base/crypto/certificate-user.ts';
 import type { RequestUser } from '../../client/access-reviews.ts';
 
 /** Returns the user of a client certificate. */

@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Clock } from '../../base/clock.ts';
-import { replaceFileSync } from '../../base/replace-file.ts';
+import { replaceFileSync } from '../../base/files/replace-file.ts';
 import { isValidFor } from '../node/serving-rotation.ts';
 
 export interface ServingPair {

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { endInChunks } from '../../base/http-limits.ts';
+import { endInChunks } from '../../base/http/http-limits.ts';
 import { jsonText } from '../../base/json-text.ts';
-import type { MetricsPage } from '../../base/registry.ts';
+import type { MetricsPage } from '../../base/metrics/registry.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 
 /** The data behind the status endpoints. */

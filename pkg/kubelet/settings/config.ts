@@ -4,7 +4,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { parseDurationMs } from '../../base/duration.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { tlsLimits, type TlsLimits } from '../../base/tls-limits.ts';
+import { tlsLimits, type TlsLimits } from '../../base/crypto/tls-limits.ts';
 import type { Taint } from '../../generated/types/core-v1.ts';
 import { configFieldTypes } from '../../api/componentconfig/kubelet-fields.ts';
 import { withDefaults } from './config-defaults.ts';

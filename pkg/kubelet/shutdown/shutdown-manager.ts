@@ -4,7 +4,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
-import { replaceFile } from '../../base/replace-file.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { PodRejection } from '../pod/admission.ts';
 import type { PodTermination } from '../pod/termination.ts';

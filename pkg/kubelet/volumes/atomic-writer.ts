@@ -15,7 +15,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import path from 'node:path';
-import { removeTree } from '../../base/file-tree.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import { errorCode, isNotFound } from '../../base/errors.ts';
 
 export interface ProjectedFile {

@@ -16,7 +16,7 @@ import {
   isSnapshotDirectoryName,
 } from '../../api/directory-copies.ts';
 import { errorMessage, isNotFound } from '../../base/errors.ts';
-import { removeTree } from '../../base/file-tree.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
 import type { Logger } from '../../base/log.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { nodes } from '../../client/resources.ts';

@@ -3,9 +3,9 @@ import { chmod, mkdir, rename } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { errorMessage } from '../../base/errors.ts';
-import { extractTar, outputOf, tarCreateFlags, tarEnvironment } from '../../base/extract-tar.ts';
-import { removeTree } from '../../base/file-tree.ts';
-import { syncDirectory } from '../../base/replace-file.ts';
+import { extractTar, outputOf, tarCreateFlags, tarEnvironment } from '../../base/archive/extract-tar.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
+import { syncDirectory } from '../../base/files/replace-file.ts';
 import { exists } from '../contracts/directory-entries.ts';
 
 const execute = promisify(execFile);

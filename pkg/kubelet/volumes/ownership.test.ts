@@ -1,7 +1,7 @@
 import { chmod, lchown, lstat, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { removeTree, walkTree } from '../../base/file-tree.ts';
+import { removeTree, walkTree } from '../../base/files/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { giveToGroup } from './ownership.ts';
 

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { chmod, lchown, lstat, open, realpath } from 'node:fs/promises';
 import { errorCode } from '../../base/errors.ts';
-import { type TreeEntry, walkTree } from '../../base/file-tree.ts';
+import { type TreeEntry, walkTree } from '../../base/files/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ProjectedFile } from './atomic-writer.ts';
 

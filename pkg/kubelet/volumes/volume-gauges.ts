@@ -1,4 +1,4 @@
-import { reading, type Instrument } from '../../base/instruments.ts';
+import { reading, type Instrument } from '../../base/metrics/instruments.ts';
 import type { ClaimUsage } from './volume-usage.ts';
 
 const fields = [

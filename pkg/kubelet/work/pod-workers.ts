@@ -3,7 +3,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import type { Random } from '../../base/random.ts';
 import { sameJson } from '../../base/same-json.ts';
-import type { StepRecorder } from '../../base/step.ts';
+import type { StepRecorder } from '../../base/tracing/step.ts';
 import { WorkQueue, type ReconcileResult } from '../../base/workqueue.ts';
 import { isPodTerminal } from '../../api/pod.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';

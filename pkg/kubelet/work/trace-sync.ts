@@ -1,6 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
-import type { StepRecorder } from '../../base/step.ts';
-import { traceWork } from '../../base/step-scope.ts';
+import type { StepRecorder } from '../../base/tracing/step.ts';
+import { traceWork } from '../../base/tracing/step-scope.ts';
 import { keyOf } from '../../client/resource.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 

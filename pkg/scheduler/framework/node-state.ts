@@ -1,5 +1,5 @@
 import type { Features } from '../../api/features/features.ts';
-import { BoundedCache } from '../../base/bounded-cache.ts';
+import { BoundedCache } from '../../base/collections/bounded-cache.ts';
 import { hasPodLevelResources, podRequests, type ResourceList } from '../../api/resources.ts';
 import { quantityToInteger, quantityToMilli } from '../../api/quantity.ts';
 import { hostPorts, type HostPort } from '../../api/host-ports.ts';

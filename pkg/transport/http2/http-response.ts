@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { httpDate } from '../../base/http-date.ts';
+import { httpDate } from '../../base/http/http-date.ts';
 import { responseBlock } from './header-encoder.ts';
 import type { ServerStream } from './server-stream.ts';
 

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { TransientMap } from '../../base/transient-map.ts';
+import { TransientMap } from '../../base/collections/transient-map.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import { Cancellations } from './cancellations.ts';
 import { errorCodes, Http2Error, type ErrorCode } from './errors.ts';

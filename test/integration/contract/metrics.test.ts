@@ -4,7 +4,7 @@ import { request } from 'node:https';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { HealthMetrics } from '../../../pkg/base/health-metrics.ts';
+import { HealthMetrics } from '../../../pkg/base/metrics/health-metrics.ts';
 import { sleep } from '../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';

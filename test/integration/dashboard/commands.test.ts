@@ -1,8 +1,8 @@
 import path from 'node:path';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/recording/history/change.ts';
-import { ClusterState } from '../../../pkg/recording/history/cluster-state.ts';
-import { watchedResources } from '../../../pkg/recording/history/watched-resources.ts';
+import { idOf } from '../../../pkg/history/change.ts';
+import { ClusterState } from '../../../pkg/history/cluster-state.ts';
+import { watchedResources } from '../../../pkg/history/watched-resources.ts';
 import { modelOf } from '../../../pkg/diagnosis/model/model.ts';
 import { problemsOf, type Problem } from '../../../pkg/diagnosis/problems.ts';
 import { preparedProblems } from './prepared-problems.ts';

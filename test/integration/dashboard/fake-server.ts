@@ -1,8 +1,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { acceptWebSocket } from '../../../pkg/base/web-socket.ts';
+import { acceptWebSocket } from '../../../pkg/base/http/web-socket.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import type { ObjectId } from '../../../pkg/recording/history/change.ts';
+import type { ObjectId } from '../../../pkg/history/change.ts';
 import type { DashboardBackend } from '../../../pkg/dashboard/server/dashboard-server.ts';
 import type { Recording } from '../diagnosis/recorded-server.ts';
 

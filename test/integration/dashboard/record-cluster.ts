@@ -4,8 +4,8 @@ import { gzipSync } from 'node:zlib';
 import { mergePatchBetween } from '../../../pkg/api/patch/merge-patch.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { idOf } from '../../../pkg/recording/history/change.ts';
-import { watchedResources } from '../../../pkg/recording/history/watched-resources.ts';
+import { idOf } from '../../../pkg/history/change.ts';
+import { watchedResources } from '../../../pkg/history/watched-resources.ts';
 import { startBrokenCluster } from './broken-cluster.ts';
 
 /**

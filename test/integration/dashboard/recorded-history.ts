@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { applyMergePatch } from '../../../pkg/api/patch/merge-patch.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
-import { History } from '../../../pkg/recording/history/history.ts';
+import { History } from '../../../pkg/history/history.ts';
 
 export interface RecordedChange {
   readonly revision: number;

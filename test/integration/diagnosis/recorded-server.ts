@@ -3,8 +3,8 @@ import path from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import type { ApiObject } from '../../../pkg/client/resource.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../../pkg/client/transport.ts';
-import { partsOf } from '../../../pkg/recording/history/change.ts';
-import { watchedResources } from '../../../pkg/recording/history/watched-resources.ts';
+import { partsOf } from '../../../pkg/history/change.ts';
+import { watchedResources } from '../../../pkg/history/watched-resources.ts';
 
 export const recordingFile = (name: string): string =>
   path.resolve(__dirname, `../../../pkg/diagnosis/testdata/${name}.json.gz`);

@@ -1,6 +1,6 @@
 import { must } from '../../../pkg/base/assert.ts';
 import { SystemClock } from '../../../pkg/base/clock.ts';
-import type { StoreMember } from '../../../pkg/base/raft-state.ts';
+import type { StoreMember } from '../../../pkg/etcd/status/raft-state.ts';
 import { StoreMembers } from '../../../pkg/etcd/client/store-members.ts';
 import { eventually, TestCluster } from './test-cluster.ts';
 

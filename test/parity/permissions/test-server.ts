@@ -1,11 +1,11 @@
 import { generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { behaviorsWith } from '../../../pkg/api/kinds/behaviors.ts';
-import { keyPairErrors } from '../../../pkg/base/key-pair.ts';
+import { keyPairErrors } from '../../../pkg/base/crypto/key-pair.ts';
 import { sleep, SystemClock } from '../../../pkg/base/clock.ts';
 import { runServices } from '../../../pkg/base/lifecycle.ts';
 import { silentLogger } from '../../../pkg/base/log.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
-import { Registry } from '../../../pkg/base/registry.ts';
+import { Registry } from '../../../pkg/base/metrics/registry.ts';
 import { localConfig } from '../../../pkg/apiserver/local-config.ts';
 import { nodeOutgoing } from '../../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { buildApiServer, type ApiServer } from '../../../pkg/apiserver/server.ts';

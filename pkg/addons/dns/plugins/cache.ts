@@ -3,7 +3,7 @@ import type { CacheOptions } from '../corefile/cache-options.ts';
 import type { DnsRecord, Query, Reply } from '../message.ts';
 import { isInZone } from '../names.ts';
 import { mapReply, type Plugin } from './plugin.ts';
-import { BoundedCache } from '../../../base/bounded-cache.ts';
+import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
 
 type Kind = 'success' | 'denial' | 'failure';
 

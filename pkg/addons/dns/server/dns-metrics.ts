@@ -1,5 +1,5 @@
-import type { InstrumentRow } from '../../../base/instruments.ts';
-import type { Registry } from '../../../base/registry.ts';
+import type { InstrumentRow } from '../../../base/metrics/instruments.ts';
+import type { Registry } from '../../../base/metrics/registry.ts';
 import type { Rcode, Reply } from '../message.ts';
 
 const secondsOfBuckets = [

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Registry } from '../../../base/registry.ts';
-import { HealthServer } from '../../../base/health-server.ts';
+import type { Registry } from '../../../base/metrics/registry.ts';
+import { HealthServer } from '../../../base/http/health-server.ts';
 import { linkSignal, type LinkedSignal } from '../../../base/signals.ts';
 import type { HttpAddress, ServerConfig } from '../corefile/server-config.ts';
 

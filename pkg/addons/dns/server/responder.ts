@@ -5,7 +5,7 @@ import { decodeQuery, type Request } from '../codec/decode.ts';
 import { encodeReply } from '../codec/encode.ts';
 import { failedReply, type Query, type Reply, type ReuseConditions } from '../message.ts';
 import type { DnsMetrics, QueryMetrics } from './dns-metrics.ts';
-import { BoundedCache } from '../../../base/bounded-cache.ts';
+import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
 
 export interface Zone {
   readonly zone: string;

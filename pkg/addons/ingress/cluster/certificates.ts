@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { keyPairErrors } from '../../../base/key-pair.ts';
+import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import type { Secret } from '../../../generated/types/core-v1.ts';
 import type { ClusterView } from './cluster-view.ts';
 

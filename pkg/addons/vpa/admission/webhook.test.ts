@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { HealthServer } from '../../../base/health-server.ts';
+import { HealthServer } from '../../../base/http/health-server.ts';
 import { SystemClock } from '../../../base/clock.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';

@@ -1,6 +1,6 @@
 /** Warnings of upstream about objects other than the containers of a pod. */
 import type { JsonObject } from '../../../base/json.ts';
-import { keyPairErrors } from '../../../base/key-pair.ts';
+import { keyPairErrors } from '../../../base/crypto/key-pair.ts';
 import { behaviorsWith } from '../behaviors.ts';
 
 const behaviorOf = behaviorsWith(keyPairErrors);

@@ -13,7 +13,7 @@ import {
 import { bindPolicies, type BoundPolicy } from '../policy/policy-source.ts';
 import { webhooksOf, type ConfiguredWebhook } from '../webhook/configured-webhook.ts';
 import { ManifestDirectory, manifestMetrics, type ManifestOptions } from './manifest-directory.ts';
-import type { Registry } from '../../../base/registry.ts';
+import type { Registry } from '../../../base/metrics/registry.ts';
 
 export type AdmissionManifests = {
   readonly MutatingAdmissionPolicy?: ManifestDirectory<BoundPolicy<MutatingBody>> | undefined;

@@ -1,7 +1,7 @@
 import { sleep } from '../../../base/clock.ts';
 import { relaxed } from '../../../base/coalescing-clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
-import { Counter, type Instrument } from '../../../base/instruments.ts';
+import { Counter, type Instrument } from '../../../base/metrics/instruments.ts';
 import type { JsonObject } from '../../../base/json.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import type { ServerDeps } from '../../contracts/server-deps.ts';

@@ -1,4 +1,4 @@
-import { Histogram, published } from '../../../base/instruments.ts';
+import { Histogram, published } from '../../../base/metrics/instruments.ts';
 
 /** Upstream's metric names. The type label is "admit" or, unlike in other metrics, "validating". */
 export const webhookMetrics = published(

@@ -3,7 +3,7 @@ import type { Clock, Timer } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { Random } from '../../../base/random.ts';
-import { BoundedCache } from '../../../base/bounded-cache.ts';
+import { BoundedCache } from '../../../base/collections/bounded-cache.ts';
 import { aesGcm, aesGcmFromSeed } from './aes.ts';
 import type { EncryptedKey, KmsClient, KmsStatus } from './kms-client.ts';
 import { decodeKms, encodeKms, type EncryptedObject } from './kms-messages.ts';

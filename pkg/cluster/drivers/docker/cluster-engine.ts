@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../../base/replace-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { engineFile } from '../../host/owned-files.ts';
 import type { Environment } from '../../host/host-user.ts';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { Header } from 'tar';
-import { shellQuote } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';

@@ -5,7 +5,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, write
 import { createServer, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { replaceFile } from '../../../base/replace-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { portMappingsFile } from '../../config/port-mappings.ts';
 import type { HostListener, PortRequest } from '../../forwarding/forward-listen.ts';

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createReadStream, existsSync, lstatSync, readdirSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { extractTar, tarCreateFlags } from '../../../base/extract-tar.ts';
+import { extractTar, tarCreateFlags } from '../../../base/archive/extract-tar.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { freezeCgroup, freezerOf } from '../../host/cgroups.ts';
 import { poll } from '../../host/poll.ts';

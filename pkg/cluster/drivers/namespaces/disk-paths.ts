@@ -1,4 +1,4 @@
-import { walkTree } from '../../../base/file-tree.ts';
+import { walkTree } from '../../../base/files/file-tree.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 
 /**

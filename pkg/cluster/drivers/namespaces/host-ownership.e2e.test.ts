@@ -1,7 +1,7 @@
 /** A running cluster holds on to nothing of the host's, and only its own directory can stop it. */
 import { mkdtempSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { removeTree } from '../../../base/file-tree.ts';
+import { removeTree } from '../../../base/files/file-tree.ts';
 import { mustRun } from '../../host/run-command.ts';
 
 jest.setTimeout(600_000);

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { replaceFile } from '../../../base/replace-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { checkResult } from '../../host/run-command.ts';

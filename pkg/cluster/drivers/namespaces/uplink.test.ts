@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
-import { decryptText } from '../../../base/aes-gcm.ts';
+import { decryptText } from '../../../base/crypto/aes-gcm.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { writeSampleLayout } from '../../testing/sample-images.ts';
 import { Uplink } from './uplink.ts';

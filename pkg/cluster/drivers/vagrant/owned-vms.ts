@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../../base/errors.ts';
-import { replaceFile } from '../../../base/replace-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
 import { listDirectory, readValue } from '../../host/proc.ts';

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellQuote } from '../../../base/persistent-shell.ts';
+import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';

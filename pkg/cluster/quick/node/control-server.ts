@@ -5,7 +5,7 @@ import { pipeline } from 'node:stream/promises';
 import type { TLSSocket } from 'node:tls';
 import { create } from 'tar';
 import { errorMessage } from '../../../base/errors.ts';
-import { serveInOrder } from '../../../base/http-order.ts';
+import { serveInOrder } from '../../../base/http/http-order.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import type { Identity } from '../../../embedded/identity.ts';

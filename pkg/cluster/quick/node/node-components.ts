@@ -1,9 +1,9 @@
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { emulatedVersionFlags } from '../../../base/emulated-version-flag.ts';
+import { emulatedVersionFlags } from '../../../base/flags/emulated-version-flag.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { OptionError } from '../../../base/options.ts';
-import { canConnect } from '../../../base/can-connect.ts';
+import { canConnect } from '../../../base/http/can-connect.ts';
 import { loadKubeconfig } from '../../../client/kubeconfig.ts';
 import { completeCluster, defaultCriSocket } from '../../../kubeadm/config/defaults.ts';
 import { instanceConfiguration, kubeletConfiguration } from '../../../kubeadm/kubelet/kubelet-files.ts';

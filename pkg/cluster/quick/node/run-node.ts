@@ -4,8 +4,8 @@ import { featuresOfVersion } from '../../../api/features/features-of-version.ts'
 import type { Features } from '../../../api/features/features.ts';
 import { versionOfSnapshot } from '../../../apiserver/storage/data-version.ts';
 import { SystemClock } from '../../../base/clock.ts';
-import { processMemoryPressure } from '../../../base/process-memory.ts';
-import { decodeText } from '../../../base/text-file.ts';
+import { processMemoryPressure } from '../../../base/memory/process-memory.ts';
+import { decodeText } from '../../../base/files/text-file.ts';
 import { runServices } from '../../../base/lifecycle.ts';
 import type { Logger } from '../../../base/log.ts';
 import { SystemRandom } from '../../../base/random.ts';

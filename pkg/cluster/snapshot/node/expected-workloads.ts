@@ -3,7 +3,7 @@ import { isPodReady, isPodTerminal } from '../../../api/pod.ts';
 import { sleep, type Clock } from '../../../base/clock.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
 import type { Logger } from '../../../base/log.ts';
-import { canConnect } from '../../../base/can-connect.ts';
+import { canConnect } from '../../../base/http/can-connect.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { Pod, Service } from '../../../generated/types/core-v1.ts';

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { tarCreateFlags, tarEnvironment } from '../../../base/extract-tar.ts';
+import { tarCreateFlags, tarEnvironment } from '../../../base/archive/extract-tar.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import { exists } from '../../../kubelet/contracts/directory-entries.ts';

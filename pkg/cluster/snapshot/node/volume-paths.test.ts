@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { removeTree } from '../../../base/file-tree.ts';
+import { removeTree } from '../../../base/files/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../../base/testing/odd-files.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 import { snapshotOf } from '../../testing/snapshot-of.ts';

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import path from 'node:path';
 import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
-import { walkTree } from '../../../base/file-tree.ts';
+import { walkTree } from '../../../base/files/file-tree.ts';
 import type { Snapshot } from '../../../embedded/control-plane.ts';
 import type { PersistentVolume, Pod } from '../../../generated/types/core-v1.ts';
 import { objectsOf } from './relocate-objects.ts';

@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import { WebSocket } from 'ws';
 import { freePort } from '../../../base/testing/free-ports.ts';
-import { acceptWebSocket } from '../../../base/web-socket.ts';
+import { acceptWebSocket } from '../../../base/http/web-socket.ts';
 import { forward } from './port-forward.ts';
 import { forwardWebSocketPorts, webSocketPortProtocols } from './web-socket-ports.ts';
 

@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { Duplex } from 'node:stream';
-import { acceptWebSocket } from '../../../base/web-socket.ts';
+import { acceptWebSocket } from '../../../base/http/web-socket.ts';
 import type { RemoteStreams, Streams } from '../../../transport/spdy/remote-streams.ts';
 
 /** Version 5 adds a message that closes a stream. */

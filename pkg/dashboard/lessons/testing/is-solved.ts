@@ -1,7 +1,7 @@
 import type { ApiObject } from '../../../client/resource.ts';
-import { idOf } from '../../../recording/history/change.ts';
-import { ClusterState } from '../../../recording/history/cluster-state.ts';
-import { watchedResources } from '../../../recording/history/watched-resources.ts';
+import { idOf } from '../../../history/change.ts';
+import { ClusterState } from '../../../history/cluster-state.ts';
+import { watchedResources } from '../../../history/watched-resources.ts';
 import { modelOf } from '../../../diagnosis/model/model.ts';
 import { runOrThrow, type Kubectl } from '../lesson-kubectl.ts';
 import type { Lesson } from '../lesson.ts';

@@ -1,5 +1,5 @@
 import { VirtualClock } from '../../../base/clock.ts';
-import { type TestCluster, startTestCluster } from '../../../embedded/simulator/testing/test-cluster.ts';
+import { type TestCluster, startTestCluster } from '../../../simulator/testing/test-cluster.ts';
 import type { StartedLesson } from '../start-lesson.ts';
 import type { Kubectl } from '../lesson-kubectl.ts';
 import { namespaceOf, type Lesson } from '../lesson.ts';

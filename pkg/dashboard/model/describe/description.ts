@@ -1,5 +1,5 @@
 import type { ApiObject } from '../../../client/resource.ts';
-import type { Change } from '../../../recording/history/change.ts';
+import type { Change } from '../../../history/change.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 
 /** A sentence about a change, without its subject. */

@@ -1,4 +1,4 @@
-import { partsOf, type Change } from '../../../recording/history/change.ts';
+import { partsOf, type Change } from '../../../history/change.ts';
 import { shortName } from '../short-name.ts';
 import { kindName } from './kind-names.ts';
 import { changedKeys, listed, routine, type Description } from './description.ts';

@@ -1,5 +1,5 @@
 import type { ContainerStatus, Pod, PodCondition } from '../../../generated/types/core-v1.ts';
-import type { Author } from '../../../recording/history/change.ts';
+import type { Author } from '../../../history/change.ts';
 import { shortName } from '../short-name.ts';
 import { describeContainers } from './container.ts';
 import { routine, sameJson, objectsIn, type Describer, type Description } from './description.ts';

@@ -1,6 +1,6 @@
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { ClusterState } from '../../../recording/history/cluster-state.ts';
+import { ClusterState } from '../../../history/cluster-state.ts';
 import { modelOf, type Model } from '../../../diagnosis/model/model.ts';
 import { placementMatrix } from './placement-matrix.ts';
 

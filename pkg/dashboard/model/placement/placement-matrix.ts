@@ -1,6 +1,6 @@
 import { quantityToNumber } from '../../../api/quantity.ts';
 import { podRequests } from '../../../api/resources.ts';
-import type { SchedulingOutcome as Verdict } from '../../../base/step.ts';
+import type { SchedulingOutcome as Verdict } from '../../../base/tracing/step.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { NodeView, Model } from '../../../diagnosis/model/model.ts';

@@ -1,5 +1,5 @@
 import { ClientError } from '../../../client/client-error.ts';
-import type { RpcMessage, RpcMethod, RpcMethods, RpcRequest } from '../../../embedded/browser/rpc/protocol.ts';
+import type { RpcMessage, RpcMethod, RpcMethods, RpcRequest } from '../../../playground/browser/rpc/protocol.ts';
 
 /** A SharedWorker's port, or a dedicated worker. */
 export interface WorkerPort {

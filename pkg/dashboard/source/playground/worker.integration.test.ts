@@ -12,14 +12,14 @@ import { WorkerClient, type WorkerPort } from './worker-client.ts';
 import { WorkerTransport } from './worker-transport.ts';
 import { openMessageSocket } from '../../view/terminal/message-socket.ts';
 import { watchBySocket } from '../watch-socket.ts';
-import { bundleWorker } from '../../../embedded/browser/bundle-worker.ts';
-import { bundleForBrowser } from '../../../embedded/browser/bundle.ts';
-import { memoryDatabases } from '../../../embedded/browser/testing/memory-databases.ts';
-import { createWorkerContext, type WorkerContext } from '../../../embedded/browser/testing/worker-context.ts';
+import { bundleWorker } from '../../../playground/browser/bundle-worker.ts';
+import { bundleForBrowser } from '../../../playground/browser/bundle.ts';
+import { memoryDatabases } from '../../../playground/browser/testing/memory-databases.ts';
+import { createWorkerContext, type WorkerContext } from '../../../playground/browser/testing/worker-context.ts';
 
 const namespace = 'default';
 const hourMs = 3_600_000;
-const entry = (name: string): string => path.join(__dirname, '../../../embedded/browser', name);
+const entry = (name: string): string => path.join(__dirname, '../../../playground/browser', name);
 let script = '';
 const workers: WorkerContext[] = [];
 

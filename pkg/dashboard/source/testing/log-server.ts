@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { WebSocket as SocketOfNode } from 'ws';
-import { acceptWebSocket } from '../../../base/web-socket.ts';
+import { acceptWebSocket } from '../../../base/http/web-socket.ts';
 import type { TransportRequest, TransportResponse } from '../../../client/transport.ts';
 import type { LogTransport } from '../pod-log.ts';
 

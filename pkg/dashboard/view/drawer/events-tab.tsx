@@ -1,6 +1,6 @@
 import { ageOf } from '../../../api/meta/time.ts';
 import type { Event } from '../../../generated/types/core-v1.ts';
-import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../../history/change.ts';
 import { lastSeen } from '../../../diagnosis/model/events-about.ts';
 import { objectsOf } from '../../../diagnosis/model/model.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import type { Change } from '../../../recording/history/change.ts';
+import type { Change } from '../../../history/change.ts';
 import { describeChange, isRoutine } from '../../model/describe.ts';
 import { objectDiff } from '../../model/object-yaml.ts';
 import { formatTime } from '../format-time.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { ApiObject } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
-import { partsOf, resourceName, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, resourceName, type ObjectId } from '../../../history/change.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import { objectCommand, shellCommand } from '../../model/object-commands.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';

@@ -2,7 +2,7 @@ import { ageOf } from '../../../api/meta/time.ts';
 import { apiVersionOf, type ApiObject, type Resource } from '../../../client/resource.ts';
 import type { Pod } from '../../../generated/types/core-v1.ts';
 import type { Condition } from '../../../generated/types/meta-v1.ts';
-import { partsOf, resourceName, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, resourceName, type ObjectId } from '../../../history/change.ts';
 import { untranslated } from '../../../diagnosis/model/language.ts';
 import { servicesFor, type Model } from '../../../diagnosis/model/model.ts';
 import { cellText } from '../../model/object-table.ts';

@@ -1,7 +1,7 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
-import { partsOf, resourceName, type Change, type ObjectId } from '../../../recording/history/change.ts';
-import { History } from '../../../recording/history/history.ts';
+import { partsOf, resourceName, type Change, type ObjectId } from '../../../history/change.ts';
+import { History } from '../../../history/history.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import { LiveCluster } from '../../source/live-cluster.ts';
 import { labels } from '../labels.ts';

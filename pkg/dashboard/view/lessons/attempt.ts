@@ -3,7 +3,7 @@ import { findUserChanges, cleanUpLesson } from '../../lessons/clean-up-lesson.ts
 import { LessonError } from '../../lessons/lesson-error.ts';
 import type { Kubectl } from '../../lessons/lesson-kubectl.ts';
 import type { Lesson } from '../../lessons/lesson.ts';
-import { watchedResources } from '../../../recording/history/watched-resources.ts';
+import { watchedResources } from '../../../history/watched-resources.ts';
 import { queryArguments } from '../../lessons/lesson-state.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';

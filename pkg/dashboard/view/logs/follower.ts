@@ -1,4 +1,4 @@
-import type { ObjectId } from '../../../recording/history/change.ts';
+import type { ObjectId } from '../../../history/change.ts';
 import { containerRuns, isFakeContainer, type ContainerRun } from '../../model/container-runs.ts';
 import { modelOf, type Model } from '../../../diagnosis/model/model.ts';
 import { LogReader } from '../../source/log-reader.ts';

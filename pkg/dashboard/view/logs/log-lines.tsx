@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../../history/change.ts';
 import type { LogLine } from '../../model/log-buffer.ts';
 import { splitAtMatches, stripAnsi } from '../../model/log-view.ts';
 import { formatTime } from '../format-time.ts';

@@ -1,4 +1,4 @@
-import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../../history/change.ts';
 import type { LogBuffer } from '../../model/log-buffer.ts';
 import type { LogProblem } from '../../source/log-reader.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';

@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { partsOf, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type ObjectId } from '../../../history/change.ts';
 import { isFakeContainer } from '../../model/container-runs.ts';
 import { filterLines, linesUntil, deletedPods } from '../../model/log-view.ts';
 import type { Workload } from '../../../diagnosis/model/workloads.ts';

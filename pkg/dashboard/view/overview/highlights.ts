@@ -1,4 +1,4 @@
-import type { ObjectId } from '../../../recording/history/change.ts';
+import type { ObjectId } from '../../../history/change.ts';
 import { styleOfRole } from '../role-icon.tsx';
 import type { Store } from '../store.ts';
 

@@ -1,4 +1,4 @@
-import { partsOf } from '../../../recording/history/change.ts';
+import { partsOf } from '../../../history/change.ts';
 import { logHint } from '../../../diagnosis/causes/explain-failure.ts';
 import { contextOf, type Problem } from '../../../diagnosis/problems.ts';
 import { diagnosisOptions } from '../lazy-problems.ts';

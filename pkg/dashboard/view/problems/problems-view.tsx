@@ -1,4 +1,4 @@
-import { partsOf } from '../../../recording/history/change.ts';
+import { partsOf } from '../../../history/change.ts';
 import { subjectName } from '../../model/evidence.ts';
 import { headlineOf } from '../../model/headline.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';

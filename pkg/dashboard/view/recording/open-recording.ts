@@ -1,6 +1,6 @@
-import { History } from '../../../recording/history/history.ts';
-import { readRecording } from '../../../recording/history/recording.ts';
-import { Steps } from '../../../recording/history/steps.ts';
+import { History } from '../../../history/history.ts';
+import { readRecording } from '../../../history/recording.ts';
+import { Steps } from '../../../history/steps.ts';
 import { byName } from '../../../diagnosis/model/by-name.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import { connecting } from '../../source/connection.ts';

@@ -1,4 +1,4 @@
-import { recordingText } from '../../../recording/history/recording.ts';
+import { recordingText } from '../../../history/recording.ts';
 import { compressRecording } from '../../../recording/compression.ts';
 import type { Store } from '../store.ts';
 

@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { Resource } from '../../../client/resource.ts';
-import { resourceName } from '../../../recording/history/change.ts';
+import { resourceName } from '../../../history/change.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 

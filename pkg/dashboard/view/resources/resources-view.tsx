@@ -1,6 +1,6 @@
 import { useMemo } from 'preact/hooks';
 import type { Resource } from '../../../client/resource.ts';
-import { resourceName } from '../../../recording/history/change.ts';
+import { resourceName } from '../../../history/change.ts';
 import { untranslated, type Text } from '../../../diagnosis/model/language.ts';
 import type { ObjectTable } from '../../model/object-table.ts';
 import { parseQuery } from '../../model/search-query.ts';

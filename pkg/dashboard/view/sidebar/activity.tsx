@@ -1,4 +1,4 @@
-import { partsOf, type Change } from '../../../recording/history/change.ts';
+import { partsOf, type Change } from '../../../history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import { headlineOf } from '../../model/headline.ts';
 import type { Problem } from '../../../diagnosis/problems.ts';

@@ -1,4 +1,4 @@
-import { partsOf, roles, type Change } from '../../../recording/history/change.ts';
+import { partsOf, roles, type Change } from '../../../history/change.ts';
 import { isRoutine, describeChange } from '../../model/describe.ts';
 import { ChangeLine } from '../change-line.tsx';
 import { formatTime, formatDuration } from '../format-time.ts';

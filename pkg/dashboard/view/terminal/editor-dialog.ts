@@ -1,4 +1,4 @@
-import { decodeText } from '../../../base/decode-text.ts';
+import { decodeText } from '../../../base/files/decode-text.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Store } from '../store.ts';
 

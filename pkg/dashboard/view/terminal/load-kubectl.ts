@@ -2,7 +2,7 @@ import type * as Kubectl from '../../../kubectl/run.ts';
 
 /** kubectl and the shell use Node's Buffer. It is loaded with them, to keep it out of the first paint. */
 export async function provideBuffer(): Promise<void> {
-  const { Buffer } = await import('../../../embedded/browser/shims/buffer.ts');
+  const { Buffer } = await import('../../../playground/browser/shims/buffer.ts');
   Object.assign(globalThis, { Buffer });
 }
 

@@ -1,5 +1,5 @@
 import { type Clock, SystemClock } from '../../../base/clock.ts';
-import type { ClusterConnection, HomeStorage, TerminalHost } from '../../../embedded/terminal/host.ts';
+import type { ClusterConnection, HomeStorage, TerminalHost } from '../../../playground/terminal/host.ts';
 import { formatTime } from '../format-time.ts';
 import type { Store } from '../store.ts';
 import { openEditor } from './editor-dialog.ts';

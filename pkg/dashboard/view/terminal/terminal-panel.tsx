@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Workstation } from '../../../embedded/terminal/workstation.ts';
+import { Workstation } from '../../../playground/terminal/workstation.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import { Icon } from '../icon.tsx';
 import type { Store } from '../store.ts';

@@ -1,7 +1,7 @@
 import { FitAddon } from '@xterm/addon-fit';
 import { Terminal } from '@xterm/xterm';
-import { TerminalSession } from '../../../embedded/terminal/session.ts';
-import type { Workstation } from '../../../embedded/terminal/workstation.ts';
+import { TerminalSession } from '../../../playground/terminal/session.ts';
+import type { Workstation } from '../../../playground/terminal/workstation.ts';
 import { formatTime } from '../format-time.ts';
 import { labels } from '../labels.ts';
 import type { Store } from '../store.ts';

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import type { SimulatedResponse } from '../../../embedded/simulator/http.ts';
-import type { LocalPorts } from '../../../embedded/terminal/local-ports.ts';
+import type { SimulatedResponse } from '../../../simulator/http.ts';
+import type { LocalPorts } from '../../../playground/terminal/local-ports.ts';
 import type { Store } from '../store.ts';
 
 /** With Trusted Types, a browser accepts HTML only from a policy. */

@@ -1,4 +1,4 @@
-import type { Change, Role } from '../../../recording/history/change.ts';
+import type { Change, Role } from '../../../history/change.ts';
 import { isRoutine } from '../../model/describe.ts';
 import { styleOfRole } from '../role-icon.tsx';
 

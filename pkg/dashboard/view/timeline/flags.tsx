@@ -1,4 +1,4 @@
-import type { Change } from '../../../recording/history/change.ts';
+import type { Change } from '../../../history/change.ts';
 import { isRoutine, describeChange } from '../../model/describe.ts';
 import type { Store } from '../store.ts';
 

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { roles } from '../../../recording/history/change.ts';
+import { roles } from '../../../history/change.ts';
 import type { Store } from '../store.ts';
 import { drawLanes } from './draw-lanes.ts';
 import { useSurface } from './use-surface.ts';

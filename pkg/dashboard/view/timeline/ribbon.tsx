@@ -1,4 +1,4 @@
-import { partsOf } from '../../../recording/history/change.ts';
+import { partsOf } from '../../../history/change.ts';
 import type { ProblemInterval } from '../../model/problem-intervals.ts';
 import type { Store } from '../store.ts';
 

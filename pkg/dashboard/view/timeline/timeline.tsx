@@ -1,5 +1,5 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
-import { partsOf } from '../../../recording/history/change.ts';
+import { partsOf } from '../../../history/change.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';
 import type { Connection } from '../../source/connection.ts';
 import { formatTime } from '../format-time.ts';

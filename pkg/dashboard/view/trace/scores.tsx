@@ -1,4 +1,4 @@
-import type { SchedulingOutcome } from '../../../base/step.ts';
+import type { SchedulingOutcome } from '../../../base/tracing/step.ts';
 
 const shownMax = 8;
 

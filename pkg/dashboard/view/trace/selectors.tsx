@@ -1,4 +1,4 @@
-import { partsOf, type Change, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type Change, type ObjectId } from '../../../history/change.ts';
 import type { Trace } from '../../model/trace.ts';
 import { shortName } from '../../model/short-name.ts';
 import { describeChange } from '../../model/describe.ts';

@@ -1,4 +1,4 @@
-import type { Step } from '../../../base/step.ts';
+import type { Step } from '../../../base/tracing/step.ts';
 import type { Store } from '../store.ts';
 
 /**

@@ -1,5 +1,5 @@
 import type { ComponentChildren } from 'preact';
-import type { Step } from '../../../base/step.ts';
+import type { Step } from '../../../base/tracing/step.ts';
 import { changedFields, type ChangedField } from '../../model/changed-fields.ts';
 import type { Span } from '../../model/trace-spans.ts';
 import { formatTime, formatDuration } from '../format-time.ts';

@@ -1,5 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
-import { partsOf, type Change, type ObjectId } from '../../../recording/history/change.ts';
+import { partsOf, type Change, type ObjectId } from '../../../history/change.ts';
 import { traceRoots, traceChange, type Trace } from '../../model/trace.ts';
 import { spansOf, type Span } from '../../model/trace-spans.ts';
 import type { Text } from '../../../diagnosis/model/language.ts';

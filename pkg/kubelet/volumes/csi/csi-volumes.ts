@@ -3,7 +3,7 @@ import path from 'node:path';
 import { type Clock, sleep } from '../../../base/clock.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Logger } from '../../../base/log.ts';
-import { replaceFile } from '../../../base/replace-file.ts';
+import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { NodeServiceCapability_RPC_Type as Capability, VolumeCapability } from '../../../generated/grpc/csi.ts';
 import type { PersistentVolume, Pod, SecretReference } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';

@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { isNotFound } from '../../../base/errors.ts';
-import { isTemporaryName, replaceFile } from '../../../base/replace-file.ts';
+import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
 import { CriError } from '../../../cri/client/cri-error.ts';
 import type { NodeStageVolumeRequest } from '../../../generated/grpc/csi.ts';
 import { entriesIn } from '../../contracts/directory-entries.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../../../pkg/base/persistent-shell.ts';
+import { shellQuote } from '../../../../pkg/base/shell/persistent-shell.ts';
 import type { Comparison } from './differential.ts';
 
 /** Shows the first place where two texts differ. */

@@ -1,0 +1,103 @@
+// Bundles all commands into dist/coxswain.cjs, and each one into dist/coxswain/NAME.cjs. Called by
+// deploy/build/build.mjs.
+import { execFile } from 'node:child_process';
+import { chmodSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { promisify } from 'node:util';
+import { build } from 'esbuild';
+import { buildDashboard } from './build-dashboard.mjs';
+import { minified, nodeBundle, sourceMap } from './bundle-options.mjs';
+import { thirdPartyNotices } from './notices.mjs';
+import { fastObjectSpread } from './object-spread.mjs';
+import { nodeVersion, release } from './release.mjs';
+
+// V8 parses a whole file before it runs any of it, and keeps the text. From a file of its own, a command starts in half
+// the time and with 15 MB less memory.
+const directories = readdirSync('cmd').filter((name) => name !== 'coxswain' && existsSync(`cmd/${name}/main.ts`));
+// dist/coxswain/page.cjs and play.cjs are released paths.
+const bundleNames = { dashboard: 'page', playground: 'play' };
+const directoryOf = new Map(directories.map((directory) => [bundleNames[directory] ?? directory, directory]));
+const programs = [...directoryOf.keys()];
+
+/** Generates the entry point of a single command's bundle. Like coxswain.cjs, it takes the command's name first. */
+const entries = {
+  name: 'entries',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^program:/ }, ({ path }) => ({ path: path.replace('program:', ''), namespace: 'program' }));
+    onLoad({ filter: /./, namespace: 'program' }, ({ path }) => ({
+      resolveDir: 'cmd/coxswain',
+      contents: `import { main } from '../${directoryOf.get(path)}/main.ts';
+import { runProgram } from './run-program.ts';
+const [name, ...argv] = process.argv.slice(2);
+runProgram('${path === 'cli' ? 'coxswain' : path}', async () => {
+  if (name !== '${path}') throw new Error('this file holds ${path} only, not ' + name);
+  await main(argv);
+});`,
+    }));
+  },
+};
+
+/**
+ * grpc-js loads the proto loader only for its channelz and ORCA services. Coxswain uses neither, and a bundle lacks the
+ * .proto files that they read. Leaving the loader out saves 0.2 MB of source in each component that uses gRPC.
+ */
+const withoutProtoLoader = {
+  name: 'without-proto-loader',
+  setup({ onResolve }) {
+    onResolve({ filter: /^@grpc\/proto-loader$/ }, ({ path, importer }) =>
+      /grpc-js.build.src.(channelz|orca)\.js$/.test(importer) ? { path, external: true } : undefined,
+    );
+  },
+};
+
+/** Saves V8's code cache for each command. cmd/coxswain/compile.ts chooses which functions it holds. */
+async function writeCodeCaches() {
+  const queue = [...programs];
+  const compileQueued = async () => {
+    for (let name = queue.pop(); name !== undefined; name = queue.pop())
+      await promisify(execFile)(process.execPath, ['dist/coxswain/compile.cjs', name]);
+  };
+  await Promise.all(Array.from({ length: availableParallelism() }, compileQueued));
+}
+
+export async function buildCommands() {
+  const coxswainRelease = release();
+  // Running nodes may have hard links to these files.
+  for (const old of ['dist/coxswain', 'dist/coxswain.cjs', 'dist/programs.br'])
+    rmSync(old, { recursive: true, force: true });
+  mkdirSync('dist/coxswain', { recursive: true });
+  const options = {
+    ...nodeBundle,
+    ...minified,
+    ...fastObjectSpread,
+    plugins: [...nodeBundle.plugins, withoutProtoLoader, entries],
+    define: {
+      ...nodeBundle.define,
+      coxswainRelease: JSON.stringify(coxswainRelease),
+      'process.env.WS_NO_BUFFER_UTIL': '"1"',
+      'process.env.WS_NO_UTF_8_VALIDATE': '"1"',
+    },
+    // The image build reads the release from the second line.
+    banner: { js: `#!/usr/bin/env node\n//release=${coxswainRelease}` },
+  };
+  await Promise.all([
+    // With source maps enabled, start.cjs runs this bundle, so the others need no maps.
+    build({ ...options, ...sourceMap, entryPoints: { coxswain: 'cmd/coxswain/main.ts' } }),
+    build({
+      ...options,
+      entryPoints: {
+        ...Object.fromEntries(programs.map((name) => [`coxswain/${name}`, `program:${name}`])),
+        'coxswain/start': 'cmd/coxswain/start.ts',
+        'coxswain/compile': 'cmd/coxswain/compile.ts',
+        'coxswain/listen': 'cmd/cluster/listen.ts',
+      },
+    }),
+  ]);
+  for (const file of ['coxswain.cjs', ...readdirSync('dist/coxswain').map((name) => `coxswain/${name}`)])
+    chmodSync(`dist/${file}`, 0o755);
+  writeFileSync('dist/package.json', '{"type":"commonjs"}\n');
+  writeFileSync('dist/THIRD-PARTY-NOTICES.txt', thirdPartyNotices());
+  await Promise.all([buildDashboard(), writeCodeCaches()]);
+  // This file marks the build as complete.
+  writeFileSync('dist/coxswain/node-version', `${nodeVersion}\n`);
+}

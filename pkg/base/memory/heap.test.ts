@@ -1,0 +1,49 @@
+import { VirtualClock } from '../clock.ts';
+import { collectAfterStart, collectWhenIdle } from './heap.ts';
+
+test('the garbage of start-up is collected once the process is idle', async () => {
+  const idleResults = [false, false, true];
+  const checksLeft = await new Promise<number>((resolve) => {
+    collectAfterStart(
+      1,
+      () => resolve(idleResults.length),
+      () => idleResults.shift() === true,
+    );
+  });
+  expect(checksLeft).toBe(0);
+});
+
+test('garbage is collected after a burst, and once more when caches have released their entries', async () => {
+  const clock = new VirtualClock();
+  const mib = 1024 * 1024;
+  let [used, live, idle] = [50 * mib, 50 * mib, true];
+  const collections: number[] = [];
+  const stop = new AbortController();
+  const done = collectWhenIdle(
+    {
+      clock,
+      againMs: 120_000,
+      isIdle: () => idle,
+      usedBytes: () => used,
+      collect: () => {
+        collections.push(clock.monotonicMs());
+        used = live;
+      },
+    },
+    { signal: stop.signal },
+  );
+  const startMs = clock.monotonicMs();
+  await clock.advanceAsync(60_000);
+  expect(collections).toEqual([]);
+  [used, live, idle] = [300 * mib, 150 * mib, false];
+  await clock.advanceAsync(60_000);
+  expect(collections).toEqual([]);
+  idle = true;
+  await clock.advanceAsync(10_000);
+  live = 55 * mib;
+  await clock.advanceAsync(600_000);
+  expect(collections.map((atMs) => atMs - startMs)).toEqual([125_000, 245_000]);
+  expect(used).toBe(55 * mib);
+  stop.abort();
+  await done;
+});
