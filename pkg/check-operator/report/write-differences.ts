@@ -1,4 +1,4 @@
-import type { Write } from '../run/activity.ts';
+import { describeWrite, type Write } from '../run/activity.ts';
 import type { RunResult } from '../run/run.ts';
 import type { Naming } from '../state/naming.ts';
 import type { Finding } from './finding.ts';
@@ -21,14 +21,10 @@ export function writeDifferences(
       .flatMap((write) => {
         const similar = (all: readonly Write[]): readonly Write[] =>
           all.filter(({ id, effect }) => id === write.id && effect === write.effect);
-        const name = `${write.verb} ${write.id}`;
-        if (write.effect !== 'update') return similar(those).length < similar(these).length ? [name] : [];
-        const fields = [...write.changes.keys()].filter(
-          (field) => !similar(those).some(({ changes }) => changes.has(field)),
-        );
-        return fields.length === 0
-          ? []
-          : [`${name}: ${fields.slice(0, 3).join(', ')}${fields.length > 3 ? ', ...' : ''}`];
+        if (write.effect !== 'update')
+          return similar(those).length < similar(these).length ? [describeWrite(write, [])] : [];
+        const fields = write.fields.filter((field) => !similar(those).some(({ changes }) => changes.has(field)));
+        return fields.length === 0 ? [] : [describeWrite(write, fields)];
       });
     return [...new Set(lines)];
   };

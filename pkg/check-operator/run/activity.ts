@@ -3,7 +3,7 @@ import type { ApiRequest, RequestResult, StoredWrite } from '../../embedded/faul
 import { adminUser } from '../setup/kubectl.ts';
 import type { Manifest } from '../setup/manifests.ts';
 import { isHeartbeat } from '../state/capture.ts';
-import { changedPaths, flatten, formatValues, type IgnoreRules, objectId } from '../state/fields.ts';
+import { changedPaths, flatten, formatChange, type IgnoreRules, isBookkeeping, objectId } from '../state/fields.ts';
 
 /** A change that the operator made. */
 export interface Write {
@@ -15,8 +15,11 @@ export interface Write {
   /** `Kind namespace/name`. */
   readonly id: string;
   readonly uid: string;
+  readonly path: string;
   /** For an update, the changed fields, each with its old and new value. */
   readonly changes: ReadonlyMap<string, string>;
+  /** The changed fields that are not a framework's bookkeeping. */
+  readonly fields: readonly string[];
   readonly addedFinalizers: readonly string[];
 }
 
@@ -25,6 +28,8 @@ export interface Repeated {
   readonly step: number;
   readonly request: ApiRequest;
   readonly message: string;
+  /** The number of the operator's writes before the latest of these requests. */
+  writesBefore: number;
   count: number;
 }
 
@@ -43,6 +48,15 @@ export function missingRule({ verb, path, group, resource, subresource }: ApiReq
     verbs: [verb],
   };
 }
+
+/** Returns a write as one line, such as "update ConfigMap default/a: data.color". */
+export function describeWrite({ verb, id }: Write, fields: readonly string[]): string {
+  return `${verb} ${id}${fields.length === 0 ? '' : `: ${fields.slice(0, 3).join(', ')}${fields.length > 3 ? ', ...' : ''}`}`;
+}
+
+/** Returns true unless a write changes only a framework's bookkeeping. */
+export const hasEffect = ({ effect, fields, changes }: Write): boolean =>
+  effect !== 'update' || fields.length > 0 || changes.size === 0;
 
 /** Observes one run: all changes in the cluster, and the operator's requests. */
 export class Activity {
@@ -97,10 +111,10 @@ export class Activity {
     const finalizers = before.get('metadata.finalizers[]') ?? [];
     return {
       ...{ step: this.step, verb, resource, subresource, id: objectId(manifest), uid: manifest.metadata.uid ?? '' },
+      path: request.path,
       effect: verb.startsWith('delete') ? 'delete' : operation === 'CREATE' ? 'create' : 'update',
-      changes: new Map(
-        paths.map((path) => [path, `${formatValues(before.get(path))} -> ${formatValues(after.get(path))}`]),
-      ),
+      changes: new Map(paths.map((path) => [path, formatChange(before, after, path)])),
+      fields: paths.filter((path) => !isBookkeeping(manifest, path) && !isBookkeeping(previous as Manifest, path)),
       addedFinalizers: (after.get('metadata.finalizers[]') ?? []).filter((one) => !finalizers.includes(one)),
     };
   }
@@ -135,8 +149,16 @@ export class Activity {
 
   #operatorResult(request: ApiRequest, { error, authorized, unchanged, writes }: RequestResult): void {
     const count = <T extends object>(map: Map<string, Repeated & T>, key: string, more: T): void => {
-      const entry = map.get(key) ?? { step: this.step, request, message: error?.message ?? '', count: 0, ...more };
+      const entry = map.get(key) ?? {
+        step: this.step,
+        request,
+        message: error?.message ?? '',
+        count: 0,
+        writesBefore: 0,
+        ...more,
+      };
       entry.count++;
+      entry.writesBefore = this.writes.length;
       if (map.size < distinctMax) map.set(key, entry);
     };
     const { verb, group, resource, subresource, path } = request;

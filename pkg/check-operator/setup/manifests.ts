@@ -21,9 +21,20 @@ export interface Manifest extends JsonObject {
     readonly finalizers?: readonly string[];
     readonly labels?: Readonly<Record<string, string>>;
     readonly annotations?: Readonly<Record<string, string>>;
-    readonly ownerReferences?: readonly { readonly apiVersion: string; readonly kind: string; readonly uid: string }[];
+    readonly ownerReferences?: readonly {
+      readonly apiVersion: string;
+      readonly kind: string;
+      readonly name: string;
+      readonly uid: string;
+    }[];
   };
 }
+
+/** Returns true if a manifest, whose namespace may be implied, describes this object. */
+export const describes = (manifest: Manifest, { kind, metadata }: Manifest): boolean =>
+  manifest.kind === kind &&
+  manifest.metadata.name === metadata.name &&
+  (metadata.namespace === undefined || metadata.namespace === (manifest.metadata.namespace ?? 'default'));
 
 export const manifestExtension = /\.(?:ya?ml|json)$/;
 
@@ -58,6 +69,8 @@ export async function readInstallPath(controlPlane: CoreControlPlane, target: st
     if (!ok) throw new CheckError(`cannot build the kustomization in ${target}: ${stderr}`);
     return readManifests(target, stdout);
   }
+  if (existsSync(path.join(target, 'Chart.yaml')))
+    throw new CheckError(`${target} is a Helm chart; install the output of "helm template --include-crds" instead`);
   const objects: Manifest[] = [];
   for (const entry of readdirSync(target, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1)))
     if (entry.isDirectory() || manifestExtension.test(entry.name))

@@ -1,7 +1,7 @@
 import { isJsonObject } from '../../base/json.ts';
 import type { Snapshot } from '../../embedded/core-types.ts';
 import type { Manifest } from '../setup/manifests.ts';
-import { type Fields, flatten, type IgnoreRules, objectId } from './fields.ts';
+import { type Fields, flatten, type IgnoreRules, isBookkeeping, objectId } from './fields.ts';
 
 export interface CapturedObject {
   readonly id: string;
@@ -78,7 +78,7 @@ function comparableFields(object: Manifest, ignored: IgnoreRules): Fields {
   for (const [path, values] of flatten(relevant)) {
     if (generatedFields.test(path) || generatedByKind[`${apiVersion} ${kind}`]?.test(path) || ignored(object, path))
       continue;
-    if (isFromTemplate && templateFields.test(path)) continue;
+    if (isBookkeeping(object, path) || (isFromTemplate && templateFields.test(path))) continue;
     fields.set(
       path,
       values.map((value) => value.replaceAll(timestamps, '<time>').replaceAll(fakeAddresses, '<IP>')).sort(),
@@ -99,4 +99,12 @@ export function captureObjects(snapshot: Snapshot, ignored: IgnoreRules): readon
     .flatMap(({ items }) => [...items.values()].map(({ object }) => object as Manifest))
     .filter((object) => !isDerived(object) && !ignored(object, ''))
     .map((object) => ({ id: objectId(object), object, fields: comparableFields(object, ignored) }));
+}
+
+/** Returns the objects that have been deleted since `before`, whether or not others have taken their names. */
+export function deletedSince(before: State, after: State): readonly CapturedObject[] {
+  const live = ({ objects }: State): readonly CapturedObject[] =>
+    objects.filter(({ object }) => object.metadata.deletionTimestamp === undefined);
+  const uids = new Set(live(after).map(({ object }) => object.metadata.uid));
+  return live(before).filter(({ object }) => !uids.has(object.metadata.uid));
 }

@@ -1,9 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { storedAt } from '../../apiserver/contracts/stored-resources.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { captureObjects, type State } from './capture.ts';
+import { stateOf } from '../testing/state-of.ts';
+import type { State } from './capture.ts';
 import { Expectation } from './expectation.ts';
-import { parseIgnoreRules } from './fields.ts';
 import { Naming } from './naming.ts';
 
 const app = (name: string, fields: JsonObject = {}, uid = randomUUID()): JsonObject => ({
@@ -18,12 +17,7 @@ type Run = () => readonly (readonly JsonObject[])[];
 
 /** Compares the last step of `faulty` with three runs of `reference`. */
 function differences(reference: Run, faulty: Run, ...ignore: readonly string[]): readonly string[] {
-  const statesOf = (run: Run): readonly State[] =>
-    run().map((objects) => {
-      const items = new Map(objects.map((object, index) => [`${index}`, { key: { namespace: '', name: '' }, object }]));
-      const snapshot = new Map([['apps', { resource: storedAt('', 'configmaps'), items }]]);
-      return { objects: captureObjects(snapshot, parseIgnoreRules(ignore)), commands: [] };
-    });
+  const statesOf = (run: Run): readonly State[] => run().map((objects) => stateOf(objects, ignore));
   const runs = [reference, reference, reference].map(statesOf);
   const naming = new Naming(runs.map((states) => states.flatMap(({ objects }) => objects.map(({ id }) => id))));
   const states = statesOf(faulty);
@@ -80,4 +74,43 @@ test('finds a status that is out of date', () => {
   expect(differences(observed(2), observed(1))).toEqual([
     'App default/a: status.observedGeneration is "outdated", expected "current"',
   ]);
+});
+
+const annotated =
+  (annotations: JsonObject, fields: JsonObject = {}): Run =>
+  () => [[app('a', { metadata: { namespace: 'default', name: 'a', annotations }, ...fields })]];
+
+test('a long value is shown at its difference', () => {
+  const configured =
+    (value: string): Run =>
+    () => [[app('a', { spec: { config: `${'a=1;'.repeat(50)}size=${value};${'b=2;'.repeat(50)}` } })]];
+  expect(differences(configured('small'), configured('large'))).toEqual([
+    expect.stringMatching(/ is \.\.\..{20,}size=large;.*\.\.\., expected \.\.\..{20,}size=small;.*\.\.\.$/),
+  ]);
+});
+
+test('an annotation that holds JSON is compared as JSON', () => {
+  const reference = annotated({ config: '{"a":1,"b":{"c":2}}' });
+  expect(differences(reference, annotated({ config: '{ "b": {"c": 2}, "a": 1 }' }))).toEqual([]);
+  expect(differences(reference, annotated({ config: '{"a":1,"b":{"c":3}}' }))).toEqual([
+    'App default/a: metadata.annotations.config.b.c is "3", expected "2"',
+  ]);
+  expect(differences(annotated({ config: '{a' }), annotated({ config: '{b' }))).toHaveLength(1);
+});
+
+test.each([
+  ['deploy.razee.io/last-applied-configuration', 0],
+  ['banzaicloud.com/last-applied', 0],
+  ['kopf.zalando.org/create_fn', 0],
+  ['example.com/last-handled-configuration', 0],
+  ['marked.example.com/create_fn', 0],
+  ['example.com/create_fn', 1],
+  ['example.com/last-applied-password-version', 1],
+])('a change of the annotation %s makes %i differences', (key, count) => {
+  const run = (retries: number): Run =>
+    annotated(
+      { [key]: JSON.stringify({ retries }), 'marked.example.com/kopf-managed': 'yes' },
+      { status: { kopf: { progress: { retries } } } },
+    );
+  expect(differences(run(1), run(2))).toHaveLength(count);
 });

@@ -1,5 +1,5 @@
 import type { State } from './capture.ts';
-import { formatValues, sameValues } from './fields.ts';
+import { formatPair, sameValues } from './fields.ts';
 import type { Naming } from './naming.ts';
 
 export interface Difference {
@@ -74,7 +74,7 @@ function fieldDifference(
   ignoresAge: boolean,
 ): string | undefined {
   const [values, expected] = [actual.values.get(path), references.map((group) => group.values.get(path))];
-  const unlike = (): string => `${path} is ${formatValues(values)}, expected ${formatValues(expected[0])}`;
+  const unlike = (): string => `${path} is ${formatPair(values, expected[0]).join(', expected ')}`;
   if (allSame(expected))
     return sameValues(values, expected[0]) || (!expected[0] && hasUnstableKeys(path, references))
       ? undefined

@@ -10,6 +10,12 @@ export type IgnoreRules = (object: Manifest, path: string) => boolean;
 
 const glob = (text: string): string => text.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', '.*');
 
+/** Returns a test for KIND[/NAME], in which `*` matches any text. */
+export function objectPattern(text: string): (object: Manifest) => boolean {
+  const pattern = new RegExp(`^${glob(text.includes('/') ? text : `${text}/*`)}$`, 'i');
+  return ({ kind, metadata }) => pattern.test(`${kind}/${metadata.name}`);
+}
+
 /** Parses rules of the form KIND[/NAME][:PATH]. A path includes the fields below it, and `*` matches any text. */
 export function parseIgnoreRules(texts: readonly string[]): IgnoreRules {
   const rules = texts.map((text) => {
@@ -17,12 +23,11 @@ export function parseIgnoreRules(texts: readonly string[]): IgnoreRules {
     if (kind === undefined)
       throw new CheckError(`--ignore: "${text}" must be KIND[/NAME][:PATH], such as App:status.took`);
     return {
-      object: new RegExp(`^${glob(kind)}/${glob(name)}$`, 'i'),
+      matches: objectPattern(`${kind}/${name}`),
       path: new RegExp(path === undefined ? '' : `^${glob(path)}(?:$|[.[])`),
     };
   });
-  return ({ kind, metadata }, path) =>
-    rules.some((rule) => rule.object.test(`${kind}/${metadata.name}`) && rule.path.test(path));
+  return (object, path) => rules.some((rule) => rule.matches(object) && rule.path.test(path));
 }
 
 /** Returns `Kind namespace/name`, with `*` for the random part of a generated name. */
@@ -41,15 +46,52 @@ function keyField(items: readonly JsonValue[]): string | undefined {
   });
 }
 
-const bookkeeping = /^metadata\.(?:resourceVersion|managedFields|generation|creationTimestamp)$/;
+const frameworkFields = new RegExp(
+  [
+    /^metadata\.annotations\.(?:[^/]*\/)?last-(?:applied|handled)(?:-configuration|-config|-spec)?(?:$|[.[])/,
+    /^metadata\.annotations\.(?:kopf\.zalando\.org\/|kopf\.dev\/|[^/]*\/(?:kopf-managed|touch-dummy)$)/,
+    /^status\.kopf\./,
+  ]
+    .map(({ source }) => source)
+    .join('|'),
+);
+const handlerProgress =
+  /^metadata\.annotations\.([^/]*)\/.*\.(?:started|stopped|delayed|purpose|retries|success|failure|message|subrefs\[\])$/;
 
-/** Flattens an object, without the metadata that changes with every write. Empty lists and maps count as absent. */
+/** Returns true for a field in which a client or framework keeps its own records, such as a last-applied annotation. */
+export function isBookkeeping({ metadata }: Manifest, path: string): boolean {
+  // kopf marks the custom prefixes under which it stores the progress of handlers.
+  const prefix = handlerProgress.exec(path)?.[1];
+  return (
+    frameworkFields.test(path) || (prefix !== undefined && `${prefix}/kopf-managed` in (metadata.annotations ?? {}))
+  );
+}
+
+/** Returns the object or list that an annotation holds as JSON, or else its text. */
+function parseAnnotation(text: string): JsonValue {
+  try {
+    return /^\s*[[{]\s*[^\s\]}]/.test(text) ? (JSON.parse(text) as JsonValue) : text;
+  } catch {
+    return text;
+  }
+}
+
+const changesWithEveryWrite = /^metadata\.(?:resourceVersion|managedFields|generation|creationTimestamp)$/;
+
+/**
+ * Flattens an object and the JSON in its annotations, without the metadata that changes with every write. Empty lists
+ * and maps count as absent.
+ */
 export function flatten(object: JsonValue): Fields {
   const fields = new Map<string, string[]>();
   const visit = (path: string, value: JsonValue | undefined): void => {
-    if (value === null || value === undefined || bookkeeping.test(path)) return;
+    if (value === null || value === undefined || changesWithEveryWrite.test(path)) return;
     if (isJsonObject(value))
-      for (const [key, item] of Object.entries(value)) visit(path === '' ? key : `${path}.${key}`, item);
+      for (const [key, item] of Object.entries(value))
+        visit(
+          path === '' ? key : `${path}.${key}`,
+          path === 'metadata.annotations' && typeof item === 'string' ? parseAnnotation(item) : item,
+        );
     else if (typeof value === 'object') {
       const key = path === 'metadata.ownerReferences' ? 'kind' : keyField(value);
       for (const item of value)
@@ -67,9 +109,24 @@ export const sameValues = (a: readonly string[] = [], b: readonly string[] = [])
 export const changedPaths = (a: Fields, b: Fields): readonly string[] =>
   [...new Set([...a.keys(), ...b.keys()])].filter((path) => !sameValues(a.get(path), b.get(path)));
 
-/** Formats the values of a field for a report. */
-export function formatValues(values: readonly string[] | undefined): string {
-  if (values === undefined) return 'absent';
-  const text = values.map((value) => JSON.stringify(value)).join(', ');
-  return text.length > 100 ? `${text.slice(0, 60)}...${text.slice(-37)}` : text;
+type Values = readonly string[] | undefined;
+
+const shownLength = 100;
+/** The number of equal characters that are shown before the first difference. */
+const contextLength = 30;
+
+/** Formats two versions of a field for a report. Long values are shown from just before their first difference. */
+export function formatPair(a: Values, b: Values): readonly [string, string] {
+  const textOf = (values: Values): string => values?.map((value) => JSON.stringify(value)).join(', ') ?? 'absent';
+  const [left, right] = [textOf(a), textOf(b)];
+  let common = 0;
+  while (common < left.length && left[common] === right[common]) common++;
+  const start = Math.max(left.length, right.length) > shownLength ? Math.max(0, common - contextLength) : 0;
+  const excerpt = (text: string): string =>
+    `${start > 0 ? '...' : ''}${text.slice(start, start + shownLength)}${text.length > start + shownLength ? '...' : ''}`;
+  return [excerpt(left), excerpt(right)];
 }
+
+/** Formats the change of a field as `old -> new`. */
+export const formatChange = (before: Fields, after: Fields, path: string): string =>
+  formatPair(before.get(path), after.get(path)).join(' -> ');
