@@ -13,6 +13,11 @@ export const checkOperatorOptions: CommandOptions = {
   rows: [
     { name: 'install', type: 'list', description: 'Apply this file, directory or kustomization first. Repeatable.' },
     {
+      name: 'skip-install',
+      type: 'list',
+      description: 'Leave KIND[/NAME] out of the installation. Repeatable.',
+    },
+    {
       name: 'steps',
       type: 'string',
       description: 'Apply the manifests in this directory in order. A file named NAME.delete.yaml deletes its objects.',
@@ -32,13 +37,13 @@ export const checkOperatorOptions: CommandOptions = {
     {
       name: 'faults',
       type: 'list',
-      default: defaultFaults.join(','),
-      description: 'Inject these faults. Also accepts skip, all and none.',
+      description: `Inject these faults. Defaults to ${defaultFaults.join(',')}. Also accepts skip, all and none.`,
     },
     {
       name: 'only',
       type: 'list',
-      description: 'Run only the plan with this name, or the plans whose names contain this text. Repeatable.',
+      description:
+        'Run only the plan with this name, or the plans whose names contain this text, among those of --faults. Repeatable.',
     },
     {
       name: 'patience',
@@ -91,6 +96,7 @@ export const checkOperatorOptions: CommandOptions = {
 };
 
 function faultsOf(options: Options): CheckOptions['faults'] {
+  if (!options.has('faults')) return undefined;
   return options.list('faults').flatMap((name) => {
     if (name === 'none' || name === 'all') return name === 'all' ? allFaults : [];
     const fault = allFaults.find((one) => one === name);
@@ -98,6 +104,13 @@ function faultsOf(options: Options): CheckOptions['faults'] {
       throw new OptionError(`--faults: "${name}" must be one of ${allFaults.join(', ')}, all, none`);
     return [fault];
   });
+}
+
+function skipInstallOf(options: Options): readonly string[] {
+  const rules = options.list('skip-install');
+  const invalid = rules.find((rule) => !/^[\w*]+(?:\/.+)?$/.test(rule));
+  if (invalid !== undefined) throw new OptionError(`--skip-install: "${invalid}" must be KIND[/NAME]`);
+  return rules;
 }
 
 function atLeast(name: string, value: number, minimum: number): number {
@@ -113,6 +126,7 @@ export function checkOptionsOf(options: Options): CheckOptions {
   return {
     command: options.args,
     install: options.list('install'),
+    skipInstall: skipInstallOf(options),
     steps: options.required('steps'),
     serviceAccount: options.optional('service-account'),
     waitFor: options.list('wait-for'),

@@ -5,11 +5,19 @@ export const defaultFaults = ['crash', 'lose', 'refuse', 'down', 'lag', 'relist'
 export const allFaults = [...defaultFaults, 'skip'] as const;
 type FaultKind = (typeof allFaults)[number];
 
-export interface CheckOptions {
+/** One version of the operator. */
+export interface Release {
   /** The operator's command line. */
   readonly command: readonly string[];
   /** Files and directories to apply before the operator starts. */
   readonly install: readonly string[];
+}
+
+export interface CheckOptions extends Release {
+  /** Objects to leave out of the installation, as KIND[/NAME]. */
+  readonly skipInstall: readonly string[];
+  /** The release to upgrade from. With it, the upgrade is checked instead of faults. */
+  readonly upgradeFrom?: Release | undefined;
   /** A directory of manifests, or one manifest. */
   readonly steps: string;
   /** NAMESPACE/NAME. Without it, the operator is an admin. */
@@ -18,8 +26,9 @@ export interface CheckOptions {
   readonly waitFor: readonly string[];
   /** Fields to leave out of comparisons, as KIND[/NAME][:PATH]. */
   readonly ignore: readonly string[];
-  readonly faults: readonly FaultKind[];
-  /** Runs only these plans, whatever `faults` says. */
+  /** Absent if the user chose none, which means the default faults and any that `only` names. */
+  readonly faults?: readonly FaultKind[] | undefined;
+  /** Runs only the plans whose IDs are or contain one of these. */
   readonly only: readonly string[];
   /** A file with rules for exec in pods. */
   readonly execRules?: string | undefined;

@@ -20,6 +20,8 @@ test.concurrent('finds a crash between two writes, and names the write that neve
       plan,
       details: ['ConfigMap default/shop-restart: data.color is "red", expected "blue"'],
       missingWrites: ['update ConfigMap default/shop-restart: data.color'],
+      cause: 'the operator does not recover from a fault at "update configmaps/shop-config"',
+      waitedSeconds: 2,
       replay: expect.stringContaining(` --only '${plan}' -- `),
     },
   ]);
@@ -30,7 +32,12 @@ test.concurrent('the fixed operator passes the same plan', async () => {
   const flags = ['--only', plan, '--wait-for=jsonpath={.status.phase}=Ready'];
   expect(await reportOf(directory, flags, 'none')).toMatchObject({
     findings: [],
+    warnings: [],
+    exits: [],
     plans: [{ id: plan, outcome: 'passed' }],
+    stepWrites: expect.arrayContaining([
+      { step: '02-configure', writes: expect.arrayContaining(['update ConfigMap default/shop-config: data.color']) },
+    ]),
   });
 });
 

@@ -1,3 +1,4 @@
+import { CheckError, type CheckOptions, defaultFaults } from './check-options.ts';
 import type { Activity, Write } from './run/activity.ts';
 import type { Step } from './setup/steps.ts';
 import type { Naming } from './state/naming.ts';
@@ -101,4 +102,54 @@ export function buildPlans(
       ([suffix, fault, description]) => ({ id: `${fault.kind} ${name}${suffix}`, step, fault, description }),
     ),
   );
+}
+
+/** Returns the plan whose ID is `text`, or else those whose IDs contain it. */
+export function matchPlans<T extends { readonly id: string }>(plans: readonly T[], text: string): readonly T[] {
+  const exact = plans.filter(({ id }) => id === text);
+  const found = exact.length > 0 ? exact : plans.filter(({ id }) => id.includes(text));
+  if (found.length === 0)
+    throw new CheckError(`--only: no plan matches "${text}"; plans:\n  ${plans.map(({ id }) => id).join('\n  ')}`);
+  return found;
+}
+
+/** Returns the plans that both --faults and --only select. */
+export function selectPlans(
+  plans: readonly Plan[],
+  { only, faults }: Pick<CheckOptions, 'only' | 'faults'>,
+): readonly Plan[] {
+  const enabled: readonly string[] = faults ?? defaultFaults;
+  if (only.length === 0) return plans.filter(({ fault }) => enabled.includes(fault.kind));
+  const selected = only.flatMap((text) => {
+    const matching = matchPlans(plans, text);
+    const found = matching.filter(
+      ({ fault }) => enabled.includes(fault.kind) || (faults === undefined && text.startsWith(fault.kind)),
+    );
+    const kinds = [...new Set(matching.map(({ fault }) => fault.kind))].join(', ');
+    if (found.length === 0)
+      throw new CheckError(`--only: "${text}" matches only faults that --faults does not select: ${kinds}`);
+    return found;
+  });
+  return [...new Set(selected)];
+}
+
+/** Returns the probable cause of a plan's failure. Plans that fail for one reason get the same text. */
+export function causeOf({ fault }: Plan, stepName: string, gaveUpOnWrite: boolean): string {
+  switch (fault.kind) {
+    case 'crash':
+    case 'lose':
+    case 'refuse':
+      return gaveUpOnWrite
+        ? 'the operator does not retry after a failed write'
+        : `the operator does not recover from a fault at "${fault.write}${fault.occurrence === 1 ? '' : ` #${fault.occurrence}`}"`;
+    case 'down':
+    case 'skip':
+      return `the operator does not catch up with ${stepName} after a restart`;
+    case 'relist':
+      return 'the operator does not catch up after its watches expire';
+    case 'lag':
+      return `the operator relies on timely events for ${fault.resource}`;
+    case 'stale':
+      return 'the operator acts on stale state after a restart';
+  }
 }

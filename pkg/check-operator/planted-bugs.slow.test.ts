@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from '../base/testing/free-ports.ts';
@@ -53,6 +53,47 @@ test('notes writes that change nothing, without failing', async () => {
   });
 });
 
+test.each([1, 2, 3, 4])('reports an exit that occurs only in launch %i, with its log', async (launch) => {
+  const flags = ['--only=down 04-recreate', '--jobs=2', `--recordings=exit-${launch}`];
+  const { findings, notes, plans } = await reportOf(directory, flags, `rare-exit-${launch}`);
+  expect(findings).toMatchObject([
+    { kind: 'operator-exit', step: '01-create', summary: 'the operator exited with code 1', runs: { affected: 1 } },
+  ]);
+  expect(findings[0]?.details[0]).toBe('panic: rare race');
+  expect(readFileSync(path.join(directory, findings[0]?.log ?? ''), 'utf8')).toContain('panic: rare race');
+  expect([notes, plans.length]).toEqual([[], 1]);
+});
+
+test('reports an exit after a fault with its log, without failing', async () => {
+  const plan = 'refuse 01-create create secrets/shop';
+  const { findings, exits } = await reportOf(directory, ['--only', plan], 'exits-on-error');
+  expect(findings).toEqual([]);
+  expect(exits).toMatchObject([{ context: 'fault', reason: 'exited with code 3', plans: [plan] }]);
+  expect(readFileSync(path.join(directory, exits?.[0]?.log ?? ''), 'utf8')).toContain('POST /api/v1/');
+});
+
+test('warns about a step without writes', async () => {
+  expect(await reportOf(directory, ['--faults=none'], 'ignores-blue')).toMatchObject({
+    findings: [],
+    warnings: [expect.stringMatching(/^step 02-configure may have had no effect.*cannot reach the widget$/)],
+  });
+});
+
+test('says that a port-forward may be due to running outside the cluster', async () => {
+  expect((await reportOf(directory, ['--faults=none'], 'port-forward')).findings).toMatchObject([
+    { summary: expect.stringContaining('outside the cluster'), rule: { resources: ['pods/portforward'] } },
+  ]);
+});
+
+test('gives all failed writes that are not retried one cause', async () => {
+  const flags = ['--faults=refuse,lose', '--only=create secrets/shop,01-create create configmaps/shop-config'];
+  const { findings } = await reportOf(directory, flags, 'no-retry');
+  expect(findings.length).toBeGreaterThan(3);
+  expect(new Set(findings.map(({ cause }) => cause))).toEqual(
+    new Set(['the operator does not retry after a failed write']),
+  );
+});
+
 test('a difference that heals with a longer wait is not a finding', async () => {
   const flags = ['--only=refuse 02-configure update configmaps/shop-config', '--confirm-patience=10s'];
   expect(await reportOf(directory, flags, 'slow-retry')).toMatchObject({
@@ -91,6 +132,9 @@ test.each([
   ['--only=nothing', 'no plan matches "nothing"'],
   ['--install=missing.yaml', 'cannot read missing.yaml'],
   ['--steps=missing', 'missing does not exist'],
+  ['--install-old=old', '--install-old needs --upgrade-from'],
+  ['--upgrade-from=false', 'with the old release: the operator exited with code 1'],
+  ['--skip-install=/a', 'must be KIND[/NAME]'],
   ['--faults=fire', '"fire" must be one of'],
 ])('%s exits with 2', async (flag, message) => {
   expect(await runCheck(directory, [flag], 'none')).toMatchObject({

@@ -1,26 +1,39 @@
 import type { Finding } from './report/finding.ts';
 import { plural } from './report/format.ts';
 import { describeRequest, missingRule, type Write } from './run/activity.ts';
+import { outsideClusterHint } from './run/outside-cluster.ts';
 import type { RunResult } from './run/run.ts';
-import type { Manifest } from './setup/manifests.ts';
+import { describes, type Manifest } from './setup/manifests.ts';
 import type { Step } from './setup/steps.ts';
 import type { CapturedObject } from './state/capture.ts';
 
 /** A problem of a run without faults. */
-export type Problem = Pick<Finding, 'kind' | 'summary' | 'details' | 'rule'> & { readonly step: number };
+export type Problem = Pick<Finding, 'kind' | 'summary' | 'details' | 'rule' | 'waitedSeconds'> & {
+  readonly step: number;
+};
 
-export function deniedRequests({ activity }: RunResult): readonly Problem[] {
-  return [...activity.denied.values()].map(({ step, request, message }) => ({
-    kind: 'forbidden',
-    step,
-    summary: `RBAC denied "${describeRequest(request)}" ${request.namespace ? `in namespace ${request.namespace}` : 'at the cluster scope'} (403)`,
-    details: [message],
-    rule: missingRule(request),
-  }));
+/** The number of times that the check grants missing rules and tries again. */
+export const rbacRoundsMax = 25;
+
+type Requests = Pick<RunResult, 'activity'>;
+
+export function deniedRequests({ activity }: Requests): readonly Problem[] {
+  return [...activity.denied.values()].map(({ step, request, message }) => {
+    const hint = outsideClusterHint(request);
+    const scope = request.namespace ? `in namespace ${request.namespace}` : 'at the cluster scope';
+    const doubt = hint.length > 0 ? ', perhaps only because the operator runs outside the cluster' : '';
+    return {
+      kind: 'forbidden',
+      step,
+      summary: `RBAC denied "${describeRequest(request)}" ${scope} (403)${doubt}`,
+      details: [message, ...hint],
+      rule: missingRule(request),
+    };
+  });
 }
 
 /** Returns the Roles and bindings that the operator could not write, because they grant more than it has itself. */
-export function escalations({ activity }: RunResult): readonly Problem[] {
+export function escalations({ activity }: Requests): readonly Problem[] {
   return [...activity.failed.values()]
     .filter(({ status, request }) => status === 403 && request.group === 'rbac.authorization.k8s.io')
     .map(({ step, request, message }) => ({
@@ -49,11 +62,6 @@ export function writeLoop(step: number, loop: readonly Write[]): Problem {
   };
 }
 
-const isSame = (manifest: Manifest, { kind, metadata }: Manifest): boolean =>
-  manifest.kind === kind &&
-  manifest.metadata.name === metadata.name &&
-  (metadata.namespace === undefined || metadata.namespace === (manifest.metadata.namespace ?? 'default'));
-
 /** Returns true if an object's name, labels or annotations contain the name of another. */
 function mentions({ metadata }: Manifest, other: Manifest): boolean {
   const texts = [metadata.name, ...Object.values({ ...metadata.labels, ...metadata.annotations })];
@@ -63,14 +71,18 @@ function mentions({ metadata }: Manifest, other: Manifest): boolean {
 }
 
 /** Returns the objects and finalizers that remain after a step that deletes. */
-export function leftovers(steps: readonly Step[], { states, activity }: RunResult, step: number): readonly string[] {
+export function leftovers(
+  steps: readonly Step[],
+  { states, activity }: Pick<RunResult, 'states' | 'activity'>,
+  step: number,
+): readonly string[] {
   const objects = states[step]?.objects ?? [];
   const before = states[step - 1]?.objects ?? [];
   const applied = steps.slice(0, step).flatMap(({ deletes, primary }) => (deletes ? [] : primary));
   const primaryIn = (all: readonly CapturedObject[]): readonly Manifest[] =>
-    all.map(({ object }) => object).filter((object) => applied.some((manifest) => isSame(manifest, object)));
+    all.map(({ object }) => object).filter((object) => applied.some((manifest) => describes(manifest, object)));
   const remaining = primaryIn(objects);
-  const deleted = primaryIn(before).filter((object) => !remaining.some((one) => isSame(one, object)));
+  const deleted = primaryIn(before).filter((object) => !remaining.some((one) => describes(one, object)));
   const uids = new Set(objects.map(({ object }) => object.metadata.uid));
   // While other custom resources exist, an object may be theirs or shared.
   const isAbandoned = (object: Manifest): boolean =>
@@ -91,7 +103,7 @@ export function leftovers(steps: readonly Step[], { states, activity }: RunResul
 }
 
 /** Returns observations that are worth a look, but do not fail the check. */
-export function referenceNotes({ activity }: RunResult): readonly string[] {
+export function referenceNotes({ activity }: Requests): readonly string[] {
   const noOps = [...activity.noOps.values()].sort((a, b) => b.count - a.count);
   const total = noOps.reduce((sum, { count }) => sum + count, 0);
   const list = noOps.map(({ request, count }) => `${describeRequest(request)} (${count})`).join(', ');

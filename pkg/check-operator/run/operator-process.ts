@@ -4,10 +4,10 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import type { Identity } from '../../embedded/identity.ts';
+import { marker } from './operator-log.ts';
 
 const logLengthMax = 2 ** 20;
-/** Starts the lines that the check adds to the log. */
-const marker = '--- check-operator:';
+const exitOutputMax = 2 ** 16;
 const restartsMax = 10;
 const restartDelayMs = 200;
 
@@ -19,6 +19,19 @@ export interface OperatorSetup {
   readonly token: string;
   readonly identity: Identity;
   readonly webhookPort: number;
+}
+
+/** An exit that the check did not cause. */
+export interface ProcessExit {
+  /** A predicate such as "exited with code 1". */
+  readonly reason: string;
+  /** Returns the end of that process's output, some of which may arrive after the exit. */
+  output(): string;
+}
+
+interface Hooks {
+  beforeStart(): Promise<void>;
+  onExit(exit: ProcessExit): void;
 }
 
 export async function freePort(): Promise<number> {
@@ -74,21 +87,26 @@ function isRunnable(pid: number | string): boolean {
 export class OperatorProcess {
   /** The tail of stdout and stderr. */
   log = '';
-  /** One entry for each exit that the check did not cause. */
-  readonly exits: string[] = [];
-  readonly #launch: Awaited<ReturnType<typeof prepare>>;
-  readonly #beforeStart: () => Promise<void>;
+  #launch: Awaited<ReturnType<typeof prepare>>;
+  readonly #hooks: Hooks;
+  /** The number of exits since the check last stopped the operator. */
+  #exits = 0;
   #child: ChildProcess | undefined;
   #exited: Promise<unknown> = Promise.resolve();
   /** Incremented by `kill`, to cancel a pending restart. */
   #generation = 0;
-  private constructor(launch: Awaited<ReturnType<typeof prepare>>, beforeStart: () => Promise<void>) {
+  private constructor(launch: Awaited<ReturnType<typeof prepare>>, hooks: Hooks) {
     this.#launch = launch;
-    this.#beforeStart = beforeStart;
+    this.#hooks = hooks;
   }
 
-  static async create(setup: OperatorSetup, beforeStart: () => Promise<void>): Promise<OperatorProcess> {
-    return new OperatorProcess(await prepare(setup), beforeStart);
+  static async create(setup: OperatorSetup, hooks: Hooks): Promise<OperatorProcess> {
+    return new OperatorProcess(await prepare(setup), hooks);
+  }
+
+  /** Sets the command of the following starts. */
+  async configure(setup: OperatorSetup): Promise<void> {
+    this.#launch = await prepare(setup);
   }
 
   get isBusy(): boolean {
@@ -97,20 +115,24 @@ export class OperatorProcess {
 
   /** Whether it has exited so often that it is no longer restarted. */
   get hasGivenUp(): boolean {
-    return this.exits.length > restartsMax;
+    return this.#exits > restartsMax;
   }
 
   async start(delayMs = 0): Promise<void> {
     const generation = this.#generation;
     await Promise.all([this.#exited, new Promise((resolve) => setTimeout(resolve, delayMs))]);
-    if (generation === this.#generation) await this.#beforeStart();
+    if (generation === this.#generation) await this.#hooks.beforeStart();
     if (generation !== this.#generation) return;
     const [file = '', ...args] = this.#launch.args;
     // Its own process group lets `kill` reach the children of a wrapper script.
     const child = spawn(file, args, { env: this.#launch.env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     this.#child = child;
+    let output = '';
     for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding('utf8').on('data', (text: string) => this.#append(text));
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        output = (output + text).slice(-exitOutputMax);
+        this.#append(text);
+      });
     this.#exited = once(child, 'exit')
       .then(
         ([code, signal]) => `exited with ${String(signal ?? `code ${String(code)}`)}`,
@@ -118,18 +140,29 @@ export class OperatorProcess {
       )
       .then((reason) => {
         if (this.#child !== child) return;
-        this.exits.push(reason);
-        void this.kill(reason);
+        this.#exits++;
+        this.#hooks.onExit({ reason, output: () => output });
+        void this.#end(reason);
         if (!this.hasGivenUp) void this.start(restartDelayMs);
       });
   }
 
   /** Sends SIGKILL synchronously, and resolves when the process has exited. */
-  async kill(reason = 'was killed'): Promise<void> {
+  kill(): Promise<void> {
+    this.#exits = 0;
+    return this.#end('was killed');
+  }
+
+  /** Adds a line of the check's own to the log. */
+  mark(text: string): void {
+    this.#append(`${this.log === '' || this.log.endsWith('\n') ? '' : '\n'}${marker} ${text}\n`);
+  }
+
+  async #end(reason: string): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
     this.#generation++;
-    if (child !== undefined) this.#append(`${marker} the operator ${reason}\n`);
+    if (child !== undefined) this.mark(`the operator ${reason}`);
     try {
       if (child?.pid !== undefined) process.kill(process.platform === 'win32' ? child.pid : -child.pid, 'SIGKILL');
     } catch {
@@ -142,15 +175,4 @@ export class OperatorProcess {
     this.log += text;
     if (this.log.length > 2 * logLengthMax) this.log = this.log.slice(-logLengthMax);
   }
-}
-
-/** Returns the last lines that the operator itself printed. */
-export function logTail(log: string, count: number): readonly string[] {
-  const lines = log.split('\n').filter((line) => line !== '' && !line.startsWith(marker));
-  return lines.slice(-count).map((line) => line.slice(0, 300));
-}
-
-export function withLogTail(message: string, log: string): string {
-  const lines = logTail(log, 15);
-  return lines.length === 0 ? message : `${message}\nThe operator's last output:\n  ${lines.join('\n  ')}`;
 }

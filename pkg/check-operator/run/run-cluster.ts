@@ -8,11 +8,11 @@ import { loopbackOutgoing } from '../../embedded/state/loopback-outgoing.ts';
 export function startRunCluster(
   from: Snapshot,
   nodes: number,
-  webhookPorts: { readonly installed: number; readonly actual: number },
+  webhookPorts: { readonly installed: number; readonly actual: () => number },
 ): Promise<ControlPlane> {
   const network = loopbackOutgoing(nodeOutgoing(), () => true);
   const redirect = (request: OutgoingRequest): OutgoingRequest =>
-    request.port === webhookPorts.installed ? { ...request, port: webhookPorts.actual } : request;
+    request.port === webhookPorts.installed ? { ...request, port: webhookPorts.actual() } : request;
   const wrap = (sender: Sender): Sender => ({
     send: (request) => sender.send(redirect(request)),
     upgrade: (request) => sender.upgrade(redirect(request)),

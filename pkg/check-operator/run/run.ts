@@ -1,15 +1,13 @@
-import { randomUUID } from 'node:crypto';
-import path from 'node:path';
-import { recordCluster } from '../../recording/record-on-failure.ts';
 import { CheckError } from '../check-options.ts';
 import { type Plan, writeKey } from '../plans.ts';
-import { kubectl } from '../setup/kubectl.ts';
-import type { State } from '../state/capture.ts';
+import { deletedSince, type State } from '../state/capture.ts';
 import type { Difference, Expectation } from '../state/expectation.ts';
 import type { Naming } from '../state/naming.ts';
-import { type Activity, describeRequest, missingRule, type Write } from './activity.ts';
-import { withLogTail } from './operator-process.ts';
-import { type Scenario, Session } from './session.ts';
+import { describeRequest, missingRule, type Write } from './activity.ts';
+import { outsideClusterHint } from './outside-cluster.ts';
+import type { Scenario, Session } from './session.ts';
+import { settleStep } from './settle-step.ts';
+import { type Observed, withSession } from './with-session.ts';
 
 /** The outcome of the reference runs, against which other runs are compared. */
 export interface Baseline {
@@ -31,22 +29,17 @@ export interface RunOptions {
   readonly records?: boolean;
 }
 
-export interface RunResult {
-  readonly activity: Activity;
+export interface RunResult extends Observed {
   /** The state after each completed step. */
   readonly states: readonly State[];
-  /** The last step that was started. */
-  readonly step: number;
   readonly differences: readonly Difference[];
   readonly loop: readonly Write[] | undefined;
   /** False if the plan's fault could not be injected. */
   readonly triggered: boolean;
   readonly startupWatches: readonly string[];
   readonly watched: readonly string[];
-  readonly exits: readonly string[];
-  readonly log: string;
-  /** A temporary file. */
-  readonly recording: string | undefined;
+  /** Whether a write failed by injection, and the operator did not take up its work again. */
+  readonly gaveUpOnWrite: boolean;
 }
 
 /** Long enough for a retry after one second, which may do damage although the state already looks right. */
@@ -65,6 +58,8 @@ class Run {
   readonly #session: Session;
   /** The revisions just after each step was applied, and after it settled. */
   readonly #revisions = { during: [] as number[], after: [] as number[] };
+  /** The write that the fault hit, the number of writes before it, and whether its object was requested again. */
+  #hit: { readonly write: Write; readonly index: number; isRevisited: boolean } | undefined;
   constructor(scenario: Scenario, options: RunOptions, session: Session) {
     this.#scenario = scenario;
     this.#options = options;
@@ -93,6 +88,20 @@ class Run {
     }
   }
 
+  get gaveUpOnWrite(): boolean {
+    const kind = this.#options.plan?.fault.kind;
+    if (this.#hit === undefined || kind === 'crash') return false;
+    const { write, index, isRevisited } = this.#hit;
+    const { writes, applied } = this.#session.activity;
+    const repeats = ({ id, effect, fields }: Write): boolean =>
+      id === write.id && effect === write.effect && write.fields.every((field) => fields.includes(field));
+    const later = writes.slice(index);
+    if (kind === 'refuse') return !later.some(repeats);
+    // A write whose response was lost needs no repetition. Reporting the error in the custom resource is no retry.
+    const isOwn = ({ resource }: Write): boolean => applied.has(resource);
+    return (isOwn(write) || !isRevisited) && later.toSpliced(later.findIndex(repeats), 1).every(isOwn);
+  }
+
   #injectWriteFault({ step, fault }: Plan, naming: Naming): void {
     if (!('write' in fault)) return;
     const { activity, controlPlane } = this.#session;
@@ -103,7 +112,14 @@ class Run {
       if (write === undefined || writeKey(write, naming) !== fault.write || ++count !== fault.occurrence)
         return undefined;
       this.triggered = true;
+      this.#session.exitContext = 'fault';
       activity.version++;
+      const hit = { write, index: activity.writes.length, isRevisited: false };
+      this.#hit = hit;
+      controlPlane.faults.onRequest(({ user, verb, resource, name }) => {
+        const isSameObject = resource === write.resource && (name === stored.name || verb === 'create');
+        hit.isRevisited ||= user === stored.request.user && isSameObject;
+      });
       if (fault.kind === 'refuse') return { status: fault.status };
       return { status: fault.status, onCommit: () => void (fault.kind === 'crash' && this.#session.restartOperator()) };
     });
@@ -116,6 +132,7 @@ class Run {
     const { user } = this.#scenario.installation;
     const isDown = fault?.kind === 'down' || fault?.kind === 'skip';
     const watches = fault?.kind === 'lag' ? { user, resource: fault.resource } : fault?.kind === 'relist' && { user };
+    if (isDown || watches) session.exitContext = 'fault';
     if (isDown) await session.stopOperator();
     const release = watches ? faults.holdWatches(watches) : undefined;
     let error = await session.apply(step);
@@ -138,30 +155,13 @@ class Run {
   }
 
   async #settleReference(step: number): Promise<void> {
-    const session = this.#session;
-    const { patienceMs, confirmPatienceMs } = this.#scenario.options;
-    const isDenied = (): boolean => session.activity.denied.size > 0;
-    const isOver = (): boolean => this.loop !== undefined || isDenied() || session.operator.hasGivenUp;
-    const waitLonger = async (quietMs: number, done: () => boolean | Promise<boolean>): Promise<void> => {
-      if (isOver() || (await done())) return;
-      this.loop = await session.settle({ quietMs, done, minQuietMs: patienceMs });
-    };
-    this.loop = await session.settle({ quietMs: patienceMs, done: isDenied, minQuietMs: 500 });
-    // The namespace controller waits for five seconds before it deletes anything.
-    const isTerminating = ({ object }: State['objects'][number]): boolean =>
-      object.kind === 'Namespace' && object.metadata.deletionTimestamp !== undefined;
-    await waitLonger(patienceMs + 10_000, () => !session.capture().objects.some(isTerminating));
-    for (const { condition, object } of this.#scenario.steps[step]?.conditions ?? []) {
-      const check = () =>
-        kubectl(session.controlPlane, ['wait', `--for=${condition}`, '--timeout=0', '-f', '-'], [object]);
-      await waitLonger(confirmPatienceMs, async () => (await check()).ok);
-      const { ok, stderr } = await check();
-      if (!ok && !isOver())
-        throw new CheckError(
-          `after ${this.#scenario.steps[step]?.name}, ${object.kind} ${object.metadata.name} did not reach ${condition} without faults: ${stderr}`,
-        );
-    }
-    this.states[step] = session.capture();
+    const { loop, unmet } = await settleStep(this.#session, step);
+    if (unmet !== undefined)
+      throw new CheckError(
+        `after ${this.#scenario.steps[step]?.name}, ${unmet.summary} without faults: ${unmet.error}`,
+      );
+    this.loop = loop;
+    this.states[step] = this.#session.capture();
   }
 
   #isStarted({ startupWatches }: Baseline): boolean {
@@ -187,7 +187,10 @@ class Run {
     const denied = [...session.activity.denied].map(([key, { request }]) => ({
       object: '',
       key,
-      message: `RBAC denied "${describeRequest(request)}"; missing rule: ${JSON.stringify(missingRule(request))}`,
+      message: [
+        `RBAC denied "${describeRequest(request)}"; missing rule: ${JSON.stringify(missingRule(request))}`,
+        ...outsideClusterHint(request),
+      ].join('; '),
     }));
     this.differences = looping
       ? [{ object: looping.id, key: 'loop', message: `${looping.id} is written in a loop` }]
@@ -196,7 +199,8 @@ class Run {
 
   async #restartStale(step: number, baseline: Baseline, revision: number): Promise<void> {
     const session = this.#session;
-    const before = session.capture().objects;
+    const before = session.capture();
+    session.exitContext = 'fault';
     await session.stopOperator();
     const { faults } = session.controlPlane;
     const { user } = this.#scenario.installation;
@@ -211,10 +215,9 @@ class Run {
     for (const release of releases) release();
     await this.#settleAndCompare(step, baseline, true);
     // The comparison cannot see that an object which is new in this step was created twice.
-    const after = session.capture().objects;
-    const uids = new Set(after.map(({ object }) => object.metadata.uid));
-    const recreated = before
-      .filter(({ id, object }) => !uids.has(object.metadata.uid) && after.some((one) => one.id === id))
+    const after = session.capture();
+    const recreated = deletedSince(before, after)
+      .filter(({ id }) => after.objects.some((one) => one.id === id && !one.object.metadata.deletionTimestamp))
       .map(({ id }) => baseline.naming.normalize(id))
       .map((id) => ({
         object: id,
@@ -225,35 +228,11 @@ class Run {
   }
 }
 
-export async function runSteps(scenario: Scenario, options: RunOptions): Promise<RunResult> {
-  scenario.signal.throwIfAborted();
-  const session = await Session.start(scenario);
-  const { activity, operator } = session;
-  try {
+export function runSteps(scenario: Scenario, options: RunOptions): Promise<RunResult> {
+  return withSession(scenario, { title: options.plan?.id, records: options.records === true }, async (session) => {
     const run = new Run(scenario, options, session);
     await run.execute();
-    await session.stopOperator();
-    const recording = options.records ? path.join(scenario.directory, `${randomUUID()}.json.gz`) : undefined;
-    if (recording !== undefined)
-      await recordCluster(session.controlPlane, recording, { title: options.plan?.id ?? 'no fault' });
-    const { states, differences, loop, triggered, startupWatches } = run;
-    const { log, exits } = operator;
-    return {
-      activity,
-      states,
-      step: activity.step,
-      differences,
-      loop,
-      triggered,
-      startupWatches,
-      watched: [...run.watched],
-      exits,
-      log,
-      recording,
-    };
-  } catch (err) {
-    throw err instanceof CheckError ? new CheckError(withLogTail(err.message, operator.log)) : err;
-  } finally {
-    await session.stop();
-  }
+    const { states, differences, loop, triggered, startupWatches, gaveUpOnWrite } = run;
+    return { states, differences, loop, triggered, startupWatches, gaveUpOnWrite, watched: [...run.watched] };
+  });
 }

@@ -6,13 +6,15 @@ import type { ControlPlane } from '../../embedded/control-plane.ts';
 import type { ExecRule } from '../../embedded/fake-nodes/fake-exec.ts';
 import { processIdentity } from '../../embedded/identity.ts';
 import { CheckError, type CheckOptions } from '../check-options.ts';
+import type { ExitContext } from '../report/finding.ts';
 import type { Installation } from '../setup/install.ts';
 import { kubectl } from '../setup/kubectl.ts';
 import type { Step } from '../setup/steps.ts';
 import { captureObjects, type State } from '../state/capture.ts';
 import type { IgnoreRules } from '../state/fields.ts';
 import { Activity, type Write } from './activity.ts';
-import { freePort, OperatorProcess } from './operator-process.ts';
+import { stepMark } from './operator-log.ts';
+import { freePort, OperatorProcess, type OperatorSetup, type ProcessExit } from './operator-process.ts';
 import { startRunCluster } from './run-cluster.ts';
 
 /** Everything that the runs of one check share. */
@@ -25,6 +27,11 @@ export interface Scenario {
   /** A temporary directory. */
   readonly directory: string;
   readonly signal: AbortSignal;
+}
+
+export interface Exit extends ProcessExit {
+  readonly step: number;
+  readonly context: ExitContext;
 }
 
 export interface Wait {
@@ -46,44 +53,81 @@ const stepTimeoutMs = 600_000;
 const fastLoopWrites = 200;
 const slowLoopWrites = 6;
 
+const webhookPortFor = async ({ command, webhookPort }: CheckOptions): Promise<number> =>
+  command.some((arg) => arg.includes('{webhook-port}')) ? freePort() : webhookPort;
+
+async function operatorSetup(scenario: Scenario, { url }: ControlPlane, webhookPort: number): Promise<OperatorSetup> {
+  return {
+    command: scenario.options.command,
+    directory: mkdtempSync(path.join(scenario.directory, 'run-')),
+    url,
+    token: scenario.installation.token,
+    webhookPort,
+    identity: await processIdentity(),
+  };
+}
+
 /** One control plane and one operator. */
 export class Session {
   readonly controlPlane: ControlPlane;
   readonly activity: Activity;
   readonly operator: OperatorProcess;
-  readonly #scenario: Scenario;
-  readonly #webhookPort: number;
+  readonly exits: Exit[] = [];
+  /** The context of any exit from now on. */
+  exitContext: ExitContext;
+  #scenario: Scenario;
+  readonly #webhooks: { port: number };
   #isDown = false;
   #servesWebhooks = false;
-  private constructor(scenario: Scenario, controlPlane: ControlPlane, operator: OperatorProcess, webhookPort: number) {
+  private constructor(
+    scenario: Scenario,
+    controlPlane: ControlPlane,
+    operator: OperatorProcess,
+    webhooks: { port: number },
+  ) {
     this.#scenario = scenario;
     this.controlPlane = controlPlane;
     this.operator = operator;
-    this.#webhookPort = webhookPort;
+    this.#webhooks = webhooks;
+    this.exitContext = scenario.installation.isOld ? 'old-release' : 'no-fault';
     this.activity = new Activity(scenario.installation.user, scenario.ignored);
     controlPlane.faults.onRequest((request, result) => this.activity.observe(request, result));
   }
 
   static async start(scenario: Scenario): Promise<Session> {
     const { options, installation } = scenario;
-    const { command } = options;
-    const webhookPort = command.some((arg) => arg.includes('{webhook-port}')) ? await freePort() : options.webhookPort;
+    const webhooks = { port: await webhookPortFor(options) };
     const controlPlane = await startRunCluster(installation.snapshot, options.nodes, {
       installed: options.webhookPort,
-      actual: webhookPort,
+      actual: () => webhooks.port,
     });
-    const directory = mkdtempSync(path.join(scenario.directory, 'run-'));
-    const setup = {
-      command,
-      directory,
-      url: controlPlane.url,
-      token: installation.token,
-      webhookPort,
-      identity: await processIdentity(),
-    };
-    const operator = await OperatorProcess.create(setup, () => session.#beforeOperatorStart());
-    const session: Session = new Session(scenario, controlPlane, operator, webhookPort);
+    const operator = await OperatorProcess.create(await operatorSetup(scenario, controlPlane, webhooks.port), {
+      beforeStart: () => session.#beforeOperatorStart(),
+      onExit: (exit) => session.#noteExit(exit),
+    });
+    const session: Session = new Session(scenario, controlPlane, operator, webhooks);
     return session;
+  }
+
+  get scenario(): Scenario {
+    return this.#scenario;
+  }
+
+  /** Makes the following starts run another release of the stopped operator, with the same credentials. */
+  async switchTo(scenario: Scenario): Promise<void> {
+    const { token } = this.#scenario.installation;
+    this.#scenario = { ...scenario, installation: { ...scenario.installation, token } };
+    this.#webhooks.port = await webhookPortFor(scenario.options);
+    await this.operator.configure(await operatorSetup(this.#scenario, this.controlPlane, this.#webhooks.port));
+    this.exitContext = 'no-fault';
+    this.activity.failed.clear();
+    this.operator.mark('upgrade');
+  }
+
+  #noteExit(exit: ProcessExit): void {
+    const { step, denied } = this.activity;
+    const context = this.exitContext === 'no-fault' && denied.size > 0 ? 'denied-request' : this.exitContext;
+    this.exits.push({ ...exit, step, context });
   }
 
   /** Deletes the previous process's Leases, so that the new one does not wait for its leader election. */
@@ -111,8 +155,9 @@ export class Session {
   /** Applies a step. Returns kubectl's error if it fails. */
   async apply(index: number): Promise<string | undefined> {
     const { steps, installation, execRules } = this.#scenario;
-    const { objects = [], deletes = false } = steps[index] ?? {};
+    const { name = '', objects = [], deletes = false } = steps[index] ?? {};
     this.activity.step = index;
+    this.operator.mark(stepMark(name));
     // The first matching rule of the file applies, and other commands succeed.
     this.controlPlane.exec.clear();
     for (const rule of [{}, ...execRules.toReversed()]) this.controlPlane.exec.respond(rule);
@@ -124,7 +169,7 @@ export class Session {
   }
 
   async #waitForWebhooks(): Promise<void> {
-    const port = this.#webhookPort;
+    const { port } = this.#webhooks;
     for (let waitedMs = 0; !(await canConnect({ host: '127.0.0.1', port })); waitedMs += await this.#tick())
       if (waitedMs > this.#scenario.options.confirmPatienceMs)
         throw new CheckError(

@@ -1,18 +1,15 @@
 // A small operator for the tests of check-operator: node widget-operator.mjs [BUG] [WEBHOOK_PORT]
-// It is correct unless BUG names one of the planted bugs below. It has no dependencies, so that it starts quickly.
+// It is correct unless BUG names one of the planted bugs below.
 import { randomBytes } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import https from 'node:https';
 import { tmpdir } from 'node:os';
 import { createInterface } from 'node:readline';
 import { json } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { api, send } from './api-client.mjs';
 
 const [bug, webhookPort] = process.argv.slice(2);
-const { clusters, users } = JSON.parse(readFileSync(process.env.KUBECONFIG, 'utf8'));
-const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
-const agent = new https.Agent({ keepAlive: true, ca: Buffer.from(ca, 'base64') });
-const headers = { authorization: `Bearer ${users[0].user.token}`, 'content-type': 'application/json' };
 
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';
 const configMaps = '/api/v1/namespaces/default/configmaps';
@@ -21,22 +18,13 @@ const secrets = '/api/v1/namespaces/default/secrets';
 const exported = '/api/v1/namespaces/kube-public/configmaps';
 const finalizer = 'example.com/export';
 
-const send = (method, path, body) =>
-  new Promise((resolve, reject) => {
-    https
-      .request(server + path, { method, headers, agent }, resolve)
-      .on('error', reject)
-      .end(JSON.stringify(body));
-  });
-
-/** Resolves to undefined for 404. */
-async function api(method, path, body) {
-  const response = await send(method, path, body);
-  const result = await json(response);
-  if (response.statusCode === 404) return undefined;
-  if (response.statusCode >= 400) throw new Error(`${method} ${path}: ${result.message}`);
-  return result;
+/** Counts the launches in the working directory. */
+function countLaunch(count = 1) {
+  return mkdirSync(`${bug}/${count}`, { recursive: true }) === undefined ? countLaunch(count + 1) : count;
 }
+
+// "rare-exit-N" exits only in the Nth launch, after its first reconciliation.
+const exitsOnce = bug.startsWith('rare-exit-') && bug === `rare-exit-${countLaunch()}`;
 
 /** Creates or updates an object. Resolves to true if it wrote. */
 async function ensure(collection, metadata, data) {
@@ -87,6 +75,8 @@ async function reconcile(cached) {
   const ownerReferences = [{ apiVersion: 'example.com/v1', kind: 'Widget', name, uid }];
   const { color } = widget.spec;
   if (bug === 'panic' && color === 'blue') process.exit(2);
+  if (bug === 'ignores-blue' && color === 'blue') return console.error('cannot reach the widget');
+  if (bug === 'port-forward') await api('GET', '/api/v1/namespaces/default/pods/shop/portforward');
   if (bug === 'missing-rule') await api('GET', '/api/v1/namespaces/default/services/legacy');
   const password = await ensurePassword({ name, ownerReferences });
   const changed = await ensure(configMaps, { name: `${name}-config`, ownerReferences }, { color, password });
@@ -101,18 +91,26 @@ async function reconcile(cached) {
       ...widget,
       status: { color, phase, syncedVersion: widget.metadata.resourceVersion },
     });
+  if (exitsOnce) {
+    console.error(`panic: rare race\n${'  at a long stack trace\n'.repeat(20)}`);
+    process.exit(1);
+  }
 }
 
 let work = Promise.resolve();
 let isQueued = false;
+let hasFailed = false;
 function enqueue() {
   if (isQueued || bug === 'idle') return;
   isQueued = true;
   work = work.then(async () => {
     isQueued = false;
+    if (bug === 'no-retry' && hasFailed) return;
     for (const widget of caches[widgets].values())
       await reconcile(widget).catch((err) => {
         console.error(err.message);
+        if (bug === 'exits-on-error') process.exit(3);
+        hasFailed = true;
         setTimeout(enqueue, bug === 'slow-retry' ? 4000 : 100);
       });
   });
