@@ -28,6 +28,17 @@ export const checkOperatorOptions: CommandOptions = {
       description: 'Run the operator as NAMESPACE/NAME instead of as an admin.',
     },
     {
+      name: 'upgrade-from',
+      type: 'string',
+      description: 'Check the upgrade from the release that this shell command runs, instead of injecting faults.',
+    },
+    {
+      name: 'install-old',
+      type: 'list',
+      description:
+        'Install the old release from this file, directory or kustomization. Defaults to --install. Repeatable.',
+    },
+    {
       name: 'wait-for',
       type: 'list',
       description:
@@ -106,6 +117,21 @@ function faultsOf(options: Options): CheckOptions['faults'] {
   });
 }
 
+function upgradeFromOf(options: Options): CheckOptions['upgradeFrom'] {
+  if (!options.has('upgrade-from')) {
+    if (options.has('install-old')) throw new OptionError('--install-old needs --upgrade-from');
+    return undefined;
+  }
+  const command = options.string('upgrade-from').trim();
+  if (command === '') throw new OptionError("--upgrade-from must be the old release's command");
+  if (faultsOf(options)?.length)
+    throw new OptionError('--upgrade-from injects no faults; check --faults with a separate command');
+  return {
+    command: ['sh', '-c', command],
+    install: options.list(options.has('install-old') ? 'install-old' : 'install'),
+  };
+}
+
 function skipInstallOf(options: Options): readonly string[] {
   const rules = options.list('skip-install');
   const invalid = rules.find((rule) => !/^[\w*]+(?:\/.+)?$/.test(rule));
@@ -127,6 +153,7 @@ export function checkOptionsOf(options: Options): CheckOptions {
     command: options.args,
     install: options.list('install'),
     skipInstall: skipInstallOf(options),
+    upgradeFrom: upgradeFromOf(options),
     steps: options.required('steps'),
     serviceAccount: options.optional('service-account'),
     waitFor: options.list('wait-for'),

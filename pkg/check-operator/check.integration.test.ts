@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { bundledBinary } from '../base/testing/bundled-binary.ts';
-import { reportOf, runCheck } from './testing/run-check.ts';
+import { reportOf, runCheck, upgradeReportOf } from './testing/run-check.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'check-operator-test-'));
 const plan = 'crash 02-configure update configmaps/shop-config';
@@ -53,4 +53,15 @@ test.concurrent('exits with 2 if the operator does nothing', async () => {
     stdout: '',
     stderr: expect.stringContaining('the operator changed nothing in any step'),
   });
+});
+
+test.concurrent('finds an upgrade that replaces pods', async () => {
+  const { findings } = await upgradeReportOf(directory, 'new-label', ['--only=04-recreate']);
+  expect(findings).toMatchObject([
+    {
+      kind: 'pods-replaced',
+      plan: 'upgrade 04-recreate',
+      details: ['Pod default/shop-0 was replaced', 'spec.template.metadata.labels.release: absent -> "2"'],
+    },
+  ]);
 });

@@ -10,6 +10,7 @@ import { install } from './setup/install.ts';
 import { readExecRules } from './setup/manifests.ts';
 import { readSteps } from './setup/steps.ts';
 import { parseIgnoreRules } from './state/fields.ts';
+import { checkUpgrade } from './upgrade/upgrade-check.ts';
 
 export interface CheckEnvironment extends Reporter {
   readonly signal: AbortSignal;
@@ -30,7 +31,8 @@ export async function checkOperator(options: CheckOptions, environment: CheckEnv
   const results = new Results(scenario, environment);
   const runner = new Runner(options.jobs, results);
   try {
-    await new FaultCheck(scenario, results, runner).execute();
+    if (options.upgradeFrom === undefined) await new FaultCheck(scenario, results, runner).execute();
+    else await checkUpgrade(scenario, options.upgradeFrom, results, runner);
   } catch (err) {
     if (!(err instanceof CheckError)) throw err;
     if (!results.hasFindings)
