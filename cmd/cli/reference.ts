@@ -1,3 +1,5 @@
+import type { CommandOptions } from '../../pkg/base/options.ts';
+import { checkOperatorOptions } from '../check-operator/options.ts';
 import { clusterFlags } from '../cluster/flags.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
 import { diagnoseDescription, diagnoseFlags } from '../diagnose/help.ts';
@@ -35,6 +37,22 @@ function section(name: string, command: CommandRow): readonly string[] {
   ];
 }
 
+/** The section of a command that is described by an option table. */
+function optionsSection({ name, description, usage = '[options]', rows }: CommandOptions): readonly string[] {
+  return [
+    `## ${name}`,
+    paragraph(description),
+    `Usage: \`${name} ${usage}\``,
+    ...table(
+      'Flag',
+      rows.map((row) => [
+        `${row.short === undefined ? '' : `-${row.short}, `}--${row.name} ${row.type.toUpperCase()}`,
+        `${row.description}${row.default === undefined ? '' : ` The default is \`${row.default}\`.`}`,
+      ]),
+    ),
+  ];
+}
+
 /** The text of docs/reference/cli.md. */
 export function cliReference(): string {
   const directoryFlags = clusterFlags.filter(({ hidden }) => hidden !== true);
@@ -48,6 +66,7 @@ export function cliReference(): string {
     paragraph(diagnoseDescription.replaceAll('\n', ' ')),
     'Usage: `coxswain diagnose [flags]`',
     ...table('Flag', diagnoseFlags),
+    ...optionsSection(checkOperatorOptions),
     '## Environment variables',
     ...table('Variable', Object.entries(variables)),
     '## Tools and components',
