@@ -12,6 +12,7 @@ const dashboard = 'test/integration/dashboard/command.test.ts';
 const installed = 'test/integration/examples/installed.test.ts';
 const controlPlane = 'cmd/control-plane/examples.integration.test.ts';
 const images = 'test/e2e/registries/own-images.e2e.test.ts';
+const operators = 'test/docs/check-operator.slow.test.ts';
 
 /**
  * Maps each Markdown file to the test that follows all of its steps, or maps a marker in each of its code blocks to the
@@ -59,6 +60,11 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   },
   'docs/dashboard.md': { 'make dashboard': dashboard, 'make playground': dashboard },
   'docs/what-if.md': { 'coxswain what-if drain w1-k8s': 'cmd/what-if/main.integration.test.ts' },
+  'docs/check-operator.md': {
+    '--upgrade-from': operators,
+    'helm template': operators,
+    'kopf run': { reason: 'needs kopf, which Debian does not package' },
+  },
   'docs/servers.md': {
     'vagrant halt': { reason: 'needs Vagrant; "make vagrant-test" runs these commands' },
     'vagrant box add': { reason: 'needs Vagrant; "make vagrant-test" builds and adds the same box' },

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
-import { shellQuote } from '../../base/persistent-shell.ts';
+import { shellQuote } from '../../base/shell/persistent-shell.ts';
 import { bundledBinary } from '../../base/testing/bundled-binary.ts';
 import type { Report } from '../report/finding.ts';
 
