@@ -1,18 +1,15 @@
+import { parseArgs } from 'node:util';
 import { OptionError } from '../../pkg/base/option-error.ts';
+import type { FlagSyntax } from '../../pkg/cluster/settings/setting.ts';
 
 /** The shell completions of a value: a fixed list, or a kind of name. */
 export type Completions = readonly string[] | 'cluster' | 'node' | 'file' | 'command';
 
-export interface FlagRow {
+export interface FlagRow extends Omit<FlagSyntax, 'completes'> {
   readonly name: string;
-  readonly short?: string;
-  /** The placeholder in the help. A flag without one is boolean. */
-  readonly value?: string;
-  /** Makes a numeric value optional. This is the value when the flag is given alone. */
-  readonly bare?: string;
-  readonly repeats?: boolean;
+  readonly short?: string | undefined;
   readonly completes?: Completions;
-  readonly hidden?: boolean;
+  readonly hidden?: boolean | undefined;
   readonly description: string;
 }
 
@@ -40,20 +37,14 @@ export class CommandLine {
     this.passed = passed;
     this.#values = values;
   }
+  withArgs(args: readonly string[]): CommandLine {
+    return new CommandLine(args, this.passed, this.#values);
+  }
   all(name: string): readonly string[] | undefined {
     return this.#values.get(name);
   }
-  /** Returns the values of a repeatable flag, split at commas. */
-  list(name: string): readonly string[] | undefined {
-    return this.all(name)?.flatMap((text) => text.split(',').filter((part) => part !== ''));
-  }
   text(name: string): string | undefined {
     return this.all(name)?.at(-1);
-  }
-  integer(name: string): number | undefined {
-    const text = this.text(name);
-    if (text !== undefined && !/^-?\d+$/.test(text)) throw new OptionError(`--${name}: "${text}" is not an integer`);
-    return text === undefined ? undefined : Number(text);
   }
   boolean(name: string): boolean | undefined {
     const text = this.text(name);
@@ -65,37 +56,44 @@ export function flagOf(command: CommandRow, word: string): FlagRow | undefined {
   return command.flags.find(({ name, short }) => word === `--${name}` || (short !== undefined && word === `-${short}`));
 }
 
-/** Takes the value of a flag from `rest` unless it came after "=". */
-function valueOf(flag: FlagRow, attached: string | undefined, rest: string[]): string {
-  if (flag.value === undefined) {
-    if (attached === undefined || attached === 'true' || attached === 'false') return attached ?? 'true';
-    throw new OptionError(`--${flag.name}: must be true or false, not "${attached}"`);
+function checkedValue({ name, value: placeholder, bare }: FlagRow, text: string | undefined): string {
+  if (placeholder === undefined) {
+    if (text === undefined || text === 'true' || text === 'false') return text ?? 'true';
+    throw new OptionError(`--${name}: must be true or false, not "${text}"`);
   }
-  if (attached === undefined && flag.bare !== undefined && !/^\d+$/.test(rest[0] ?? '')) return flag.bare;
-  const value = attached ?? (rest[0]?.startsWith('--') === true ? undefined : rest.shift());
-  if (value === undefined || value === '') throw new OptionError(`--${flag.name} needs a value: ${flag.value}`);
+  const value = text ?? bare ?? '';
+  if (value === '') throw new OptionError(`--${name} needs a value: ${placeholder}`);
   return value;
 }
 
 /** Parses the arguments after the command name. Returns 'help' for --help or -h. */
 export function parseCommandLine(command: CommandRow, words: readonly string[]): CommandLine | 'help' {
-  const [rest, args, values] = [[...words], [] as string[], new Map<string, readonly string[]>()];
-  for (let word = rest.shift(); word !== undefined && word !== '--'; word = rest.shift()) {
-    if (word === '--help' || word === '-h') return 'help';
-    if (word === '-' || !word.startsWith('-')) {
-      if (command.passesThrough === true && args.length > 0) return new CommandLine(args, [word, ...rest], values);
-      args.push(word);
-      continue;
-    }
-    const [, name = '', attached] = /^(--[^=]*|-.)(?:=?(.*))?$/s.exec(word) ?? [];
-    const flag = flagOf(command, name);
-    if (flag === undefined) throw new OptionError(`unknown flag ${name}`);
-    const value = valueOf(flag, word === name ? undefined : (attached ?? ''), rest);
-    values.set(flag.name, [...(flag.repeats === true ? (values.get(flag.name) ?? []) : []), value]);
+  // A flag with an optional value takes the next word only if that is a number.
+  const isBare = ({ name, bare }: FlagRow): boolean =>
+    bare !== undefined && !words.some((word, at) => word === `--${name}` && /^\d+$/.test(words[at + 1] ?? ''));
+  const options = command.flags.map((flag) => {
+    const type = flag.value === undefined || isBare(flag) ? 'boolean' : 'string';
+    return [flag.name, { type, ...(flag.short !== undefined && { short: flag.short }) }] as const;
+  });
+  const { tokens } = parseArgs({ args: [...words], options: Object.fromEntries(options), strict: false, tokens: true });
+  const [args, values] = [[] as string[], new Map<string, readonly string[]>()];
+  for (const token of tokens) {
+    if (command.passesThrough === true && token.kind === 'option-terminator')
+      return new CommandLine(args, words.slice(token.index + 1), values);
+    if (command.passesThrough === true && token.kind === 'positional' && args.length > 0)
+      return new CommandLine(args, words.slice(token.index), values);
+    if (token.kind === 'positional') args.push(token.value);
+    if (token.kind !== 'option') continue;
+    if (token.rawName === '--help' || token.rawName === '-h') return 'help';
+    const flag = flagOf(command, token.rawName);
+    if (flag === undefined) throw new OptionError(`unknown flag ${token.rawName}`);
+    const isNextFlag = token.inlineValue === false && token.value.startsWith('--');
+    // In -n=dev, the "=" is not part of the value.
+    const text = token.inlineValue === true && token.rawName.length === 2 ? token.value.replace(/^=/, '') : token.value;
+    const earlier = flag.repeats === true ? (values.get(flag.name) ?? []) : [];
+    values.set(flag.name, [...earlier, checkedValue(flag, isNextFlag ? '' : text)]);
   }
-  if (command.passesThrough === true) return new CommandLine(args, rest, values);
-  const all = [...args, ...rest];
-  const surplus = all[command.argumentsMax ?? Infinity];
+  const surplus = args[command.argumentsMax ?? Infinity];
   if (surplus !== undefined) throw new OptionError(`unexpected argument "${surplus}"`);
-  return new CommandLine(all, [], values);
+  return new CommandLine(args, [], values);
 }

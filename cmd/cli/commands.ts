@@ -1,10 +1,7 @@
-import { kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
-import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
-import { addOnNames } from '../../pkg/cluster/settings/cluster-spec.ts';
-import { defaultRegistryPort } from '../../pkg/cluster/settings/spec-values.ts';
-import type { CommandRow, FlagRow } from './command-line.ts';
 import { driverNames } from '../../pkg/cluster/contracts/driver-features.ts';
+import type { CommandRow, FlagRow } from './command-line.ts';
 import type { CommandName } from './command-names.ts';
+import { settingFlags } from './spec-of-flags.ts';
 
 const name: FlagRow = {
   name: 'name',
@@ -31,26 +28,6 @@ const selection: readonly FlagRow[] = [
   },
 ];
 
-const workers: FlagRow = {
-  name: 'workers',
-  value: 'N',
-  description: 'Set the number of workers (default 2; 0 with --quick or several control planes).',
-};
-const kubernetesVersion: FlagRow = {
-  name: 'kubernetes-version',
-  value: 'VERSION',
-  completes: kubernetesVersions,
-  description: `Run this Kubernetes version: ${supportedVersionsText}.`,
-};
-const versionChange: FlagRow = {
-  ...kubernetesVersion,
-  description: `Change the Kubernetes version to ${kubernetesVersions.join(' or ')}. A downgrade that would lose data is refused.`,
-};
-const apiPort: FlagRow = {
-  name: 'api-port',
-  value: 'PORT',
-  description: 'Publish the API server on this port of 127.0.0.1 (default: a free port).',
-};
 const kubeconfig: FlagRow = {
   name: 'kubeconfig',
   value: 'FILE',
@@ -59,41 +36,8 @@ const kubeconfig: FlagRow = {
 };
 const retain: FlagRow = { name: 'retain', description: 'Keep the nodes for debugging if the creation fails.' };
 
-const hostAccess: readonly FlagRow[] = [
-  {
-    name: 'mount',
-    short: 'v',
-    value: 'HOST:NODE[:ro]',
-    repeats: true,
-    completes: 'file',
-    description: 'Mount a host directory on all nodes.',
-  },
-  {
-    name: 'port',
-    short: 'p',
-    value: 'HOST:NODE',
-    repeats: true,
-    description: 'Forward a host port to a port of m-k8s. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
-  },
-  { name: 'offline', description: 'Block outbound network access from nodes and pods (default: $COXSWAIN_OFFLINE).' },
-  {
-    name: 'registry',
-    value: 'PORT',
-    bare: String(defaultRegistryPort),
-    description: `Run a registry for "docker push" at localhost:PORT (default ${defaultRegistryPort}).`,
-  },
-  { name: 'mirror', value: 'REGISTRY=URL', repeats: true, description: 'Pull the images of a registry from a mirror.' },
-  {
-    name: 'ca',
-    value: 'FILE',
-    repeats: true,
-    completes: 'file',
-    description: "Trust this CA in addition to the host's.",
-  },
-];
-
-const createFlags: readonly FlagRow[] = [
-  { ...name, description: 'Set the cluster name; equivalent to the NAME argument.' },
+/** The flags that describe a new cluster. */
+export const requestFlags: readonly FlagRow[] = [
   {
     name: 'config',
     short: 'f',
@@ -101,48 +45,8 @@ const createFlags: readonly FlagRow[] = [
     completes: 'file',
     description: 'Read settings from a Coxswain or kind config file, or "-" for stdin. Flags override them.',
   },
-  kubernetesVersion,
-  workers,
-  { name: 'control-planes', value: 'N', completes: ['1', '3', '5'], description: 'Run 1, 3 or 5 control-plane nodes.' },
-  { name: 'quick', description: 'Run each node as one process, without kubeadm. Starts faster; intended for tests.' },
   { name: 'from', value: 'FILE', completes: 'file', description: 'Restore a snapshot from "coxswain save".' },
-  ...hostAccess,
-  {
-    name: 'disable',
-    value: 'ADD-ONS',
-    repeats: true,
-    completes: addOnNames,
-    description: `Disable add-ons: ${addOnNames.join(', ')}.`,
-  },
-  {
-    name: 'feature-gates',
-    value: 'NAME=BOOL,...',
-    repeats: true,
-    description: 'Set feature gates of the control plane and the kubelets.',
-  },
-  {
-    name: 'arg',
-    value: 'COMPONENT:FLAG',
-    repeats: true,
-    description: 'Pass a flag to a component, for example kube-apiserver:--event-ttl=10m.',
-  },
-  {
-    name: 'driver',
-    value: 'NAME',
-    completes: driverNames,
-    description: 'Run nodes with the namespaces, docker or vagrant driver (default: the first that works).',
-  },
-  apiPort,
-  { name: 'pod-network-cidr', value: 'CIDR', description: 'Set the pod CIDR (default 172.16.0.0/16).' },
-  { name: 'all-in-one', hidden: true, description: 'Run the control plane in two processes, to save memory.' },
-  {
-    name: 'runtime',
-    value: 'NAME',
-    completes: ['containerd', 'docker'],
-    description: 'Run pods with containerd (default) or docker.',
-  },
-  kubeconfig,
-  retain,
+  ...settingFlags('new'),
 ];
 
 const output = (...formats: readonly string[]): FlagRow => ({
@@ -171,7 +75,12 @@ export const commands = {
       'The context coxswain-NAME is added to your kubeconfig. Image pulls use your CAs, proxy variables and "docker login".',
     usage: '[NAME]',
     argumentsMax: 1,
-    flags: createFlags,
+    flags: [
+      { ...name, description: 'Set the cluster name; equivalent to the NAME argument.' },
+      ...requestFlags,
+      kubeconfig,
+      retain,
+    ],
   },
   list: { group: clusters, summary: 'List your clusters', argumentsMax: 0, flags: [output('json', 'name')] },
   status: {
@@ -194,13 +103,7 @@ export const commands = {
     details:
       'The cluster keeps its settings unless a flag overrides them. Changing a setting can restart the nodes. A repeatable flag replaces its list, and the value "none" empties it.',
     ...byName,
-    flags: [
-      ...selection,
-      { ...workers, description: 'Add workers, or drain and remove the last ones.' },
-      { ...apiPort, description: 'Move the API server of a stopped cluster to this port of 127.0.0.1.' },
-      versionChange,
-      ...hostAccess,
-    ],
+    flags: [...selection, ...settingFlags('existing', (row) => row.isChangeable)],
   },
   delete: {
     group: clusters,
@@ -231,7 +134,7 @@ export const commands = {
     usage: '[NAME] NEW-NAME',
     completes: 'cluster',
     argumentsMax: 2,
-    flags: [...selection, apiPort, kubeconfig, retain],
+    flags: [...selection, ...settingFlags('new', (row) => row.name === 'apiPort'), kubeconfig, retain],
   },
   reset: {
     group: clusters,
@@ -244,7 +147,7 @@ export const commands = {
     summary: 'Upgrade a running cluster to this release or another Kubernetes version',
     details: 'Pods keep running. Run the command again to resume an interrupted upgrade.',
     ...byName,
-    flags: [...selection, versionChange],
+    flags: [...selection, ...settingFlags('existing', (row) => row.name === 'kubernetesVersion')],
   },
   load: {
     group: working,

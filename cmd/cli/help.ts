@@ -34,12 +34,15 @@ export function usageLine(name: string, { usage, flags }: CommandRow): string {
   );
 }
 
+export function flagsHelp(command: CommandRow): string {
+  const syntax = (flag: FlagRow): string => `${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`;
+  return twoColumns(visibleFlags(command).map((flag) => [syntax(flag), flagDescription(flag)]));
+}
+
 export function commandHelp(name: string, command: CommandRow): string {
-  const flags = visibleFlags(command).map(
-    (flag) => [`${flag.short === undefined ? '    ' : ''}${flagSyntax(flag)}`, flagDescription(flag)] as const,
-  );
   const about = wrapped(`${command.summary}. ${command.details ?? ''}`.trim(), 0);
-  return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags.length === 0 ? '' : `\nFlags:\n${twoColumns(flags)}`}`;
+  const flags = flagsHelp(command);
+  return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags === '' ? '' : `\nFlags:\n${flags}`}`;
 }
 
 export const nameRule =

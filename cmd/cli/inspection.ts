@@ -14,11 +14,12 @@ import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
+import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/operations/print-status.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
-import type { Session } from './session.ts';
+import type { Action, Session } from './session.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
@@ -77,12 +78,20 @@ export async function shell(line: CommandLine, session: Session): Promise<void> 
       `"${name}" is not a node name such as w1-k8s; use --name to select a cluster, and -- before a command`,
     );
   const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
-  if (node.shell !== undefined) {
-    process.exitCode = await node.shell(line.passed);
-    return;
-  }
-  if (line.passed.length === 0) throw new OptionError('this driver has no interactive shell; specify a command');
-  const { code, stdout, stderr } = await node.exec(line.passed);
+  if (node.shell !== undefined) process.exitCode = await node.shell(line.passed);
+  else if (line.passed.length > 0) await runWithoutInput(node, line.passed, session);
+  else throw new OptionError('this driver has no interactive shell; specify a command');
+}
+
+/** Unlike `shell`, it never reads the standard input. */
+export async function execOnNode(line: CommandLine, session: Session): Promise<void> {
+  const [name = 'm-k8s', ...command] = line.args;
+  const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
+  await runWithoutInput(node, command.length === 0 ? ['true'] : command, session);
+}
+
+async function runWithoutInput(node: ClusterNode, command: readonly string[], session: Session): Promise<void> {
+  const { code, stdout, stderr } = await node.exec(command);
   session.write(stdout);
   process.stderr.write(stderr);
   process.exitCode = code;
@@ -103,7 +112,7 @@ export async function logs(line: CommandLine, session: Session): Promise<void> {
   session.print(`Exported logs to ${directory}`);
 }
 
-export function setLink(isUp: boolean): (line: CommandLine, session: Session) => Promise<void> {
+export function setLink(isUp: boolean): Action {
   return async (line, session) => {
     const [node] = line.args;
     if (node === undefined) throw new OptionError('specify a node, such as w1-k8s');

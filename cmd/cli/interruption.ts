@@ -1,39 +1,43 @@
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { constants } from 'node:os';
-import { lockHolderVariable } from '../../pkg/cluster/lifecycle/cluster-lock.ts';
+
+const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+
+/** Gets the exit code that the signal calls for. */
+type Listener = (exitCode: number) => void;
+
+const listeners: Listener[] = [];
+const dispatch = (signal: NodeJS.Signals): void => listeners.at(-1)?.(128 + constants.signals[signal]);
 
 /**
- * Runs `cleanUp` on a termination signal, then exits unless it returned 'ignore'. Returns a function that removes the
- * handlers.
+ * Calls `listener` instead of exiting on a termination signal. Only the latest listener is called. Returns a function
+ * that removes it.
  */
-export function onInterruption(cleanUp: () => 'ignore' | undefined): () => void {
-  const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
-  const handle = (signal: NodeJS.Signals): void => {
-    if (cleanUp() !== 'ignore') process.exit(128 + constants.signals[signal]);
+export function onInterruption(listener: Listener): () => void {
+  if (listeners.push(listener) === 1) for (const signal of signals) process.on(signal, dispatch);
+  return () => {
+    listeners.splice(listeners.indexOf(listener), 1);
+    if (listeners.length === 0) for (const signal of signals) process.off(signal, dispatch);
   };
-  for (const signal of signals) process.on(signal, handle);
-  return () => signals.forEach((signal) => process.off(signal, handle));
 }
 
-/** Terminates child processes, which a signal from `kill` does not reach, unlike Ctrl+C. Linux only. */
-function endChildren(): void {
-  try {
-    const children = readFileSync(`/proc/self/task/${process.pid}/children`, 'utf8').match(/\d+/g) ?? [];
-    for (const pid of children) process.kill(Number(pid), 'SIGTERM');
-  } catch {
-    // The deletion that follows terminates the nodes' processes anyway.
-  }
-}
+/** npx and similar wrappers repeat the signal that the terminal has already sent. */
+const repeatedSignalMs = 100;
 
-/**
- * Deletes the cluster that this process is creating. Creation cannot be cancelled, so this process blocks while a child
- * process borrows its lock and deletes the cluster.
- */
-export function deleteUnfinished(name: string): void {
-  endChildren();
-  spawnSync(process.execPath, [...process.execArgv, process.argv[1] ?? '', 'delete', `--name=${name}`], {
-    stdio: ['ignore', 'ignore', 'inherit'],
-    env: { ...process.env, [lockHolderVariable]: String(process.pid) },
+/** Aborts `controller` on a termination signal, and exits when `work` has cleaned up, or at a second signal. */
+export async function interruptibly<T>(controller: AbortController, work: () => Promise<T>): Promise<T> {
+  let first: { readonly exitCode: number; readonly atMs: number } | undefined;
+  const release = onInterruption((exitCode) => {
+    if (first === undefined) process.stderr.write('\nInterrupted; cleaning up. To exit now, press Ctrl+C again.\n');
+    first ??= { exitCode, atMs: performance.now() };
+    if (performance.now() - first.atMs > repeatedSignalMs) process.exit(exitCode);
+    controller.abort(new Error('interrupted'));
   });
+  try {
+    return await work();
+  } catch (err) {
+    if (first !== undefined) process.exit(first.exitCode);
+    throw err;
+  } finally {
+    release();
+  }
 }

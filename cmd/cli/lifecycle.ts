@@ -1,22 +1,30 @@
 /** Commands that create, change and delete clusters. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
-import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
-import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
-import { readRecord } from '../../pkg/cluster/lifecycle/cluster-record.ts';
-import { checkRestorable, checkSpec } from '../../pkg/cluster/settings/cluster-spec.ts';
-import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
-import { chooseDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
-import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
-import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
-import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
-import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { freePort } from '../../pkg/cluster/host/free-port.ts';
+import { chooseDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
+import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
+import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
+import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
+import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
+import {
+  checkRestorable,
+  checkSpec,
+  withChanges,
+  type ClusterConfig,
+} from '../../pkg/cluster/settings/cluster-spec.ts';
+import { readConfigFile } from '../../pkg/cluster/settings/config-file.ts';
+import { hostPathOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { readManifest } from '../../pkg/cluster/snapshot/open-cluster.ts';
 import type { CommandLine } from './command-line.ts';
-import { deleteUnfinished, onInterruption } from './interruption.ts';
-import { reportDriver, reportNotices, saveAndReport, stopAndReport } from './reports.ts';
+import { onInterruption } from './interruption.ts';
+import { giveToUser, reportDriver } from './reports.ts';
 import { environmentName, givenName, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
@@ -28,77 +36,110 @@ const pathFlag = (line: CommandLine, flag: string): string | undefined => {
 
 const forceOf = (line: CommandLine): { readonly force: boolean } => ({ force: line.boolean('force') === true });
 
-function reportRunning(session: Session, name: string | undefined, running: RunningCluster): void {
-  const { driver, progress } = running.options;
-  reportNotices(session, running);
-  session.print(
-    `The cluster${name === undefined ? '' : ` "${name}"`} is ready (${progress.totalSeconds.toFixed(1)} s).`,
-  );
-  if (driver.pageAddress !== undefined) session.print(`Dashboard: ${driver.pageAddress}`);
+/** Starts a cluster with `start`, which Ctrl+C interrupts, and reports it. */
+async function starting(
+  session: Session,
+  name: string | undefined,
+  start: () => Promise<RunningCluster>,
+  whenRunning?: (running: RunningCluster) => Promise<void>,
+): Promise<void> {
+  const running = await session.interruptibly(start).catch((err: unknown) => {
+    const file = session.directory?.cluster.kubeconfigFile;
+    if (err instanceof WorkloadsNotReadyError && file !== undefined) giveToUser(file);
+    throw err;
+  });
+  session.reports.running(session, running, name);
+  await whenRunning?.(running);
+  const dashboard = session.reports.dashboard(running.options.driver.pageAddress);
+  if (dashboard !== undefined) session.print(`Dashboard: ${dashboard}`);
 }
 
-/** Creates a cluster, and deletes it if the user interrupts the creation. */
+/** Creates a named cluster with `create`, and says how to use it. */
 async function creating(
+  line: CommandLine,
   session: Session,
-  clusters: NamedClusters,
-  name: string,
-  options: CreateOptions,
-  work: (options: CreateOptions) => Promise<RunningCluster>,
+  { name, from, kubeconfig }: Pick<ClusterConfig, 'from' | 'kubeconfig'> & { readonly name: string },
+  create: (options: CreateOptions) => Promise<RunningCluster>,
 ): Promise<void> {
-  let release = (): void => undefined;
-  const onBegin = (): void => {
-    session.selector = { name };
-    release = onInterruption(() => {
-      // Only the kubeconfig is left to write.
-      if (readRecord(clusters.directoryOf(name))?.isComplete === true) return 'ignore';
-      const outcome = options.retain === true ? 'keeping' : 'deleting';
-      process.stderr.write(`\nInterrupted; ${outcome} the incomplete cluster "${name}"\n`);
-      if (options.retain !== true) deleteUnfinished(name);
-      return undefined;
-    });
-  };
-  reportRunning(session, name, await work({ ...options, onBegin }).finally(() => release()));
-  const file = options.kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(options.kubeconfig)}`;
+  const onBegin = (): void => void (session.selector = { name });
+  await starting(session, name, () => create({ from, kubeconfig, retain: line.boolean('retain') === true, onBegin }));
+  const file = kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(kubeconfig)}`;
   const kubectl =
     (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
   session.print(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
-export async function create(line: CommandLine, session: Session): Promise<void> {
-  const file = line.text('config');
-  const config =
-    file === undefined ? undefined : readConfigFile(file, { hasSnapshot: line.text('from') !== undefined });
+/** Merges the flags into the config file, and checks the result. */
+export async function readRequest(line: CommandLine, session: Session): Promise<ClusterConfig> {
+  const [file, from] = [line.text('config'), pathFlag(line, 'from')];
+  const config = file === undefined ? undefined : readConfigFile(file, { hasSnapshot: from !== undefined });
   for (const warning of config?.warnings ?? []) session.warn(warning);
-  const requested = specOfFlags(line, process.cwd(), config?.spec);
-  const from = pathFlag(line, 'from') ?? config?.from;
-  const name = givenName(line, line.args[0]) ?? config?.name ?? environmentName() ?? defaultName;
-  checkSpec(requested);
-  if (from !== undefined) checkRestorable(requested);
-  if (requested.featureGates !== undefined || requested.extraArgs !== undefined) {
+  const spec = specOfFlags(line, process.cwd(), config?.spec);
+  checkSpec(spec);
+  if (spec.featureGates !== undefined || spec.extraArgs !== undefined) {
     // Loaded on demand: it imports the option tables of all components.
     const { checkComponents } = await import('./check-components.ts');
-    for (const warning of checkComponents(requested)) session.warn(warning);
+    for (const warning of checkComponents(spec)) session.warn(warning);
   }
+  const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
+  return { name: config?.name, spec, from: from ?? config?.from, kubeconfig, warnings: [] };
+}
+
+export async function create(line: CommandLine, session: Session): Promise<void> {
+  const request = await readRequest(line, session);
+  const { spec, from } = request;
+  const name = givenName(line, line.args[0]) ?? request.name ?? environmentName() ?? defaultName;
+  if (from !== undefined) checkRestorable(spec);
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
-  const choice = await chooseDriver({ ...requested, from });
+  const choice = await chooseDriver({ ...spec, from });
   session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice);
-  const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
-  await creating(session, clusters, name, { from, kubeconfig, retain: line.boolean('retain') === true }, (options) =>
-    clusters.create(name, { ...requested, driver: choice.driver }, options),
+  await creating(line, session, { ...request, name }, (options) =>
+    clusters.create(name, { ...spec, driver: choice.driver }, options),
   );
 }
 
+/** Starts the cluster of a state directory, and creates it first unless it exists. */
+export async function createOrStart(
+  line: CommandLine,
+  session: Session,
+  whenRunning?: (running: RunningCluster) => Promise<void>,
+): Promise<void> {
+  const { cluster, request } = must(session.directory, 'an alias selects its directory');
+  const { spec, from } = request;
+  const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from });
+  if (choice !== undefined) reportDriver(session, choice);
+  const options = { from, hasImages: line.boolean('has-images') };
+  await starting(session, undefined, () => cluster.start(options, { driver: choice?.driver }), whenRunning);
+}
+
 export async function fork(line: CommandLine, session: Session): Promise<void> {
-  const target = line.args.at(-1);
-  if (target === undefined) throw new OptionError('specify a name for the copy, for example "coxswain fork second"');
+  const name = line.args.at(-1);
+  if (name === undefined) throw new OptionError('specify a name for the copy, for example "coxswain fork second"');
   const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
-  const port = line.integer('api-port');
-  checkSpec({ apiPort: port });
-  const given = { kubeconfig: pathFlag(line, 'kubeconfig'), retain: line.boolean('retain') === true };
-  await creating(session, clusters, target, given, (options) => clusters.fork(cluster, target, port, options));
+  const { spec, kubeconfig } = await readRequest(line, session);
+  await creating(line, session, { name, kubeconfig }, (options) => clusters.fork(cluster, name, spec.apiPort, options));
+}
+
+export async function forkToDirectory(line: CommandLine, session: Session): Promise<void> {
+  const { cluster, request } = must(session.directory, 'an alias selects its directory');
+  const [stateDirectory = ''] = line.args;
+  if (existsSync(path.join(stateDirectory, 'lab')))
+    throw new ClusterError(
+      'boot-failed',
+      `a cluster already exists in ${stateDirectory}`,
+      `choose another directory, or delete that cluster with "coxswain cluster down --state-dir=${stateDirectory}"`,
+    );
+  const copy = new LocalCluster(path.resolve(stateDirectory), session.host());
+  const { apiPort = await freePort(), offline } = request.spec;
+  await starting(session, undefined, () =>
+    cluster.fork((spec, options) => {
+      session.selector = { stateDirectory };
+      return copy.start(options, withChanges(spec, { apiPort, offline }));
+    }),
+  );
 }
 
 export async function start(line: CommandLine, session: Session): Promise<void> {
@@ -106,36 +147,46 @@ export async function start(line: CommandLine, session: Session): Promise<void> 
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0]);
   if (name === undefined && cluster.record === undefined && line.text('driver') === undefined)
     throw new ClusterError('not-up', `there is no cluster in ${cluster.stateDirectory}`, 'run "coxswain create"');
-  reportRunning(session, name, await (name === undefined ? cluster.start({}, changes) : clusters.start(name, changes)));
+  await starting(session, name, () =>
+    name === undefined ? cluster.start({}, changes) : clusters.start(name, changes),
+  );
 }
 
 export async function reset(line: CommandLine, session: Session): Promise<void> {
   const { name, cluster, clusters } = selectCluster(line, session, line.args[0], { losesData: true });
   const force = forceOf(line);
-  reportRunning(session, name, await (name === undefined ? cluster.reset(force) : clusters.reset(name, force)));
+  await starting(session, name, () => (name === undefined ? cluster.reset(force) : clusters.reset(name, force)));
 }
 
 export async function stop(line: CommandLine, session: Session): Promise<void> {
-  await stopAndReport(session, selectCluster(line, session, line.args[0]).cluster, forceOf(line));
+  const { isForced } = await selectCluster(line, session, line.args[0]).cluster.stop(forceOf(line));
+  if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
+  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
 }
 
 export async function upgrade(line: CommandLine, session: Session): Promise<void> {
-  const version = parseKubernetesVersion('--kubernetes-version', line.text('kubernetes-version'));
+  const { kubernetesVersion } = specOfFlags(line, process.cwd());
   const { cluster, host } = selectCluster(line, session, line.args[0]);
-  await cluster.upgrade(version);
-  const seconds = host.progress.totalSeconds.toFixed(1);
-  session.print(
-    version === undefined
-      ? `Upgraded the cluster (${seconds} s).`
-      : `The cluster runs Kubernetes ${version} (${seconds} s).`,
-  );
+  await cluster.upgrade(kubernetesVersion);
+  session.print(session.reports.upgraded(host.progress.totalSeconds.toFixed(1), kubernetesVersion));
 }
 
 export async function save(line: CommandLine, session: Session): Promise<void> {
-  const file = line.args.at(-1);
-  if (file === undefined) throw new OptionError('specify a file, for example "coxswain save cluster.tar"');
-  await saveAndReport(session, selectCluster(line, session, line.args.at(-2)).cluster, file);
-  session.write(`To restore it on any host, run "coxswain create NAME --from ${shellArgument(file)}".\n`);
+  const name = line.args.at(-1);
+  if (name === undefined) throw new OptionError('specify a file, for example "coxswain save cluster.tar"');
+  const [{ cluster }, file] = [selectCluster(line, session, line.args.at(-2)), path.resolve(name)];
+  const { bytes, pausedMs } = await cluster.locked(() => {
+    const release = onInterruption((exitCode) => {
+      discardSave(cluster.stateDirectory, file);
+      process.exit(exitCode);
+    });
+    return cluster.save(file).finally(release);
+  });
+  giveToUser(file);
+  session.print(
+    `Saved ${name} (${(bytes / 2 ** 20).toFixed(1)} MB, cluster paused for ${pausedMs} ms). It contains the cluster's private keys.`,
+  );
+  session.write(`To restore it on any host, run "${session.reports.restoreCommand(name)}".\n`);
 }
 
 export async function deleteClusters(line: CommandLine, session: Session): Promise<void> {
@@ -144,7 +195,11 @@ export async function deleteClusters(line: CommandLine, session: Session): Promi
   const isAll = line.boolean('all') === true;
   if (isAll && (named.length > 0 || line.text('state-dir') !== undefined))
     throw new OptionError('--all cannot be combined with a cluster name or --state-dir');
-  if (line.text('state-dir') !== undefined) return selectCluster(line, session, named[0]).cluster.delete(forceOf(line));
+  if (session.directory !== undefined || line.text('state-dir') !== undefined)
+    return selectCluster(line, session, named[0]).cluster.delete({
+      ...forceOf(line),
+      purge: line.boolean('purge') === true,
+    });
   const clusters = new NamedClusters(session.host());
   const names = isAll
     ? clusters.names({ leftovers: true })

@@ -9,7 +9,8 @@ import { dashboard, kubeconfig, list, load, logs, setLink, shell, status } from 
 import { doctor, prune, version } from './installation.ts';
 import { create, deleteClusters, fork, reset, save, start, stop, upgrade } from './lifecycle.ts';
 import { environmentName } from './select-cluster.ts';
-import { Session } from './session.ts';
+import { namedReports } from './reports.ts';
+import { Session, type Action } from './session.ts';
 import { isCommand, type CommandName } from './command-names.ts';
 
 function help({ args: [topic] }: CommandLine, session: Session): void {
@@ -19,7 +20,7 @@ function help({ args: [topic] }: CommandLine, session: Session): void {
   session.write(commandHelp(topic, commands[topic]));
 }
 
-const actions: Readonly<Record<CommandName, (line: CommandLine, session: Session) => Promise<void> | void>> = {
+const actions: Readonly<Record<CommandName, Action>> = {
   ...{ create, list, status, stop, start, delete: deleteClusters, save, fork, reset, upgrade },
   ...{ load, kubeconfig, shell, logs, dashboard, disconnect: setLink(false), connect: setLink(true) },
   ...{ doctor, version, prune, help },
@@ -42,7 +43,7 @@ function withoutNoun(name: string, words: readonly string[]): readonly string[] 
 }
 
 export async function main(argv: readonly string[]): Promise<void> {
-  const session = new Session();
+  const session = new Session(namedReports);
   const [first, ...words] = argv;
   if (first === '__complete') return printCompletions(words, session);
   const name = first === '--version' ? 'version' : first === '--help' || first === '-h' ? 'help' : (first ?? '');

@@ -1,8 +1,9 @@
 import type { CommandOptions } from '../../pkg/base/options.ts';
 import { checkOperatorOptions } from '../check-operator/options.ts';
-import { clusterFlags } from '../cluster/flags.ts';
+import { settingRows } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
 import { diagnoseDescription, diagnoseFlags } from '../diagnose/help.ts';
+import { clusterFlags } from './cluster-flags.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
 import { flagDescription, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
@@ -73,10 +74,24 @@ export function cliReference(): string {
     'Each of these subcommands prints its own flags with `--help`.',
     ...table('Subcommand', Object.entries({ ...tools, ...components })),
     '## Flags of coxswain cluster',
+    paragraph(
+      'The commands of "coxswain cluster" are aliases that the Make targets call. They take the settings of "coxswain create", and these flags.',
+    ),
     ...table(
       'Flag',
-      directoryFlags.map(({ name, description }) => [`--${name}`, description]),
+      directoryFlags.map((flag) => [flagSyntax(flag), flagDescription(flag)]),
     ),
   ];
   return `${parts.join('\n\n')}\n`;
+}
+
+/** The table of settings in docs/reference/configuration.md. */
+export function settingsReference(): string {
+  const rows = settingRows.flatMap(({ field, flag, type, drivers, withQuick, isSaved, isChangeable }) => {
+    const supported = [...drivers, ...(withQuick ? ['quick'] : [])].join(', ');
+    const set = isChangeable ? 'Any time' : isSaved ? 'At creation, or by the snapshot' : 'At creation';
+    const cells = [`\`${field}\``, flag === false ? '' : `\`--${flag}\``, markdown(type.shape), supported, set];
+    return field === false ? [] : [`| ${cells.join(' | ')} |\n`];
+  });
+  return `| Field | Flag | Value | Clusters | When it is set |\n|---|---|---|---|---|\n${rows.join('')}`;
 }

@@ -1,16 +1,16 @@
-/** Output that `coxswain cluster` shares with the commands for named clusters. */
 import { chownSync } from 'node:fs';
 import path from 'node:path';
 import { settingsOf } from '../../pkg/cluster/settings/cluster-spec.ts';
 import type { DriverChoice } from '../../pkg/cluster/lifecycle/drivers.ts';
-import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
-import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
+import type { RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { invokingUser } from '../../pkg/cluster/host/host-user.ts';
 import { networkNotice } from '../../pkg/cluster/drivers/namespaces/sandbox-network.ts';
 import { notices } from '../../pkg/cluster/operations/print-status.ts';
-import { onInterruption } from './interruption.ts';
-import type { Session } from './session.ts';
+import type { Reports, Session } from './session.ts';
 import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
+import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
+import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
+import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
   const { nodeKind, isSelfContained } = driverTraits[driver];
@@ -25,7 +25,7 @@ export function reportDriver(session: Session, { driver, checks, skipped }: Driv
 }
 
 /** Prints the limitations and the registry address of a cluster that has started. */
-export function reportNotices(session: Session, { nodes, spec, options }: RunningCluster): void {
+function reportNotices(session: Session, { nodes, spec, options }: RunningCluster): void {
   session.write(notices(nodes));
   const notice = driverTraits[options.driver.name].isSelfContained ? networkNotice(options.stateDirectory) : undefined;
   if (notice !== undefined) session.warn(notice);
@@ -42,27 +42,34 @@ export function giveToUser(file: string): void {
   if (ids !== undefined) chownSync(file, ids.uid, ids.gid);
 }
 
-export async function saveAndReport(session: Session, cluster: LocalCluster, name: string): Promise<void> {
-  const file = path.resolve(name);
-  const { bytes, pausedMs } = await cluster.locked(() => {
-    const release = onInterruption(() => {
-      discardSave(cluster.stateDirectory, file);
-      return undefined;
-    });
-    return cluster.save(file).finally(release);
-  });
-  giveToUser(file);
-  session.print(
-    `Saved ${name} (${(bytes / 2 ** 20).toFixed(1)} MB, cluster paused for ${pausedMs} ms). It contains the cluster's private keys.`,
-  );
-}
+export const namedReports: Reports = {
+  running(session, cluster, name) {
+    reportNotices(session, cluster);
+    const seconds = cluster.options.progress.totalSeconds.toFixed(1);
+    session.print(`The cluster${name === undefined ? '' : ` "${name}"`} is ready (${seconds} s).`);
+  },
+  dashboard: (url) => url,
+  upgraded: (seconds, version) =>
+    version === undefined
+      ? `Upgraded the cluster (${seconds} s).`
+      : `The cluster runs Kubernetes ${version} (${seconds} s).`,
+  restoreCommand: (file) => `coxswain create NAME --from ${shellArgument(file)}`,
+};
 
-export async function stopAndReport(
-  session: Session,
-  cluster: LocalCluster,
-  options: { readonly force: boolean },
-): Promise<void> {
-  const { isForced } = await cluster.stop(options);
-  if (isForced) session.warn('the nodes were powered off without waiting for pods, which may have lost unsaved data');
-  session.print('Stopped the cluster and kept its data. Run "coxswain start" to start it again.');
-}
+/** Scripts parse these lines, so do not reword them. */
+export const directoryReports: Reports = {
+  running(session, cluster) {
+    const { stateDirectory, progress, bundle } = cluster.options;
+    const kubeconfig = path.join(stateDirectory, 'kubeconfig');
+    giveToUser(kubeconfig);
+    reportNotices(session, cluster);
+    const builtIn = builtInCommand(bundle, ['kubectl']).map(shellArgument).join(' ');
+    const kubectl = findExecutable('kubectl') === undefined ? builtIn : 'kubectl';
+    session.print(
+      `up in ${progress.totalSeconds.toFixed(1)} s; try: export KUBECONFIG=${shellArgument(kubeconfig)}; ${kubectl} get pods -A`,
+    );
+  },
+  dashboard: (url) => url ?? 'run "coxswain dashboard"',
+  upgraded: (seconds) => `upgraded in ${seconds} s`,
+  restoreCommand: (file) => `coxswain cluster up --from ${file}`,
+};

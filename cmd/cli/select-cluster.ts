@@ -1,7 +1,8 @@
 import path from 'node:path';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { nearestStateDirectory } from '../../pkg/cluster/named/home-directories.ts';
-import { LocalCluster, type ClusterHost } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { ClusterHost } from '../../pkg/cluster/lifecycle/cluster-host.ts';
+import { LocalCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { defaultName, NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
 import type { CommandLine } from './command-line.ts';
@@ -41,6 +42,7 @@ export function selectCluster(
 ): Selected {
   const host = session.host();
   const clusters = new NamedClusters(host);
+  if (session.directory !== undefined) return { name: undefined, cluster: session.directory.cluster, clusters, host };
   const [given, driverName] = [givenName(line, argument), line.text('driver')];
   const mayGuess =
     !losesData && !needsName && (given ?? environmentName()) === undefined && clusters.names().length === 0;

@@ -2,19 +2,45 @@ import { existsSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { withClusterSelector, type ClusterSelector } from '../../pkg/cluster/named/fix-commands.ts';
 import { driverOfSpec } from '../../pkg/cluster/lifecycle/drivers.ts';
-import type { ClusterHost } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { ClusterHost } from '../../pkg/cluster/lifecycle/cluster-host.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { Progress } from '../../pkg/cluster/contracts/progress.ts';
-import { onInterruption } from './interruption.ts';
+import type { LocalCluster, RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
+import type { ClusterConfig } from '../../pkg/cluster/settings/cluster-spec.ts';
+import { reportingClusterErrors } from './cluster-errors.ts';
+import type { CommandLine } from './command-line.ts';
+import { interruptibly, onInterruption } from './interruption.ts';
 
 export interface Installation {
   readonly bundle?: string | undefined;
   readonly deployDirectory?: string | undefined;
 }
 
+/** The lines whose wording differs between the CLI and `coxswain cluster`. */
+export interface Reports {
+  running(session: Session, cluster: RunningCluster, name: string | undefined): void;
+  dashboard(url: string | undefined): string | undefined;
+  upgraded(seconds: string, version: string | undefined): string;
+  restoreCommand(file: string): string;
+}
+
+export type Action = (line: CommandLine, session: Session) => Promise<void> | void;
+
 /** The output of one command. Suggested commands in it are rewritten to select the same cluster. */
 export class Session {
   selector: ClusterSelector | undefined;
+  /** Replaces the running installation. */
+  installation: Installation = {};
+  /** The cluster and the settings that `coxswain cluster` has selected. */
+  directory: { readonly cluster: LocalCluster; readonly request: ClusterConfig } | undefined;
+  readonly reports: Reports;
+  readonly #interruption = new AbortController();
+  readonly #progress: Progress;
+
+  constructor(reports: Reports) {
+    this.reports = reports;
+    this.#progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
+  }
 
   readonly write = (text: string): void => {
     process.stdout.write(text);
@@ -26,8 +52,8 @@ export class Session {
     process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
   };
 
-  /** Describes the running installation, or the one that `installation` points to. */
-  host(installation: Installation = {}): ClusterHost {
+  host(): ClusterHost {
+    const { installation } = this;
     // Files in images and on nodes must be readable by non-root users. Secrets are written with an explicit mode.
     process.umask(0o022);
     const bundle = path.resolve(installation.bundle ?? realpathSync(process.argv[1] ?? ''));
@@ -40,31 +66,24 @@ export class Session {
         `${deployDirectory} does not exist: this installation contains only the node components`,
         'run the command from a checkout of the project, or install it with "npm install -g"',
       );
-    const progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
-    const onInterrupt = (listener: () => void): (() => void) =>
-      onInterruption(() => {
-        listener();
-        return 'ignore';
-      });
     return {
       bundle,
       deployDirectory,
       driverOf: driverOfSpec,
       env: process.env,
-      progress,
+      progress: this.#progress,
       print: this.print,
-      onInterrupt,
+      onInterrupt: onInterruption,
+      signal: this.#interruption.signal,
     };
   }
 
-  /** Prints the cause and the fix of a ClusterError, and sets the exit code. */
-  async reporting(work: () => Promise<void>): Promise<void> {
-    try {
-      await work();
-    } catch (err) {
-      if (!(err instanceof ClusterError)) throw err;
-      process.stderr.write(withClusterSelector(this.selector, `\nfailed: ${err.message}\nfix:    ${err.fix}\n`));
-      process.exitCode = 1;
-    }
+  /** Lets Ctrl+C abort the signal of `host()` while `work` runs. */
+  interruptibly<T>(work: () => Promise<T>): Promise<T> {
+    return interruptibly(this.#interruption, work);
+  }
+
+  reporting(work: () => Promise<void>): Promise<void> {
+    return reportingClusterErrors(work, (text) => withClusterSelector(this.selector, text));
   }
 }

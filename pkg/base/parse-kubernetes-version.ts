@@ -12,15 +12,19 @@ export const supportedVersionsText: string = kubernetesVersions
   .join(' or ');
 
 /**
- * Parses the version that a user has selected with the flag or field `source`: MAJOR.MINOR or the reported patch
- * release, with an optional "v". YAML reads the first form as a number. Throws OptionError for any other version.
+ * Parses MAJOR.MINOR or the reported patch release, with an optional "v". YAML reads the first form as a number. Throws
+ * OptionError for any other version.
  */
-export function parseKubernetesVersion(source: string, value: unknown): KubernetesVersion | undefined {
-  if (value === undefined) return undefined;
+export function requireKubernetesVersion(value: unknown, prefix = ''): KubernetesVersion {
   const text = typeof value === 'string' ? value : JSON.stringify(value);
   const tag = text.replace(/^v?/, 'v');
   const found = kubernetesVersions.find((version) => tag === `v${version}` || tag === gitVersionOf(version));
   if (found !== undefined) return found;
   const supported = kubernetesVersions.map((version) => `${version} (${gitVersionOf(version)})`).join(' or ');
-  throw new OptionError(`${source}: unsupported Kubernetes version "${text}"; use ${supported}`);
+  throw new OptionError(`${prefix}unsupported Kubernetes version "${text}"; use ${supported}`);
+}
+
+/** Parses the version that a user has selected with the flag or field `source`, if any. */
+export function parseKubernetesVersion(source: string, value: unknown): KubernetesVersion | undefined {
+  return value === undefined ? undefined : requireKubernetesVersion(value, `${source}: `);
 }

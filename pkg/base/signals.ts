@@ -71,6 +71,15 @@ export function aborted(signal: AbortSignal): Promise<void> {
   });
 }
 
+/** Settles like `work`, or rejects with the signal's reason as soon as it aborts. The work itself continues. */
+export function untilAborted<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  if (signal === undefined) return work;
+  return new Promise((resolve, reject) => {
+    const release = onAbort(signal, () => reject(signal.reason as Error));
+    work.finally(release).then(resolve, reject);
+  });
+}
+
 /** An AbortController that creates its signal lazily. Most requests finish without ever using the signal. */
 export class Cancellation {
   #controller: AbortController | undefined;

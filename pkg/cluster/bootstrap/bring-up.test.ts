@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { VirtualClock } from '../../base/clock.ts';
@@ -7,7 +7,8 @@ import { tokenSecret } from '../../kubeadm/cluster/tokens.ts';
 import { createCa } from '../../pki/certificates.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { Progress } from '../contracts/progress.ts';
-import { createApiPoller, startOn, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
+import { createApiPoller, type BringUpOptions, type BringUpDependencies } from './bring-up.ts';
+import { KubeadmBootstrap } from './kubeadm-bootstrap.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { defaultNodeSpecs } from '../contracts/topology.ts';
 import { FakeNode, taintedNodes, type CommandHandler } from '../testing/fake-node.ts';
@@ -21,11 +22,16 @@ function parts(...names: readonly string[]): BringUpDependencies {
   return { images: () => Promise.resolve('layout'), api: () => ({ raw, close: () => undefined }) };
 }
 
+async function startOn(options: BringUpOptions, dependencies: BringUpDependencies) {
+  const nodes = await new KubeadmBootstrap(options, dependencies).run();
+  const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
+  return { nodes, kubeconfigFile, kubeconfig: readFileSync(kubeconfigFile, 'utf8') };
+}
+
 interface Rig {
   readonly options: BringUpOptions;
   readonly nodes: readonly FakeNode[];
   readonly clock: VirtualClock;
-  readonly downs: { readonly purge: boolean }[];
   readonly lines: string[];
 }
 
@@ -38,7 +44,7 @@ function rig(response: CommandHandler = () => undefined): Rig {
   const stateDirectory = path.join(folder, '.coxswain');
   // A driver may list the workers first.
   const nodes = [...defaultNodeSpecs].reverse().map(({ name, ip }) => new FakeNode(name, response, ip));
-  const [downs, lines]: [{ readonly purge: boolean }[], string[]] = [[], []];
+  const lines: string[] = [];
   const clock = new VirtualClock();
   const driver: NodeDriver = {
     name: 'docker',
@@ -46,10 +52,7 @@ function rig(response: CommandHandler = () => undefined): Rig {
     up: () => Promise.resolve(nodes),
     nodes: () => nodes,
     halt: () => Promise.resolve(),
-    down: (options) => {
-      downs.push(options);
-      return Promise.resolve();
-    },
+    down: () => Promise.resolve(),
   };
   const progress = new Progress(
     (text) => lines.push(text),
@@ -57,7 +60,7 @@ function rig(response: CommandHandler = () => undefined): Rig {
     false,
   );
   const options = { stateDirectory, deployDirectory: 'deploy', bundle: 'bundle', driver, progress, clock };
-  return { options, nodes, clock, downs, lines };
+  return { options, nodes, clock, lines };
 }
 
 test('the request timeout grows until a slow API server responds', async () => {
@@ -68,7 +71,7 @@ test('the request timeout grows until a slow API server responds', async () => {
         deadlineMs < 5000 ? reject(new Error('late')) : resolve('ok' as T),
       );
     });
-  const poll = createApiPoller({ raw }, clock);
+  const poll = createApiPoller({ raw }, { clock });
   const responses: unknown[] = [];
   const polling = (async () => {
     for (let i = 0; i < 3; i++) responses.push(await poll('/readyz'));
@@ -85,7 +88,7 @@ afterAll(() => {
 });
 
 test("init runs before the workers join, and the kubeconfig is private and points to the host's port", async () => {
-  const { options, nodes, downs, lines } = rig();
+  const { options, nodes, lines } = rig();
   const cluster = await startOn(options, all);
   const [w2, w1, control] = nodes;
   expect(control?.commands[0]).toMatch(/^kubeadm init --config=/);
@@ -103,8 +106,6 @@ test("init runs before the workers join, and the kubeconfig is private and point
     'ok workers (kubeadm join)',
     'ok nodes ready',
   ]);
-  await cluster.stop();
-  expect(downs).toEqual([{ purge: false }]);
 });
 
 test('a running cluster is left unchanged, and a worker that never joined is joined', async () => {

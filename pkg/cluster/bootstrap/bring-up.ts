@@ -1,32 +1,24 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { pollDelayMs } from '../../base/backoff.ts';
-import type { Clock } from '../../base/clock.ts';
+import { sleep, type Clock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
-import { hasCode } from '../../client/client-error.ts';
 import { loadKubeconfig } from '../../client/kubeconfig.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import type { Cluster, ClusterNode } from '../contracts/node.ts';
-import { isOwnKubeconfig } from '../host/state-directory.ts';
-import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
-import { trackBoots, type BootTimes } from './boot-times.ts';
-import { type PodRow, waitForPods } from './wait-for-pods.ts';
-import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
-import { releaseLeases } from './release-leases.ts';
-import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
-import { resumeHint, initControlPlane, join, type KubeadmOptions } from './run-kubeadm.ts';
-import { buildImages } from '../rootfs/build-images.ts';
-import { apiPort, balancerPool, isControlPlane } from '../contracts/topology.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
-import { type ApiPoller, waitForNodes } from './wait-for-nodes.ts';
-import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
-import { WorkerJoiner } from './join-workers.ts';
-import { hasFile } from './node-commands.ts';
+import { isControlPlane } from '../contracts/topology.ts';
+import { refreshedKubeconfig, withServer } from '../host/admin-kubeconfig.ts';
 import { pathExists } from '../host/path-exists.ts';
+import { isOwnKubeconfig } from '../host/state-directory.ts';
+import { buildImages } from '../rootfs/build-images.ts';
+import { trackBoots, type BootTimes } from './boot-times.ts';
+import type { KubeadmOptions } from './run-kubeadm.ts';
+import { waitForNodes, type ApiPoller, type NodeWait } from './wait-for-nodes.ts';
 
 export interface BringUpOptions extends KubeadmOptions {
   /** Holds the kubeconfig, and the caches of packages and images. */
@@ -75,10 +67,14 @@ const requestTimeoutMs = { first: 2_000, most: 60_000 };
  * Returns a function that reads from an API server that may not be up yet. The timeout doubles each time it expires, to
  * accommodate slow hosts.
  */
-export function createApiPoller(client: Pick<ApiClient, 'raw'>, clock: Clock): ApiPoller {
+export function createApiPoller(
+  client: Pick<ApiClient, 'raw'>,
+  { clock, signal }: Pick<BringUpOptions, 'clock' | 'signal'>,
+): ApiPoller {
   let [deadlineMs, pauseMs] = [requestTimeoutMs.first, 0];
   return async <T>(path: string) => {
-    if (pauseMs > 0) await pause(clock, pauseMs);
+    if (pauseMs > 0) await sleep(clock, pauseMs);
+    signal?.throwIfAborted();
     const startMs = clock.monotonicMs();
     const response = await client.raw<T>('GET', path, undefined, { deadlineMs }).catch(() => undefined);
     const tookMs = clock.monotonicMs() - startMs;
@@ -93,140 +89,75 @@ export function connectAdmin({ stateDirectory, clock }: BringUpOptions): Pick<Ap
   return defaultDependencies.api(path.join(stateDirectory, 'kubeconfig'), clock);
 }
 
-/** Connects to a running cluster as its administrator, to wait for its nodes. */
-export function connectNodeWaiter(options: BringUpOptions): {
-  readonly ready: (nodes: readonly ClusterNode[], detail: (text: string) => void, boots?: BootTimes) => Promise<void>;
-  readonly close: () => void;
-} {
-  const [client, { clock }] = [connectAdmin(options), options];
-  const poll = createApiPoller(client, clock);
-  return {
-    ready: (nodes, detail, boots = new Map()) => waitForNodes(nodes, { poll, clock, detail, boots }),
-    close: () => client.close(),
-  };
-}
-
-/**
- * Builds images, starts the nodes, runs kubeadm init and join, and returns when every node has reported Ready since its
- * boot. It is idempotent: a second call completes whatever is missing.
- */
-export async function bringUp(options: BringUpOptions, parts = defaultDependencies): Promise<readonly ClusterNode[]> {
-  const { progress, driver, clock } = options;
-  const images = await ensureImages(options, parts);
-  const offMs = driver.isHalted === true ? clock.nowMs() : 0;
-  const bootTimesOf = await trackBoots(driver, clock);
-  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, options.shutDown));
-  const [control, ...others] = nodes.filter(isControlPlane);
-  const workers = nodes.filter((node) => !isControlPlane(node));
-  const endpoint = `${driver.sharedAddress ?? control?.ip}:${apiPort}`;
-  if (control === undefined)
-    throw new ClusterError(
-      'boot-failed',
-      'there is no control-plane node',
-      'run "coxswain delete", then "coxswain create"',
-    );
-  let isExisting = false;
-  const token = new JoinToken(control);
-  const joining = new WorkerJoiner(workers, (worker) => join(worker, endpoint, token, options));
-  const client = await progress.phase('control plane (kubeadm init)', async (detail) => {
-    const onInitLine = (line: string): void => {
-      detail(line);
-      // Additional control-plane nodes must join before the workers.
-      if (line.startsWith('[wait-control-plane]') && others.length === 0) joining.start();
-    };
-    try {
-      isExisting = await initControlPlane(control, options, token, onInitLine);
-    } catch (err) {
-      await joining.cancel();
-      throw err;
-    }
-    if (isExisting) await Promise.all([renewControlPlanes(others), renewKubelets(nodes, control, clock.nowMs())]);
-    const connected = parts.api(await writeKubeconfig(control, options), clock);
-    await waitForApi(control, createApiPoller(connected, clock), clock).catch((err: unknown) => {
-      connected.close();
-      throw err;
-    });
-    return connected;
-  });
-  const poll = createApiPoller(client, clock);
-  const listPods = async (): Promise<readonly PodRow[] | undefined> =>
-    (await poll<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
-  try {
-    await token.revokeEarlier(client, clock);
-    if (isExisting) await Promise.all(nodes.map(removeFixedTokenFromConfig));
-    const initialPods = isExisting ? await listPods() : undefined;
-    const released = offMs === 0 ? undefined : releaseLeases(client, offMs).catch(() => undefined);
-    if (others.length > 0)
-      await progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
-        joinControlPlanes(others, control, { endpoint, token }, options, detail),
-      );
-    if (workers.length > 0) await progress.phase('workers (kubeadm join)', () => joining.finish());
-    // Only once, because the user may have restored the taint.
-    else if (!(await hasFile(control, setupMarker))) await untaintControlPlanes(control);
-    await ensureAddressPool(client, control);
-    const boots: BootTimes = isExisting ? await bootTimesOf(nodes) : new Map();
-    await progress.phase(installsPodNetwork(options) ? 'nodes ready' : 'nodes registered', (detail) =>
-      waitForNodes(nodes, { poll, clock, detail, boots, needsReady: installsPodNetwork(options) }),
-    );
-    if (boots.size > 0)
-      await progress.phase('pods ready', (detail) => waitForPods({ listPods, clock, detail, boots, initialPods }));
-    await released;
-  } finally {
-    client.close();
-  }
-  return nodes;
-}
-
-/** Starts a cluster with any driver. */
-export async function startOn(options: BringUpOptions, parts?: BringUpDependencies): Promise<Cluster> {
-  return runningCluster(options, await bringUp(options, parts));
-}
-
-export async function runningCluster(
-  options: Pick<BringUpOptions, 'stateDirectory' | 'driver'>,
+/** Waits for the nodes of a running cluster, as its administrator. */
+export async function waitForClusterNodes(
+  options: BringUpOptions,
   nodes: readonly ClusterNode[],
-): Promise<Cluster> {
-  const kubeconfigFile = path.join(options.stateDirectory, 'kubeconfig');
-  const stop: Cluster['stop'] = ({ purge = false } = {}) => options.driver.down({ purge });
-  return {
-    kubeconfig: await readFile(kubeconfigFile, 'utf8'),
-    kubeconfigFile,
-    nodes,
-    machines: nodes,
-    stop,
-    [Symbol.asyncDispose]: stop,
-  };
+  wait: Pick<NodeWait, 'detail'> & Partial<NodeWait>,
+): Promise<void> {
+  const client = connectAdmin(options);
+  const poll = createApiPoller(client, options);
+  await waitForNodes(nodes, { poll, clock: options.clock, boots: new Map(), ...wait }).finally(() => client.close());
 }
-
-/** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
-const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
 
 /**
- * Creates the address pool for Services of type LoadBalancer. An existing pool is kept, and a pool that the user has
- * deleted, for example to install another load balancer, is not recreated.
+ * The steps that turn a driver's nodes into a running cluster, in their order. Each is idempotent, so a second run
+ * completes whatever is missing.
  */
-async function ensureAddressPool(client: Pick<ApiClient, 'raw'>, control: ClusterNode): Promise<void> {
-  if (await hasFile(control, setupMarker)) return;
-  const addresses = balancerPool(control.ip);
-  const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
-  const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
-  await client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
-    if (!hasCode(err, 'alreadyExists')) throw err;
-  });
-  await control.writeFile(setupMarker, `${addresses}\n`);
-}
+export abstract class Bootstrap<Options extends BringUpOptions = BringUpOptions> {
+  nodes: readonly ClusterNode[] = [];
+  protected readonly options: Options;
+  protected readonly dependencies: BringUpDependencies;
+  /** A time at which all nodes were off, if they were. */
+  protected haltedMs: number | undefined;
+  /** Returns when each node that this run has booted came up. */
+  protected bootTimes = (): Promise<BootTimes> => Promise.resolve(new Map());
+  #images = '';
 
-async function waitForApi(control: ClusterNode, poll: ApiPoller, clock: Clock): Promise<void> {
-  const deadline = clock.monotonicMs() + control.readyTimeoutMs;
-  for (;;) {
-    if ((await poll('/readyz')) !== undefined) return;
-    if (clock.monotonicMs() > deadline)
-      throw new ClusterError(
-        'timeout',
-        `timed out waiting for the API server on ${control.name}`,
-        `${control.kubeletLog}; ${resumeHint}`,
-      );
-    await pause(clock, 200);
+  constructor(options: Options, dependencies = defaultDependencies) {
+    this.options = options;
+    this.dependencies = dependencies;
+  }
+
+  protected get control(): ClusterNode {
+    const control = this.nodes.find(isControlPlane);
+    if (control !== undefined) return control;
+    const fix = 'run "coxswain delete", then "coxswain create"';
+    throw new ClusterError('boot-failed', 'there is no control-plane node', fix);
+  }
+
+  protected get workers(): readonly ClusterNode[] {
+    return this.nodes.filter((node) => !isControlPlane(node));
+  }
+
+  async buildImages(): Promise<void> {
+    this.#images = await ensureImages(this.options, this.dependencies);
+  }
+
+  async bootNodes(): Promise<void> {
+    const { driver, progress, clock, shutDown, signal } = this.options;
+    this.haltedMs = driver.isHalted === true ? clock.nowMs() : undefined;
+    const bootTimesOf = await trackBoots(driver, clock);
+    this.nodes = await progress.phase('nodes started', (detail) => driver.up(this.#images, detail, shutDown, signal));
+    this.bootTimes = () => bootTimesOf(this.nodes);
+  }
+
+  abstract startControlPlane(): Promise<void>;
+  abstract joinNodes(): Promise<void>;
+  /** Resolves when every node has reported Ready since its boot, and the pods that were ready before are ready again. */
+  abstract waitUntilReady(): Promise<void>;
+
+  close(): void {}
+
+  /** Runs all steps, to repair a cluster during an upgrade. */
+  async run(): Promise<readonly ClusterNode[]> {
+    try {
+      for (const step of ['buildImages', 'bootNodes', 'startControlPlane', 'joinNodes', 'waitUntilReady'] as const)
+        await this[step]();
+      return this.nodes;
+    } finally {
+      this.close();
+    }
   }
 }
 
@@ -250,10 +181,4 @@ export async function writeKubeconfig(
   const whole = present === undefined ? text : refreshedKubeconfig(present, text);
   await replaceFile(file, whole, { mode: 0o600 });
   return file;
-}
-
-function pause(clock: Clock, ms: number): Promise<void> {
-  return new Promise((resolve) => {
-    clock.after(ms, resolve);
-  });
 }

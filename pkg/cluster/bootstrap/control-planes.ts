@@ -1,11 +1,11 @@
 import { must } from '../../base/assert.ts';
 import type { JoinToken } from './join-token.ts';
-import { joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
+import { joinArguments } from './kubeadm-arguments.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { listObjects, mustExec } from './node-commands.ts';
-import { hasJoined, kubeadm } from './run-kubeadm.ts';
+import { hasJoined, kubeadm, type KubeadmOptions } from './run-kubeadm.ts';
 
 /**
  * Joins control-plane nodes one at a time, because etcd adds only one member at a time. `first` uploads the shared
@@ -15,7 +15,7 @@ export async function joinControlPlanes(
   nodes: readonly ClusterNode[],
   first: ClusterNode,
   { endpoint, token }: { readonly endpoint: string; readonly token: JoinToken },
-  settings: KubeadmSettings,
+  settings: Omit<KubeadmOptions, 'driver'>,
   onLine?: (line: string) => void,
 ): Promise<void> {
   const missing: ClusterNode[] = [];
@@ -24,7 +24,8 @@ export async function joinControlPlanes(
   const uploaded = await kubeadm(first, ['init', 'phase', 'upload-certs', '--upload-certs']);
   const certificateKey = must(/^[0-9a-f]{64}$/m.exec(uploaded)?.[0], 'kubeadm prints the certificate key');
   const credentials = { endpoint, token: await token.forJoin(), certificateKey };
-  for (const node of missing) await kubeadm(node, await joinArguments(node, credentials, settings), onLine);
+  for (const node of missing)
+    await kubeadm(node, await joinArguments(node, credentials, settings), { onLine, signal: settings.signal });
 }
 
 /**

@@ -14,7 +14,7 @@ export interface KubeadmSettings extends ComponentSettings {
   /**
    * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.
    */
-  readonly allInOne?: boolean;
+  readonly allInOne?: boolean | undefined;
   /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
   readonly skipPhases?: readonly string[];
   readonly podNetworkCidr?: string | undefined;

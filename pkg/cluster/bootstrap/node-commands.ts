@@ -1,12 +1,15 @@
 import { errorMessage, isNotFound } from '../../base/errors.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
+import { untilAborted } from '../../base/signals.ts';
 
 export interface NodeCommandOptions {
   /** The fix to suggest if the command fails. */
   readonly fix: string;
   readonly code?: ClusterErrorCode;
   readonly onLine?: ((line: string) => void) | undefined;
+  /** Stops waiting for the command, which keeps running on the node. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 const errorLinesMax = 8;
@@ -15,9 +18,9 @@ const errorLinesMax = 8;
 export async function mustExec(
   node: ClusterNode,
   command: readonly string[],
-  { fix, code = 'command-failed', onLine }: NodeCommandOptions,
+  { fix, code = 'command-failed', onLine, signal }: NodeCommandOptions,
 ): Promise<string> {
-  const result = await node.exec(command, onLine === undefined ? {} : { onLine });
+  const result = await untilAborted(node.exec(command, onLine === undefined ? {} : { onLine }), signal);
   if (result.code === 0) return result.stdout;
   const output = (result.stderr.trim() || result.stdout.trim()).split('\n').slice(-errorLinesMax).join('\n');
   const name = command.slice(0, 2).join(' ');

@@ -3,10 +3,11 @@ import type { JoinToken } from './join-token.ts';
 import { initArguments, joinArguments, type KubeadmSettings } from './kubeadm-arguments.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { renewIfExpiring } from './renew-certificates.ts';
-import { hasFile, mustExec } from './node-commands.ts';
+import { hasFile, mustExec, type NodeCommandOptions } from './node-commands.ts';
 
 export interface KubeadmOptions extends KubeadmSettings {
   readonly driver: NodeDriver;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Deleting the cluster loses its data, so it is never the first suggestion. */
@@ -15,17 +16,15 @@ export const resumeHint = 'run "coxswain start" to resume, or "coxswain delete" 
 /** Exists while an init or a join is unfinished. */
 const progressFile = '/etc/kubernetes/tmp/kubeadm-progress.json';
 
-function bootstrapExec(
-  node: ClusterNode,
-  command: readonly string[],
-  onLine?: (line: string) => void,
-): Promise<string> {
-  return mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, onLine });
+type Observer = Pick<NodeCommandOptions, 'onLine' | 'signal'>;
+
+function bootstrapExec(node: ClusterNode, command: readonly string[], observer?: Observer): Promise<string> {
+  return mustExec(node, command, { code: 'boot-failed', fix: `${node.kubeletLog}; ${resumeHint}`, ...observer });
 }
 
 /** Runs kubeadm on a node, and returns its output. */
-export function kubeadm(node: ClusterNode, args: readonly string[], onLine?: (line: string) => void): Promise<string> {
-  return bootstrapExec(node, ['kubeadm', ...args], onLine);
+export function kubeadm(node: ClusterNode, args: readonly string[], observer?: Observer): Promise<string> {
+  return bootstrapExec(node, ['kubeadm', ...args], observer);
 }
 
 export async function hasJoined(node: ClusterNode): Promise<boolean> {
@@ -55,7 +54,8 @@ export async function initControlPlane(
     await renewIfExpiring(control);
     return true;
   }
-  await kubeadm(control, await initArguments(control, options.driver.sharedAddress, options, token.forInit()), detail);
+  const args = await initArguments(control, options.driver.sharedAddress, options, token.forInit());
+  await kubeadm(control, args, { onLine: detail, signal: options.signal });
   await addProxyFlags(control, options);
   return false;
 }
@@ -65,8 +65,9 @@ export async function join(
   worker: ClusterNode,
   endpoint: string,
   token: JoinToken,
-  settings: KubeadmSettings,
+  options: KubeadmOptions,
 ): Promise<void> {
   if (await hasJoined(worker)) return;
-  await kubeadm(worker, await joinArguments(worker, { endpoint, token: await token.forJoin() }, settings));
+  const args = await joinArguments(worker, { endpoint, token: await token.forJoin() }, options);
+  await kubeadm(worker, args, { signal: options.signal });
 }

@@ -1,18 +1,12 @@
-/** The features of each driver. This is the only place that rejects a feature because of the driver. */
+/** The commands that each driver supports. The settings table says which settings it supports. */
 import { OptionError } from '../../base/option-error.ts';
 
 export const driverNames = ['namespaces', 'docker', 'vagrant'] as const;
 export type DriverName = (typeof driverNames)[number];
 
-/** Flags and commands, as the user types them. */
-const containerFeatures = [
-  ...['--disable', '--pod-network-cidr', '--feature-gates', '--arg', '--mount', '--mirror', '--ca', '--registry'],
-  ...['--port', 'load', 'upgrade --kubernetes-version'],
-] as const;
-const namespaceFeatures = [
-  ...['--control-planes', '--quick', '--runtime', '--from'],
-  ...['save', 'fork', 'reset', 'upgrade', 'disconnect'],
-] as const;
+/** Commands, as the user types them. */
+const containerFeatures = ['load', 'upgrade --kubernetes-version'] as const;
+const namespaceFeatures = ['--from', 'save', 'fork', 'reset', 'upgrade', 'disconnect'] as const;
 export type DriverFeature = (typeof containerFeatures | typeof namespaceFeatures)[number];
 
 interface DriverTraits {
@@ -63,15 +57,19 @@ export function parseDriver(name: string): DriverName {
   return driver;
 }
 
-export function supports(driver: DriverName, ...features: readonly DriverFeature[]): boolean {
-  return features.every((feature) => driverTraits[driver].features.includes(feature));
+export function supports(driver: DriverName, feature: DriverFeature): boolean {
+  return driverTraits[driver].features.includes(feature);
 }
 
-/** Throws an OptionError for the first feature that the driver lacks. */
-export function requireFeatures(driver: DriverName, ...features: readonly DriverFeature[]): void {
-  const missing = features.find((feature) => !supports(driver, feature));
-  if (missing === undefined) return;
-  const others = driverNames.filter((other) => supports(other, missing)).map((other) => `--driver=${other}`);
-  const fix = driverTraits[driver].alternatives?.[missing] ?? `create the cluster with ${others.join(' or ')}`;
-  throw new OptionError(`${missing}: not supported by the ${driver} driver; ${fix}`);
+/** `others` are the drivers that support the flag or command. */
+export function unsupportedError(what: string, driver: DriverName, others: readonly DriverName[]): OptionError {
+  const flags = others.map((other) => `--driver=${other}`).join(' or ');
+  const fix = driverTraits[driver].alternatives?.[what as DriverFeature] ?? `create the cluster with ${flags}`;
+  return new OptionError(`${what}: not supported by the ${driver} driver; ${fix}`);
+}
+
+/** Throws an OptionError if the driver lacks the feature. */
+export function requireFeatures(driver: DriverName, feature: DriverFeature): void {
+  const others = driverNames.filter((other) => supports(other, feature));
+  if (!others.includes(driver)) throw unsupportedError(feature, driver, others);
 }

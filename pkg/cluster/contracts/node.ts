@@ -92,12 +92,14 @@ export interface NodeDriver {
   /**
    * Creates missing nodes and boots stopped ones. It is idempotent. `images` is an OCI layout for every node's runtime.
    * Workers may still be booting when it resolves; commands on them wait until they are up. If running nodes must
-   * restart to get new settings, it stops them with `shutDown`, which defaults to `halt`.
+   * restart to get new settings, it stops them with `shutDown`, which defaults to `halt`. A driver that can take
+   * minutes gives up when the signal aborts.
    */
   up(
     images: string,
     progress: (detail: string) => void,
     shutDown?: () => Promise<void>,
+    signal?: AbortSignal,
   ): Promise<readonly ClusterNode[]>;
   /** The workers that exist but are no longer wanted. Absent if the driver cannot remove nodes. */
   readonly surplus?: readonly ClusterNode[];

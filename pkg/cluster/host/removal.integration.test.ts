@@ -18,6 +18,7 @@ import { NamedClusters } from '../named/named-clusters.ts';
 import { Progress } from '../contracts/progress.ts';
 import { startFakeEngine, writeFakeVagrant, type FakeEngine } from '../testing/fake-providers.ts';
 import { pruneCache } from './removal.ts';
+import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
 
 const canMount = process.getuid?.() === 0 && spawnSync('unshare', ['-m', 'true']).status === 0;
 const [firstSeed, seeds] = [Number(process.env['SEED'] ?? 1), Number(process.env['SEEDS'] ?? 60)];
@@ -95,7 +96,7 @@ function hostWith(start: (options: BringUpOptions) => Promise<[]> = bringUp) {
     deployDirectory: path.join(root, 'package/deploy'),
     bundle: '',
     driverOf: driverOfSpec,
-    bringUp: start,
+    bootstrapOf: fakeBootstrap(start),
     env: { HOME: path.join(root, 'home'), XDG_STATE_HOME: path.join(root, 'state') },
     progress: new Progress(quiet, () => 0, false),
     print: quiet,

@@ -4,14 +4,18 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { onAbort } from '../../base/signals.ts';
 
 type Outputs = Readonly<Record<'stdout' | 'stderr', Readable>>;
 
-/** Runs a command on the host and waits for it to exit. Throws only if it cannot be started. */
+/**
+ * Runs a command on the host and waits for it to exit. Throws only if it cannot be started. Unlike `signal`, `interrupt`
+ * lets the command clean up: it sends SIGINT and keeps waiting.
+ */
 export function runCommand(
   program: string,
   args: readonly string[],
-  options: CommandOptions = {},
+  options: CommandOptions & { readonly interrupt?: AbortSignal | undefined } = {},
 ): Promise<CommandResult> {
   return new Promise((resolve, reject) => {
     const child = spawn(program, args, {
@@ -22,6 +26,11 @@ export function runCommand(
       detached: options.detached === true && process.platform !== 'win32',
       ...(options.signal && { signal: options.signal }),
     }) as ChildProcess & Outputs;
+    if (options.interrupt)
+      child.once(
+        'close',
+        onAbort(options.interrupt, () => child.kill('SIGINT')),
+      );
     const stdout: Buffer[] = [];
     const stderr: Buffer[] = [];
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk));

@@ -11,9 +11,6 @@ import { ClusterError } from '../contracts/cluster-error.ts';
  */
 const lockName = /^\.coxswain-lock-(\d+)-(\w*)-\d+$/;
 
-/** Names the process whose lock a child process may use. */
-export const lockHolderVariable = 'COXSWAIN_LOCK_HOLDER';
-
 let attempts = 0;
 
 /** Distinguishes a process from a later one with the same pid. It is empty without /proc, and for a zombie. */
@@ -75,20 +72,18 @@ export async function withClusterLock<T>(
   directory: string,
   onWait: (pid: number) => void,
   work: () => Promise<T>,
+  signal?: AbortSignal,
 ): Promise<T> {
   const own = `.coxswain-lock-${process.pid}-${startToken(process.pid)}-${attempts++}`;
   const file = path.join(directory, own);
-  const lender = Number(process.env[lockHolderVariable]);
   let hasNotified = false;
   for (let round = 0; ; round++) {
+    signal?.throwIfAborted();
     if (announce(file)) {
       const others = contenders(directory).filter(({ name }) => name !== own);
-      // The parent process holds the lock, so any other lock files belong to commands that are waiting.
-      const isLent = others.some((row) => row.isAlive && row.pid === lender);
-      const holder = isLent ? undefined : others.find((row) => row.isAlive);
+      const holder = others.find((row) => row.isAlive);
       if (holder === undefined) {
-        for (const { name, isAlive: isLive, pid } of others)
-          if (!isLive || pid === lender) rmSync(path.join(directory, name), { force: true });
+        for (const { name } of others) rmSync(path.join(directory, name), { force: true });
         break;
       }
       rmSync(file, { force: true });

@@ -5,7 +5,8 @@ import { errorCode, errorMessage } from '../../base/errors.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { addOnNames, type ClusterSpec } from '../settings/cluster-spec.ts';
+import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import { addOnNames } from '../settings/setting-types.ts';
 import { findDriver } from '../contracts/driver-features.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { recordFile } from '../host/owned-files.ts';
@@ -56,9 +57,12 @@ export function readRecord(stateDirectory: string): ClusterRecord | undefined {
   );
 }
 
-export function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
+/** Writes the record, unless the directory holds the record of another driver's cluster. */
+export async function writeRecord(stateDirectory: string, record: ClusterRecord): Promise<void> {
+  const present = readRecord(stateDirectory);
+  if (present?.isComplete === true && present.spec.driver !== record.spec.driver) return;
   // Flags and the URLs of mirrors can contain credentials.
-  return replaceFile(recordPath(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
+  await replaceFile(recordPath(stateDirectory), `${JSON.stringify(record, undefined, 2)}\n`, { mode: 0o600 });
 }
 
 /** Removes the record, and the files that belong to its settings. */

@@ -8,7 +8,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { apiPort } from '../contracts/topology.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
-import { nodesOf, settingsOf, featuresOf, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { checkSpec, nodesOf, settingsOf, supportsSettings, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { namespaceDriverOf, type ClusterPaths } from './namespaces-options.ts';
 import { requireFeatures, supports, type DriverName } from '../contracts/driver-features.ts';
 
@@ -62,10 +62,11 @@ export async function chooseDriver(
   spec: ClusterSpec & { readonly from?: string | undefined },
   check: DriverChecks = checkDriver,
 ): Promise<DriverChoice> {
-  const features = [...featuresOf(spec), ...(spec.from === undefined ? [] : (['--from'] as const))];
-  if (spec.driver !== undefined) requireFeatures(spec.driver, ...features);
-  const candidates =
-    spec.driver === undefined ? automaticDrivers.filter((driver) => supports(driver, ...features)) : [spec.driver];
+  checkSpec(spec);
+  if (spec.driver !== undefined && spec.from !== undefined) requireFeatures(spec.driver, '--from');
+  const fits = (driver: DriverName): boolean =>
+    supportsSettings(driver, spec) && (spec.from === undefined || supports(driver, '--from'));
+  const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];
   const [skipped, fixes]: [string[], string[]] = [[], []];
   for (const driver of candidates) {
     const checks = await check(driver);

@@ -27,22 +27,25 @@ async function listenError({ listenAddress, hostPort, protocol }: PortMapping): 
   }
 }
 
-/** Throws a ClusterError if a port that is new in `spec` is taken. The cluster itself holds the ports `published`. */
-export async function checkHostPorts(
-  spec: ClusterSpec,
-  before: ClusterSpec | undefined,
-  published: readonly ForwardedPort[],
-): Promise<void> {
-  const own = [before?.apiPort, before?.registryPort];
-  // A new cluster's driver reports these two before it boots a node.
-  const moved = before === undefined ? {} : { 'api-port': spec.apiPort, registry: spec.registryPort };
-  for (const [flag, port] of Object.entries(moved))
+/** Throws a ClusterError if the port of the API server or the registry is taken, unless it is the cluster's `own`. */
+export async function requireFreePorts(spec: ClusterSpec, own: readonly (number | undefined)[] = []): Promise<void> {
+  for (const [flag, port] of Object.entries({ 'api-port': spec.apiPort, registry: spec.registryPort }))
     if (port !== undefined && !own.includes(port) && !(await isFreePort(port)))
       throw new ClusterError(
         'port-taken',
         `cannot listen on 127.0.0.1:${port}`,
         `choose another port with --${flag}=PORT, or stop the process that uses this one`,
       );
+}
+
+/** Throws a ClusterError if a port that is new in `spec` is taken. The cluster itself holds the ports `published`. */
+export async function checkHostPorts(
+  spec: ClusterSpec,
+  before: ClusterSpec | undefined,
+  published: readonly ForwardedPort[],
+): Promise<void> {
+  // A cluster whose creation is resumed may hold these two itself.
+  if (before !== undefined) await requireFreePorts(spec, [before.apiPort, before.registryPort]);
   for (const mapping of spec.ports ?? []) {
     const isStored = before?.ports?.some((other) => isDeepStrictEqual(other, mapping)) === true;
     const isOwn = published.some(({ port, protocol }) => port === mapping.hostPort && protocol === mapping.protocol);

@@ -11,6 +11,7 @@ import { FakeNode } from '../testing/fake-node.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
 import { parseConfig } from '../settings/config-file.ts';
 import { LocalCluster } from './local-cluster.ts';
+import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
 
 let root = '';
 const at = (file: string): string => path.join(root, file);
@@ -40,7 +41,7 @@ function rig(name: NodeDriver['name'] = 'namespaces') {
     at('state'),
     {
       ...{ deployDirectory: '/opt/coxswain/deploy', bundle: '', driverOf, env: {} },
-      bringUp: ({ driver }) => driver.up('', () => undefined),
+      bootstrapOf: fakeBootstrap(({ driver }) => driver.up('', () => undefined)),
       progress: new Progress(
         () => undefined,
         () => 0,

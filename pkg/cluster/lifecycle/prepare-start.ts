@@ -9,7 +9,14 @@ import type { Environment } from '../host/host-user.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { quickFlags } from '../config/quick-node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { changeableFields, settingsOf, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
+import {
+  differingSettings,
+  settingsWith,
+  settingsOf,
+  specOf,
+  withChanges,
+  type ClusterSpec,
+} from '../settings/cluster-spec.ts';
 import {
   checkFlagFiles,
   checkMountPoints,
@@ -25,6 +32,8 @@ import { checkConflicts } from '../settings/setting-conflicts.ts';
 export interface PlannedStart {
   /** The stored settings, with the changes of this command. */
   readonly spec: ClusterSpec;
+  /** The settings of this command. */
+  readonly requested: ClusterSpec;
   /** The settings of the cluster, if it exists. */
   readonly stored: ClusterSpec | undefined;
   /** The nodes of the snapshot, if a new cluster is restored from one. */
@@ -60,12 +69,6 @@ export function checkRestoredWorkers({ workers }: ClusterSpec, stateDirectory: s
   checkConflicts(withChanges(restored, { workers }), restored);
 }
 
-const fixedFlags = {
-  podNetworkCidr: '--pod-network-cidr',
-  featureGates: 'feature gates',
-  extraArgs: 'component flags',
-} as const;
-
 /** Returns the settings that the cluster has now, and those that it will have. */
 function beforeAndAfter({
   spec,
@@ -79,9 +82,9 @@ function beforeAndAfter({
   const actual =
     savedNodes === undefined || stored !== undefined ? settingsOnDisk(paths.stateDirectory) : countsOf(savedNodes);
   // A fork inherits the flags of its source, but every setting of the host is new to it.
-  const inherited = { ...wanted, mounts: undefined, ports: undefined, caFiles: undefined, mirrors: undefined };
+  const inherited = specOf(({ name, isChangeable }) => (isChangeable ? undefined : wanted[name]));
   const before = withChanges(stored ?? inherited, driver.name === 'namespaces' ? actual : {});
-  return [before, withChanges(before, changeableFields(wanted))];
+  return [before, withChanges(before, settingsWith(wanted, 'isChangeable'))];
 }
 
 /** The drivers make these checks too, but only after the images were built. */
@@ -99,7 +102,7 @@ async function checkWithDriver(spec: ClusterSpec, { driver, paths, env }: Planne
  * stored settings that no longer apply.
  */
 export async function checkStart(start: PlannedStart): Promise<readonly string[]> {
-  const { spec, stored, driver, paths } = start;
+  const { requested, stored, driver, paths } = start;
   const [before, after] = beforeAndAfter(start);
   checkConflicts(after, before);
   if (before === undefined) checkFlagFiles(after);
@@ -110,11 +113,10 @@ export async function checkStart(start: PlannedStart): Promise<readonly string[]
   if (isChanged('mounts')) checkMountPoints(after.mounts ?? []);
   if ((['mounts', 'mirrors', 'caFiles', 'offline'] as const).some(isChanged)) await checkWithDriver(usable.spec, start);
   await checkHostPorts(after, stored, driver.hostPorts?.() ?? []);
-  const ignored = (Object.keys(fixedFlags) as (keyof typeof fixedFlags)[])
-    .filter(
-      (field) => stored !== undefined && ![stored, before].some((own) => isDeepStrictEqual(spec[field], own?.[field])),
-    )
-    .map((field) => `ignoring the new ${fixedFlags[field]}, which cannot change after a cluster was created`);
+  // The driver rejects other control-plane nodes.
+  const ignored = (stored === undefined ? [] : differingSettings(requested, before))
+    .filter(({ isChangeable, name }) => !isChangeable && name !== 'controlPlanes' && name !== 'driver')
+    .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
   return [...usable.warnings, ...recreated, ...ignored];
 }
 

@@ -1,5 +1,4 @@
 import { existsSync, rmSync, statSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { ensureImages, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { runningVersion } from '../upgrade/change-version.ts';
@@ -8,7 +7,8 @@ import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import { isRoot } from '../host/user-namespace.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { flushState } from '../quick/quick-cluster.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import { flushState, isQuick } from '../quick/quick-cluster.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
 import {
@@ -21,7 +21,6 @@ import {
 } from '../snapshot/save-cluster.ts';
 import { assert } from '../../base/assert.ts';
 import { requireFeatures, type DriverFeature } from '../contracts/driver-features.ts';
-import { pathExists } from '../host/path-exists.ts';
 import { removePath, removePathSync } from '../host/removal.ts';
 
 /** Returns the driver of a cluster whose disks can be saved and replaced. Throws for other clusters. */
@@ -45,10 +44,18 @@ function pathsOf({ stateDirectory, deployDirectory }: BringUpOptions): SnapshotP
   };
 }
 
-async function copyOf(cluster: BringUpOptions, driver: NamespaceDriver): Promise<ClusterCopy> {
-  if (driver.quick !== undefined) await flushState({ driver });
-  const nodes = driver.nodes();
-  return copyCluster(pathsOf(cluster), nodes, cluster.progress, () => runningVersion(cluster, nodes));
+/** Returns the nodes of a cluster that can be copied. Throws for other clusters. */
+export function nodesToCopy(cluster: BringUpOptions, command: DriverFeature): readonly ClusterNode[] {
+  const nodes = snapshotDriver(cluster, command).nodes();
+  const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  if (nodes.length > 0 && off.length === 0) return nodes;
+  const problem = nodes.length === 0 ? 'no cluster is up' : `not all nodes are running: ${off.join(', ')}`;
+  throw new ClusterError('not-up', problem, 'run "coxswain start", then save the cluster');
+}
+
+async function copyOf(cluster: BringUpOptions, nodes: readonly ClusterNode[]): Promise<ClusterCopy> {
+  if (isQuick(cluster)) await flushState(cluster);
+  return copyCluster(pathsOf(cluster), nodes, cluster.progress, await runningVersion(cluster, nodes));
 }
 
 /** Fails before the cluster is copied, which can take minutes. */
@@ -71,9 +78,9 @@ export interface SaveResult {
 }
 
 export async function saveCluster(cluster: BringUpOptions, file: string): Promise<SaveResult> {
-  const driver = snapshotDriver(cluster, 'save');
+  snapshotDriver(cluster, 'save');
   requireWritable(file);
-  const copy = await copyOf(cluster, driver);
+  const copy = await copyOf(cluster, nodesToCopy(cluster, 'save'));
   try {
     return { bytes: await packCopy(copy, file, cluster.progress), pausedMs: copy.pausedMs };
   } finally {
@@ -95,22 +102,17 @@ async function cloneCache(stateDirectory: string, target: string): Promise<void>
   await toolbox.mustRun(['cp', '-a', source, target]);
 }
 
-/** Saves a running cluster to a temporary file for a copy in `stateDirectory`, and calls `start` with that file. */
-export async function withForkFile<T>(
-  cluster: BringUpOptions,
-  stateDirectory: string,
-  start: (file: string) => Promise<T>,
-): Promise<T> {
-  const copy = await copyOf(cluster, snapshotDriver(cluster, 'fork'));
-  const file = path.join(copy.folder, 'fork.tar');
+/** Saves a running cluster for a copy in `stateDirectory`. Returns the file, whose directory the caller removes. */
+export async function writeForkFile(cluster: BringUpOptions, stateDirectory: string): Promise<string> {
+  const copy = await copyOf(cluster, nodesToCopy(cluster, 'fork'));
+  const [file, cache] = [path.join(copy.folder, 'fork.tar'), path.join(stateDirectory, 'cache')];
   try {
     await packCopy(copy, file, cluster.progress);
-    await mkdir(stateDirectory, { recursive: true });
-    const cache = path.join(stateDirectory, 'cache');
     if (!existsSync(cache)) await cloneCache(cluster.stateDirectory, cache);
-    return await start(file);
-  } finally {
+    return file;
+  } catch (err) {
     await removePath(copy.folder);
+    throw err;
   }
 }
 
@@ -124,11 +126,8 @@ export async function restoreCluster(cluster: BringUpOptions, file: string): Pro
   return openCluster(file, cluster.stateDirectory, hostPort, cluster.progress);
 }
 
-/** Stops the nodes and restores their initial disks. Returns whether the disks came from a snapshot. */
-export async function resetNodes(cluster: BringUpOptions, halt: () => Promise<void>): Promise<boolean> {
+/** Stops the nodes and restores their initial disks. */
+export function resetNodes(cluster: BringUpOptions, halt: () => Promise<void>): Promise<void> {
   snapshotDriver(cluster, 'reset');
-  const { root } = pathsOf(cluster);
-  if (!pathExists(path.join(root, 'machines.json')))
-    throw new ClusterError('not-up', 'there is no cluster to reset', 'run "coxswain create"');
-  return resetDisks(root, halt, cluster.progress);
+  return resetDisks(pathsOf(cluster).root, halt, cluster.progress);
 }

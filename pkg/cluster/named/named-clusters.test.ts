@@ -13,6 +13,7 @@ import { withContext } from './kubeconfig-text.ts';
 import { NamedClusters } from './named-clusters.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { MachineError, startCluster } from '../library.ts';
+import { fakeBootstrap } from '../testing/fake-bootstrap.ts';
 
 let home = '';
 beforeEach(() => void (home = mkdtempSync(path.join(tmpdir(), 'named-clusters-'))));
@@ -46,7 +47,6 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     const names = { context: 'admin', cluster: 'kubernetes', user: 'kubernetes-admin' };
     const entries = { names, cluster: { server: driver.apiServer ?? '' }, user: { token: 't' } };
     writeFileSync(path.join(stateDirectory, 'kubeconfig'), withContext('', entries, true));
-    if (state.failure !== undefined) throw state.failure;
     return nodes;
   };
   const quiet = (): void => undefined;
@@ -55,7 +55,7 @@ function rig(env: Readonly<Record<string, string>> = {}) {
     deployDirectory: '',
     bundle: '',
     driverOf,
-    bringUp,
+    bootstrapOf: fakeBootstrap(bringUp, () => (state.failure ? Promise.reject(state.failure) : Promise.resolve())),
     env: { HOME: home, ...env },
     progress,
     print: quiet,

@@ -3,27 +3,25 @@ import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
-import { engineFile, vmsFile } from '../host/owned-files.ts';
-import { removeClusterFiles, removeEmpty } from '../host/removal.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import { removeEmpty } from '../host/removal.ts';
 import { namesIn } from '../host/state-directory.ts';
 import { lockHolder } from '../lifecycle/cluster-lock.ts';
-import { hasRecord, readRecord, removeRecord, type ClusterRecord } from '../lifecycle/cluster-record.ts';
+import { hasRecord, readRecord, removeRecord, writeRecord, type ClusterRecord } from '../lifecycle/cluster-record.ts';
 import { checkSpec, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { clusterOfCurrentContext } from './current-context.ts';
-import { freePort, isFreePort } from '../host/free-port.ts';
+import { freePort } from '../host/free-port.ts';
 import { clustersDirectory } from './home-directories.ts';
 import { entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
-import { LocalCluster, type ClusterHost, type RunningCluster, type StartOptions } from '../lifecycle/local-cluster.ts';
+import type { ClusterHost } from '../lifecycle/cluster-host.ts';
+import { LocalCluster, type RunningCluster, type StartOptions } from '../lifecycle/local-cluster.ts';
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { platformDriver } from '../lifecycle/drivers.ts';
+import { requireFreePorts } from '../lifecycle/host-ports.ts';
 
 export const defaultName = 'default';
-
-/** Failures whose cause is in the logs of the nodes. */
-const nodeFailures: readonly ClusterErrorCode[] = ['boot-failed', 'command-failed', 'timeout'];
 
 const namePattern = /^[a-z0-9]([a-z0-9.-]{0,48}[a-z0-9])?$/;
 
@@ -32,7 +30,7 @@ export interface CreateOptions extends StartOptions {
   readonly kubeconfig?: string | undefined;
   /** Keeps the nodes when the creation fails. */
   readonly retain?: boolean;
-  /** Called once the name is known to be free. From then on, an interruption leaves an incomplete cluster. */
+  /** Called once the name is known to be free. Later errors are about the new cluster. */
   readonly onBegin?: () => void;
 }
 
@@ -159,43 +157,23 @@ export class NamedClusters {
     const targets = options.kubeconfig === undefined ? kubeconfigTargets(this.#host.env) : [options.kubeconfig];
     for (const file of targets) checkUpdatable(file);
     const cluster = new LocalCluster(this.directoryOf(name), this.#host);
-    let running: RunningCluster;
-    try {
-      running = await cluster.locked(async () => {
-        this.checkFree(name);
-        options.onBegin?.();
-        if (hasRecord(cluster.stateDirectory)) await cluster.delete();
-        return withContextUpdate(this.#firstStart(cluster, spec, options), () =>
-          this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
-            if (!(err instanceof ClusterError)) throw err;
-            const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
-            throw new ClusterError(err.code, err.message, fix, { cause: err });
-          }),
-        );
+    const addContext = (): Promise<void> =>
+      this.#addContext(name, cluster, targets, true).catch((err: unknown) => {
+        if (!(err instanceof ClusterError)) throw err;
+        const fix = `${err.fix}. The cluster is running; "coxswain kubeconfig ${name} --merge" adds its context`;
+        throw new ClusterError(err.code, err.message, fix, { cause: err });
       });
-    } finally {
-      await removeEmpty(cluster.stateDirectory);
-    }
-    return running;
-  }
-
-  async #firstStart(cluster: LocalCluster, spec: ClusterSpec, options: CreateOptions): Promise<RunningCluster> {
-    try {
-      await requireFree('api-port', spec.apiPort);
-      await requireFree('registry', spec.registryPort);
+    const creation = cluster.locked(async () => {
+      this.checkFree(name);
+      options.onBegin?.();
+      if (hasRecord(cluster.stateDirectory)) await cluster.delete();
+      await requireFreePorts(spec);
       const reserved = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
       const apiPort = spec.apiPort ?? (await freePort(reserved));
-      return await cluster.start({ ...options, hasAnyPort: spec.apiPort === undefined }, { ...spec, apiPort });
-    } catch (err) {
-      if (options.retain === true || err instanceof WorkloadsNotReadyError) throw err;
-      const hadNodes = hasRecord(cluster.stateDirectory);
-      await this.#remove(cluster).catch((cause: unknown) =>
-        this.#host.print(`Cannot remove the incomplete cluster: ${errorMessage(cause)}`),
-      );
-      if (!(err instanceof ClusterError) || !hadNodes || !nodeFailures.includes(err.code)) throw err;
-      const fix = `${err.fix}\n        The incomplete cluster was deleted. To inspect it, create it again with --retain.`;
-      throw new ClusterError(err.code, err.message, fix, { cause: err });
-    }
+      const start = { ...options, hasAnyPort: spec.apiPort === undefined, cleansUp: options.retain !== true };
+      return withContextUpdate(cluster.start(start, { ...spec, apiPort }), addContext);
+    });
+    return creation.finally(() => removeEmpty(cluster.stateDirectory));
   }
 
   /** Starts or repairs a cluster, and updates its context: the port or the credentials may have changed. */
@@ -241,9 +219,7 @@ export class NamedClusters {
     options: CreateOptions,
   ): Promise<RunningCluster> {
     this.checkFree(target);
-    return source.fork(this.directoryOf(target), (spec, saved) =>
-      this.create(target, { ...spec, apiPort: port }, { ...options, ...saved }),
-    );
+    return source.fork((spec, saved) => this.create(target, { ...spec, apiPort: port }, { ...options, ...saved }));
   }
 
   /** Returns a kubeconfig that contains only this cluster. */
@@ -263,7 +239,10 @@ export class NamedClusters {
     const { record } = cluster;
     // Record the files first, so that a deletion never misses a context.
     if (record !== undefined)
-      await cluster.write({ ...record, kubeconfigs: [...new Set([...(record.kubeconfigs ?? []), ...files])] });
+      await writeRecord(cluster.stateDirectory, {
+        ...record,
+        kubeconfigs: [...new Set([...(record.kubeconfigs ?? []), ...files])],
+      });
     for (const file of files)
       await updateKubeconfig(file, (text) => withContext(text, entries, select), this.#host.env);
   }
@@ -280,7 +259,7 @@ export class NamedClusters {
       if (!isDue()) return false;
       const [had, record] = [hasRecord(cluster.stateDirectory), this.#readableRecord(name)];
       if (had && record === undefined) await removeRecord(cluster.stateDirectory);
-      await this.#remove(cluster, force);
+      await cluster.remove(force);
       if (had) await this.#removeContext(name, record, extra);
       return had;
     });
@@ -307,20 +286,6 @@ export class NamedClusters {
       if (existsSync(file))
         await updateKubeconfig(file, without, env).catch((err: unknown) => print(`Warning: ${errorMessage(err)}`));
   }
-
-  /** Removes the nodes and the cluster's files. Images in the user's cache and in Docker are kept. */
-  async #remove(cluster: LocalCluster, force = false): Promise<void> {
-    const { stateDirectory, record } = cluster;
-    // The record may have been damaged, but each driver also leaves a file of its own.
-    const driver = (['docker', 'vagrant'] as const).find((name) =>
-      existsSync(path.join(stateDirectory, name === 'docker' ? engineFile : vmsFile)),
-    );
-    const options = { purge: true, keepsSharedImages: true, force };
-    if (record !== undefined) await cluster.delete(options);
-    else if (driver !== undefined)
-      await this.#host.driverOf({ driver }, { ...this.#host, stateDirectory }, this.#host.env).down(options);
-    await removeClusterFiles(stateDirectory, 'everything');
-  }
 }
 
 /** Updates the context once the cluster runs, even if its workloads are not ready: the user needs it to fix them. */
@@ -336,13 +301,4 @@ async function withContextUpdate(start: Promise<RunningCluster>, update: () => P
 function readOwnKubeconfig({ kubeconfigFile }: LocalCluster): string {
   if (existsSync(kubeconfigFile)) return readFileSync(kubeconfigFile, 'utf8');
   throw new ClusterError('not-up', 'the cluster has no kubeconfig yet', 'run "coxswain start"');
-}
-
-async function requireFree(flag: string, port: number | undefined): Promise<void> {
-  if (port === undefined || (await isFreePort(port))) return;
-  throw new ClusterError(
-    'port-taken',
-    `cannot listen on 127.0.0.1:${port}`,
-    `choose another port with --${flag}=PORT, or stop the process that uses this one`,
-  );
 }

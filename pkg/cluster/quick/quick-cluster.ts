@@ -1,9 +1,10 @@
 import { statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { must } from '../../base/assert.ts';
+import { untilAborted } from '../../base/signals.ts';
 import { canConnect } from '../../base/http/can-connect.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
-import { trackBoots } from '../bootstrap/boot-times.ts';
-import { connectNodeWaiter, ensureImages, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { Bootstrap, waitForClusterNodes, writeKubeconfig, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../drivers/namespaces/namespace-node.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
@@ -41,52 +42,59 @@ async function failure(code: ClusterErrorCode, what: string, node: NamespaceNode
   );
 }
 
-async function waitForControl(startedMs: number, node: NamespaceNode): Promise<void> {
+async function waitForControl(startedMs: number, node: NamespaceNode, signal?: AbortSignal): Promise<void> {
   const deadline = performance.now() + startMs;
   while (!(await canConnect({ path: node.pathFromHere(controlSocket) }))) {
     const end = await exitErrorSince(startedMs, node);
     if (end !== undefined) throw end;
     if (performance.now() > deadline) throw await failure('timeout', 'does not respond', node);
-    await delay(pollMs);
+    await delay(pollMs, undefined, { signal });
   }
 }
 
-/** Starts or repairs a cluster that has one process on each node, and returns when its pods are ready. */
-export async function bringUpQuick(options: QuickOptions): Promise<readonly ClusterNode[]> {
-  const { driver, progress } = options;
-  const images = await ensureImages(options);
-  const bootTimesOf = await trackBoots(driver, options.clock);
-  const nodes = await progress.phase('nodes started', (detail) => driver.up(images, detail, options.shutDown));
-  const [control, ...workers] = nodes;
-  if (control === undefined) throw new Error('a quick cluster must have a node');
-  const notReady = await progress.phase('control plane', async (detail) => {
-    detail('starting');
-    const startedMs = Date.now();
-    await waitForControl(startedMs, control);
+/** Starts a cluster that has one process on each node. */
+export class QuickBootstrap extends Bootstrap<QuickOptions> {
+  #notReady: readonly string[] = [];
+
+  /** The process waits for the pods, including those on workers, so this step also admits the workers. */
+  async startControlPlane(): Promise<void> {
+    const { driver, progress, signal } = this.options;
+    const control = must(driver.nodes()[0], 'a quick cluster has a node');
     const outside = (text: string): string => withServer(text, `https://${control.ip}:${apiPort}`);
-    await control.writeFile(externalAdminFile, outside(await control.readFile(adminFile)), 0o600);
-    return callControlApi(control, async (client) => {
-      const admit = async (worker: NamespaceNode): Promise<void> =>
-        worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
-      await Promise.all(workers.map(admit));
-      detail('waiting for nodes and pods');
-      return (await client.call('GET', '/ready')).split('\n').filter((line) => line !== '');
-    }).catch(async (cause: unknown) => {
-      // The supervisor records an exit only after the connection has closed.
-      await delay(exitRecordedMs);
-      throw (await exitErrorSince(startedMs, control)) ?? cause;
+    await progress.phase('control plane', async (detail) => {
+      detail('starting');
+      const startedMs = Date.now();
+      await waitForControl(startedMs, control, signal);
+      await control.writeFile(externalAdminFile, outside(await control.readFile(adminFile)), 0o600);
+      const report = await callControlApi(control, async (client) => {
+        const admit = async (worker: ClusterNode): Promise<void> =>
+          worker.writeFile(joinFile, outside(await client.call('POST', `/nodes/${worker.name}`)), 0o600);
+        await Promise.all(this.workers.map(admit));
+        detail('waiting for nodes and pods');
+        return untilAborted(client.call('GET', '/ready'), signal);
+      }).catch(async (cause: unknown) => {
+        // The supervisor records an exit only after the connection has closed.
+        await delay(exitRecordedMs);
+        throw (await exitErrorSince(startedMs, control)) ?? cause;
+      });
+      this.#notReady = report.split('\n').filter((line) => line !== '');
     });
-  });
-  await writeKubeconfig(control, options);
-  const boots = await bootTimesOf(nodes);
-  if (workers.length > 0)
-    await progress.phase('nodes ready', async (detail) => {
-      const api = connectNodeWaiter(options);
-      await api.ready(nodes, detail, boots).finally(() => api.close());
-    });
-  // The list dates from the start of the process, so it says nothing about a cluster that was already running.
-  if (notReady.length > 0 && boots.has(control.name)) throw new WorkloadsNotReadyError(notReady);
-  return nodes;
+    await writeKubeconfig(control, this.options);
+  }
+
+  async joinNodes(): Promise<void> {
+    if (this.workers.length === 0) return;
+    const boots = await this.bootTimes();
+    await this.options.progress.phase('nodes ready', (detail) =>
+      waitForClusterNodes(this.options, this.nodes, { detail, boots }),
+    );
+  }
+
+  async waitUntilReady(): Promise<void> {
+    // The list dates from the start of the process, so it says nothing about a cluster that was already running.
+    if (this.#notReady.length > 0 && (await this.bootTimes()).has(this.control.name))
+      throw new WorkloadsNotReadyError(this.#notReady);
+  }
 }
 
 /** Calls the control API with the administrator's credentials from the node. */

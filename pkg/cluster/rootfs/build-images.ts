@@ -28,6 +28,7 @@ export interface ImageBuild {
   readonly progress: Progress;
   /** Downloads trust these CAs in addition to the host's. */
   readonly caFiles?: readonly string[] | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 function inputFingerprint(cache: string, { deployDirectory, bundle }: ImageBuild): string {
@@ -103,6 +104,7 @@ export async function buildImages(build: ImageBuild): Promise<string> {
     return fetching;
   });
   for (const warning of warnings) progress.note(`Warning: ${warning}`);
+  build.signal?.throwIfAborted();
   await progress.phase('images', (detail) =>
     updateImages(path.resolve(cache), build, detail).catch((err: unknown) => explainFullDisk(cache, err)),
   );

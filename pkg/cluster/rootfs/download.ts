@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
 import { open, rename, rm, type FileHandle } from 'node:fs/promises';
 import path from 'node:path';
+import { addAbortSignal } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Backoff, type BackoffOptions } from '../../base/backoff.ts';
 import { errorCode, errorMessage } from '../../base/errors.ts';
@@ -10,6 +11,7 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { DownloadStore } from './download-store.ts';
 import { HttpError, type HttpGet } from './http-get.ts';
 import type { DebianFile } from './package-list.ts';
+import { untilAborted } from '../../base/signals.ts';
 
 export interface RetryPolicy extends BackoffOptions {
   /** The number of consecutive attempts without progress after which a download fails. */
@@ -33,6 +35,7 @@ export interface DownloadOptions {
   readonly retry: RetryPolicy;
   readonly store: DownloadStore;
   readonly onRetry?: (detail: string) => void;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Ten times the size of the largest package. */
@@ -63,10 +66,12 @@ export function downloadError(url: string, cause: unknown): ClusterError {
 }
 
 /** Appends the rest of a URL's content to a file. Returns false when the server does not have it. */
-async function appendRest(url: string, file: FileHandle, { get, retry }: DownloadOptions): Promise<boolean> {
+async function appendRest(url: string, file: FileHandle, { get, retry, signal }: DownloadOptions): Promise<boolean> {
   let { size } = await file.stat();
-  const response = await get(url, { fromByte: size, timeoutMs: retry.timeoutMs });
+  signal?.throwIfAborted();
+  const response = await untilAborted(get(url, { fromByte: size, timeoutMs: retry.timeoutMs }), signal);
   if (response === undefined) return false;
+  if (signal !== undefined) addAbortSignal(signal, response);
   if (response.statusCode === 200 && size > 0) await file.truncate((size = 0));
   for await (const chunk of response as AsyncIterable<Buffer>) {
     size += chunk.length;
@@ -86,7 +91,7 @@ export async function downloadUrl(
   verify: (file: string) => Promise<unknown>,
   options: DownloadOptions,
 ): Promise<boolean> {
-  const [{ retry, onRetry }, partial] = [options, `${target}.new`];
+  const [{ retry, onRetry, signal }, partial] = [options, `${target}.new`];
   const backoff = new Backoff(retry, new SystemRandom());
   await rm(partial, { force: true });
   const file = await open(partial, 'a');
@@ -104,13 +109,14 @@ export async function downloadUrl(
       try {
         return await attempt();
       } catch (cause) {
+        signal?.throwIfAborted();
         const { size } = await file.stat();
         if (size >= furthest + progressBytes) backoff.reset();
         furthest = Math.max(furthest, size);
         if (!isTransient(cause) || backoff.failures + 1 >= retry.attempts) throw downloadError(url, cause);
         onRetry?.(`retrying ${path.basename(target)}: ${errorMessage(cause)}`);
         const requestedMs = cause instanceof HttpError ? Math.min(cause.retryAfterMs, retry.maxMs) : 0;
-        await sleep(Math.max(backoff.nextMs(), requestedMs));
+        await sleep(Math.max(backoff.nextMs(), requestedMs), undefined, { signal });
       }
   } finally {
     await file.close();

@@ -30,7 +30,15 @@ function debianUrl(hostname: string, env: Environment): string {
 /** `caFiles` are trusted in addition to the host's CAs. */
 export function packageSources(
   env: Environment,
-  { deployDirectory, caFiles }: { readonly deployDirectory: string; readonly caFiles?: readonly string[] | undefined },
+  {
+    deployDirectory,
+    caFiles,
+    signal,
+  }: {
+    readonly deployDirectory: string;
+    readonly caFiles?: readonly string[] | undefined;
+    readonly signal?: AbortSignal | undefined;
+  },
 ): PackageSources {
   const base = (name: string, hostname: string): string => (env[name] || debianUrl(hostname, env)).replace(/\/$/, '');
   return {
@@ -39,6 +47,7 @@ export function packageSources(
     keyring: path.join(deployDirectory, 'images/debian-archive-keyring.asc'),
     get: httpClient(env, () => hostCaBundle(env, caFiles)),
     retry: defaultRetryPolicy,
+    signal,
     store: sharedDownloads(env),
   };
 }

@@ -1,18 +1,6 @@
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
-import type { ClusterSpec } from './cluster-spec.ts';
 import { withSource } from './spec-values.ts';
-
-/** The content of a config file. */
-export interface ClusterConfig {
-  readonly name?: string | undefined;
-  readonly spec: ClusterSpec;
-  /** A snapshot to restore. */
-  readonly from?: string | undefined;
-  readonly kubeconfig?: string | undefined;
-  /** One warning for each field that is ignored or behaves differently than the user may expect. */
-  readonly warnings: readonly string[];
-}
 
 /** Typed access to a mapping of a config file. Errors name the field. */
 export class Fields {

@@ -89,13 +89,13 @@ nodes:
 - role: worker
   labels: {tier: web}
   extraPortMappings: [{containerPort: 53, protocol: udp, listenAddress: 0.0.0.0}]
-  extraMounts: [{hostPath: named, containerPath: /data}]
+  extraMounts: [{hostPath: settings, containerPath: /data}]
 - kubeadmConfigPatches:
   - |
     kind: InitConfiguration
     nodeRegistration:
       kubeletExtraArgs: {node-labels: ingress-ready=true}
-  extraMounts: [{hostPath: named, containerPath: /data}]
+  extraMounts: [{hostPath: settings, containerPath: /data}]
   extraPortMappings: [{containerPort: 30080, hostPort: 3000}]
 `);
   expect([name, warnings]).toEqual(['app', []]);

@@ -11,8 +11,8 @@ import type { HostMount } from '../config/cluster-settings.ts';
 import type { ComponentArg, ComponentName, ComponentVolume } from '../config/component-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 import { nodeSpecsOf } from '../contracts/topology.ts';
-import type { ClusterSpec } from './cluster-spec.ts';
-import { Fields, type ClusterConfig } from './config-fields.ts';
+import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
+import { Fields } from './config-fields.ts';
 import { withSource, hostMount, choiceOf, portMapping } from './spec-values.ts';
 
 export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
@@ -245,13 +245,13 @@ function versionOfImages(nodes: readonly KindNode[], result: Translation): Kuber
 
 /** Keeps the settings that a restored cluster can have. A kind file always implies nodes, so it cannot omit them. */
 function besideSnapshot(spec: ClusterSpec, result: Translation): ClusterSpec {
-  const { apiPort, kubernetesVersion, mounts, ports, controlPlanes, workers, ...others } = spec;
+  const { controlPlanes, workers } = spec;
   const hasNodes = controlPlanes !== 1 || workers !== 0;
   if (hasNodes)
     result.warnings.push('the number of nodes is ignored: the snapshot determines it; use --workers to change it');
-  if (Object.values(others).some((value) => value !== undefined))
+  if (settingRows.some(({ name, isSaved }) => isSaved && name !== 'controlPlanes' && spec[name] !== undefined))
     result.warnings.push('networking, labels, feature gates and patches are ignored: the snapshot determines them');
-  return { apiPort, kubernetesVersion, mounts, ports };
+  return specOf(({ name, isSaved }) => (isSaved || name === 'workers' ? undefined : spec[name]));
 }
 
 export function kindConfig(document: JsonValue | undefined, directory: string, hasSnapshot: boolean): ClusterConfig {

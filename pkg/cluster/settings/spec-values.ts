@@ -8,8 +8,6 @@ import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg, type ComponentName } from '../config/component-settings.ts';
 import type { PortMapping } from '../config/port-mappings.ts';
 
-export const defaultRegistryPort = 5001;
-
 /** Runs `parse`, and prefixes its error with the flag or field name. */
 export function withSource<T>(source: string, parse: () => T): T {
   try {

@@ -78,10 +78,10 @@ export async function openCluster(
 }
 
 /**
- * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. Returns
- * false if the cluster was not restored from a snapshot, in which case the nodes get empty disks.
+ * Stops the nodes and restores their initial disks. The cluster keeps running until the disks are extracted. The nodes
+ * of a cluster that was not restored from a snapshot get empty disks.
  */
-export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<boolean> {
+export async function resetDisks(root: string, halt: () => Promise<void>, progress: Progress): Promise<void> {
   const manifest = await openedManifest(root);
   const [nodes, fresh, former] = ['nodes', 'nodes.new', 'nodes.former'].map((name) => path.join(root, name)) as [
     string,
@@ -105,7 +105,6 @@ export async function resetDisks(root: string, halt: () => Promise<void>, progre
   // Each node has thousands of image files, so they are deleted in the background. The next reset removes any
   // leftovers.
   removeInBackground(former);
-  return manifest !== undefined;
 }
 
 async function unpack(file: string, root: string, manifest: ClusterManifest): Promise<void> {

@@ -7,7 +7,6 @@ import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { syncDirectory } from '../../base/files/replace-file.ts';
 import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { quickFlags } from '../config/quick-node.ts';
@@ -62,16 +61,8 @@ export async function copyCluster(
   { root, scripts, layout }: SnapshotPaths,
   nodes: readonly ClusterNode[],
   progress: Progress,
-  versionOf: () => Promise<KubernetesVersion>,
+  kubernetesVersion: KubernetesVersion,
 ): Promise<ClusterCopy> {
-  const off = nodes.filter(({ isUp }) => !isUp).map(({ name }) => name);
-  if (nodes.length === 0 || off.length > 0)
-    throw new ClusterError(
-      'not-up',
-      nodes.length === 0 ? 'no cluster is up' : `not all nodes are running: ${off.join(', ')}`,
-      'run "coxswain start", then save the cluster',
-    );
-  const kubernetesVersion = await versionOf();
   const folder = path.join(root, copyDirectory);
   const disks = path.join(folder, 'nodes');
   await removePath(folder);

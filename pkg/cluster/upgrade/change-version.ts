@@ -15,13 +15,12 @@ import { argsOf, componentNames } from '../config/component-settings.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { bringUpQuick, isQuick, type QuickOptions } from '../quick/quick-cluster.ts';
+import { isQuick, QuickBootstrap, type QuickOptions } from '../quick/quick-cluster.ts';
 import { versionOfQuickFlags, withQuickVersion } from '../config/quick-node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { connectAdmin, createApiPoller, installsPodNetwork, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { connectAdmin, installsPodNetwork, waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 import { apiServerManifest, resumeUpgrade as fix } from './upgrade.ts';
-import { waitForNodes } from '../bootstrap/wait-for-nodes.ts';
 import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 
 export interface VersionChange {
@@ -96,7 +95,7 @@ async function restartQuickNodes(
   await driver.setQuickFlags(withQuickVersion(driver.quick ?? [], to));
   for (const node of isAtLeast(to, from) ? nodes : nodes.toReversed())
     await progress.phase(`${node.name} (${gitVersionOf(to)})`, () => driver.restartQuickProcess(node));
-  await bringUpQuick({ ...options, hasImages: true });
+  await new QuickBootstrap({ ...options, hasImages: true }).run();
 }
 
 async function changeQuickVersion(
@@ -121,24 +120,10 @@ export async function changeVersion(
   change: VersionChange,
   onBegin: () => Promise<void>,
 ): Promise<void> {
-  const { clock, progress } = options;
   const client = connectAdmin(options);
-  try {
-    await checkVersionChange(options, change.to, client);
-    await onBegin();
-    await (isQuick(options)
-      ? changeQuickVersion(options, nodes, change)
-      : changeKubeadmVersion(options, nodes, change));
-    const wait = {
-      poll: createApiPoller(client, clock),
-      clock,
-      boots: new Map(),
-      needsReady: installsPodNetwork(options),
-    };
-    await progress.phase('nodes ready', (detail) =>
-      waitForNodes(nodes, { ...wait, detail, kubeletVersion: gitVersionOf(change.to) }),
-    );
-  } finally {
-    client.close();
-  }
+  await checkVersionChange(options, change.to, client).finally(() => client.close());
+  await onBegin();
+  await (isQuick(options) ? changeQuickVersion(options, nodes, change) : changeKubeadmVersion(options, nodes, change));
+  const wait = { needsReady: installsPodNetwork(options), kubeletVersion: gitVersionOf(change.to) };
+  await options.progress.phase('nodes ready', (detail) => waitForClusterNodes(options, nodes, { ...wait, detail }));
 }

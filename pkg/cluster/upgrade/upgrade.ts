@@ -3,7 +3,8 @@ import { requireFeatures } from '../contracts/driver-features.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
 import { type ClusterNode, type NodeDriver } from '../contracts/node.ts';
 import { isControlPlane } from '../contracts/topology.ts';
-import { bringUp, connectNodeWaiter, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { waitForClusterNodes, type BringUpOptions } from '../bootstrap/bring-up.ts';
+import { KubeadmBootstrap } from '../bootstrap/kubeadm-bootstrap.ts';
 import { mustExec, readFileIfExists } from '../bootstrap/node-commands.ts';
 
 export const apiServerManifest = '/etc/kubernetes/manifests/kube-apiserver.yaml';
@@ -29,18 +30,13 @@ export async function upgradeCluster(options: BringUpOptions): Promise<void> {
   const { driver, progress } = options;
   requireFeatures(driver.name, 'upgrade');
   await requireRunning(driver);
-  const nodes = await bringUp(options);
+  const nodes = await new KubeadmBootstrap(options).run();
   const ordered = [...nodes.filter(isControlPlane), ...nodes.filter((node) => !isControlPlane(node))];
-  const waiter = connectNodeWaiter(options);
-  try {
-    for (const [index, node] of ordered.entries())
-      await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
-        await upgradeNode(node, index === 0, detail);
-        await waiter.ready(nodes, detail);
-      });
-  } finally {
-    waiter.close();
-  }
+  for (const [index, node] of ordered.entries())
+    await progress.phase(`${node.name} (kubeadm upgrade ${index === 0 ? 'apply' : 'node'})`, async (detail) => {
+      await upgradeNode(node, index === 0, detail);
+      await waitForClusterNodes(options, nodes, { detail });
+    });
 }
 
 /** Reports whether the API server's static pod uses the image of another release than the node's kubeadm. */

@@ -12,6 +12,7 @@ import { hostCaBundle } from '../../images/host-cas.ts';
 import { proxyVariables } from '../../images/host-proxy.ts';
 import { followEngine, type EngineProgress } from './engine-progress.ts';
 import { hostName } from './node-container.ts';
+import { untilAborted } from '../../../base/signals.ts';
 
 /** An official image for amd64 and arm64. Nodes run its Node.js. */
 const baseImage = 'node:24-trixie-slim';
@@ -38,6 +39,7 @@ export interface ContainerBuildParts {
   readonly deployDirectory: string;
   readonly bundle: string;
   readonly settings?: ClusterSettings | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** Returns the name of a cache directory's build container and volume. */
@@ -52,15 +54,15 @@ export async function buildInContainer(
   progress: (detail: string) => void,
   use: (archive: Readable) => Promise<void>,
 ): Promise<void> {
-  await pullBase(docker, progress);
-  await buildBuilderImage(docker, parts.deployDirectory, progress);
+  await untilAborted(pullBase(docker, progress), parts.signal);
+  await untilAborted(buildBuilderImage(docker, parts.deployDirectory, progress), parts.signal);
   const container = await createBuilder(docker, parts);
   try {
     progress('copying the sources into a container');
     const cas = await hostCaBundle(process.env, parts.settings?.network.caFiles);
     for (const part of [archiveOf(caFile, Buffer.from(cas)), ...sourcesOf(parts)])
       await container.putArchive(part, { path: home });
-    await runBuild(container, progress);
+    await untilAborted(runBuild(container, progress), parts.signal);
     await use(await streamOnlyFile(await container.getArchive({ path: `${cache}/node.tar` })));
   } finally {
     await container.remove({ force: true });

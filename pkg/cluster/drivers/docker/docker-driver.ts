@@ -157,6 +157,7 @@ export class DockerDriver implements NodeDriver {
     images: string,
     progress: (detail: string) => void,
     shutDown = (): Promise<void> => this.halt(),
+    signal?: AbortSignal,
   ): Promise<readonly ClusterNode[]> {
     const docker = await this.#docker();
     const existing = await this.nodes();
@@ -166,7 +167,7 @@ export class DockerDriver implements NodeDriver {
     await recordEngine(this.#options.stateDirectory, await this.#connect());
     const engine = await engineFacts(docker);
     const parts = { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) };
-    await ensureNodeImage(docker, parts, progress);
+    await ensureNodeImage(docker, { ...parts, signal }, progress);
     const [network] = await docker.listNetworks({ filters: this.#filters });
     const subnet = await (network ? subnetOf(docker, network.Id) : createNetwork(docker, this.#prefix, this.#labels));
     if (existing.length === 0) checkSubnet(subnet, settings, this.#options.podNetworkCidr);

@@ -22,6 +22,7 @@ export interface NodeImageParts {
   readonly layout: () => Promise<string>;
   /** Defaults to the host if it is Debian or Ubuntu and this process is root. */
   readonly buildIn?: BuildPlace | undefined;
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The subset of dockerode that this file uses. The client may come from another version of the library. */

@@ -75,7 +75,12 @@ export class VagrantDriver implements NodeDriver {
     return path.join(this.#options.stateDirectory, sshConfigFile);
   }
 
-  async up(_images: string, progress: (detail: string) => void): Promise<readonly ClusterNode[]> {
+  async up(
+    _images: string,
+    progress: (detail: string) => void,
+    _shutDown?: unknown,
+    signal?: AbortSignal,
+  ): Promise<readonly ClusterNode[]> {
     const { deployDirectory, stateDirectory, bundle, settings } = this.#options;
     if (settings !== undefined) rejectSettings(settings);
     const existing = this.#existing();
@@ -88,7 +93,7 @@ export class VagrantDriver implements NodeDriver {
       existing,
       nodeSpecsOf(1, this.#options.workers).map(({ name }) => name),
     );
-    await this.#vagrant(['up'], progress).finally(() => this.#vms.record(this.#existing()));
+    await this.#vagrant(['up'], progress, signal).finally(() => this.#vms.record(this.#existing()));
     await writeFile(this.#sshConfig, await this.#vagrant(['ssh-config']), { mode: 0o600 });
     return this.nodes();
   }
@@ -135,9 +140,9 @@ export class VagrantDriver implements NodeDriver {
       });
   }
 
-  async #vagrant(args: readonly string[], onLine?: (line: string) => void): Promise<string> {
+  async #vagrant(args: readonly string[], onLine?: (line: string) => void, interrupt?: AbortSignal): Promise<string> {
     const options = { env: this.#env, ...(onLine && { onLine: (line: string) => onLine(line.trim()) }) };
-    const result = await runCommand('vagrant', args, options).catch((err: unknown) => {
+    const result = await runCommand('vagrant', args, { ...options, interrupt }).catch((err: unknown) => {
       throw missing(err);
     });
     if (result.code !== 0) throw vagrantFailure(args, result.stdout, result.stderr);

@@ -1,0 +1,136 @@
+import { must } from '../../base/assert.ts';
+import { sleep } from '../../base/clock.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import { hasCode } from '../../client/client-error.ts';
+import { ClusterError } from '../contracts/cluster-error.ts';
+import type { ClusterNode } from '../contracts/node.ts';
+import { apiPort, balancerPool, isControlPlane } from '../contracts/topology.ts';
+import type { BootTimes } from './boot-times.ts';
+import { Bootstrap, createApiPoller, installsPodNetwork, writeKubeconfig } from './bring-up.ts';
+import { joinControlPlanes, untaintControlPlanes } from './control-planes.ts';
+import { JoinToken, removeFixedTokenFromConfig } from './join-token.ts';
+import { WorkerJoiner } from './join-workers.ts';
+import { hasFile } from './node-commands.ts';
+import { releaseLeases } from './release-leases.ts';
+import { renewControlPlanes, renewKubelets } from './renew-certificates.ts';
+import { initControlPlane, join, resumeHint } from './run-kubeadm.ts';
+import { waitForNodes } from './wait-for-nodes.ts';
+import { waitForPods, type PodRow } from './wait-for-pods.ts';
+
+/** Marks one-time setup as done. It stays on the first control-plane node until `kubeadm reset`. */
+const setupMarker = '/var/lib/kubelet/load-balancer-addresses';
+
+/** Runs `kubeadm init` on the first control-plane node, and `kubeadm join` on the others. */
+export class KubeadmBootstrap extends Bootstrap {
+  #connected: Pick<ApiClient, 'raw' | 'close'> | undefined;
+  #joins: { readonly token: JoinToken; readonly workers: WorkerJoiner } | undefined;
+  #isExisting = false;
+  #initialPods: readonly PodRow[] | undefined;
+  #releasing: Promise<void> | undefined;
+
+  get #client(): Pick<ApiClient, 'raw'> {
+    return must(this.#connected, 'the control plane starts first');
+  }
+
+  get #endpoint(): string {
+    return `${this.options.driver.sharedAddress ?? this.control.ip}:${apiPort}`;
+  }
+
+  get #otherControlPlanes(): readonly ClusterNode[] {
+    return this.nodes.filter(isControlPlane).slice(1);
+  }
+
+  async startControlPlane(): Promise<void> {
+    const { options, nodes, control } = this;
+    const token = new JoinToken(control);
+    const workers = new WorkerJoiner(this.workers, (worker) => join(worker, this.#endpoint, token, options));
+    this.#joins = { token, workers };
+    await options.progress.phase('control plane (kubeadm init)', async (detail) => {
+      const onInitLine = (line: string): void => {
+        detail(line);
+        // Additional control-plane nodes must join before the workers.
+        if (line.startsWith('[wait-control-plane]') && this.#otherControlPlanes.length === 0) workers.start();
+      };
+      this.#isExisting = await initControlPlane(control, options, token, onInitLine).catch(async (err: unknown) => {
+        await workers.cancel();
+        throw err;
+      });
+      if (this.#isExisting)
+        await Promise.all([
+          renewControlPlanes(this.#otherControlPlanes),
+          renewKubelets(nodes, control, options.clock.nowMs()),
+        ]);
+      this.#connected = this.dependencies.api(await writeKubeconfig(control, options), options.clock);
+      await this.#waitForApi();
+    });
+    await token.revokeEarlier(this.#client, options.clock);
+    if (!this.#isExisting) return;
+    await Promise.all(nodes.map(removeFixedTokenFromConfig));
+    this.#initialPods = await this.#podLister()();
+    if (this.haltedMs !== undefined)
+      this.#releasing = releaseLeases(this.#client, this.haltedMs).catch(() => undefined);
+  }
+
+  async joinNodes(): Promise<void> {
+    const { options, control } = this;
+    const { token, workers } = must(this.#joins, 'the control plane starts first');
+    if (this.#otherControlPlanes.length > 0)
+      await options.progress.phase('control planes (kubeadm join --control-plane)', (detail) =>
+        joinControlPlanes(this.#otherControlPlanes, control, { endpoint: this.#endpoint, token }, options, detail),
+      );
+    if (this.workers.length > 0) await options.progress.phase('workers (kubeadm join)', () => workers.finish());
+    // Only once, because the user may have restored the taint or deleted the address pool.
+    if (await hasFile(control, setupMarker)) return;
+    if (this.workers.length === 0) await untaintControlPlanes(control);
+    await this.#createAddressPool();
+  }
+
+  async waitUntilReady(): Promise<void> {
+    const { progress, clock } = this.options;
+    const boots: BootTimes = this.#isExisting ? await this.bootTimes() : new Map();
+    const [poll, needsReady] = [createApiPoller(this.#client, this.options), installsPodNetwork(this.options)];
+    await progress.phase(needsReady ? 'nodes ready' : 'nodes registered', (detail) =>
+      waitForNodes(this.nodes, { poll, clock, detail, boots, needsReady }),
+    );
+    if (boots.size > 0)
+      await progress.phase('pods ready', (detail) =>
+        waitForPods({ listPods: this.#podLister(), clock, detail, boots, initialPods: this.#initialPods }),
+      );
+    await this.#releasing;
+  }
+
+  override close(): void {
+    this.#connected?.close();
+  }
+
+  #podLister(): () => Promise<readonly PodRow[] | undefined> {
+    const poll = createApiPoller(this.#client, this.options);
+    return async () => (await poll<{ readonly items: readonly PodRow[] }>('/api/v1/pods'))?.items;
+  }
+
+  async #waitForApi(): Promise<void> {
+    const { name, kubeletLog, readyTimeoutMs } = this.control;
+    const { clock } = this.options;
+    const [poll, deadline] = [createApiPoller(this.#client, this.options), clock.monotonicMs() + readyTimeoutMs];
+    while ((await poll('/readyz')) === undefined) {
+      if (clock.monotonicMs() > deadline)
+        throw new ClusterError(
+          'timeout',
+          `timed out waiting for the API server on ${name}`,
+          `${kubeletLog}; ${resumeHint}`,
+        );
+      await sleep(clock, 200);
+    }
+  }
+
+  /** Creates the address pool for Services of type LoadBalancer. An existing pool is kept. */
+  async #createAddressPool(): Promise<void> {
+    const addresses = balancerPool(this.control.ip);
+    const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
+    const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
+    await this.#client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
+      if (!hasCode(err, 'alreadyExists')) throw err;
+    });
+    await this.control.writeFile(setupMarker, `${addresses}\n`);
+  }
+}

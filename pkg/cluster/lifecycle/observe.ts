@@ -1,0 +1,37 @@
+import { existsSync } from 'node:fs';
+import path from 'node:path';
+import type { BringUpOptions } from '../bootstrap/bring-up.ts';
+import { defaultSettings } from '../config/cluster-settings.ts';
+import { driverTraits } from '../contracts/driver-features.ts';
+import { freePort, isFreePort } from '../host/free-port.ts';
+import type { Environment } from '../host/host-user.ts';
+import { isHalfStopped } from '../shutdown/shut-down.ts';
+import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
+import { hasRecord, type ClusterRecord } from './cluster-record.ts';
+import type { ClusterRequest, ObservedState } from './plan.ts';
+
+/** Collects what `planCluster` needs to know about the host. It changes nothing. */
+export async function observeCluster(
+  { driver, stateDirectory }: BringUpOptions,
+  record: ClusterRecord | undefined,
+  { action, from }: ClusterRequest,
+  env: Environment,
+  source?: BringUpOptions,
+): Promise<ObservedState> {
+  const [nodes, root] = [await driver.nodes(), path.join(stateDirectory, 'lab')];
+  const isStopped = nodes.length > 0 || driver.isHalted === true;
+  const manifest = action === 'reset' ? openedManifest(root) : from === undefined ? undefined : readManifest(from);
+  const saved = source === undefined ? await manifest : { machines: await source.driver.nodes() };
+  const canMove = record?.hasAnyPort === true && driverTraits[driver.name].isSelfContained && driver.isHalted === true;
+  const port = canMove ? record.spec.apiPort : undefined;
+  const hasOrigin = hasRecord(stateDirectory) || existsSync(path.join(root, 'begun.json')) || saved !== undefined;
+  return {
+    driver: driver.name,
+    nodes: nodes.some(({ isUp }) => isUp) ? 'running' : isStopped ? 'stopped' : 'none',
+    isHalfStopped: isHalfStopped(stateDirectory),
+    isOffline: defaultSettings(env).network.offline,
+    freePort: port === undefined || (await isFreePort(port)) ? undefined : await freePort(),
+    saved,
+    isUnrecorded: record !== undefined && !hasOrigin,
+  };
+}

@@ -1,0 +1,93 @@
+import { settingRows, type ClusterSpec } from '../settings/cluster-spec.ts';
+import type { ClusterRecord } from './cluster-record.ts';
+import { planCluster, type ClusterRequest, type ObservedState } from './plan.ts';
+
+const stored: ClusterRecord = {
+  version: 1,
+  isComplete: true,
+  hasAnyPort: true,
+  spec: { driver: 'namespaces', kubernetesVersion: '1.36', workers: 1, apiPort: 7000, podNetworkCidr: '10.244.0.0/16' },
+};
+const incomplete = { ...stored, isComplete: false };
+const ofDocker: ClusterRecord = { ...stored, spec: { ...stored.spec, driver: 'docker' } };
+const machines = [{ name: 'm-k8s' }, { name: 'm2-k8s' }, { name: 'm3-k8s' }];
+
+function plan(record: ClusterRecord | undefined, request: Partial<ClusterRequest>, observed: Partial<ObservedState>) {
+  const nodes = record === undefined ? 'none' : 'stopped';
+  const driver = record?.spec.driver ?? 'namespaces';
+  return planCluster(
+    record,
+    { action: 'start', changes: {}, ...request },
+    { driver, nodes, isHalfStopped: false, isOffline: false, ...observed },
+  );
+}
+
+test.each([
+  ['create', undefined, {}, {}, 'check settings, write record'],
+  ['create', incomplete, {}, {}, 'check settings, write record'],
+  ['create', stored, {}, { nodes: 'none' }, 'check settings, write record'],
+  ['start', stored, {}, {}, 'check settings'],
+  ['start', ofDocker, {}, { nodes: 'none' }, 'check settings'],
+  ['start', stored, {}, { nodes: 'running', isHalfStopped: true }, 'finish shutdown, check settings'],
+  ['restore', undefined, { from: 'a.tar' }, { saved: { machines } }, 'check settings, write record, restore snapshot'],
+  ['fork', undefined, { action: 'fork' }, {}, 'check settings, copy source, write record, restore snapshot'],
+  ['reset', stored, { action: 'reset' }, {}, 'check settings, reset disks'],
+] as const)('%s is planned for case %#', (name, record, request, observed, first) => {
+  const { steps, ...rest } = plan(record, request, observed);
+  expect([rest.name, steps.slice(0, steps.indexOf('write setting files')).join(', ')]).toEqual([name, first]);
+});
+
+test.each([
+  ['a new cluster', undefined, true, 'delete'],
+  ['an incomplete cluster', incomplete, true, 'delete'],
+  ['a new cluster that is retained', undefined, false, 'keep'],
+  ['an existing cluster', stored, true, 'keep'],
+] as const)('the cleanup rule for %s', (_, record, cleansUp, onFailure) => {
+  expect(plan(record, { cleansUp }, {}).onFailure).toBe(onFailure);
+});
+
+test.each([
+  ['start', undefined, undefined, undefined],
+  ['start', '1.37', undefined, '1.37'],
+  ['reset', undefined, undefined, '1.36'],
+  ['reset', undefined, '1.37', '1.37'],
+  ['reset', '1.36', '1.37', '1.36'],
+] as const)('%s with the version %s and a snapshot of %s changes to %s', (action, wanted, saved, version) => {
+  const observed = { saved: saved && { machines, kubernetesVersion: saved } };
+  const planned = plan(stored, { action, changes: { kubernetesVersion: wanted } }, observed);
+  expect([planned.version, planned.steps.at(-1)]).toEqual([version, version ? 'change version' : 'complete record']);
+  expect(planned.record.spec.kubernetesVersion).toBe('1.36');
+});
+
+test.each([
+  ['the environment', undefined, {}, { isOffline: true }, { spec: { offline: true } }],
+  ['--offline=false', undefined, { offline: false }, { isOffline: true }, { spec: { offline: false } }],
+  ['the snapshot', undefined, {}, { saved: { machines } }, { spec: { controlPlanes: 3 } }],
+  ['a taken port', stored, {}, { freePort: 7001 }, { spec: { apiPort: 7001 }, hasAnyPort: true }],
+  ['--api-port', stored, { apiPort: 8000 }, { freePort: 7001 }, { spec: { apiPort: 8000 }, hasAnyPort: false }],
+  ['an unfinished creation', incomplete, { workers: 3 }, {}, { spec: { workers: 3, apiPort: 7000 } }],
+] as const)('the record reflects %s', (_, record, changes, observed, expected) => {
+  expect(plan(record, { changes }, observed).record).toMatchObject(expected);
+});
+
+test('a start changes exactly the settings that the table marks as changeable', () => {
+  const changes: ClusterSpec = { workers: 3, offline: true, podNetworkCidr: '10.1.0.0/16', disable: ['ingress'] };
+  const { record, spec } = plan(stored, { changes }, {});
+  for (const { name, isChangeable } of settingRows.filter((row) => row.name in changes))
+    for (const result of [record.spec, spec])
+      expect(result[name]).toEqual((isChangeable ? changes : stored.spec)[name]);
+});
+
+test('without a request for nodes, only the namespaces driver decides which ones exist', () => {
+  expect([plan(stored, {}, {}).spec.workers, plan(ofDocker, {}, {}).spec.workers]).toEqual([undefined, 1]);
+});
+
+test.each([
+  [undefined, { action: 'reset' }, {}, 'there is no cluster to reset'],
+  [stored, { action: 'reset' }, { isUnrecorded: true }, 'an earlier release created this cluster'],
+  [ofDocker, { action: 'reset' }, {}, 'reset: not supported by the docker driver'],
+  [ofDocker, { changes: { quick: true } }, {}, '--quick: not supported by the docker driver'],
+  [stored, { changes: { workers: 21 } }, {}, '--workers: must be 0 to 20'],
+] as const)('case %# has no plan', (record, request, observed, message) => {
+  expect(() => plan(record, request, observed)).toThrow(message);
+});
