@@ -16,7 +16,7 @@ import { checkKubeconfigFile, writeKubeconfig } from '../../pkg/embedded/server/
 import { checkSaveFile, writeSaveFile } from '../../pkg/embedded/server/save-file.ts';
 import { controlPlaneOptions } from './options.ts';
 import { ControlPlaneServer } from '../../pkg/embedded/server/control-plane-server.ts';
-import { openState } from '../../pkg/embedded/state/read-state.ts';
+import { openState } from '../../pkg/snapshot/state/read-state.ts';
 
 const outputs = ['text', 'json'];
 

@@ -9,7 +9,7 @@ import { parseOptions, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion } from '../../pkg/base/parse-kubernetes-version.ts';
 import { runWorker } from '../../pkg/cluster/quick/node/node-components.ts';
 import { runFirstNode } from '../../pkg/cluster/quick/node/run-node.ts';
-import { openNodeFile } from '../../pkg/cluster/snapshot/node/open-node.ts';
+import { openNodeFile } from '../../pkg/snapshot/node/open-node.ts';
 import { main as cloud } from '../cloud-controller-manager/main.ts';
 import { main as dns } from '../cluster-dns/main.ts';
 import { main as proxy } from '../kube-proxy/main.ts';

@@ -12,8 +12,8 @@ import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { nodes } from '../client/resources.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions, type Snapshot } from './control-plane.ts';
 import { fakeNode } from './fake-nodes/fake-node.ts';
-import { readEtcdState, writeEtcdState } from './state/etcd-state.ts';
-import { packObjects, unpackObjects } from './state/packed-objects.ts';
+import { readEtcdState, writeEtcdState } from '../snapshot/state/etcd-state.ts';
+import { packObjects, unpackObjects } from '../snapshot/state/packed-objects.ts';
 
 const started: ControlPlane[] = [];
 afterAll(() => Promise.all(started.map((controlPlane) => controlPlane.stop())));

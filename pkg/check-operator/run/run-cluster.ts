@@ -2,7 +2,7 @@ import { randomInt } from 'node:crypto';
 import type { Outgoing, OutgoingRequest, Sender } from '../../apiserver/contracts/outgoing.ts';
 import { nodeOutgoing } from '../../apiserver/outgoing/node-outgoing.ts';
 import { type ControlPlane, type Snapshot, startControlPlane } from '../../embedded/control-plane.ts';
-import { loopbackOutgoing } from '../../embedded/state/loopback-outgoing.ts';
+import { loopbackOutgoing } from '../../embedded/server/loopback-outgoing.ts';
 
 /** Starts the control plane of one run. It calls only loopback addresses, and sends webhook calls to this run's port. */
 export function startRunCluster(

@@ -2,7 +2,7 @@ import { readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { featuresOfVersion } from '../../api/features/features-of-version.ts';
 import { newestKubernetesVersion } from '../../base/kubernetes-version.ts';
-import { builtInResources } from '../../embedded/state/saved-state.ts';
+import { builtInResources } from '../../snapshot/state/saved-state.ts';
 import { CheckError } from '../check-options.ts';
 import { type Manifest, manifestExtension, readManifests } from './manifests.ts';
 

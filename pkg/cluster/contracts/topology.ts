@@ -52,7 +52,6 @@ export const podNetworkCidr = '172.16.0.0/16';
 /** Returns a range of unused addresses on the node network, for load balancers. */
 export const balancerPool = (nodeIp: string): string =>
   `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
-export const dnsServiceName = 'kube-dns';
 export const apiPort = 6443;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 /** The Docker image of a node. It is built locally. */

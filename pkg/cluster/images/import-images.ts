@@ -8,12 +8,7 @@ import { layoutImages } from './layout-index.ts';
 import { OciLayout } from './oci-layout.ts';
 import { withTemporaryDaemon } from './temporary-daemon.ts';
 import { toolboxFor } from '../host/toolbox.ts';
-
-/** An additional name for an image. */
-export interface Alias {
-  readonly from: string;
-  readonly to: string;
-}
+import type { Alias } from '../../snapshot/image-aliases.ts';
 
 export interface ImportOptions {
   /** An OCI layout. Absent when there are only aliases. */

@@ -1,30 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { importImages, type Alias } from './import-images.ts';
+import { importImages } from './import-images.ts';
 import { imageName, layoutImages } from './layout-index.ts';
 import { seedImages } from './seed-images.ts';
-import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { removePath } from '../host/removal.ts';
-
-/**
- * Maps the image names in a snapshot to the images that this release builds. The tags of the cluster's own components
- * end with the release, as in 1.36.0-7b74a416f0.
- */
-export function imageAliases(wanted: readonly string[], present: readonly string[]): readonly Alias[] {
-  const parts = (name: string): readonly [repository: string, version: string] => {
-    const colon = name.lastIndexOf(':');
-    return [name.slice(0, colon), name.slice(colon + 1).replace(/-[0-9a-f]{10}$/, '')];
-  };
-  return wanted.flatMap((name) => {
-    if (present.includes(name)) return [];
-    const [repository, version] = parts(name);
-    const alike = present.filter((other) => parts(other)[0] === repository);
-    const from = alike.find((other) => parts(other)[1] === version) ?? alike.at(-1);
-    return from === undefined ? [] : [{ from, to: name }];
-  });
-}
+import { imageAliases, type Alias } from '../../snapshot/image-aliases.ts';
 
 /**
  * The images of a restored cluster: those that this installation builds, and those in the snapshot. They are unpacked

@@ -11,11 +11,11 @@ import type { ClusterNode } from '../contracts/node.ts';
 import { flushState, isQuick } from '../quick/quick-cluster.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { openCluster, resetDisks } from '../snapshot/open-cluster.ts';
+import { partialName } from '../../snapshot/cluster-directory.ts';
 import {
   copyCluster,
   copyDirectory,
   packCopy,
-  partialName,
   type ClusterCopy,
   type SnapshotPaths,
 } from '../snapshot/save-cluster.ts';

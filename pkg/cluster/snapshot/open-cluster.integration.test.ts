@@ -9,7 +9,7 @@ import { copyDirectory } from '../../kubelet/volumes/copy-directory.ts';
 import { Progress } from '../contracts/progress.ts';
 import { reportFullDisk } from './disk-full.ts';
 import { rejectHostLinks } from '../drivers/namespaces/disk-paths.ts';
-import type { ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import type { ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { openCluster, readManifest } from './open-cluster.ts';
 import { packCopy } from './save-cluster.ts';
 

@@ -11,16 +11,16 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { saveQuickFlags } from '../config/quick-node.ts';
-import { listArchive, memberStream } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk, requireSpace } from './disk-full.ts';
 import { isUsedByHost } from '../drivers/namespaces/disk-paths.ts';
-import { clusterSchema, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
-import { parseManifest, requireArchitecture } from '../../embedded/saved-file/manifest.ts';
-import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
-import { damaged, SavedFileError } from '../../embedded/saved-file/saved-file-error.ts';
+import { clusterSchema, type ClusterManifest } from '../../snapshot/cluster-file.ts';
+import { parseManifest, requireArchitecture } from '../../snapshot/manifest.ts';
+import { openSavedFile } from '../../snapshot/open-saved-file.ts';
+import { damaged, SavedFileError } from '../../snapshot/saved-file-error.ts';
 import { pathExists } from '../host/path-exists.ts';
 import { removeInBackground, removePath, requireUnmounted } from '../host/removal.ts';
 import { savedDirectory } from '../host/owned-files.ts';
+import { extractClusterFile } from '../../snapshot/cluster-directory.ts';
 
 /** Reports the SavedFileError of `work` as a ClusterError, which is what the CLI and the library's callers handle. */
 async function withClusterErrors<T>(work: () => Promise<T>): Promise<T> {
@@ -113,7 +113,7 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
   await requireSpace(root, (await stat(file)).size + manifest.diskBytes);
   try {
     await mkdir(saved, { mode: 0o700 });
-    await copyMembers(file, saved);
+    await extractClusterFile(file, saved);
     await unpackDisks(root, manifest, file);
     await rename(`${nodes}.new`, nodes);
   } catch (err) {
@@ -125,22 +125,6 @@ async function unpack(file: string, root: string, manifest: ClusterManifest): Pr
   if (manifest.quick !== undefined) await saveQuickFlags(root, manifest.quick);
   // Written last, because it marks the cluster as existing.
   await replaceFile(path.join(root, 'machines.json'), JSON.stringify(manifest.machines));
-}
-
-/** The manifest comes last, because it marks the directory as complete. */
-async function copyMembers(file: string, folder: string): Promise<void> {
-  for (const member of (await listArchive(file)).toReversed()) {
-    const { name } = member;
-    if (name.startsWith('/') || name.split('/').includes('..'))
-      throw damaged(file, `its path ${JSON.stringify(name)} leaves the target directory`);
-    if (!['manifest.json', 'disks'].includes(name) && !name.startsWith('images/')) continue;
-    const target = path.join(folder, name);
-    await mkdir(name.endsWith('/') ? target : path.dirname(target), { recursive: true });
-    if (!name.endsWith('/'))
-      await replaceFile(target, async (handle) => {
-        for await (const chunk of memberStream(file, member)) await handle.writeFile(chunk as Buffer);
-      });
-  }
 }
 
 /**

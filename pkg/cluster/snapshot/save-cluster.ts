@@ -1,10 +1,9 @@
 import { randomUUID } from 'node:crypto';
-import { createReadStream, existsSync } from 'node:fs';
-import { mkdir, open, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { syncDirectory } from '../../base/files/replace-file.ts';
 import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
 import { toolboxFor } from '../host/toolbox.ts';
 import type { ClusterNode } from '../contracts/node.ts';
@@ -12,13 +11,13 @@ import type { Progress } from '../contracts/progress.ts';
 import { quickFlags } from '../config/quick-node.ts';
 import { currentRootfs } from '../host/rootfs.ts';
 import { isControlPlane, type NodeSpec } from '../contracts/topology.ts';
-import { type NewMember, writeArchive } from '../../embedded/saved-file/archive.ts';
 import { reportFullDisk } from './disk-full.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
 import { savedDirectory } from '../host/owned-files.ts';
-import { formatVersionFor, type Compression, type ClusterManifest } from '../../embedded/saved-file/cluster-file.ts';
+import { formatVersionFor, type Compression, type ClusterManifest } from '../../snapshot/cluster-file.ts';
 import { removePath } from '../host/removal.ts';
+import { partialName, writeClusterFile } from '../../snapshot/cluster-directory.ts';
 
 export interface SnapshotPaths {
   /** The driver's directory, such as .coxswain/lab. */
@@ -136,43 +135,11 @@ export async function packCopy({ folder, manifest }: ClusterCopy, file: string, 
     withSizeProgress(path.join(folder, 'disks'), detail, () => reportFullDisk(folder, toolboxFor(folder).mustRun(tar))),
   );
   await progress.phase('file written', (detail) =>
-    withSizeProgress(partialName(file), detail, () => reportFullDisk(path.dirname(file), writeSavedFile(folder, file))),
+    withSizeProgress(partialName(file), detail, () =>
+      reportFullDisk(path.dirname(file), writeClusterFile(folder, file)),
+    ),
   );
   return (await stat(file)).size;
-}
-
-/** Like `replaceFile`, but with a fixed temporary name that a signal handler can remove. */
-async function writeSavedFile(folder: string, file: string): Promise<void> {
-  const images = (await readdir(path.join(folder, 'images'), { recursive: true })).sort();
-  const members: NewMember[] = [];
-  for (const name of ['manifest.json', 'images', ...images.map((each) => `images/${each}`), 'disks']) {
-    const source = path.join(folder, name);
-    const stats = await stat(source);
-    members.push(
-      stats.isDirectory()
-        ? { name: `${name}/`, bytes: 0, content: () => [] }
-        : { name, bytes: stats.size, content: () => createReadStream(source, { highWaterMark: 2 ** 20 }) },
-    );
-  }
-  const partial = partialName(file);
-  await rm(partial, { force: true });
-  try {
-    // It holds the cluster's keys.
-    const handle = await open(partial, 'wx', 0o600);
-    await writeArchive(handle, members)
-      .then(() => handle.sync())
-      .finally(() => handle.close());
-    await rename(partial, file);
-  } catch (err) {
-    await rm(partial, { force: true });
-    throw err;
-  }
-  await syncDirectory(path.dirname(file));
-}
-
-/** Returns the temporary name of a file that is being saved. */
-export function partialName(file: string): string {
-  return path.join(path.dirname(file), `.${path.basename(file)}.partial`);
 }
 
 /** Reports the size of a file while `work` writes it. */

@@ -21,8 +21,8 @@ import { noteCluster, recordCluster, type RecordOptions } from '../../recording/
 import { withServer } from '../host/admin-kubeconfig.ts';
 import { ControlClient } from '../quick/control-client.ts';
 import { fileOfArchive, startFailure } from './container-output.ts';
-import { openSavedFile } from '../../embedded/saved-file/open-saved-file.ts';
-import { describeFailure } from '../../embedded/saved-file/saved-file-error.ts';
+import { openSavedFile } from '../../snapshot/open-saved-file.ts';
+import { describeFailure } from '../../snapshot/saved-file-error.ts';
 
 const apiPort = 6443;
 const controlPort = 6444;

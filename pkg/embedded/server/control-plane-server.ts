@@ -17,10 +17,10 @@ import { ActiveFaults } from './active-faults.ts';
 import { RequestLog } from './request-log.ts';
 import { controlHandler } from './control-handler.ts';
 import type { ControlActions } from './control-actions.ts';
-import { writeEtcdState } from '../state/etcd-state.ts';
-import { loopbackOutgoing } from '../state/loopback-outgoing.ts';
-import { readStateBytes } from '../state/read-state.ts';
-import type { SavedState } from '../state/saved-state.ts';
+import { writeEtcdState } from '../../snapshot/state/etcd-state.ts';
+import { loopbackOutgoing } from './loopback-outgoing.ts';
+import { readStateBytes } from '../../snapshot/state/read-state.ts';
+import type { SavedState } from '../../snapshot/state/saved-state.ts';
 
 const accountMs = 5_000;
 

@@ -1,6 +1,6 @@
 import type { JsonObject } from '../../base/json.ts';
 import type { Snapshot } from '../../embedded/core-types.ts';
-import { stateOfObjects } from '../../embedded/state/state-of-objects.ts';
+import { stateOfObjects } from '../../snapshot/state/state-of-objects.ts';
 import { ClusterView } from '../outcome/cluster-view.ts';
 import { idleControllers } from './idle-controllers.ts';
 

@@ -1,6 +1,5 @@
 import type { JsonObject } from '../../../base/json.ts';
 import { corefile } from '../../../kubeadm/cluster/dns-addon.ts';
-import { dnsServiceName } from '../../contracts/topology.ts';
 
 export const dnsReadyUrl = 'http://127.0.0.1:8181/ready';
 
@@ -22,6 +21,8 @@ export function dnsCorefile(domain: string, kubeconfig: string, address: string)
     .replace(/ *lameduck .*\n/, '')
     .replace('pods insecure', `kubeconfig ${kubeconfig}\n       pods insecure`);
 }
+
+const dnsServiceName = 'kube-dns';
 
 /** Returns the kube-dns Service and an EndpointSlice that points to the node's address. */
 export function dnsObjects(address: string): readonly (readonly [path: string, object: JsonObject])[] {

@@ -27,14 +27,15 @@ import { ImageIndex } from '../../images/image-index.ts';
 import { grantNodeNetwork, nodeKubeconfig, splitKubeconfig } from './node-credentials.ts';
 import { systemPodProcesses } from './pod-processes.ts';
 import { waitUntilUsable } from './readiness.ts';
-import { waitForExpected } from '../../snapshot/node/expected-workloads.ts';
-import { StateWriter, reserveRevisions } from '../../snapshot/node/state-writer.ts';
-import { restoreVolumesAndImages, openNode } from '../../snapshot/node/open-node.ts';
-import { saveNode } from '../../snapshot/node/save-node.ts';
+import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
+import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
+import { restoreVolumesAndImages, openNode } from '../../../snapshot/node/open-node.ts';
+import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings } from '../../../embedded/core.ts';
 import { pathExists } from '../../host/path-exists.ts';
 import { configureNode, nodeAddress, startNode, type ComponentMains, type NodeSettings } from './node-components.ts';
+import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
 
 export interface FirstNodeOptions extends NodeSettings {
   readonly apiPort: number;
@@ -161,7 +162,12 @@ export async function runFirstNode(
       states,
       images,
       notReady,
-      save: () => saveNode({ ...parts, bootMs }),
+      save: () =>
+        saveNode({
+          ...parts,
+          bootMs,
+          pods: { freeze: () => freezeCgroup('kubepods'), thaw: () => thawCgroup('kubepods') },
+        }),
     });
     // testcontainers waits for this line.
     logger.info({ node: nodeName, address }, 'the cluster is ready');

@@ -4,7 +4,7 @@ import { listedImages } from '../../images/served-images.ts';
 import { partialImages } from '../../images/image-index.ts';
 import { podGroups } from './pod-processes.ts';
 import { SnapshotStore } from './snapshot-store.ts';
-import { snapshotOf } from '../../testing/snapshot-of.ts';
+import { snapshotOf } from '../../../snapshot/testing/snapshot-of.ts';
 
 const state = (...uids: readonly string[]): Snapshot =>
   snapshotOf('pods', ...uids.map((uid) => ({ metadata: { name: uid, uid }, spec: { containers: [{ name: 'c' }] } })));

@@ -2,21 +2,15 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { promisify } from 'node:util';
-import { tarCreateFlags, tarEnvironment } from '../../../base/archive/extract-tar.ts';
-import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { exists } from '../../../kubelet/contracts/directory-entries.ts';
-import type { KeyPair } from '../../../pki/certificates.ts';
-import { bufferMember, type NewMember } from '../../../embedded/saved-file/archive.ts';
-import {
-  savedFormat,
-  savedVersionFor,
-  type SavedManifest,
-  type SavedPart,
-} from '../../../embedded/saved-file/node-file.ts';
-import { freezeCgroup, thawCgroup } from '../../host/cgroups.ts';
-import type { ImageIndex } from '../../images/image-index.ts';
-import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
+import { tarCreateFlags, tarEnvironment } from '../../base/archive/extract-tar.ts';
+import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
+import { exists } from '../../kubelet/contracts/directory-entries.ts';
+import type { KeyPair } from '../../pki/certificates.ts';
+import { bufferMember, type NewMember } from '../archive.ts';
+import { savedFormat, savedVersionFor, type SavedManifest, type SavedPart } from '../node-file.ts';
+import type { SavedNodeImages } from './node-images.ts';
+import { ObjectPacker } from '../state/packed-objects.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
 
 /** The keys that clients trust. Restoring them keeps existing certificates and tokens valid. */
@@ -29,9 +23,11 @@ export interface SavedParts {
   readonly node: string;
   readonly kubernetesVersion: KubernetesVersion;
   readonly keys: SavedKeys;
-  readonly snapshot: () => Snapshot;
+  readonly snapshot: () => MemorySnapshot;
   readonly currentRevision: () => Promise<number>;
-  readonly images: Pick<ImageIndex, 'own' | 'builtIn' | 'export'>;
+  readonly images: Pick<SavedNodeImages, 'own' | 'builtIn' | 'export'>;
+  /** Pauses and resumes all pods of the node. */
+  readonly pods: { freeze(): Promise<void>; thaw(): void };
   /** When this container started. */
   readonly bootMs: number;
 }
@@ -52,10 +48,10 @@ const listed = (paths: readonly (string | Buffer)[]): Buffer =>
 /** Archives the volumes while the pods are frozen, and returns the objects of the same moment. */
 async function copyVolumes(
   folder: string,
-  { snapshot, bootMs }: SavedParts,
-): Promise<{ readonly objects: Snapshot; readonly leftOut: readonly string[] }> {
+  { snapshot, bootMs, pods }: SavedParts,
+): Promise<{ readonly objects: MemorySnapshot; readonly leftOut: readonly string[] }> {
   try {
-    await freezeCgroup('kubepods');
+    await pods.freeze();
     const objects = snapshot();
     const { whole, ofNode, leftOut } = volumePaths(objects);
     const written = (await Promise.all(ofNode.map((place) => writtenSince(place, bootMs)))).flat();
@@ -77,7 +73,7 @@ async function copyVolumes(
     });
     return { objects, leftOut };
   } finally {
-    thawCgroup('kubepods');
+    pods.thaw();
   }
 }
 
@@ -113,7 +109,7 @@ async function writeParts(folder: string, parts: SavedParts): Promise<readonly s
 }
 
 export type StateParts = Pick<SavedParts, 'node' | 'kubernetesVersion' | 'keys' | 'snapshot' | 'currentRevision'> & {
-  readonly images: Pick<ImageIndex, 'builtIn'>;
+  readonly images: Pick<SavedNodeImages, 'builtIn'>;
 };
 
 /** Returns the members of an archive with a cluster's keys and packed objects, without its volumes and images. */

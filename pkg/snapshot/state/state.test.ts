@@ -6,8 +6,8 @@ import { AppsV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { stringify } from 'yaml';
 import { databaseStatus } from '../../etcd/snapshot/database-status.ts';
 import { openDatabase } from '../../etcd/snapshot/database-format.ts';
-import { ControlPlaneServer } from '../server/control-plane-server.ts';
-import { apiOf } from '../server/test-api.ts';
+import { ControlPlaneServer } from '../../embedded/server/control-plane-server.ts';
+import { apiOf } from '../../embedded/server/test-api.ts';
 import { readStateBytes, readSavedState } from './read-state.ts';
 import type { SavedState } from './saved-state.ts';
 

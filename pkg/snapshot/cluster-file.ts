@@ -1,5 +1,5 @@
 /** The `coxswain-cluster` format, which `coxswain save` writes: a tar archive of a manifest, images and node disks. */
-import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 

@@ -10,11 +10,11 @@ import type { ObjectKey, StorageResource } from '../../apiserver/storage/storage
 import { isJsonObject, jsonObjects, type JsonObject } from '../../base/json.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
-import type { Snapshot } from '../core-types.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 
 /** The objects read from a file. `leftOut` has one line for each skipped object, with the reason. */
 export interface SavedState {
-  readonly snapshot: Snapshot;
+  readonly snapshot: MemorySnapshot;
   readonly leftOut: readonly string[];
 }
 

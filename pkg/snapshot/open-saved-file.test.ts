@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { create } from 'tar';
-import { openState } from '../state/read-state.ts';
+import { openState } from './state/read-state.ts';
 import { formatVersion } from './cluster-file.ts';
 import { requireArchitecture } from './manifest.ts';
 import { savedVersion } from './node-file.ts';
@@ -13,7 +13,7 @@ import { describeFailure } from './saved-file-error.ts';
 const directory = mkdtempSync(path.join(tmpdir(), 'saved-file-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const stores = path.resolve(__dirname, '../../../test/recorded/stores');
+const stores = path.resolve(__dirname, '../../test/recorded/stores');
 const released = (name: string): string => path.join(stores, '29933703', name);
 
 const common = { version: 1, savedAt: '2026-12-24T05:00:00.000Z', processor: process.arch, builtImages: [] };

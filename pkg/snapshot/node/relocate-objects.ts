@@ -1,12 +1,11 @@
-import { cidrContains, parseCidr } from '../../../api/addresses.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { dnsServiceName } from '../../contracts/topology.ts';
+import { cidrContains, parseCidr } from '../../api/addresses.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
 
 /** All objects of a resource, such as "pods" or "jobs.batch". */
-export const objectsOf = <T>(snapshot: Snapshot, name: string): readonly T[] =>
+export const objectsOf = <T>(snapshot: MemorySnapshot, name: string): readonly T[] =>
   [...snapshot.values()].flatMap(({ resource, items }) =>
     resource.name === name ? [...items.values()].map(({ object }) => object as T) : [],
   );
@@ -39,7 +38,7 @@ const relocations: Readonly<Record<string, Relocation>> = {
   'endpointslices.discovery.k8s.io': (slice, { address }) => {
     if (isApiServerEndpoints(slice)) return undefined;
     const { name, namespace, labels } = part(slice['metadata']);
-    if (name === dnsServiceName && namespace === 'kube-system')
+    if (name === 'kube-dns' && namespace === 'kube-system')
       return { ...slice, endpoints: jsonObjects(slice['endpoints']).map((row) => ({ ...row, addresses: [address] })) };
     const isControllerManaged =
       part(labels)['endpointslice.kubernetes.io/managed-by'] === 'endpointslice-controller.k8s.io';
@@ -69,7 +68,7 @@ const relocations: Readonly<Record<string, Relocation>> = {
 };
 
 /** Adapts the objects of a snapshot to a restart, possibly on another node. */
-export function relocateObjects(snapshot: Snapshot, target: NodeLocation): Snapshot {
+export function relocateObjects(snapshot: MemorySnapshot, target: NodeLocation): MemorySnapshot {
   return new Map(
     [...snapshot].map(([prefix, { resource, items }]) => {
       const move = relocations[resource.name];

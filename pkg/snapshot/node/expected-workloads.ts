@@ -1,15 +1,15 @@
-import { at } from '../../../api/behavior.ts';
-import { isPodReady, isPodTerminal } from '../../../api/pod.ts';
-import { sleep, type Clock } from '../../../base/clock.ts';
-import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../../base/json.ts';
-import type { Logger } from '../../../base/log.ts';
-import { canConnect } from '../../../base/http/can-connect.ts';
-import type { ApiClient } from '../../../client/api-client.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import type { Pod, Service } from '../../../generated/types/core-v1.ts';
-import type { EndpointSlice } from '../../../generated/types/discovery-v1.ts';
+import { at } from '../../api/behavior.ts';
+import { isPodReady, isPodTerminal } from '../../api/pod.ts';
+import { sleep, type Clock } from '../../base/clock.ts';
+import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import type { Logger } from '../../base/log.ts';
+import { canConnect } from '../../base/http/can-connect.ts';
+import type { ApiClient } from '../../client/api-client.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
+import type { Pod, Service } from '../../generated/types/core-v1.ts';
+import type { EndpointSlice } from '../../generated/types/discovery-v1.ts';
 import { objectsOf } from './relocate-objects.ts';
-import { hasCode } from '../../../client/client-error.ts';
+import { hasCode } from '../../client/client-error.ts';
 
 /** How long to wait without progress. Some pods may never recover. */
 const waitMs = 60_000;
@@ -53,7 +53,7 @@ function servedNames(slices: readonly EndpointSlice[]): ReadonlySet<string> {
   );
 }
 
-export function expectedOf(snapshot: Snapshot): ExpectedWorkloads {
+export function expectedOf(snapshot: MemorySnapshot): ExpectedWorkloads {
   const served = servedNames(objectsOf(snapshot, 'endpointslices.discovery.k8s.io'));
   const services = Object.entries(calls)
     .flatMap(([name, servicesOf]) => objectsOf<JsonObject>(snapshot, name).flatMap(servicesOf))

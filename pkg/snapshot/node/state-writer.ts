@@ -1,14 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
-import { sleep, type Clock } from '../../../base/clock.ts';
-import { errorMessage } from '../../../base/errors.ts';
-import { removeTree } from '../../../base/files/file-tree.ts';
-import type { Runnable } from '../../../base/lifecycle.ts';
-import type { Logger } from '../../../base/log.ts';
-import { isTemporaryName, replaceFile } from '../../../base/files/replace-file.ts';
-import { memberStream, type NewMember, writeArchive } from '../../../embedded/saved-file/archive.ts';
-import type { NodeFile } from '../../../embedded/saved-file/node-file.ts';
-import { ObjectPacker } from '../../../embedded/state/packed-objects.ts';
+import { sleep, type Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
+import type { Runnable } from '../../base/lifecycle.ts';
+import type { Logger } from '../../base/log.ts';
+import { isTemporaryName, replaceFile } from '../../base/files/replace-file.ts';
+import { memberStream, type NewMember, writeArchive } from '../archive.ts';
+import type { NodeFile } from '../node-file.ts';
+import { ObjectPacker } from '../state/packed-objects.ts';
 import { manifestMember, stateMembers, type StateParts } from './save-node.ts';
 
 /** Changes must be on disk within ten seconds. Half of that time is left for the write. */

@@ -1,6 +1,6 @@
 import path from 'node:path';
 import { CoreV1Api, CustomObjectsApi, KubeConfig } from '@kubernetes/client-node';
-import { startControlPlane } from '../control-plane.ts';
+import { startControlPlane } from '../../embedded/control-plane.ts';
 import { readSavedState } from './read-state.ts';
 
 test('a state file written by release 29933703 opens completely', async () => {

@@ -6,7 +6,7 @@ import { readJson } from '../../api/decode/json-text.ts';
 import type { Features } from '../../api/features/features.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
-import type { Snapshot } from '../control-plane.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 import type { SavedState } from './saved-state.ts';
 import { stateOfObjects } from './state-of-objects.ts';
 
@@ -39,7 +39,7 @@ function startsRun(key: string): boolean {
 }
 
 /** Returns the runs by their first keys. */
-function runsOf(snapshot: Snapshot): ReadonlyMap<string, Run> {
+function runsOf(snapshot: MemorySnapshot): ReadonlyMap<string, Run> {
   const runs = new Map<string, Run>();
   for (const { resource, items } of snapshot.values()) {
     if (isInternal(resource.prefix)) continue;
@@ -83,7 +83,7 @@ function listOf(runs: readonly Buffer[]): readonly Buffer[] {
 }
 
 /** Packs a snapshot synchronously. A process that serves requests uses `ObjectPacker` instead. */
-export const packObjects = (snapshot: Snapshot): Buffer =>
+export const packObjects = (snapshot: MemorySnapshot): Buffer =>
   Buffer.concat(listOf([...runsOf(snapshot).values()].map((run) => gzipSync([...linesOf(run)].join('')))));
 
 /** Serializes one object at a time, and compresses off the main thread. */
@@ -97,14 +97,14 @@ export class ObjectPacker {
   #packed = new Map<string, Run & { readonly bytes: Buffer }>();
 
   /** Whether anything but Leases differs from the last packed snapshot. */
-  hasChanged(snapshot: Snapshot): boolean {
+  hasChanged(snapshot: MemorySnapshot): boolean {
     const runs = [...runsOf(snapshot)].filter(([, run]) => !run.isHeartbeat);
     const before = [...this.#packed.values()].filter((run) => !run.isHeartbeat);
     return runs.length !== before.length || runs.some(([key, run]) => !isSameRun(run, this.#packed.get(key)));
   }
 
   /** Returns the parts of `objects.json.gz`. */
-  async pack(snapshot: Snapshot): Promise<readonly Buffer[]> {
+  async pack(snapshot: MemorySnapshot): Promise<readonly Buffer[]> {
     const packed = new Map<string, Run & { readonly bytes: Buffer }>();
     for (const [key, run] of runsOf(snapshot)) {
       const known = this.#packed.get(key);

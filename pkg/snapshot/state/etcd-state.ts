@@ -5,7 +5,7 @@ import { parseKeyText, storeKey } from '../../apiserver/storage/keys.ts';
 import type { StorageResource } from '../../apiserver/storage/storage.ts';
 import { createValueCodec } from '../../apiserver/storage/value-codec.ts';
 import { errorMessage } from '../../base/errors.ts';
-import type { Snapshot } from '../control-plane.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 import { Store } from '../../etcd/mvcc/store.ts';
 import { keyBytes, keyOfBytes, type Version } from '../../etcd/mvcc/types.ts';
 import { decodeDatabase, DatabaseFormat, hasDigest, verifyDigest } from '../../etcd/snapshot/database-format.ts';
@@ -94,7 +94,7 @@ export function stateOfStore(store: Store, features: Features = defaultFeatures)
 }
 
 /** Encodes the objects as an etcd snapshot, which etcdutl can restore for any kube-apiserver. */
-export async function writeEtcdState(snapshot: Snapshot): Promise<Buffer> {
+export async function writeEtcdState(snapshot: MemorySnapshot): Promise<Buffer> {
   const store = new Store(() => undefined);
   for (const { resource, items } of snapshot.values()) {
     for (const [key, { object }] of items)

@@ -1,10 +1,10 @@
 import { mkdirSync, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { removeTree } from '../../../base/files/file-tree.ts';
-import { latin1File, makeDeepTree } from '../../../base/testing/odd-files.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
+import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
 import { isArchivedRecursively, volumePaths, writtenSince } from './volume-paths.ts';
-import { snapshotOf } from '../../testing/snapshot-of.ts';
+import { snapshotOf } from '../testing/snapshot-of.ts';
 
 const pod = (phase: string, ...volumes: readonly object[]): object => ({
   metadata: { namespace: 'shop', name: 'web', uid: 'u-1' },

@@ -1,4 +1,4 @@
-import { imageAliases } from './restored-images.ts';
+import { imageAliases } from './image-aliases.ts';
 
 test("pods from another release find this release's images under their old names", () => {
   const present = [

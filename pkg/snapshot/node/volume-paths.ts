@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer';
 import path from 'node:path';
-import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
-import { walkTree } from '../../../base/files/file-tree.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import type { PersistentVolume, Pod } from '../../../generated/types/core-v1.ts';
+import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
+import { walkTree } from '../../base/files/file-tree.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
+import type { PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import { objectsOf } from './relocate-objects.ts';
 
 export const kubeletRoot = '/var/lib/kubelet';
@@ -32,7 +32,7 @@ export interface VolumePaths {
 }
 
 /** Returns the paths that hold the data of all volumes. */
-export function volumePaths(snapshot: Snapshot): VolumePaths {
+export function volumePaths(snapshot: MemorySnapshot): VolumePaths {
   const whole = [claimDirectoriesRoot];
   const ofNode = new Set<string>();
   const leftOut: string[] = [];

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, truncateSync, writeFileSy
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
-import { startControlPlane } from '../control-plane.ts';
-import { extractDiskFiles } from '../saved-file/disk-files.ts';
-import { openSavedFile } from '../saved-file/open-saved-file.ts';
+import { startControlPlane } from '../../embedded/control-plane.ts';
+import { extractDiskFiles } from '../disk-files.ts';
+import { openSavedFile } from '../open-saved-file.ts';
 import { openState } from './read-state.ts';
 
 const released = (name: string): string => path.resolve(__dirname, '../../../test/recorded/stores/29933703', name);

@@ -1,29 +1,29 @@
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import type { Readable } from 'node:stream';
-import { claimDirectoriesRoot } from '../../../api/claim-directories.ts';
-import type { Features } from '../../../api/features/features.ts';
-import { savedAtFile } from '../../../kubelet/contracts/restored-node.ts';
-import type { Clock } from '../../../base/clock.ts';
-import { extractTar } from '../../../base/archive/extract-tar.ts';
-import { removeTree } from '../../../base/files/file-tree.ts';
-import type { Logger } from '../../../base/log.ts';
-import { OptionError } from '../../../base/option-error.ts';
-import { replaceFile } from '../../../base/files/replace-file.ts';
-import type { Snapshot } from '../../../embedded/control-plane.ts';
-import { memberStream } from '../../../embedded/saved-file/archive.ts';
-import { requireArchitecture } from '../../../embedded/saved-file/manifest.ts';
-import { imageAliases } from '../../images/restored-images.ts';
-import type { SavedState } from '../../../embedded/state/saved-state.ts';
-import { readPart, type NodeFile, type SavedPart } from '../../../embedded/saved-file/node-file.ts';
-import type { ImageIndex } from '../../images/image-index.ts';
+import { claimDirectoriesRoot } from '../../api/claim-directories.ts';
+import type { Features } from '../../api/features/features.ts';
+import { savedAtFile } from '../../kubelet/contracts/restored-node.ts';
+import type { Clock } from '../../base/clock.ts';
+import { extractTar } from '../../base/archive/extract-tar.ts';
+import { removeTree } from '../../base/files/file-tree.ts';
+import type { Logger } from '../../base/log.ts';
+import { OptionError } from '../../base/option-error.ts';
+import { replaceFile } from '../../base/files/replace-file.ts';
+import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
+import { memberStream } from '../archive.ts';
+import { requireArchitecture } from '../manifest.ts';
+import { imageAliases } from '../image-aliases.ts';
+import type { SavedState } from '../state/saved-state.ts';
+import { readPart, type NodeFile, type SavedPart } from '../node-file.ts';
+import type { SavedNodeImages } from './node-images.ts';
 import { expectedOf, type ExpectedWorkloads } from './expected-workloads.ts';
 import { relocateObjects, type NodeLocation } from './relocate-objects.ts';
-import { unpackObjects } from '../../../embedded/state/packed-objects.ts';
+import { unpackObjects } from '../state/packed-objects.ts';
 import type { SavedKeys } from './save-node.ts';
 import { kubeletRoot } from './volume-paths.ts';
-import { openSavedFile } from '../../../embedded/saved-file/open-saved-file.ts';
-import { describeFailure } from '../../../embedded/saved-file/saved-file-error.ts';
+import { openSavedFile } from '../open-saved-file.ts';
+import { describeFailure } from '../saved-file-error.ts';
 
 /** The node on which a cluster is restored. */
 export interface RestoreTarget extends NodeLocation {
@@ -45,7 +45,7 @@ export interface OpenedNode {
   readonly file: NodeFile;
   readonly keys: SavedKeys;
   /** The objects, adapted to this node. */
-  readonly snapshot: Snapshot;
+  readonly snapshot: MemorySnapshot;
   readonly expected: ExpectedWorkloads;
 }
 
@@ -92,7 +92,7 @@ export async function openNode(name: string, target: RestoreTarget): Promise<Ope
 }
 
 /** Restores the volumes and images. Call this before any pod starts. */
-export async function restoreVolumesAndImages({ file }: OpenedNode, images: ImageIndex): Promise<void> {
+export async function restoreVolumesAndImages({ file }: OpenedNode, images: SavedNodeImages): Promise<void> {
   const unpack = async (): Promise<void> => {
     const volumes = partOf(file, 'volumes.tar');
     if (volumes === undefined) return;

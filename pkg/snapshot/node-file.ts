@@ -1,6 +1,6 @@
 /** The `coxswain-node` format, which `coxswain single-node` writes: a tar archive of objects, keys, images and volumes. */
 import { buffer } from 'node:stream/consumers';
-import { unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { memberStream, type Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 

@@ -1,5 +1,5 @@
-import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
-import { kubernetesVersions, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../base/json.ts';
+import { kubernetesVersions, unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import { listArchive, readMember, type Member } from './archive.ts';
 import { damaged, SavedFileError } from './saved-file-error.ts';
 

@@ -6,13 +6,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { json } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
-import { startControlPlane } from '../../../embedded/control-plane.ts';
-import { createIdentity } from '../../../embedded/identity.ts';
-import { readNodeFile } from '../../../embedded/saved-file/node-file.ts';
+import { startControlPlane } from '../../embedded/control-plane.ts';
+import { createIdentity } from '../../embedded/identity.ts';
+import { readNodeFile } from '../node-file.ts';
 import { readState } from './open-node.ts';
 import { relocateObjects } from './relocate-objects.ts';
 
-const recorded = path.resolve(__dirname, '../../../../test/recorded/stores/saved-node-1.tar.gz');
+const recorded = path.resolve(__dirname, '../../../test/recorded/stores/saved-node-1.tar.gz');
 
 test('a version 1 file is restored with its CA, and its tokens stay valid', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'recorded-file-'));
