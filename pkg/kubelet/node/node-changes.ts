@@ -15,7 +15,7 @@ export function nodeChanges(before: NodeStatus | undefined, now: NodeStatus): re
     const last = before?.conditions?.find((condition) => condition.type === type)?.status;
     if (last === status) return [];
     if (type === 'Ready') return last === undefined ? [] : [status === 'True' ? 'NodeReady' : 'NodeNotReady'];
-    const reasons = pressures[type];
+    const reasons = Object.hasOwn(pressures, type) ? pressures[type] : undefined;
     return reasons === undefined ? [] : [reasons[status === 'True' ? 0 : 1]];
   });
 }

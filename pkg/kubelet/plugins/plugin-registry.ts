@@ -138,7 +138,7 @@ export class PluginRegistry implements Runnable {
     try {
       const info = await channel.call<PluginInfo>('GetInfo', {}, callMs, { signal });
       const { type = '', name = '', endpoint = '' } = info;
-      const handler = this.#handlers[type];
+      const handler = Object.hasOwn(this.#handlers, type) ? this.#handlers[type] : undefined;
       try {
         if (handler === undefined) throw new Error(`unsupported plugin type "${type}"`);
         if (name === '') throw new Error('the plugin has no name');

@@ -193,3 +193,7 @@ test('a status patch contains only differences, and null for removed fields', ()
   });
   expect(statusPatch({ phase: 'Running', nominatedNodeName: 'n' }, { phase: 'Running' })).toBeUndefined();
 });
+
+test('a field that is named like a property of objects is unknown', () => {
+  expect(() => settingsFrom({ constructor: null })).toThrow('constructor: unknown field');
+});

@@ -169,7 +169,7 @@ const shapes: Readonly<Record<string, Shape>> = {
 };
 
 function checkType(name: string, value: JsonValue | undefined, shape?: Shape): void {
-  const type = shape ?? shapes[name] ?? configFieldTypes[name];
+  const type = shape ?? [shapes, configFieldTypes].find((table) => Object.hasOwn(table, name))?.[name];
   if (type === undefined) throw invalidField(name, 'unknown field');
   if (value === undefined || value === null) return;
   const isObject = isJsonObject(value);
