@@ -5,11 +5,14 @@ import { csiNodes, nodes } from '../../../client/resources.ts';
 import type { NodeGetInfoResponse } from '../../../generated/grpc/csi.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
 import type { CSINode, CSINodeDriver } from '../../../generated/types/storage-v1.ts';
+import { KeyedMutex } from '../../contracts/keyed-mutex.ts';
 import { KubeletError } from '../../contracts/kubelet-error.ts';
 import type { PluginHandler, RegisteredPlugin } from '../../plugins/plugin-registry.ts';
 import type { CsiDriver } from './csi-driver.ts';
 
 const triesMax = 10;
+/** The field is an int32, and drivers without a limit report the largest int64. */
+const volumeLimitMax = 2 ** 31 - 1;
 const nodeIdAnnotation = 'csi.volume.kubernetes.io/nodeid';
 
 export interface CsiDriversDeps {
@@ -26,6 +29,8 @@ export interface CsiDriversDeps {
 export class CsiDrivers implements PluginHandler {
   readonly #deps: CsiDriversDeps;
   readonly #drivers = new Map<string, CsiDriver>();
+  /** All drivers share one annotation of the Node. */
+  readonly #turns = new KeyedMutex();
   constructor(deps: CsiDriversDeps) {
     this.#deps = deps;
   }
@@ -76,13 +81,13 @@ export class CsiDrivers implements PluginHandler {
   async unregister(name: string, signal: AbortSignal): Promise<void> {
     this.#drivers.get(name)?.close();
     this.#drivers.delete(name);
-    await this.#updateNode(name, undefined, {}, signal);
+    await this.#turns.take(nodeIdAnnotation, async () => this.#updateNode(name, undefined, {}, signal));
     await this.#updateCsiNode((drivers) => drivers.filter((driver) => driver.name !== name), signal);
   }
 
   async #announce(name: string, info: NodeGetInfoResponse, signal: AbortSignal): Promise<void> {
     const topology = info.accessible_topology?.segments ?? {};
-    await this.#updateNode(name, info.node_id, topology, signal);
+    await this.#turns.take(nodeIdAnnotation, async () => this.#updateNode(name, info.node_id, topology, signal));
     await this.#updateCsiNode(
       (drivers) => [
         ...drivers.filter((driver) => driver.name !== name),
@@ -111,10 +116,11 @@ export class CsiDrivers implements PluginHandler {
   ): Promise<void> {
     const [client, key] = [this.#client(), { name: this.#deps.nodeName }];
     const { metadata } = await client.get(nodes, key, { signal });
-    const taken = Object.entries(labels).find(([name, value]) => (metadata.labels?.[name] ?? value) !== value);
+    const present = new Map(Object.entries(metadata.labels ?? {}));
+    const taken = Object.entries(labels).find(([name, value]) => (present.get(name) ?? value) !== value);
     if (taken !== undefined)
       throw new Error(
-        `detected topology value collision: driver reported "${taken[0]}":"${taken[1]}" but existing label is "${taken[0]}":"${metadata.labels?.[taken[0]] ?? ''}"`,
+        `detected topology value collision: driver reported "${taken[0]}":"${taken[1]}" but existing label is "${taken[0]}":"${present.get(taken[0]) ?? ''}"`,
       );
     const { [driver]: _, ...others } = nodeIds(metadata);
     const ids = nodeId === undefined ? others : { ...others, [driver]: nodeId };
@@ -160,7 +166,7 @@ export class CsiDrivers implements PluginHandler {
 }
 
 function limitOf({ max_volumes_per_node: volumesMax = 0 }: NodeGetInfoResponse): Pick<CSINodeDriver, 'allocatable'> {
-  return Number(volumesMax) > 0 ? { allocatable: { count: Number(volumesMax) } } : {};
+  return Number(volumesMax) > 0 ? { allocatable: { count: Math.min(Number(volumesMax), volumeLimitMax) } } : {};
 }
 
 /** The API server writes a required empty list as null. */
