@@ -248,6 +248,19 @@ test('a volume that was expanded on another node is also expanded here', async (
   expect([calls, written]).toEqual([['expand 2147483648'], undefined]);
 });
 
+test('a volume that the resizer has expanded without the nodes is not expanded here', async () => {
+  const all = volumes();
+  await all.setUp(pod('a'), source());
+  capacity = '2Gi';
+  const metadata = {
+    ...claimOf1Gi.metadata,
+    annotations: { 'volume.kubernetes.io/node-expansion-not-required': 'true' },
+  };
+  claim = { ...claimOf1Gi, metadata, status: { ...claimOf1Gi.status, capacity: { storage: '2Gi' } } };
+  calls = [];
+  expect([await all.refresh(pod('a')), calls]).toEqual([[], []]);
+});
+
 const pending = (wanted: string): PersistentVolumeClaim => ({
   ...claimOf1Gi,
   spec: { ...claimOf1Gi.spec, resources: { requests: { storage: wanted } } },

@@ -7,6 +7,9 @@ import type { ClusterObjects } from '../../cluster/cluster-objects.ts';
 
 const resizeConditions = ['Resizing', 'FileSystemResizePending', 'ControllerResizeError', 'NodeResizeError'];
 
+/** The resizer sets this if the driver has expanded the volume without the nodes. */
+const notRequiredAnnotation = 'volume.kubernetes.io/node-expansion-not-required';
+
 /** The result of an expansion. */
 export interface Expansion {
   readonly isDone: boolean;
@@ -33,7 +36,8 @@ export async function expandClaim(
   if (claim === undefined || storage === undefined || present === undefined) return { isDone: false, size };
   const unchanged = { isDone: false, size: size ?? present };
   if (compareQuantities(storage, present) <= 0) {
-    if (compareQuantities(storage, size ?? storage) <= 0) return { isDone: false, size: storage };
+    const isSkipped = claim.metadata.annotations?.[notRequiredAnnotation] !== undefined;
+    if (isSkipped || compareQuantities(storage, size ?? storage) <= 0) return { isDone: false, size: storage };
     try {
       await expand(Number(quantityToInteger(storage)));
     } catch (err) {
