@@ -1,7 +1,7 @@
 import type { Container, Pod, Service } from '../../generated/types/core-v1.ts';
 import { shortages } from './admission.ts';
 import { parseResolvConf, podDns, podHostname } from './dns.ts';
-import { podFieldValue } from './downward.ts';
+import { podFieldValue, resourceValue } from './downward.ts';
 import { containerResources } from './resources.ts';
 import type { RuntimeContainer } from './runtime-state.ts';
 import { sandboxConfig } from './sandbox-config.ts';
@@ -24,6 +24,19 @@ test.each(['labels', 'annotations'])('a key named constructor in %s is an ordina
   const read = (map: object): string =>
     podFieldValue(pod({}, { [field]: map }), { fieldPath: `metadata.${field}['constructor']` }, facts);
   expect([read({ a: 'b' }), read({ constructor: 'x' })]).toEqual(['', 'x']);
+});
+
+describe('downward API', () => {
+  const facts = { nodeName: 'w1', hostIps: [], podIps: [], allocatable: { cpu: '2' } };
+  test('spec.host is the former name of spec.nodeName', () => {
+    expect(podFieldValue(pod(), { fieldPath: 'spec.host' }, facts)).toBe('w1');
+  });
+  test("a misspelled container name does not give the container's own resources", () => {
+    const read = (containerName: string): string =>
+      resourceValue(pod(), { resource: 'limits.cpu', containerName }, main, facts);
+    expect([read(''), read('c')]).toEqual(['2', '2']);
+    expect(() => read('other')).toThrow('container other not found');
+  });
 });
 
 describe('DNS', () => {
@@ -74,19 +87,32 @@ test("a service named kubernetes in the pod's namespace replaces the API's, in e
     expect(serviceEnvironment(servicesForPod(services, 'shop', true)).get('KUBERNETES_SERVICE_HOST')).toBe('10.96.0.7');
 });
 
-test('the sandbox allows privileged ephemeral containers, keeps dots in interface names, and maps only main ports', () => {
-  const config = sandboxConfig({
-    pod: pod({
-      initContainers: [{ name: 'i', ports: [{ containerPort: 80, hostPort: 80 }] }],
-      ephemeralContainers: [{ name: 'debug', securityContext: { privileged: true } }],
-      securityContext: { sysctls: [{ name: 'net/ipv4/conf/eth0.100/rp_filter', value: '1' }] },
-    }),
+const sandboxOf = (spec: Partial<Pod['spec']>): ReturnType<typeof sandboxConfig> =>
+  sandboxConfig({
+    pod: pod(spec),
     attempt: 0,
     cgroupParent: '',
     logDirectory: '',
     dns: { servers: [], searches: [], options: [] },
     hostname: 'p',
     userNamespace: { mode: 'NODE' },
+    rules: { cpuQuota: true },
+  });
+
+test("the sandbox gets the totals of the pod's containers, and its overhead separately", () => {
+  const resources = { requests: { cpu: '250m' }, limits: { cpu: '1', memory: '1Mi' } };
+  const containers = ['a', 'b'].map((name) => ({ name, resources }));
+  expect(sandboxOf({ containers, overhead: { cpu: '125m', memory: '1Ki' } }).linux).toMatchObject({
+    resources: { cpu_shares: 512, cpu_period: 100_000, cpu_quota: 200_000, memory_limit_in_bytes: 2 * 2 ** 20 },
+    overhead: { cpu_shares: 128, cpu_quota: 12_500, memory_limit_in_bytes: 1024 },
+  });
+});
+
+test('the sandbox allows privileged ephemeral containers, keeps dots in interface names, and maps only main ports', () => {
+  const config = sandboxOf({
+    initContainers: [{ name: 'i', ports: [{ containerPort: 80, hostPort: 80 }] }],
+    ephemeralContainers: [{ name: 'debug', securityContext: { privileged: true } }],
+    securityContext: { sysctls: [{ name: 'net/ipv4/conf/eth0.100/rp_filter', value: '1' }] },
   });
   expect(config.linux.security_context.privileged).toBe(true);
   expect([config.port_mappings, config.linux.sysctls]).toEqual([[], { 'net.ipv4.conf.eth0/100.rp_filter': '1' }]);

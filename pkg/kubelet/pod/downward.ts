@@ -35,6 +35,7 @@ export function podFieldValue(pod: Pod, selector: ObjectFieldSelector, facts: No
     case 'metadata.annotations':
       return formatMap(pod.metadata.annotations);
     case 'spec.nodeName':
+    case 'spec.host':
       return facts.nodeName;
     case 'spec.serviceAccountName':
       return pod.spec.serviceAccountName ?? '';
@@ -92,10 +93,10 @@ export function resourceValue(
   own: Container | undefined,
   facts: NodeFacts,
 ): string {
-  const name = selector.containerName ?? own?.name;
+  const { containerName: name = '' } = selector;
   const container =
-    [...(pod.spec.initContainers ?? []), ...pod.spec.containers].find((candidate) => candidate.name === name) ?? own;
-  if (container === undefined) throw new KubeletError('configError', `container ${name ?? ''} not found`);
+    name === '' ? own : [...(pod.spec.initContainers ?? []), ...pod.spec.containers].find((one) => one.name === name);
+  if (container === undefined) throw new KubeletError('configError', `container ${name} not found`);
   const [, kind, resource = ''] = countable.exec(selector.resource) ?? [];
   const divisor =
     selector.divisor === undefined || selector.divisor === '0' || selector.divisor === '' ? '1' : selector.divisor;

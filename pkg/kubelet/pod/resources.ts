@@ -180,6 +180,26 @@ function hugePageLimits(
   };
 }
 
+/**
+ * Returns the totals of the pod's containers, and its overhead. Runtimes size a virtual machine with them, and pass them
+ * to NRI plugins.
+ */
+export function sandboxResources(
+  pod: Pod,
+  { cpuQuota }: Pick<ResourceRules, 'cpuQuota'>,
+): { readonly resources: LinuxResources; readonly overhead?: LinuxResources } {
+  const amounts = (requests: ResourceList, limits: ResourceList): LinuxResources => ({
+    cpu_shares: cpuShares(milliCpu(requests?.['cpu'] === undefined ? limits : requests)),
+    ...(cpuQuota && { cpu_period: cpuPeriodUs, cpu_quota: cpuQuotaUs(milliCpu(limits)) }),
+    memory_limit_in_bytes: memoryBytes(limits),
+  });
+  const { overhead } = pod.spec;
+  return {
+    resources: amounts(podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true })),
+    ...(overhead !== undefined && { overhead: amounts(overhead, overhead) }),
+  };
+}
+
 /** Returns the CRI resources of one container. */
 export function containerResources(
   pod: Pod,

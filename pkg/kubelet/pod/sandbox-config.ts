@@ -9,6 +9,7 @@ import type {
   UserNamespace,
 } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
+import { type ResourceRules, sandboxResources } from './resources.ts';
 import { dotted } from './sysctls.ts';
 
 export interface DnsConfig {
@@ -25,6 +26,7 @@ export interface SandboxInputs {
   readonly dns: DnsConfig;
   readonly hostname: string;
   readonly userNamespace: UserNamespace;
+  readonly rules: Pick<ResourceRules, 'cpuQuota'>;
 }
 
 /** Returns namespace_name_uid, the name of the pod's log directory. */
@@ -74,6 +76,7 @@ export function sandboxConfig({
   dns,
   hostname,
   userNamespace,
+  rules,
 }: SandboxInputs): SandboxConfig {
   const { spec } = pod;
   const security = spec.securityContext;
@@ -98,6 +101,7 @@ export function sandboxConfig({
     annotations: pod.metadata.annotations ?? {},
     linux: {
       cgroup_parent: cgroupParent,
+      ...sandboxResources(pod, rules),
       ...(security?.sysctls === undefined
         ? {}
         : {

@@ -252,6 +252,7 @@ export class PodRuntime {
       }),
       hostname: podHostname(inputs.pod, dns.domain).kernelName,
       userNamespace: await userNamespaces.of(inputs.pod, async () => runtimeHandler(inputs.pod, objects)),
+      rules: this.#deps.rules,
     });
   }
 
