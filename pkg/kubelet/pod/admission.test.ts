@@ -42,6 +42,20 @@ test.each<readonly [string, Pod, Partial<AdmittingNode>, readonly Pod[]]>([
   ['a pod that fits', pod(), {}, []],
   ['a critical pod takes the resources that it needs', pod({ priority: 2_000_000_000 }), {}, [pod()]],
   ['an extended resource that the node does not know', asking('example.com/other', '1'), {}, []],
+  [
+    'an extended resource that a DRA driver provides in place of a device plugin',
+    {
+      ...asking('example.com/dongle', '1'),
+      status: {
+        extendedResourceClaimStatus: {
+          resourceClaimName: 'claim',
+          requestMappings: [{ containerName: 'c', resourceName: 'example.com/dongle', requestName: 'r' }],
+        },
+      },
+    },
+    { allocatable: { 'example.com/dongle': '0' } },
+    [],
+  ],
   ['required node affinity', pod({ affinity: zone('a') }), {}, []],
   ['a taint that only keeps new pods away', pod(), { taints: [{ key: 'full', effect: 'NoSchedule' }] }, []],
   ['a static pod, whatever the taints', pod({}, fromFile), { taints: [evicting] }, []],
@@ -120,4 +134,12 @@ test.each<readonly [string, string, Pod, Partial<AdmittingNode>, readonly Pod[]]
 test('sysctls that are not namespaced cannot be allowed', () => {
   expect(sysctlPatterns(['kernel.shm*', 'net/core/somaxconn'])).toEqual(['kernel.shm*', 'net.core.somaxconn']);
   expect(() => sysctlPatterns(['vm.swappiness'])).toThrow('the sysctls "vm.swappiness" are not known to be namespaced');
+});
+
+test.each([
+  ['runtime/default', 'AppArmor'],
+  ['unconfined', undefined],
+])('without AppArmor, a static pod with the profile annotation %s gets the rejection %s', (value, reason) => {
+  const annotations = { ...fromFile, 'container.apparmor.security.beta.kubernetes.io/c': value };
+  expect(admitPod(pod({}, annotations), [], node)?.reason).toBe(reason);
 });

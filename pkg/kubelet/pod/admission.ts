@@ -6,6 +6,7 @@ import { fitsNode } from '../../api/selectors/node-affinity.ts';
 import { findUntoleratedTaint } from '../../api/tolerations.ts';
 import type { Node, NodeFeatures, Pod, PodStatus, Taint } from '../../generated/types/core-v1.ts';
 import { formatTime } from '../../api/meta/time.ts';
+import { appArmorAnnotationPrefix } from './security.ts';
 import { sysctlProblem } from './sysctls.ts';
 import { observedGeneration } from '../contracts/labels.ts';
 
@@ -62,7 +63,11 @@ export function admitPod(pod: Pod, others: readonly Pod[], node: AdmittingNode):
   return { reason: 'AppArmor', message: 'Cannot enforce AppArmor: AppArmor is not enabled on the host' };
 }
 
-function needsAppArmor({ spec }: Pod): boolean {
+function needsAppArmor({ metadata, spec }: Pod): boolean {
+  const isAnnotated = Object.entries(metadata.annotations ?? {}).some(
+    ([key, value]) => key.startsWith(appArmorAnnotationPrefix) && value !== 'unconfined',
+  );
+  if (isAnnotated) return true;
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   return [spec, ...containers].some(({ securityContext }) => {
     const type = securityContext?.appArmorProfile?.type;
@@ -95,7 +100,10 @@ function outOf(shortage: Shortage | undefined): PodRejection | undefined {
   };
 }
 
-/** Returns every resource that the node has too little of for the pod. Unknown extended resources are ignored. */
+/**
+ * Returns every resource that the node has too little of for the pod. Extended resources are ignored if they are unknown,
+ * or if a DRA driver provides them: the node may still list them with 0, from a device plugin that was removed.
+ */
 export function shortages(
   pod: Pod,
   others: readonly Pod[],
@@ -103,11 +111,12 @@ export function shortages(
 ): readonly Shortage[] {
   const capacities = { ...allocatable, pods: allocatable['pods'] ?? '110' };
   const used = others.map(requestedAmounts);
+  const claimed = pod.status?.extendedResourceClaimStatus?.requestMappings ?? [];
   return [...requestedAmounts(pod)]
     .sort(([left], [right]) => rank(left) - rank(right))
     .flatMap(([resource, requested]) => {
       const isKnown = Object.hasOwn(capacities, resource) || resource.startsWith('hugepages-');
-      if (requested === 0 || !isKnown) return [];
+      if (requested === 0 || !isKnown || claimed.some(({ resourceName }) => resourceName === resource)) return [];
       const capacity = amount(resource, (capacities as Readonly<Record<string, string>>)[resource]);
       const taken = used.reduce((sum, amounts) => sum + (amounts.get(resource) ?? 0), 0);
       return taken + requested > capacity ? [{ resource, requested, used: taken, capacity }] : [];

@@ -22,6 +22,7 @@ const maskedPaths = [
 ];
 const readonlyPaths = ['/proc/bus', '/proc/fs', '/proc/irq', '/proc/sys', '/proc/sysrq-trigger'];
 
+export const appArmorAnnotationPrefix = 'container.apparmor.security.beta.kubernetes.io/';
 const uidMax = 2 ** 31 - 1;
 
 /** Node-level security settings. */
@@ -115,7 +116,7 @@ function labels({
 
 /** The API server copies this deprecated annotation to the field, but not for static pods or ephemeral containers. */
 function annotatedAppArmor({ metadata }: Pod, { name }: Container): AppArmorProfile | undefined {
-  const value = metadata.annotations?.[`container.apparmor.security.beta.kubernetes.io/${name}`] ?? '';
+  const value = metadata.annotations?.[`${appArmorAnnotationPrefix}${name}`] ?? '';
   if (value === 'runtime/default') return { type: 'RuntimeDefault' };
   if (value === 'unconfined') return { type: 'Unconfined' };
   return value.startsWith('localhost/')
