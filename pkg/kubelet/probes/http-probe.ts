@@ -26,11 +26,19 @@ export function targetHost(host: string | undefined, podIp: string): string {
   return host === undefined || host === '' ? podIp : host;
 }
 
+/** Escapes a path as Go's URL does. A path with a malformed escape is literal text, including its `?` and `#`. */
+function escapePath(text: string): string {
+  const [path = ''] = text.split(/[?#]/, 1);
+  const isMalformed = /%(?![\da-f]{2})/i.test(path);
+  if (isMalformed) return text.replace(/["#%<>?\\^`{|}]/g, encodeURIComponent);
+  return path.replace(/["<>\\^`{|}]/g, encodeURIComponent) + text.slice(path.length);
+}
+
 export function httpTarget(action: HTTPGetAction, podIp: string, port: number): string {
   const scheme = (action.scheme ?? 'HTTP').toLowerCase();
   const host = targetHost(action.host, podIp);
   // Upstream parses the path as a URL, and replaces its scheme and host.
-  const path = (action.path ?? '').replace(/^(?:[a-z][a-z\d+.-]*:)?\/\/[^/?#]+/i, '');
+  const path = escapePath((action.path ?? '').replace(/^(?:[a-z][a-z\d+.-]*:)?\/\/[^/?#]+/i, ''));
   return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${port}${path.startsWith('/') ? path : `/${path}`}`;
 }
 

@@ -3,7 +3,7 @@ import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { SystemClock } from '../../base/clock.ts';
 import { CriError } from '../../cri/client/cri-error.ts';
 import { dialError } from './http-get.ts';
-import { httpProbe } from './http-probe.ts';
+import { httpProbe, httpTarget } from './http-probe.ts';
 import { type ProbeDeps, runProbe } from './run-probe.ts';
 
 const clock = new SystemClock();
@@ -89,4 +89,12 @@ test('an endless response is judged by its status and first 10 KiB', async () =>
     server.closeAllConnections();
     await new Promise((resolve) => server.close(resolve));
   }
+});
+
+test.each([
+  ['/health/{db|cache}?full={1}', '/health/%7Bdb%7Ccache%7D?full={1}'],
+  ['/a%2Fb?rate=5%', '/a%2Fb?rate=5%'],
+  ['/100%?a', '/100%25%3Fa'],
+])('the path %s is requested as %s', (path, target) => {
+  expect(httpTarget({ path, port: 80 }, '127.0.0.1', 80)).toBe(`http://127.0.0.1:80${target}`);
 });
