@@ -66,10 +66,14 @@ export class PodReporter {
       record.status === undefined
         ? apiStatus
         : { ...record.status, conditions: withForeignConditions(record.status.conditions, apiStatus?.conditions) };
-    const before = (reference: string): KnownContainer =>
-      [...(known?.containerStatuses ?? []), ...(known?.initContainerStatuses ?? [])].find(
+    // The node controller marks the pods of a silent node as unready, but leaves their container statuses as they are.
+    const wasReady = known?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+    const before = (reference: string): KnownContainer => {
+      const found = [...(known?.containerStatuses ?? []), ...(known?.initContainerStatuses ?? [])].find(
         ({ containerID }) => containerID === reference,
-      ) ?? {};
+      );
+      return { ...found, ready: wasReady && found?.ready === true };
+    };
     if (record.stage !== 'terminated') prober.follow(record.pod, state, before, record.stage === 'terminating');
     if (record.stage === 'syncing') allocations.observe(record.pod, state);
     const status =

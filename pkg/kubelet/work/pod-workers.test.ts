@@ -66,6 +66,34 @@ test("a pod reports unreadiness immediately while an ephemeral container's image
   expect(rig.isReady('web')).toBe(false);
 });
 
+test('a pod that was marked unready while its kubelet was down becomes ready only by its probe', async () => {
+  const readinessProbe = { exec: { command: ['ready'] }, periodSeconds: 5, failureThreshold: 100 };
+  rig.run('web', { containers: [{ name: 'web', image: 'web:1', readinessProbe }] });
+  await rig.until('it is ready', () => rig.isReady('web'));
+  await rig.stopKubelet();
+  rig.runtime.exitCodes.set('web', 1);
+  rig.server.change(pods, 'default/web', (pod) => {
+    const conditions = pod.status.conditions?.map((one) => (one.type === 'Ready' ? { ...one, status: 'False' } : one));
+    return { ...pod, status: { ...pod.status, conditions } };
+  });
+  rig.startKubelet();
+  await rig.advanceSeconds(20);
+  expect(rig.isReady('web')).toBe(false);
+  rig.runtime.exitCodes.set('web', 0);
+  await rig.until('it is ready again', () => rig.isReady('web'));
+});
+
+test('a pod that is deleted before it has a container fails, and its conditions name the unready container', async () => {
+  rig.run('web', { volumes: [{ name: 'missing', configMap: { name: 'missing' } }] as unknown as readonly Volume[] });
+  await rig.advanceSeconds(2);
+  rig.server.change(pods, 'default/web', (pod) => ({ ...pod, metadata: { ...pod.metadata, finalizers: ['a/b'] } }));
+  rig.problems.length = 0;
+  await rig.delete('web');
+  await rig.advanceSeconds(30);
+  const { phase, conditions = [] } = rig.pod('web')?.status ?? {};
+  expect([phase, conditions.find(({ type }) => type === 'Ready')?.reason]).toEqual(['Failed', 'ContainersNotReady']);
+});
+
 test('a pod is deleted on time although its liveness probe has a long grace period', async () => {
   const livenessProbe = { exec: { command: ['live'] }, periodSeconds: 1, failureThreshold: 1 };
   rig.run('web', { containers: [{ name: 'web', image: 'web:1', livenessProbe }], terminationGracePeriodSeconds: 600 });
