@@ -39,3 +39,18 @@ test('a second pod on the node does not get a volume whose access mode is ReadWr
     await rm(rootDir, { recursive: true });
   }
 });
+
+test('a claim that is being deleted is mounted only while its finalizer protects it', async () => {
+  const setUp = async (finalizers: readonly string[]): Promise<string> => {
+    const metadata = { deletionTimestamp: '2026-01-01T00:00:00Z', finalizers };
+    const objects = {
+      claim: async () => Promise.resolve({ metadata, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
+      volume: async () => Promise.resolve({ metadata: { name: 'v' }, spec: { hostPath: { path: '/a' } } }),
+    };
+    const volumes = new ClaimVolumes({ rootDir: '/unused', objects } as unknown as ClaimVolumesDeps);
+    const pod = { metadata: { name: 'p' }, spec: { containers: [] } } as unknown as Pod;
+    return volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
+  };
+  await expect(setUp(['kubernetes.io/pvc-protection'])).resolves.toBe('/a');
+  await expect(setUp([])).rejects.toThrow('is being deleted');
+});

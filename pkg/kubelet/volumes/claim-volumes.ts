@@ -120,7 +120,7 @@ export class ClaimVolumes {
     this.#groups.delete(uid);
   }
 
-  async #claim(pod: Pod, { claimName, isEphemeral }: ClaimUse): Promise<PersistentVolumeClaim> {
+  async #claim(pod: Pod, { claimName, isEphemeral, isSetUp }: ClaimUse): Promise<PersistentVolumeClaim> {
     const claim = await this.#deps.objects.claim(podNamespace(pod), claimName);
     if (claim === undefined) throw new KubeletError('volume', `persistentvolumeclaim "${claimName}" not found`);
     if (isEphemeral && claim.metadata.ownerReferences?.some(({ uid }) => uid === podUid(pod)) !== true)
@@ -128,6 +128,10 @@ export class ClaimVolumes {
         'volume',
         `PVC ${podNamespace(pod)}/${claimName} was not created for pod ${podNamespace(pod)}/${pod.metadata.name ?? ''} (pod is not owner)`,
       );
+    const { deletionTimestamp, finalizers = [] } = claim.metadata;
+    // Without the finalizer, the volume can be deleted while the pod uses it.
+    if (!isSetUp && deletionTimestamp !== undefined && !finalizers.includes('kubernetes.io/pvc-protection'))
+      throw new KubeletError('volume', `PVC ${podNamespace(pod)}/${claimName} is being deleted`);
     if (claim.status.phase !== 'Bound' || (claim.spec.volumeName ?? '') === '')
       throw new KubeletError('volume', `PVC ${podNamespace(pod)}/${claimName} is not bound`);
     return claim;

@@ -49,7 +49,8 @@ export function persistentSource(
     handle: csi.volumeHandle,
     isInline: false,
     isBlock: spec.volumeMode === 'Block',
-    readOnly: readOnly || csi.readOnly === true,
+    // The volume's own `readOnly` applies only to its attachment.
+    readOnly,
     fsType: csi.fsType ?? '',
     accessModes: spec.accessModes ?? [],
     mountFlags: spec.mountOptions ?? [],

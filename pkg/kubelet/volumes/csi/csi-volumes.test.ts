@@ -505,3 +505,8 @@ describe('on a node with SELinux', () => {
     expect([flags(), seLinux.needsRelabel('b', target)]).toEqual([['noatime'], true]);
   });
 });
+
+test.each([true, false])("the pod's readOnly %s decides how a volume is published, not the volume's", (readOnly) => {
+  const attachedReadOnly = volume({ csi: { driver: 'd', volumeHandle: 'h', readOnly: true } });
+  expect(persistentSource(attachedReadOnly, claim, readOnly)?.readOnly).toBe(readOnly);
+});
