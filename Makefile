@@ -131,24 +131,26 @@ clean: ## Remove build output; the cluster is kept
 
 ##@ Contributors: check
 
-.PHONY: verify types lint fix-lint tidy verify-generate size
+.PHONY: verify static types lint fix-lint structure verify-generate size
 
 verify: node_modules ## Run the static checks and the unit tests
-	@$(RUN_TESTS) verify unit
+	@npm run --silent verify
+
+static: node_modules ## Run only the static checks
+	@npm run --silent static
 
 types: node_modules ## Check types
 	@npm run --silent typecheck
 
 lint: node_modules ## Check formatting and run the linter
-	@npx biome format .
 	@npm run --silent lint
 
 fix-lint: node_modules ## Format the sources and apply the linter's fixes
 	@npx oxlint --fix pkg cmd test deploy proto
 	@npx biome format --write .
 
-tidy: node_modules ## Check import layers, cycles, file names and file sizes
-	@npx jest --selectProjects tidy
+structure: node_modules ## Check import layers, cycles, file names and file sizes
+	@npx jest --selectProjects structure
 
 verify-generate: node_modules ## Check that generated files are up to date
 	@npx tsx proto/generator/main.ts --check
@@ -159,7 +161,7 @@ size: node_modules ## Print the lines of code of each component
 ##@ Contributors: test
 
 .PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
-  examples containers runtimes hosts cgroup2 ipvs vagrant-test sim fuzz soak conformance coverage line-coverage
+  examples containers runtimes hosts cgroup2 ipvs vagrant-test sim fuzz soak conformance api-coverage line-coverage
 
 unit: node_modules ## Run the unit tests
 	@npm test
@@ -173,17 +175,17 @@ test-all: build ## Run all stages, including the slow ones (needs root)
 test-rest: build ## Run only the stages that "make test" skips (needs root)
 	@$(RUN_TESTS) --install rest
 
-test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (ORACLE_DIRS, ONLY)
+test-replay: node_modules dist/coxswain.cjs ## Replay recorded requests to an upstream API server (REPLAY_DIRS, ONLY)
 	@npx tsx test/parity/replay/run.ts
 
 test-parity: node_modules ## Compare decisions with recorded upstream results (RECORDED, ONLY, SHOW)
 	@npx tsx test/parity/decisions/main.ts
 
 test-cluster: node_modules dist/coxswain.cjs ## Run the end-to-end tests on a three-node cluster (needs root)
-	@npx jest --selectProjects lab
+	@npx jest --selectProjects cluster
 
 test-dashboard: node_modules dist/coxswain.cjs ## Test the dashboard in Chromium (CHROMIUM)
-	@npx jest --selectProjects page
+	@npx jest --selectProjects dashboard
 
 contract: node_modules dist/coxswain.cjs ## Test the requests and stored data of upstream components
 	@npx jest test/integration/contract/
@@ -233,11 +235,11 @@ conformance: node_modules dist/coxswain.cjs ## Run upstream's E2E_TEST on a new 
 	@# The tsx command kills a process that does not acknowledge a signal within milliseconds, which loses the results.
 	@KUBERNETES_VERSION=$(if $(VERSION_FLAG),$(KUBERNETES_VERSION)) exec node --import tsx test/conformance/main.ts
 
-coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs are served
+api-coverage: node_modules dist/coxswain.cjs ## Report which API paths and verbs are served
 	@npx tsx test/parity/coverage/run.ts
 
 line-coverage: node_modules ## Print the line coverage of the unit tests by package
-	@npm run --silent coverage
+	@npm run --silent line-coverage
 
 ##@ Contributors: benchmark
 
@@ -251,7 +253,7 @@ costs: node_modules ## Compare the cost of hot paths with the last release (COST
 	  --import tsx test/bench/cost/run.ts $(if $(WRITE),--write)
 
 bench-startup: node_modules dist/coxswain.cjs ## Measure cluster startup (PORT, QUICK=1, IDLE=0, CHECKOUT)
-	@$(if $(CHECKOUT),LAB_STATE_DIR='$(abspath $(CHECKOUT))/.coxswain') npx tsx test/bench/startup.ts
+	@$(if $(CHECKOUT),TEST_CLUSTER_DIR='$(abspath $(CHECKOUT))/.coxswain') npx tsx test/bench/startup.ts
 
 bench-testing: build ## Measure the startup of test clusters (BENCH_RUNS, BENCH_PARALLEL, BENCH_CLUSTERS)
 	@TESTCONTAINERS_RYUK_DISABLED=true npx tsx test/bench/testing/main.ts
@@ -314,7 +316,7 @@ needs: check-host dist/coxswain.cjs
 
 # Former names, kept for existing scripts.
 
-.PHONY: cut page play site oracle judge lab page-test page-shots page-bench image
+.PHONY: cut page play site oracle judge lab page-test page-shots page-bench image tidy coverage
 cut: disconnect
 page: dashboard
 play: playground
@@ -326,3 +328,5 @@ page-test: test-dashboard
 page-shots: screenshots
 page-bench: bench-dashboard
 image: load
+tidy: structure
+coverage: api-coverage

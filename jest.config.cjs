@@ -1,5 +1,6 @@
 // The Jest projects. A test file's name or directory selects its project: see test/README.md.
 require('./test/runner/isolate.cjs').isolate();
+const { formerStages } = require('./test/runner/former-names.cjs');
 // Otherwise each test file that bundles something leaves an esbuild process behind until the last test has run.
 process.env.ESBUILD_WORKER_THREADS = '0';
 
@@ -31,15 +32,15 @@ function project(displayName, testMatch, { timeoutMs = 120_000, exclude = [], ..
 
 /** The directories under test/ that belong to a project other than `unit`. */
 const directories = {
-  tidy: 'lint',
+  structure: 'lint',
   contract: 'integration/contract',
   hostile: 'integration/hostile',
   clients: 'integration/clients',
   examples: 'integration/examples',
-  page: 'integration/dashboard',
+  dashboard: 'integration/dashboard',
   containers: 'e2e/containers',
   cri: 'e2e/cri',
-  lab: 'e2e/cluster',
+  cluster: 'e2e/cluster',
 };
 const directory = (name) => `test/${directories[name]}/**/*.test.ts`;
 const suffix = (name) => `**/*.${name}.test.ts`;
@@ -49,7 +50,7 @@ const documentation = 'test/docs/lint.test.ts';
 
 const parallel = [
   project('unit', ['**/*.test.ts'], { exclude: [hasSuffix, ownProject, documentation] }),
-  project('tidy', [directory('tidy'), documentation], { exclude: [hasSuffix] }),
+  project('structure', [directory('structure'), documentation], { exclude: [hasSuffix] }),
   project('integration', [suffix('integration'), directory('contract'), directory('hostile')], {
     exclude: ['\\.(smoke|slow|e2e)\\.test\\.ts$'],
   }),
@@ -65,7 +66,7 @@ const serial = [
     globalSetup: '<rootDir>/test/integration/clients/fetch-clients.cjs',
   }),
   project('examples', [directory('examples')], { timeoutMs: 600_000, exclude: [hasSuffix] }),
-  project('page', [directory('page')], { exclude: [hasSuffix] }),
+  project('dashboard', [directory('dashboard')], { exclude: [hasSuffix] }),
   // test/e2e/containers/run.sh provides Docker. The walks need a node on loopback.
   project('containers', [directory('containers'), directory('clients')], {
     timeoutMs: 300_000,
@@ -73,7 +74,7 @@ const serial = [
   }),
   // test/e2e/cri/run.sh provides the node.
   project('cri', [directory('cri')], { timeoutMs: 90_000, exclude: [hasSuffix] }),
-  project('lab', [directory('lab')], {
+  project('cluster', [directory('cluster')], {
     timeoutMs: 300_000,
     exclude: [hasSuffix],
     globalSetup: '<rootDir>/test/e2e/cluster/set-up.ts',
@@ -81,20 +82,30 @@ const serial = [
   }),
 ];
 
+const args = process.argv.slice(2);
+/** The values of --selectProjects, which takes all arguments up to the next flag. */
+const selected = /--selectProjects[= ](.*?)(?: -|$)/.exec(args.join(' '))?.[1].split(' ') ?? [];
+const selectedAs = (name) => selected.find((given) => (formerStages.get(given) ?? given) === name);
+
 // A serial project starts clusters, browsers or installers. It runs only if an argument names it or one of its files.
 const named = serial.filter(({ displayName: name }) => {
   const inDirectory = name in directories ? `|test/${directories[name]}($|/)` : '';
-  const pattern = new RegExp(`(^|=)${name}$|\\.${name}\\.test${inDirectory}`);
-  return process.argv.slice(2).some((arg) => pattern.test(arg));
+  const pattern = new RegExp(`\\.${name}\\.test${inDirectory}`);
+  // On their own, these two names are path patterns for the packages of the same name.
+  const isNamed = args.includes(name) && !['cluster', 'dashboard'].includes(name);
+  return isNamed || selectedAs(name) !== undefined || args.some((arg) => pattern.test(arg));
 });
 
 module.exports = {
-  projects: [...parallel, ...named],
+  projects: [...parallel, ...named].map((each) => ({
+    ...each,
+    displayName: selectedAs(each.displayName) ?? each.displayName,
+  })),
   // Jest's default leaves one core idle, which is half of a small CI runner.
   maxWorkers: named.length > 0 ? 1 : Math.min(require('node:os').availableParallelism(), 8),
   // Jest retains part of what each file loads. A worker with gigabytes of that mostly collects garbage.
   ...(named.length === 0 && { workerIdleMemoryLimit: '500MB' }),
-  ...(named.some(({ displayName }) => displayName === 'lab') && {
+  ...(named.some(({ displayName }) => displayName === 'cluster') && {
     testSequencer: '<rootDir>/test/e2e/cluster/sequencer.cjs',
   }),
 };

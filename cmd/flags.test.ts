@@ -15,19 +15,19 @@ const processes: readonly (readonly [name: string, rows: readonly OptionRow[], a
 ];
 
 describe.each(processes)('%s', (name, rows, accepted) => {
-  const judge = (...argv: readonly string[]): readonly string[] =>
+  const warningsOf = (...argv: readonly string[]): readonly string[] =>
     checkAccepted(accepted, parseOptions({ name, version: '', description: '', rows }, argv));
   test('no flag is declared twice', () => {
     expect(new Set(rows.map((row) => row.name)).size).toBe(rows.length);
   });
   test('default values are silent; a flag without effect causes a warning; an unsupported flag that matters is rejected', () => {
-    expect(judge()).toEqual([]);
+    expect(warningsOf()).toEqual([]);
     const [warned, refused] = [
       accepted.warned.find(([, type]) => type === 'string'),
       accepted.refused.find(([, type]) => type === 'string'),
     ];
-    expect(judge(`--${warned?.[0] ?? ''}=x`)).toEqual([`--${warned?.[0] ?? ''} is ignored: ${warned?.[3] ?? ''}`]);
-    expect(() => judge(`--${refused?.[0] ?? ''}=x`)).toThrow(
+    expect(warningsOf(`--${warned?.[0] ?? ''}=x`)).toEqual([`--${warned?.[0] ?? ''} is ignored: ${warned?.[3] ?? ''}`]);
+    expect(() => warningsOf(`--${refused?.[0] ?? ''}=x`)).toThrow(
       `--${refused?.[0] ?? ''}=x is not supported: ${refused?.[3] ?? ''}`,
     );
   });

@@ -34,8 +34,9 @@ test('every health server is listed, and delegates authorization if the list req
     .toString()
     .split('\n')
     .filter((file) => file !== '' && !file.endsWith('.test.ts'));
-  const asks = (file: string) => /admission[:,]/.test(readFileSync(path.resolve(__dirname, '..', file), 'utf8'));
-  expect(Object.fromEntries(found.map((file) => [file, asks(file) ? 'asked' : 'everybody']))).toEqual(servers);
+  const usesAdmission = (file: string) =>
+    /admission[:,]/.test(readFileSync(path.resolve(__dirname, '..', file), 'utf8'));
+  expect(Object.fromEntries(found.map((file) => [file, usesAdmission(file) ? 'asked' : 'everybody']))).toEqual(servers);
 });
 
 const health = { '/healthz': 'everybody', '/livez': 'everybody', '/readyz': 'everybody' } as const;

@@ -48,6 +48,9 @@ test('former Make targets and variables run the same commands as the current one
     play: 'playground',
     oracle: 'test-replay',
     judge: 'test-parity',
+    lab: 'test-cluster',
+    tidy: 'structure',
+    coverage: 'api-coverage',
   })) {
     expect(plan(former)).toBe(plan(current));
     expect([help.includes(`  ${former} `), help.includes(`  ${current} `)]).toEqual([false, true]);

@@ -35,14 +35,14 @@ const pause = (ms: number): Promise<void> =>
 /** Polls every 100 ms until the response is 200, as envtest does. */
 async function healthy(url: string, child: ChildProcess): Promise<void> {
   const get = url.startsWith('https') ? getHttps : getHttp;
-  const ask = (): Promise<number | undefined> =>
+  const send = (): Promise<number | undefined> =>
     new Promise((resolve) => {
       get(url, { rejectUnauthorized: false, agent: false }, (response) => {
         response.resume();
         resolve(response.statusCode);
       }).on('error', () => resolve(undefined));
     });
-  while ((await ask()) !== 200) {
+  while ((await send()) !== 200) {
     if (child.exitCode !== null) throw new Error(`${child.spawnfile} ended with ${child.exitCode}`);
     await pause(100);
   }

@@ -86,14 +86,14 @@ test('port-forward forwards a local port to the pod', async () => {
 test('proxy serves the API, but rejects other hosts and exec requests', async () => {
   const running = start('proxy --port=0 --api-prefix=/k8s');
   const address = await addressOf(running, /Starting to serve on (127\.0\.0\.1:\d+)\n/);
-  const ask = async (where: string): Promise<number> => (await fetch(`http://${address}${where}`)).status;
+  const send = async (where: string): Promise<number> => (await fetch(`http://${address}${where}`)).status;
   expect(await (await fetch(`http://${address}/k8s/api/v1/namespaces/default`)).json()).toMatchObject({
     metadata: { name: 'default' },
   });
-  expect(await ask('/k8s/api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
-  expect(await ask('/k8s/api/v1/namespaces/default/pods/web/%65xec?command=ls')).toBe(403);
-  expect(await ask('/k8s//api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
-  expect(await ask('/api/v1')).toBe(404);
+  expect(await send('/k8s/api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
+  expect(await send('/k8s/api/v1/namespaces/default/pods/web/%65xec?command=ls')).toBe(403);
+  expect(await send('/k8s//api/v1/namespaces/default/pods/web/exec?command=ls')).toBe(403);
+  expect(await send('/api/v1')).toBe(404);
   running.stop();
   await running.ended;
 });

@@ -1,4 +1,4 @@
 /** What stands for modules that browsers lack. */
-export const pageAlias: Readonly<Record<string, string>>;
-/** Bundles the page into dist/page. */
+export const dashboardAlias: Readonly<Record<string, string>>;
+/** Bundles the dashboard into dist/dashboard. */
 export function buildDashboard(): Promise<void>;

@@ -1,15 +1,15 @@
-// Bundles the dashboard into dist/page as static files. Called by build-commands.mjs.
+// Bundles the dashboard into dist/dashboard as static files. Called by build-commands.mjs.
 import { build } from 'esbuild';
-import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 
 /**
  * Packs the dashboard into one file next to the bundles, so that it is copied with them. The dashboard server reads it.
  */
-function packPage() {
-  const packed = readdirSync('dist/page').map((name) => [
+function packDashboard() {
+  const packed = readdirSync('dist/dashboard').map((name) => [
     name,
-    gzipSync(readFileSync(`dist/page/${name}`), { level: 9 }).toString('base64'),
+    gzipSync(readFileSync(`dist/dashboard/${name}`), { level: 9 }).toString('base64'),
   ]);
   // Other clones may have hard links to the old file.
   rmSync('dist/coxswain/page.json', { force: true });
@@ -24,16 +24,16 @@ function sourceAddress() {
 }
 
 /** Replacements for the Node.js modules that kube-proxy's rule renderer and the terminal's shell import. */
-export const pageAlias = {
+export const dashboardAlias = {
   'node:crypto': './pkg/dashboard/routing/browser-crypto.ts',
   'node:events': './pkg/playground/browser/shims/events.ts',
 };
 
 export async function buildDashboard() {
-  rmSync('dist/page', { recursive: true, force: true });
+  for (const old of ['dist/dashboard', 'dist/page']) rmSync(old, { recursive: true, force: true });
   await build({
     entryPoints: [{ in: 'pkg/dashboard/view/main.tsx', out: 'page' }],
-    outdir: 'dist/page',
+    outdir: 'dist/dashboard',
     bundle: true,
     splitting: true,
     format: 'esm',
@@ -43,9 +43,11 @@ export async function buildDashboard() {
     legalComments: 'none',
     logLevel: 'warning',
     tsconfig: 'pkg/dashboard/tsconfig.json',
-    alias: pageAlias,
+    alias: dashboardAlias,
     define: { 'process.env.NODE_ENV': '"production"', sourceAddress: JSON.stringify(sourceAddress()) },
   });
-  copyFileSync('pkg/dashboard/view/index.html', 'dist/page/index.html');
-  if (existsSync('dist/coxswain')) packPage();
+  copyFileSync('pkg/dashboard/view/index.html', 'dist/dashboard/index.html');
+  // The former name. Windows needs no privilege for a junction.
+  symlinkSync('dashboard', 'dist/page', 'junction');
+  if (existsSync('dist/coxswain')) packDashboard();
 }

@@ -32,17 +32,17 @@ const isRoot = process.getuid?.() === 0;
   const portInUse = /^1 failed: API port \d+ is in use.*\nfix: .*PORT=7443/s;
   expect(check()).toMatch(portInUse);
   // The state files survive a reboot, after which another process may hold the port.
-  const lab = path.join(state, 'lab');
-  mkdirSync(lab);
-  writeFileSync(path.join(lab, 'host-port'), String(port));
+  const sandboxRoot = path.join(state, 'lab');
+  mkdirSync(sandboxRoot);
+  writeFileSync(path.join(sandboxRoot, 'host-port'), String(port));
   expect(check()).toMatch(portInUse);
   expect(check({}, [])).toMatch(portInUse);
   const group = `coxswain-lab.${randomBytes(4).toString('hex')}.0`;
   const script = `. ${__dirname}/../node/cgroups.sh; make_cgroup ${group}; (join_cgroup ${group}; exec sleep 60 > /dev/null 2>&1) & echo $!`;
   const pid = Number(spawnSync('bash', ['-c', script]).stdout.toString());
   try {
-    writeFileSync(path.join(lab, 'cgroup'), `${group}\n`);
-    writeFileSync(path.join(lab, 'pid'), `${pid}\n`);
+    writeFileSync(path.join(sandboxRoot, 'cgroup'), `${group}\n`);
+    writeFileSync(path.join(sandboxRoot, 'pid'), `${pid}\n`);
     while (!readFileSync(`/proc/${pid}/cmdline`, 'utf8').startsWith('sleep'));
     expect(check()).toBe('0 ');
   } finally {

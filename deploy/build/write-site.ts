@@ -25,9 +25,9 @@ function changeIndex(site: string, worker: string): void {
   writeFileSync(`${site}/index.html`, index);
 }
 
-/** Writes the playground into an empty directory: the dashboard from dist/page and the control plane's worker. */
+/** Writes the playground into an empty directory: the dashboard from dist/dashboard and the control plane's worker. */
 export async function writeSite(site: string): Promise<void> {
-  cpSync('dist/page', site, { recursive: true });
+  cpSync('dist/dashboard', site, { recursive: true });
   changeIndex(site, await bundleWorker((name, text) => writeScript(site, name, text)));
   const files = readdirSync(site);
   const version = hashOf(files.map((name) => readFileSync(`${site}/${name}`, 'utf8')).join(''));

@@ -53,16 +53,19 @@ const maps = '/api/v1/namespaces/default/configmaps';
 
 test('a DELETE body without Content-Length, as Node sends it, still gets a response', async () => {
   const server = await start();
-  await server.ask('POST', maps, { body: { metadata: { name: 'a' } } });
+  await server.send('POST', maps, { body: { metadata: { name: 'a' } } });
   const unmeasured = { headers: { 'content-type': 'application/json' } };
-  const deleted = await server.ask('DELETE', `${maps}/a`, { body: { gracePeriodSeconds: 0 }, options: unmeasured });
+  const deleted = await server.send('DELETE', `${maps}/a`, { body: { gracePeriodSeconds: 0 }, options: unmeasured });
   expect(deleted).toMatchObject({ status: 200, body: { kind: 'Status', status: 'Success' } });
 });
 
 test('an OpenAPI document requested by hash is cacheable', async () => {
   const server = await start();
-  const index = (await server.ask('GET', '/openapi/v3')).body['paths'] as Record<string, { serverRelativeURL: string }>;
-  const { headers } = await server.ask('GET', index['apis/apps/v1']?.serverRelativeURL ?? '');
+  const index = (await server.send('GET', '/openapi/v3')).body['paths'] as Record<
+    string,
+    { serverRelativeURL: string }
+  >;
+  const { headers } = await server.send('GET', index['apis/apps/v1']?.serverRelativeURL ?? '');
   expect(headers['cache-control']).toBe('public, immutable');
   expect(Date.parse(String(headers['expires'])) - Date.now()).toBeGreaterThan(300 * 24 * 3_600_000);
 });
@@ -71,7 +74,7 @@ test("a request that takes too long gets 504, by its own or the server's time li
   const held = new HeldStorage();
   const server = await start({ serving: { requestTimeoutMs: 60_000 } }, undefined, held);
   held.held = true;
-  const late = await server.ask('GET', `${maps}?timeout=20ms`);
+  const late = await server.send('GET', `${maps}?timeout=20ms`);
   expect(late).toMatchObject({
     status: 504,
     body: {
@@ -83,15 +86,15 @@ test("a request that takes too long gets 504, by its own or the server's time li
     },
   });
   held.letGo();
-  expect((await server.ask('GET', maps)).status).toBe(200);
-  expect(await server.ask('GET', `${maps}?timeout=soon`)).toMatchObject({
+  expect((await server.send('GET', maps)).status).toBe(200);
+  expect(await server.send('GET', `${maps}?timeout=soon`)).toMatchObject({
     status: 400,
     body: {
       reason: 'BadRequest',
       message: 'invalid timeout specified in the request URL - time: invalid duration "soon"',
     },
   });
-  expect((await server.ask('GET', `${maps}?timeout=5`)).body['message']).toBe(
+  expect((await server.send('GET', `${maps}?timeout=5`)).body['message']).toBe(
     'invalid timeout specified in the request URL - time: missing unit in duration "5"',
   );
 });
@@ -104,16 +107,16 @@ test('without priority and fairness the two in-flight limits apply, but not to s
     held,
   );
   held.held = true;
-  const first = server.ask('GET', maps, { admin: false });
+  const first = server.send('GET', maps, { admin: false });
   await server.until(() => Promise.resolve(held.waiting.length === 1));
-  const second = await server.ask('GET', '/api/v1/namespaces', { admin: false });
+  const second = await server.send('GET', '/api/v1/namespaces', { admin: false });
   expect(second).toMatchObject({
     status: 429,
     text: 'Too many requests, please try again later.\n',
     headers: { 'retry-after': '1', 'content-type': 'text/plain; charset=utf-8' },
   });
   expect(second.headers['x-kubernetes-pf-flowschema-uid']).toBeUndefined();
-  expect((await server.ask('GET', '/api/v1/namespaces')).status).toBe(200);
+  expect((await server.send('GET', '/api/v1/namespaces')).status).toBe(200);
   held.letGo();
   expect((await first).status).toBe(200);
 });
@@ -127,7 +130,7 @@ test('with it, a full level rejects requests and the others continue', async () 
   );
   expect(
     (
-      await server.ask('PATCH', '/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations/global-default', {
+      await server.send('PATCH', '/apis/flowcontrol.apiserver.k8s.io/v1/prioritylevelconfigurations/global-default', {
         body: {
           spec: {
             limited: {
@@ -143,7 +146,7 @@ test('with it, a full level rejects requests and the others continue', async () 
     ).status,
   ).toBe(200);
   held.held = true;
-  const asAnyone = (): Promise<Reply> => server.ask('GET', maps, { headers: { 'impersonate-user': 'alice' } });
+  const asAnyone = (): Promise<Reply> => server.send('GET', maps, { headers: { 'impersonate-user': 'alice' } });
   const all: Promise<Reply>[] = [];
   let rejected: Reply | undefined;
   // The change of the level arrives asynchronously.
@@ -171,7 +174,7 @@ test('with it, a full level rejects requests and the others continue', async () 
     headers: { 'retry-after': '1' },
   });
   expect(rejected?.headers['x-kubernetes-pf-prioritylevel-uid']).toMatch(/^[-0-9a-f]{36}$/);
-  expect((await server.ask('GET', '/debug/api_priority_and_fairness/dump_priority_levels')).text).toMatch(
+  expect((await server.send('GET', '/debug/api_priority_and_fairness/dump_priority_levels')).text).toMatch(
     /global-default, +0, +false/,
   );
   held.letGo();
@@ -185,7 +188,7 @@ test('allowed origins get CORS headers; every response has Strict-Transport-Secu
       transportSecurity: ['max-age=31536000', 'includeSubDomains'],
     },
   });
-  const preflight = await server.ask('OPTIONS', maps, { admin: false, headers: { origin: 'https://ui.example.com' } });
+  const preflight = await server.send('OPTIONS', maps, { admin: false, headers: { origin: 'https://ui.example.com' } });
   expect(preflight).toMatchObject({
     status: 204,
     headers: {
@@ -195,12 +198,12 @@ test('allowed origins get CORS headers; every response has Strict-Transport-Secu
     },
   });
   expect(
-    (await server.ask('GET', '/version', { headers: { origin: 'https://ui.example.com' } })).headers[
+    (await server.send('GET', '/version', { headers: { origin: 'https://ui.example.com' } })).headers[
       'access-control-expose-headers'
     ],
   ).toBe('Date');
   expect(
-    (await server.ask('GET', '/version', { headers: { origin: 'https://evil.example.org' } })).headers[
+    (await server.send('GET', '/version', { headers: { origin: 'https://evil.example.org' } })).headers[
       'access-control-allow-origin'
     ],
   ).toBeUndefined();
@@ -248,8 +251,8 @@ test('shutdown waits for requests in flight; watches end at once', async () => {
   const held = new HeldStorage();
   const server = await start({}, undefined, held);
   held.held = true;
-  const slow = server.ask('GET', maps);
-  const watch = server.ask('GET', '/api/v1/namespaces?watch=1');
+  const slow = server.send('GET', maps);
+  const watch = server.send('GET', '/api/v1/namespaces?watch=1');
   await server.until(() => Promise.resolve(held.waiting.length === 1));
   const ended = server.end();
   expect((await watch).status).toBe(200);
@@ -261,7 +264,7 @@ test('shutdown waits for requests in flight; watches end at once', async () => {
 test('--goaway-chance closes connections', async () => {
   const server = await start({ serving: { goawayChance: 1 } });
   const session = connectHttp2(`https://127.0.0.1:${server.port}`, {
-    ca: server.authority.certPem,
+    ca: server.ca.certPem,
     cert: server.admin.certPem,
     key: server.admin.keyPem,
   });
@@ -308,20 +311,20 @@ test('the audit log records requests in the detail of the policy', async () => {
         );
       },
     );
-    const made = await server.ask('POST', maps, {
+    const made = await server.send('POST', maps, {
       body: { metadata: { name: 'a' }, data: { k: 'v' } },
       headers: { 'audit-id': 'mine' },
     });
     expect(made.headers['audit-id']).toBe('mine');
-    await server.ask('PATCH', `${maps}/a`, {
+    await server.send('PATCH', `${maps}/a`, {
       body: { data: { k: 'w' } },
       headers: { 'content-type': 'application/merge-patch+json', 'audit-id': 'patched' },
     });
-    await server.ask('GET', `${maps}?watch=1&timeoutSeconds=1`, {
+    await server.send('GET', `${maps}?watch=1&timeoutSeconds=1`, {
       headers: { 'audit-id': 'watched', 'impersonate-user': 'bob', 'impersonate-group': 'system:masters' },
     });
-    await server.ask('GET', '/api/v1/secrets', { admin: false, headers: { 'audit-id': 'anonymous' } });
-    await server.ask('GET', '/api/v1/secrets', { headers: { 'audit-id': 'unseen' } });
+    await server.send('GET', '/api/v1/secrets', { admin: false, headers: { 'audit-id': 'anonymous' } });
+    await server.send('GET', '/api/v1/secrets', { headers: { 'audit-id': 'unseen' } });
     const events = (): Record<string, unknown>[] =>
       readFileSync(file, 'utf8')
         .trim()
@@ -365,7 +368,7 @@ test('the audit log records requests in the detail of the policy', async () => {
 
 test('the system priority classes cannot be deleted', async () => {
   const server = await start();
-  expect(await server.ask('DELETE', '/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical')).toMatchObject({
+  expect(await server.send('DELETE', '/apis/scheduling.k8s.io/v1/priorityclasses/system-node-critical')).toMatchObject({
     status: 403,
     body: {
       reason: 'Forbidden',

@@ -5,7 +5,7 @@ import { buildApiServer, type ApiServer, type ApiServerDeps } from './server.ts'
 import type { Runnable } from '../base/lifecycle.ts';
 
 /** An API server with its own listener. */
-export interface HttpsServer extends Pick<ApiServer, 'answer' | 'inFlight'> {
+export interface HttpsServer extends Pick<ApiServer, 'handle' | 'inFlight'> {
   /** All must run while the server serves. */
   readonly services: readonly Runnable[];
   /** Resolves to the port once it is bound. */
@@ -19,7 +19,7 @@ export async function buildHttpsServer(config: ApiServerConfig, deps: ApiServerD
   return {
     services: server.services(listener),
     listening: () => listener.listening(),
-    answer: (incoming) => server.answer(incoming),
+    handle: (incoming) => server.handle(incoming),
     inFlight: () => server.inFlight(),
   };
 }
@@ -27,7 +27,7 @@ export async function buildHttpsServer(config: ApiServerConfig, deps: ApiServerD
 /** Creates the listener of a server. Its certificates are reloaded when their files change. */
 export async function buildListener(
   config: ApiServerConfig,
-  { clientCas: authentication, watched, answer }: ApiServer,
+  { clientCas: authentication, watched, handle }: ApiServer,
   deps: Pick<ApiServerDeps, 'clock' | 'logger' | 'random' | 'readText'>,
 ): Promise<Listener> {
   const { serving = {} } = config;
@@ -56,7 +56,7 @@ export async function buildListener(
     ...(serving.http1Only === undefined ? {} : { http1Only: serving.http1Only }),
     drainMs: serving.requestTimeoutMs ?? 60_000,
   };
-  const listener = new Listener(options, answer, deps);
+  const listener = new Listener(options, handle, deps);
   const apply = (): void => listener.useCertificates({ ...current, clientCas: authentication.clientCas });
   authentication.onCasChange(apply);
   if (serving.certFile !== undefined && serving.keyFile !== undefined) {

@@ -19,8 +19,8 @@ const field = ({ body }: Reply, ...path: readonly (string | number)[]): JsonValu
   at(body as JsonObject, ...path);
 
 /** Sends a request to both servers: 1.36 first. */
-const both = (...request: Parameters<TestServer['ask']>): Promise<[Reply, Reply]> =>
-  Promise.all([older.ask(...request), newer.ask(...request)]);
+const both = (...request: Parameters<TestServer['send']>): Promise<[Reply, Reply]> =>
+  Promise.all([older.send(...request), newer.send(...request)]);
 
 const statuses = async (path: string): Promise<readonly number[]> =>
   (await both('GET', path)).map(({ status }) => status);
@@ -44,7 +44,7 @@ test('/version and /statusz report the version', async () => {
     { minor: '36', emulationMinor: '36', minCompatibilityMinor: '35', gitVersion: 'v1.36.2' },
     { minor: '37', emulationMinor: '37', minCompatibilityMinor: '36', gitVersion: 'v1.37.0' },
   ]);
-  expect((await newer.ask('GET', '/statusz')).text).toContain('Binary version: 1.37.0\nEmulation version: 1.37\n');
+  expect((await newer.send('GET', '/statusz')).text).toContain('Binary version: 1.37.0\nEmulation version: 1.37\n');
 });
 
 test('a beta API is deprecated from the version that has its replacement', async () => {
@@ -137,8 +137,8 @@ test('each version stores a kind in its own storage version, and reads the other
     const metadata = { name: 'copy', uid: 'u', creationTimestamp: '2026-01-01T00:00:00Z' };
     await server.storage.create(resource, { namespace: '', name: 'copy' }, { ...object, metadata });
     const headers = { 'content-type': 'application/merge-patch+json' };
-    const patched = await server.ask('PATCH', `${path}/copy`, { body: { metadata: { labels: { a: 'b' } } }, headers });
+    const patched = await server.send('PATCH', `${path}/copy`, { body: { metadata: { labels: { a: 'b' } } }, headers });
     expect(patched.body).toMatchObject({ apiVersion: 'admissionregistration.k8s.io/v1', spec: { policyName: 'p' } });
-    expect(field(await server.ask('GET', path), 'items')).toHaveLength(2);
+    expect(field(await server.send('GET', path), 'items')).toHaveLength(2);
   }
 });

@@ -6,7 +6,7 @@ const team = '/api/v1/namespaces/team';
 let grants = 0;
 
 async function must(method: string, path: string, body: object): Promise<Reply> {
-  const reply = await server.ask(method, path, { body });
+  const reply = await server.send(method, path, { body });
   if (reply.status >= 300) throw new Error(`${method} ${path}: ${reply.text}`);
   return reply;
 }
@@ -29,7 +29,7 @@ async function grant(user: string, ...rules: readonly object[]): Promise<void> {
     group: rule?.apiGroups[0],
   };
   await server.until(async () => {
-    const review = await server.ask('POST', reviews, { body: { spec: { user, resourceAttributes: attributes } } });
+    const review = await server.send('POST', reviews, { body: { spec: { user, resourceAttributes: attributes } } });
     return (review.body['status'] as { readonly allowed: boolean }).allowed;
   });
 }
@@ -47,12 +47,12 @@ afterAll(() => server.end());
 describe('creating by PUT or apply', () => {
   const leases = '/apis/coordination.k8s.io/v1/namespaces/team/leases';
   const apply = (user: string, name: string, query = '') =>
-    server.ask('PATCH', `${team}/configmaps/${name}?fieldManager=m${query}`, {
+    server.send('PATCH', `${team}/configmaps/${name}?fieldManager=m${query}`, {
       body: { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name } },
       headers: as(user, 'application/apply-patch+yaml'),
     });
   const put = (user: string, name: string) =>
-    server.ask('PUT', `${leases}/${name}`, { body: { metadata: { name }, spec: {} }, headers: as(user) });
+    server.send('PUT', `${leases}/${name}`, { body: { metadata: { name }, spec: {} }, headers: as(user) });
 
   test('needs the verb create, with the name of the object', async () => {
     const writes = { apiGroups: ['', 'coordination.k8s.io'], resources: ['configmaps', 'leases'] };
@@ -87,7 +87,7 @@ test('exec, attach and portforward need the verb create, even for a WebSocket GE
   };
   for (const subresource of ['exec?command=id', 'attach', 'portforward?ports=80']) {
     const open = (user: string) =>
-      server.ask('GET', `${team}/pods/absent/${subresource}`, { headers: { ...as(user), ...headers } });
+      server.send('GET', `${team}/pods/absent/${subresource}`, { headers: { ...as(user), ...headers } });
     expect(await open('reader')).toMatchObject({
       status: 403,
       body: { message: expect.stringContaining('pods "absent" is forbidden: ') as string },
@@ -107,10 +107,10 @@ test('a cluster-scoped object cannot be reached through a namespaced path', asyn
     'namespaces/team/status',
   ])
     for (const method of ['GET', 'PUT', 'PATCH', 'POST'])
-      expect([method, path, (await server.ask(method, `${team}/${path}`, { headers: as('owner') })).body]).toEqual([
+      expect([method, path, (await server.send(method, `${team}/${path}`, { headers: as('owner') })).body]).toEqual([
         method,
         path,
         expect.objectContaining({ code: 404, message: 'the server could not find the requested resource' }),
       ]);
-  expect((await server.ask('GET', `${team}/status`, { headers: as('owner') })).status).toBe(200);
+  expect((await server.send('GET', `${team}/status`, { headers: as('owner') })).status).toBe(200);
 });

@@ -1,20 +1,20 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { WebSocket } from 'ws';
-import { TestServer, type Ask, type Reply } from './testdata/api-server.ts';
+import { TestServer, type SendOptions, type Reply } from './testdata/api-server.ts';
 import { recordedFacts } from '../base/testing/recorded.ts';
 
 const server = new TestServer();
 /** An administrator's client credentials. */
 let client: { readonly ca: string; readonly cert: string; readonly key: string };
 
-function ask(method: string, url: string, options: Ask = {}, credentials = true): Promise<Reply> {
-  return server.ask(method, url, { ...options, admin: credentials });
+function send(method: string, url: string, options: SendOptions = {}, credentials = true): Promise<Reply> {
+  return server.send(method, url, { ...options, admin: credentials });
 }
 
 beforeAll(async () => {
   await server.start({ flags: { 'authorization-mode': '[Node,RBAC]', 'allow-privileged': 'true' } });
-  client = { ca: server.authority.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
-  expect((await ask('POST', '/api/v1/namespaces', { body: { metadata: { name: 'facts' } } })).status).toBe(201);
+  client = { ca: server.ca.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
+  expect((await send('POST', '/api/v1/namespaces', { body: { metadata: { name: 'facts' } } })).status).toBe(201);
 });
 
 afterAll(() => server.end());
@@ -22,7 +22,7 @@ afterAll(() => server.end());
 const maps = '/api/v1/namespaces/facts/configmaps';
 
 test('an object is created, read, updated and deleted', async () => {
-  const made = await ask('POST', maps, { body: { metadata: { name: 'a' }, data: { k: '1' } } });
+  const made = await send('POST', maps, { body: { metadata: { name: 'a' }, data: { k: '1' } } });
   expect(made).toMatchObject({
     status: 201,
     body: { kind: 'ConfigMap', apiVersion: 'v1', metadata: { name: 'a', namespace: 'facts' }, data: { k: '1' } },
@@ -31,10 +31,10 @@ test('an object is created, read, updated and deleted', async () => {
   expect(made.headers['x-kubernetes-pf-flowschema-uid']).toMatch(/^[-0-9a-f]{36}$/);
   const version = (made.body['metadata'] as { readonly resourceVersion: string }).resourceVersion;
   expect(
-    (await ask('PUT', `${maps}/a`, { body: { metadata: { name: 'a', resourceVersion: version }, data: { k: '2' } } }))
+    (await send('PUT', `${maps}/a`, { body: { metadata: { name: 'a', resourceVersion: version }, data: { k: '2' } } }))
       .status,
   ).toBe(200);
-  const stale = await ask('PUT', `${maps}/a`, {
+  const stale = await send('PUT', `${maps}/a`, {
     body: { metadata: { name: 'a', resourceVersion: version }, data: { k: '3' } },
   });
   expect(stale).toMatchObject({
@@ -44,21 +44,21 @@ test('an object is created, read, updated and deleted', async () => {
         'Operation cannot be fulfilled on configmaps "a": the object has been modified; please apply your changes to the latest version and try again',
     },
   });
-  const same = await ask('PATCH', `${maps}/a`, {
+  const same = await send('PATCH', `${maps}/a`, {
     body: { data: { k: '2' } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
   expect((same.body['metadata'] as { readonly resourceVersion: string }).resourceVersion).not.toBe(version);
-  expect(await ask('DELETE', `${maps}/a`)).toMatchObject({
+  expect(await send('DELETE', `${maps}/a`)).toMatchObject({
     status: 200,
     body: { status: 'Success', details: { name: 'a', kind: 'configmaps' } },
   });
-  expect((await ask('GET', `${maps}/a`)).status).toBe(404);
+  expect((await send('GET', `${maps}/a`)).status).toBe(404);
 });
 
 test('server-side apply creates, shares, and does not change fields of other owners', async () => {
   const apply = (manager: string, value: string): Promise<Reply> =>
-    ask('PATCH', `${maps}/applied?fieldManager=${manager}`, {
+    send('PATCH', `${maps}/applied?fieldManager=${manager}`, {
       body: `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: applied\ndata:\n  k: ${value}\n`,
       headers: { 'content-type': 'application/apply-patch+yaml' },
     });
@@ -77,7 +77,7 @@ test('server-side apply creates, shares, and does not change fields of other own
     status: 409,
     body: { message: 'Apply failed with 1 conflict: conflict with "m1": .data.k' },
   });
-  const patched = await ask('PATCH', `${maps}/applied`, {
+  const patched = await send('PATCH', `${maps}/applied`, {
     body: { data: { k: 'three' } },
     headers: { 'content-type': 'application/merge-patch+json', 'user-agent': 'kubectl/v1' },
   });
@@ -89,9 +89,9 @@ test('server-side apply creates, shares, and does not change fields of other own
 test('a patch may use another version of the kind', async () => {
   const url = '/apis/autoscaling/v2/namespaces/facts/horizontalpodautoscalers';
   const spec = { scaleTargetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name: 'd' }, maxReplicas: 3 };
-  expect((await ask('POST', url, { body: { metadata: { name: 'moved' }, spec } })).status).toBe(201);
+  expect((await send('POST', url, { body: { metadata: { name: 'moved' }, spec } })).status).toBe(201);
   const merge = { 'content-type': 'application/merge-patch+json' };
-  const moved = await ask('PATCH', `${url}/moved`, {
+  const moved = await send('PATCH', `${url}/moved`, {
     headers: merge,
     body: { apiVersion: 'autoscaling/v1', spec: { metrics: null, targetCPUUtilizationPercentage: 33 } },
   });
@@ -103,13 +103,13 @@ test('a patch may use another version of the kind', async () => {
     },
   ]);
   expect(
-    (await ask('PATCH', `${url}/moved`, { headers: merge, body: { apiVersion: 'autoscaling/v9' } })).text,
+    (await send('PATCH', `${url}/moved`, { headers: merge, body: { apiVersion: 'autoscaling/v9' } })).text,
   ).toContain('no kind \\"HorizontalPodAutoscaler\\" is registered for version \\"autoscaling/v9\\"');
 });
 
 test('versions that are no longer served are still known', async () => {
   const rejected = async (path: string, apiVersion: string, kind: string): Promise<unknown> =>
-    (await ask('POST', path, { body: { apiVersion, kind, metadata: { name: 'old' } } })).body['message'];
+    (await send('POST', path, { body: { apiVersion, kind, metadata: { name: 'old' } } })).body['message'];
   const mismatch = (given: string, wanted: string): string =>
     `the API version in the data (${given}) does not match the expected API version (${wanted})`;
   const deployments = '/apis/apps/v1/namespaces/facts/deployments';
@@ -127,10 +127,10 @@ test('versions that are no longer served are still known', async () => {
 
 test('lists, tables and pages contain the stored objects', async () => {
   for (const name of ['p1', 'p2', 'p3'])
-    await ask('POST', maps, { body: { metadata: { name, labels: { page: 'x' } } } });
-  const first = await ask('GET', `${maps}?labelSelector=page&limit=2`);
+    await send('POST', maps, { body: { metadata: { name, labels: { page: 'x' } } } });
+  const first = await send('GET', `${maps}?labelSelector=page&limit=2`);
   const { continue: token } = first.body['metadata'] as { readonly continue: string };
-  const second = await ask('GET', `${maps}?labelSelector=page&limit=2&continue=${token}`);
+  const second = await send('GET', `${maps}?labelSelector=page&limit=2&continue=${token}`);
   const names = [first, second].flatMap((page) =>
     (page.body['items'] as { readonly metadata: { readonly name: string }; readonly kind?: string }[]).map((item) => {
       expect(item.kind).toBeUndefined();
@@ -138,7 +138,7 @@ test('lists, tables and pages contain the stored objects', async () => {
     }),
   );
   expect(names).toEqual(['p1', 'p2', 'p3']);
-  const shown = await ask('GET', `${maps}?labelSelector=page`, {
+  const shown = await send('GET', `${maps}?labelSelector=page`, {
     headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
   });
   expect((shown.body['rows'] as { readonly cells: unknown[] }[]).map(({ cells }) => cells.slice(0, 2))).toEqual([
@@ -146,21 +146,21 @@ test('lists, tables and pages contain the stored objects', async () => {
     ['p2', 0],
     ['p3', 0],
   ]);
-  const binary = await ask('GET', `${maps}?labelSelector=page`, {
+  const binary = await send('GET', `${maps}?labelSelector=page`, {
     headers: { accept: 'application/vnd.kubernetes.protobuf' },
   });
   expect(binary.text.slice(0, 4)).toBe('k8s\0');
-  expect((await ask('DELETE', `${maps}?labelSelector=page`)).body['items']).toHaveLength(3);
+  expect((await send('DELETE', `${maps}?labelSelector=page`)).body['items']).toHaveLength(3);
 });
 
 test('a watch sends events from its resourceVersion until its timeout', async () => {
-  const made = await ask('POST', maps, { body: { metadata: { name: 'w', labels: { w: '1' } } } });
+  const made = await send('POST', maps, { body: { metadata: { name: 'w', labels: { w: '1' } } } });
   const { resourceVersion } = made.body['metadata'] as { readonly resourceVersion: string };
-  await ask('PATCH', `${maps}/w`, {
+  await send('PATCH', `${maps}/w`, {
     body: { metadata: { labels: { w: '2' } } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
-  await ask('DELETE', `${maps}/w`);
+  await send('DELETE', `${maps}/w`);
   const events = (reply: Reply): string[] =>
     reply.text
       .trim()
@@ -169,19 +169,21 @@ test('a watch sends events from its resourceVersion until its timeout', async ()
       .map((line) => (JSON.parse(line) as { readonly type: string }).type);
   expect(
     events(
-      await ask(
+      await send(
         'GET',
         `${maps}?watch=1&resourceVersion=${resourceVersion}&timeoutSeconds=1&fieldSelector=metadata.name%3Dw`,
       ),
     ),
   ).toEqual(['MODIFIED', 'DELETED']);
   expect(
-    events(await ask('GET', `${maps}?watch=1&resourceVersion=${resourceVersion}&timeoutSeconds=1&labelSelector=w%3D1`)),
+    events(
+      await send('GET', `${maps}?watch=1&resourceVersion=${resourceVersion}&timeoutSeconds=1&labelSelector=w%3D1`),
+    ),
   ).toEqual(['DELETED']);
 });
 
 test('a watch over a WebSocket sends each event as a message', async () => {
-  const made = await ask('POST', maps, { body: { metadata: { name: 'ws' } } });
+  const made = await send('POST', maps, { body: { metadata: { name: 'ws' } } });
   const { resourceVersion } = made.body['metadata'] as { readonly resourceVersion: string };
   const open = (query: string, accept: string, ...protocols: readonly string[]) =>
     new Promise<{
@@ -223,15 +225,15 @@ test('a watch over a WebSocket sends each event as a message', async () => {
 
 test('reading a collection: versions, limits, names and formats', async () => {
   for (const name of ['r1', 'r2', 'r3'])
-    await ask('POST', maps, { body: { metadata: { name, labels: { read: 'x' } } } });
+    await send('POST', maps, { body: { metadata: { name, labels: { read: 'x' } } } });
   const names = ({ body }: Reply): unknown =>
     (body['items'] as { readonly metadata: { readonly name: string } }[]).map(({ metadata }) => metadata.name);
-  expect(names(await ask('GET', `${maps}?labelSelector=read&resourceVersion=0&limit=1`))).toEqual(['r1', 'r2', 'r3']);
-  const single = await ask('GET', `${maps}?fieldSelector=metadata.name%3Dr1&limit=1`);
+  expect(names(await send('GET', `${maps}?labelSelector=read&resourceVersion=0&limit=1`))).toEqual(['r1', 'r2', 'r3']);
+  const single = await send('GET', `${maps}?fieldSelector=metadata.name%3Dr1&limit=1`);
   expect(names(single)).toEqual(['r1']);
   expect(single.body['metadata']).not.toHaveProperty('continue');
   const rejected = async (url: string, accept = 'application/json'): Promise<unknown> =>
-    (await ask('GET', url, { headers: { accept } })).body['message'];
+    (await send('GET', url, { headers: { accept } })).body['message'];
   expect(await rejected(`${maps}?resourceVersion=999999&resourceVersionMatch=Exact`)).toMatch(
     /^Timeout: Too large resource version: 999999, current: \d+$/,
   );
@@ -251,7 +253,7 @@ test('reading a collection: versions, limits, names and formats', async () => {
   expect(await rejected(maps, 'application/json;as=Table;v=v2;g=meta.k8s.io')).toBe(
     'only the following media types are accepted: application/json, application/yaml, application/vnd.kubernetes.protobuf',
   );
-  const early = await ask(
+  const early = await send(
     'GET',
     `${maps}?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&resourceVersion=999999&timeoutSeconds=5`,
   );
@@ -262,31 +264,31 @@ test('discovery has the requested form, and group lists are served for every met
   const form = (version: string): string =>
     `application/json;g=apidiscovery.k8s.io;v=${version};as=APIGroupDiscoveryList`;
   const kinds = async (accept: string): Promise<unknown> =>
-    (await ask('GET', '/apis', { headers: { accept } })).body['kind'];
+    (await send('GET', '/apis', { headers: { accept } })).body['kind'];
   expect([
     await kinds(form('v2')),
     await kinds(`${form('v2beta1')},${form('v2')}`),
     await kinds(`${form('v2beta1')},application/json`),
   ]).toEqual(['APIGroupDiscoveryList', 'APIGroupDiscoveryList', 'APIGroupList']);
-  expect((await ask('GET', '/apis', { headers: { accept: form('v2beta1') } })).status).toBe(406);
+  expect((await send('GET', '/apis', { headers: { accept: form('v2beta1') } })).status).toBe(406);
   const statuses = async (method: string): Promise<unknown> =>
     Promise.all(
       ['/apis', '/apis/apps', '/apis/apps/v1', '/api', '/api/v1', '/version'].map(
-        async (path) => (await ask(method, path)).status,
+        async (path) => (await send(method, path)).status,
       ),
     );
   expect([await statuses('POST'), await statuses('HEAD')]).toEqual([
     [200, 200, 405, 405, 405, 405],
     [200, 200, 405, 405, 405, 405],
   ]);
-  expect((await ask('POST', '/api/v1/watch/namespaces/facts/configmaps')).status).toBe(405);
-  expect((await ask('GET', '/api/v1/watch/namespaces/facts/pods/p/status')).status).toBe(404);
+  expect((await send('POST', '/api/v1/watch/namespaces/facts/configmaps')).status).toBe(405);
+  expect((await send('GET', '/api/v1/watch/namespaces/facts/pods/p/status')).status).toBe(404);
 });
 
 test('OpenAPI documents are JSON by default, and their URL changes with their content', async () => {
   const apps = '/openapi/v3/apis/apps/v1';
   const responses = async (target: string, accept = '*/*'): Promise<unknown> => {
-    const { status, text, headers } = await ask('GET', target, { headers: { accept } });
+    const { status, text, headers } = await send('GET', target, { headers: { accept } });
     return [status, status === 200 ? headers['content-type'] : text];
   };
   expect(await responses(apps)).toEqual([200, 'application/json']);
@@ -300,14 +302,14 @@ test('OpenAPI documents are JSON by default, and their URL changes with their co
     [404, ''],
   ]);
   const { serverRelativeURL } = (
-    (await ask('GET', '/openapi/v3')).body['paths'] as Record<string, { readonly serverRelativeURL: string }>
+    (await send('GET', '/openapi/v3')).body['paths'] as Record<string, { readonly serverRelativeURL: string }>
   )['apis/apps/v1'] ?? { serverRelativeURL: '' };
   expect(await responses(serverRelativeURL)).toEqual([200, 'application/json']);
-  expect((await ask('GET', `${apps}?hash=old`)).headers.location).toBe(serverRelativeURL);
+  expect((await send('GET', `${apps}?hash=old`)).headers.location).toBe(serverRelativeURL);
 });
 
 test('extra slashes lead to 404', async () => {
-  const status = async (target: string): Promise<number> => (await ask('GET', target)).status;
+  const status = async (target: string): Promise<number> => (await send('GET', target)).status;
   expect(
     await Promise.all(
       ['/api/v1//pods', '/apis/apps/v1//deployments', '/healthz/', '/api/v1/namespaces/default/namespaces'].map(status),
@@ -317,7 +319,7 @@ test('extra slashes lead to 404', async () => {
 });
 
 test('component statuses have table columns of their own', async () => {
-  const shown = await ask('GET', '/api/v1/componentstatuses', {
+  const shown = await send('GET', '/api/v1/componentstatuses', {
     headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
   });
   expect((shown.body['rows'] as { readonly cells: unknown[] }[]).map(({ cells }) => cells[0])).toEqual([
@@ -327,33 +329,33 @@ test('component statuses have table columns of their own', async () => {
   ]);
   expect((shown.body['rows'] as { readonly cells: unknown[] }[])[2]?.cells).toEqual(['etcd-0', 'Healthy', 'ok', '']);
   expect(
-    (await ask('GET', '/api/v1/componentstatuses?fieldSelector=metadata.name%3Detcd-0')).body['items'],
+    (await send('GET', '/api/v1/componentstatuses?fieldSelector=metadata.name%3Detcd-0')).body['items'],
   ).toHaveLength(1);
-  expect((await ask('GET', '/api/v1/componentstatuses/nobody')).body['message']).toBe(
+  expect((await send('GET', '/api/v1/componentstatuses/nobody')).body['message']).toBe(
     'componentstatus "nobody" not found',
   );
 });
 
 test('health checks are counted', async () => {
-  await ask('GET', '/livez');
-  expect((await ask('GET', '/metrics/slis')).text).toContain('kubernetes_healthcheck{type="livez",name="ping"} 1');
+  await send('GET', '/livez');
+  expect((await send('GET', '/metrics/slis')).text).toContain('kubernetes_healthcheck{type="livez",name="ping"} 1');
 });
 
 test('/statusz and /flagz have a text and an object form', async () => {
-  const text = await ask('GET', '/statusz', { headers: { accept: '*/*' } });
+  const text = await send('GET', '/statusz', { headers: { accept: '*/*' } });
   expect(text.text).toMatch(
     /^\nkube-apiserver statusz\nWarning: .*\n\nStarted: \w{3} \w{3} [ \d]\d \d\d:\d\d:\d\d UTC \d{4}\nUp: 0 hr \d\d min \d\d sec\nGo version: node v[\d.]+\nBinary version: 1\.36\.\d+\nEmulation version: 1\.36\nPaths: \/flagz \/healthz .*\/statusz \/version\n$/,
   );
-  expect((await ask('GET', '/flagz')).text).toContain('\nallow-privileged=true\nauthorization-mode=[Node,RBAC]\n');
+  expect((await send('GET', '/flagz')).text).toContain('\nallow-privileged=true\nauthorization-mode=[Node,RBAC]\n');
   const accept = 'application/json;v=v1beta1;g=config.k8s.io;as=Flagz';
-  expect((await ask('GET', '/flagz', { headers: { accept } })).body).toEqual({
+  expect((await send('GET', '/flagz', { headers: { accept } })).body).toEqual({
     kind: 'Flagz',
     apiVersion: 'config.k8s.io/v1beta1',
     metadata: { name: 'kube-apiserver' },
     flags: { 'authorization-mode': '[Node,RBAC]', 'allow-privileged': 'true' },
   });
-  expect((await ask('GET', '/statusz', { headers: { accept } })).status).toBe(406);
-  expect((await ask('GET', '/')).body['paths']).toEqual(expect.arrayContaining(['/flagz', '/statusz']));
+  expect((await send('GET', '/statusz', { headers: { accept } })).status).toBe(406);
+  expect((await send('GET', '/')).body['paths']).toEqual(expect.arrayContaining(['/flagz', '/statusz']));
 });
 
 test('HTTP/2 serves many requests on one connection', async () => {
@@ -379,16 +381,16 @@ test('HTTP/2 serves many requests on one connection', async () => {
 
 test('a long path is accepted, one beyond the limit is rejected', async () => {
   const name = 'x'.repeat(100_000);
-  expect((await ask('GET', `${maps}/${name}`)).body['message']).toBe(`configmaps "${name}" not found`);
-  expect((await ask('GET', `/api${'/'.repeat(900_000)}x`)).status).toBe(404);
-  expect(await ask('GET', `${maps}/${'x'.repeat(1_100_000)}`)).toMatchObject({
+  expect((await send('GET', `${maps}/${name}`)).body['message']).toBe(`configmaps "${name}" not found`);
+  expect((await send('GET', `/api${'/'.repeat(900_000)}x`)).status).toBe(404);
+  expect(await send('GET', `${maps}/${'x'.repeat(1_100_000)}`)).toMatchObject({
     status: 431,
     text: '431 Request Header Fields Too Large',
   });
 });
 
 test('a body beyond the limit is rejected', async () => {
-  const reply = await ask('POST', maps, {
+  const reply = await send('POST', maps, {
     body: { metadata: { name: 'huge' }, data: { a: 'x'.repeat(3_200_000) } },
   }).catch(() => undefined);
   // The connection may close before the whole body has been sent; if a response arrives, it is this one.
@@ -397,7 +399,7 @@ test('a body beyond the limit is rejected', async () => {
       status: 413,
       body: { reason: 'RequestEntityTooLarge', message: 'Request entity too large: limit is 3145728' },
     });
-  expect((await ask('GET', '/livez')).text).toBe('ok');
+  expect((await send('GET', '/livez')).text).toBe('ok');
 });
 
 interface Sample {
@@ -451,7 +453,7 @@ test("error responses match the recorded server's exactly", async () => {
     };
     const anonymous =
       sent.noCredentials === true || name.startsWith('anonymous') || sent.headers?.['Authorization'] !== undefined;
-    const reply = await ask(
+    const reply = await send(
       sent.method,
       sent.path,
       { headers, ...(sent.body === undefined || sent.body === null ? {} : { body: sent.body }) },
@@ -469,7 +471,7 @@ test("error responses match the recorded server's exactly", async () => {
 });
 
 test('a review is returned with managedFields, although nothing is stored', async () => {
-  const review = await ask('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews?fieldManager=m', {
+  const review = await send('POST', '/apis/authorization.k8s.io/v1/subjectaccessreviews?fieldManager=m', {
     body: { spec: { user: 'zed', nonResourceAttributes: { path: '/', verb: 'get' } } },
   });
   expect(review).toMatchObject({
@@ -489,15 +491,15 @@ test('write-only resources have no table form, but partial metadata', async () =
   };
   const token = { path: '/apis/authentication.k8s.io/v1/tokenreviews', body: { spec: { token: 'x' } } };
   for (const { path, body } of [review, token]) {
-    expect(await ask('POST', path, { body, headers: accept('Table') })).toMatchObject({
+    expect(await send('POST', path, { body, headers: accept('Table') })).toMatchObject({
       status: 406,
       body: { reason: 'NotAcceptable' },
     });
-    expect(await ask('POST', path, { body, headers: accept('Table', ',application/json') })).toMatchObject({
+    expect(await send('POST', path, { body, headers: accept('Table', ',application/json') })).toMatchObject({
       status: 201,
       body: { spec: body.spec },
     });
-    expect((await ask('POST', path, { body, headers: accept('PartialObjectMetadata') })).body).toMatchObject({
+    expect((await send('POST', path, { body, headers: accept('PartialObjectMetadata') })).body).toMatchObject({
       kind: 'PartialObjectMetadata',
       metadata: {},
     });
@@ -506,18 +508,18 @@ test('write-only resources have no table form, but partial metadata', async () =
 
 test('creating an object whose name belongs to one under deletion is rejected with a hint', async () => {
   const object = { metadata: { name: 'going', finalizers: ['example.com/hold'] } };
-  expect((await ask('POST', maps, { body: object })).status).toBe(201);
-  expect((await ask('POST', maps, { body: object })).body).toMatchObject({
+  expect((await send('POST', maps, { body: object })).status).toBe(201);
+  expect((await send('POST', maps, { body: object })).body).toMatchObject({
     code: 409,
     message: 'configmaps "going" already exists',
   });
-  expect((await ask('DELETE', `${maps}/going`)).status).toBe(200);
-  expect((await ask('POST', maps, { body: object })).body).toMatchObject({
+  expect((await send('DELETE', `${maps}/going`)).status).toBe(200);
+  expect((await send('POST', maps, { body: object })).body).toMatchObject({
     code: 409,
     reason: 'AlreadyExists',
     message: 'object is being deleted: configmaps "going" already exists',
   });
-  expect((await ask('POST', `${maps}?dryRun=All`, { body: object })).body).toMatchObject({
+  expect((await send('POST', `${maps}?dryRun=All`, { body: object })).body).toMatchObject({
     message: 'object is being deleted: configmaps "going" already exists',
   });
 });

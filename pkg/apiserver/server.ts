@@ -107,7 +107,7 @@ export interface ApiServer {
    */
   services(...entrances: readonly Runnable[]): readonly Runnable[];
   /** Resolves when the response has been written. */
-  answer(incoming: Incoming): Promise<void>;
+  handle(incoming: Incoming): Promise<void>;
   /** Where components in the same process record their steps. */
   readonly journal: Journal;
   /** The CAs that the TLS handshake advertises to clients. */
@@ -327,7 +327,7 @@ export async function buildApiServer(config: ApiServerConfig, deps: ApiServerDep
       ...entrances,
       health,
     ],
-    answer: (incoming) => response(incoming, context, metrics),
+    handle: (incoming) => response(incoming, context, metrics),
     journal,
     clientCas: authentication,
     watched,
@@ -364,7 +364,7 @@ async function response(incoming: Incoming, context: ServerContext, metrics: Req
 }
 
 function documentEndpoint({ path, contentType, headers, body }: DocumentHandler): RouteHandler {
-  return { path, answer: async () => ({ kind: 'bytes', status: 200, contentType, headers, body: await body() }) };
+  return { path, handle: async () => ({ kind: 'bytes', status: 200, contentType, headers, body: await body() }) };
 }
 
 async function readAdmissionFiles(

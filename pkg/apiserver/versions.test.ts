@@ -14,7 +14,7 @@ import { HttpsPeer } from './testdata/https-peer.ts';
 const [older, newer] = [new TestServer(), new TestServer()];
 let peer: HttpsPeer;
 const inBoth = <T>(run: (server: TestServer) => Promise<T>): Promise<T[]> => Promise.all([older, newer].map(run));
-const post = (server: TestServer, path: string, body: object): Promise<Reply> => server.ask('POST', path, { body });
+const post = (server: TestServer, path: string, body: object): Promise<Reply> => server.send('POST', path, { body });
 
 const registration = '/apis/admissionregistration.k8s.io/v1';
 const head = (kind: string, name: string): JsonObject => ({
@@ -94,7 +94,7 @@ describe('admission', () => {
       const { headers } = await post(server, path, webhooks('reviews', reviews, rule('', 'limitranges')));
       await waitForRejection(server, 'limitranges');
       const { status } = await review(server);
-      await server.ask('DELETE', `${path}/reviews`);
+      await server.send('DELETE', `${path}/reviews`);
       await server.until(async () => (await review(server)).status === 201);
       return [status, headers.warning];
     });
@@ -125,7 +125,7 @@ describe('admission', () => {
       const metadata = { ...key, uid: 'a', creationTimestamp: '2026-01-01T00:00:00Z' };
       await server.storage.create(storedAt('', 'configmaps'), key, { ...body, metadata });
       const put = (name: string): Promise<Reply> =>
-        server.ask('PATCH', `/api/v1/namespaces/gone/configmaps/${name}?fieldManager=a`, {
+        server.send('PATCH', `/api/v1/namespaces/gone/configmaps/${name}?fieldManager=a`, {
           body: { ...body, metadata: { name }, data: { a: 'b' } },
           headers: { 'content-type': 'application/apply-patch+yaml' },
         });
@@ -175,8 +175,8 @@ describe('admission', () => {
     expect((await post(newer, '/api/v1/namespaces/default/podtemplates', template)).text).toContain(
       'failed calling webhook',
     );
-    expect((await newer.ask('GET', `${registration}/validatingadmissionpolicies`)).text).not.toContain('guard');
-    expect((await newer.ask('GET', '/metrics')).text).toMatch(
+    expect((await newer.send('GET', `${registration}/validatingadmissionpolicies`)).text).not.toContain('guard');
+    expect((await newer.send('GET', '/metrics')).text).toMatch(
       /automatic_reloads_total\{.*"ValidatingAdmissionPolicy".* 1$/m,
     );
   });
@@ -216,11 +216,11 @@ describe('CRDs', () => {
   test('have more columns', async () => {
     const rows = await inBoth(async (server) => {
       await post(server, definitions, definition('rows', {}));
-      await server.until(async () => (await server.ask('GET', '/apis/example.com/v1/rows')).status === 200);
+      await server.until(async () => (await server.send('GET', '/apis/example.com/v1/rows')).status === 200);
       const headers = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
-      const read = async (): Promise<string> => (await server.ask('GET', `${definitions}/rows.example.com`)).text;
+      const read = async (): Promise<string> => (await server.send('GET', `${definitions}/rows.example.com`)).text;
       await server.until(async () => (await read()).includes('InitialNamesAccepted'));
-      const { body } = await server.ask('GET', `${definitions}/rows.example.com`, { headers });
+      const { body } = await server.send('GET', `${definitions}/rows.example.com`, { headers });
       return at(body as JsonObject, 'rows', 0, 'cells');
     });
     const created: unknown = expect.stringMatching(/^\d{4}-.*Z$/);
@@ -250,7 +250,7 @@ describe('CRDs', () => {
     const a = { ...set({ type: 'integer' }), 'x-kubernetes-validations': [{ rule: 'self != [1, 1]' }] };
     const statuses = await inBoth(async (server) => {
       await post(server, definitions, definition('sets', { properties: { a } }));
-      await server.until(async () => (await server.ask('GET', '/apis/example.com/v1/sets')).status === 200);
+      await server.until(async () => (await server.send('GET', '/apis/example.com/v1/sets')).status === 200);
       const body = { apiVersion: 'example.com/v1', kind: 'SETS', metadata: { name: 'a' }, a: [1, 2] };
       return (await post(server, '/apis/example.com/v1/sets', body)).status;
     });
@@ -304,12 +304,12 @@ test.each([
   ['?', [200, 422]],
 ])('DELETE secrets%s with the option to ignore read errors', async (path, expected) => {
   const url = `/api/v1/namespaces/default/secrets${path}ignoreStoreReadErrorWithClusterBreakingPotential=true`;
-  expect(await inBoth(async (server) => (await server.ask('DELETE', url)).status)).toEqual(expected);
+  expect(await inBoth(async (server) => (await server.send('DELETE', url)).status)).toEqual(expected);
 });
 
 describe('error messages', () => {
   const patch = async (server: TestServer, path: string, body: unknown, type = 'merge-patch+json'): Promise<unknown> =>
-    (await server.ask('PATCH', `${path}?fieldManager=a`, { body, headers: { 'content-type': `application/${type}` } }))
+    (await server.send('PATCH', `${path}?fieldManager=a`, { body, headers: { 'content-type': `application/${type}` } }))
       .body['message'];
   const containing = (...texts: readonly string[]): readonly unknown[] =>
     texts.map((text): unknown => expect.stringContaining(text));

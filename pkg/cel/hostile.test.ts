@@ -186,7 +186,7 @@ describe('properties', () => {
     const text = fc.string({ unit: fc.constantFrom('a', 'b', 'é', '👑', 'e\u0301'), maxLength: 8 });
     const part = fc.string({ unit: fc.constantFrom('a', 'b', '👑'), maxLength: 2 });
     const source = declareEnvironment({ variables: { s: stringType, p: stringType, i: intType } });
-    const ask = (expression: string, s: string, p: string, i: number): unknown => {
+    const evaluateWith = (expression: string, s: string, p: string, i: number): unknown => {
       const outcome = compile(expression, source).tryEvaluate({ s, p, i: BigInt(i) });
       return outcome.kind === 'value' ? toJson(outcome.value) : undefined;
     };
@@ -195,14 +195,16 @@ describe('properties', () => {
         const points = [...s];
         const needle = [...p];
         const naive = points.findIndex((_, at) => needle.every((char, offset) => points[at + offset] === char));
-        expect(ask('size(s)', s, p, i)).toBe(points.length);
-        expect(ask('s.indexOf(p)', s, p, i)).toBe(p === '' ? 0 : naive);
-        expect(ask('s.contains(p)', s, p, i)).toBe(p === '' || naive >= 0);
-        expect(ask('s.substring(i)', s, p, i)).toBe(i <= points.length ? points.slice(i).join('') : undefined);
-        expect(ask('s.charAt(i)', s, p, i)).toBe(i < points.length ? points[i] : i === points.length ? '' : undefined);
-        expect(ask("s.split('').join('') == s", s, p, i)).toBe(true);
-        expect(ask('s.replace(p, p) == s', s, p, i)).toBe(true);
-        expect(ask('s < p', s, p, i)).toBe(Buffer.compare(Buffer.from(s), Buffer.from(p)) < 0);
+        expect(evaluateWith('size(s)', s, p, i)).toBe(points.length);
+        expect(evaluateWith('s.indexOf(p)', s, p, i)).toBe(p === '' ? 0 : naive);
+        expect(evaluateWith('s.contains(p)', s, p, i)).toBe(p === '' || naive >= 0);
+        expect(evaluateWith('s.substring(i)', s, p, i)).toBe(i <= points.length ? points.slice(i).join('') : undefined);
+        expect(evaluateWith('s.charAt(i)', s, p, i)).toBe(
+          i < points.length ? points[i] : i === points.length ? '' : undefined,
+        );
+        expect(evaluateWith("s.split('').join('') == s", s, p, i)).toBe(true);
+        expect(evaluateWith('s.replace(p, p) == s', s, p, i)).toBe(true);
+        expect(evaluateWith('s < p', s, p, i)).toBe(Buffer.compare(Buffer.from(s), Buffer.from(p)) < 0);
       }),
       { numRuns: 200 },
     );

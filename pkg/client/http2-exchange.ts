@@ -86,11 +86,11 @@ export class Http2Exchange extends ClientStream implements AsyncIterableIterator
     return this.#decoder === undefined ? bytes.toString('utf8') : this.#decoder.write(bytes);
   }
   takeEnd(): void {
-    if (this.#respond !== undefined) this.lose('the server closed the stream without a response', true);
+    if (this.#respond !== undefined) this.fail('the server closed the stream without a response', true);
     else if ((this.#announcedBytes ?? this.#receivedBytes) === this.#receivedBytes) this.#finish('whole');
-    else this.lose(`${this.#receivedBytes} of ${this.#announcedBytes} bytes came`, true);
+    else this.fail(`received only ${this.#receivedBytes} of ${this.#announcedBytes} bytes`, true);
   }
-  lose(reason: string, sent: boolean): void {
+  fail(reason: string, sent: boolean): void {
     const when = this.#respond === undefined ? ' while reading the response' : '';
     const lost = `${this.#method}: the connection was lost${when}: ${reason}`;
     this.#finish({ reason: sent ? connectionError(lost) : new StreamRefused(reason) });

@@ -178,7 +178,7 @@ describe('TLS transport', () => {
       stream.end('{}');
     });
     const client = connectClient({ server: rig.url, ca: inlineCa() }, deps);
-    await expect(client.list(nodes)).rejects.toThrow('2 of 3 bytes came');
+    await expect(client.list(nodes)).rejects.toThrow('received only 2 of 3 bytes');
     client.close();
     await close(rig);
   });

@@ -14,13 +14,13 @@ const clientGone = new Error('the client disconnected');
 /** Passes in-process requests to an API server without a network connection. */
 export class InProcessListener implements Runnable {
   readonly name = 'in-process listener';
-  readonly #answer: ApiServer['answer'];
+  readonly #handle: ApiServer['handle'];
   readonly #logger: Logger;
   readonly #stopping = linkSignal();
   /** The open responses, each with a promise for the end of its handler. */
   readonly #open = new Map<InProcessResponse, Promise<void>>();
-  constructor({ answer }: Pick<ApiServer, 'answer'>, deps: { readonly logger: Logger }) {
-    this.#answer = answer;
+  constructor({ handle }: Pick<ApiServer, 'handle'>, deps: { readonly logger: Logger }) {
+    this.#handle = handle;
     this.#logger = deps.logger;
   }
 
@@ -66,7 +66,7 @@ export class InProcessListener implements Runnable {
         ...(caller !== undefined && { caller }),
       };
       const done = new Promise(setImmediate)
-        .then(() => (rejectPath(request.path, response) ? undefined : this.#answer(incoming)))
+        .then(() => (rejectPath(request.path, response) ? undefined : this.#handle(incoming)))
         .catch((err: unknown) => {
           this.#logger.error({ err, cause: errorMessage(err) }, 'request ended without a response');
           response.destroy();

@@ -76,10 +76,10 @@ export function handleMetricsRequest(
 ): FunctionResponse {
   const url = new URL(path, 'https://metrics');
   const page = discoveryDocument(url.pathname);
-  const asked = parseMetricsPath(url.pathname);
+  const requested = parseMetricsPath(url.pathname);
   const answer = ((): MetricsResponse => {
     if (page !== undefined) return { status: 200, body: page };
-    if (asked === undefined || method !== 'GET')
+    if (requested === undefined || method !== 'GET')
       return failure(404, 'NotFound', 'the server could not find the requested resource');
     const store = measure(cluster);
     const objects = (all: readonly (Node | Pod)[], keyOf: (metadata: Pod['metadata']) => string) => ({
@@ -94,7 +94,7 @@ export function handleMetricsRequest(
         (metadata) => `${metadata.namespace ?? ''}/${metadata.name ?? ''}`,
       ),
     };
-    return serveMetrics(asked, url.searchParams, String(headers['accept'] ?? ''), sources);
+    return serveMetrics(requested, url.searchParams, String(headers['accept'] ?? ''), sources);
   })();
   return {
     status: answer.status,

@@ -65,9 +65,9 @@ async function portProbe(context: ProbeContext, probe: Probe, { container, podIp
   const headers = Object.fromEntries(httpHeaders.map(({ name, value }) => [name.toLowerCase(), value]));
   const agent = { 'user-agent': `kube-probe/${context.version}` };
   const request = { method: 'GET', path, from: podIp, headers: { ...agent, ...headers } };
-  const asked = Promise.resolve(handler(request)).then(resultOf);
+  const pending = Promise.resolve(handler(request)).then(resultOf);
   const late = `Get "${url}": context deadline exceeded (Client.Timeout exceeded while awaiting headers)`;
-  return inTime(asked, context, probe, { outcome: 'failure', output: late });
+  return inTime(pending, context, probe, { outcome: 'failure', output: late });
 }
 
 const resultOf = ({ status, body }: SimulatedResponse): ProbeResult =>

@@ -304,9 +304,9 @@ test('resolves a Service by name from another pod', async () => {
   const takeOver = () => () => undefined;
   const input = (async function* (): AsyncGenerator<Buffer> {})();
   const words = 'run ask --rm -it --restart=Never --image=busybox -- sh -c';
-  const asked = await kubectl([...words.split(' '), 'sleep 1; wget -qO- http://store'], { takeOver, input });
-  expect(asked.out).toContain('Welcome to nginx!');
-  expect(asked.out).toMatch(/pod "ask" deleted/);
+  const pending = await kubectl([...words.split(' '), 'sleep 1; wget -qO- http://store'], { takeOver, input });
+  expect(pending.out).toContain('Welcome to nginx!');
+  expect(pending.out).toMatch(/pod "ask" deleted/);
   await kubectl('run tools --image=busybox --restart=Never -- sleep 600');
   await until('get pod tools', /1\/1 +Running/);
   const ip = (await kubectl('get svc store -o jsonpath={.spec.clusterIP}')).out;

@@ -86,7 +86,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/development/lesson.md': guides,
   'test/README.md': { 'engine.sh start': running },
   'test/parity/README.md': {
-    ORACLE_RECORD: { reason: "needs upstream's kube-apiserver" },
+    REPLAY_RECORD: { reason: "needs upstream's kube-apiserver" },
     'record.ts': { reason: "needs upstream's kube-apiserver" },
   },
 };

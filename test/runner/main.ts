@@ -1,4 +1,5 @@
-// main.ts [--install] NAME...   Runs groups (verify, test, rest, all), stages or test files, and prints a summary.
+// main.ts [--install] NAME...   Runs groups (static, verify, test, rest, all), stages or test files.
+// It prints a summary at the end.
 // A failed stage does not stop later ones, and nothing is retried. --install first installs the tools that they need.
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';

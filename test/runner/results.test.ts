@@ -36,7 +36,7 @@ test('"test" and "rest" run each stage once', () => {
 });
 
 test('a background stage that is named on its own runs alone', () => {
-  expect(selectStages(['lab', 'fuzz']).map(({ sharing }) => sharing)).toEqual(['core', 'none']);
+  expect(selectStages(['cluster', 'fuzz']).map(({ sharing }) => sharing)).toEqual(['core', 'none']);
 });
 
 test('files run in Jest, or through the script that prepares their stage', () => {

@@ -30,12 +30,18 @@ test('single-core stages fill the cores, and the next stage waits for all of the
 });
 
 test('background stages run one at a time beside later stages, until one needs the whole host', async () => {
-  const stages = { before: undefined, lab: 'background', e2e: 'background', slow: undefined, last: 'none' } as const;
+  const stages = {
+    before: undefined,
+    cluster: 'background',
+    e2e: 'background',
+    slow: undefined,
+    last: 'none',
+  } as const;
   const { first, finish, results } = await start(stages);
   expect(first).toEqual(['before']);
-  expect(await finish('before')).toEqual(['lab', 'slow']);
-  expect(await finish('slow')).toEqual(['lab']);
-  expect(await finish('lab')).toEqual(['e2e']);
+  expect(await finish('before')).toEqual(['cluster', 'slow']);
+  expect(await finish('slow')).toEqual(['cluster']);
+  expect(await finish('cluster')).toEqual(['e2e']);
   expect(await finish('e2e')).toEqual(['last']);
   await finish('last');
   expect(await results).toEqual(Object.keys(stages));

@@ -1,7 +1,8 @@
 import { availableParallelism } from 'node:os';
+import { formerStages } from './former-names.cjs';
 
-/** `verify` is part of `test`. `make test-all` runs `test` and `rest`. */
-export type Tier = 'verify' | 'test' | 'rest';
+/** `static` is part of `verify` and `test`. `make test-all` runs `test` and `rest`. */
+export type Tier = 'static' | 'test' | 'rest';
 
 /**
  * What a stage may run beside. By default, that is only a background stage.
@@ -48,27 +49,27 @@ const integrationWorkers = Math.min(availableParallelism() + 1, 8);
 const seedOfToday = Math.floor(Date.now() / 86_400_000) * 1000;
 
 export const stages: readonly Stage[] = [
-  check('types', 'verify', tsc('tsconfig.json')),
-  check('lint', 'verify', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
-  check('dashboard-types', 'verify', tsc('pkg/dashboard/tsconfig.json')),
-  check('format', 'verify', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
-  check('shellcheck', 'verify', script('test/runner/shellcheck.ts')),
-  check('generated', 'verify', script('proto/generator/main.ts', '--check')),
-  jestStage('tidy', 'verify'),
+  check('types', 'static', tsc('tsconfig.json')),
+  check('lint', 'static', [node, 'node_modules/oxlint/bin/oxlint', 'pkg', 'cmd', 'test', 'deploy', 'proto']),
+  check('dashboard-types', 'static', tsc('pkg/dashboard/tsconfig.json')),
+  check('format', 'static', [node, 'node_modules/@biomejs/biome/bin/biome', 'format', '.']),
+  check('shellcheck', 'static', script('test/runner/shellcheck.ts')),
+  check('generated', 'static', script('proto/generator/main.ts', '--check')),
+  jestStage('structure', 'static'),
 
   inBackground(jestStage('smoke', 'test')),
-  inBackground({ name: 'oracle', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') }),
+  inBackground({ name: 'replay', tier: 'test', command: script('test/parity/replay/run.ts', '--gate') }),
   { ...jestStage('unit', 'test'), forbidsSkips: true },
   jestStage('integration', 'test', ['--selectProjects', 'integration', `--maxWorkers=${integrationWorkers}`]),
   check('fuzz', 'test', script('test/fuzz/main.ts')),
-  check('judge', 'test', script('test/parity/decisions/main.ts')),
+  check('parity', 'test', script('test/parity/decisions/main.ts')),
   check('api-coverage', 'test', script('test/parity/coverage/run.ts', '--check')),
 
   // Otherwise two stages could build the images at the same time.
   { name: 'images', tier: 'rest', command: [node, 'dist/coxswain/start.cjs', 'cluster', 'images'], sharing: 'none' },
-  // Without upstream's kubelet, lab would skip a test.
+  // Without upstream's kubelet, the cluster stage would skip a test.
   { name: 'binaries', tier: 'rest', command: ['test/integration/clients/fetch-client-go.sh'] },
-  inBackground(jestStage('lab', 'rest')),
+  inBackground(jestStage('cluster', 'rest')),
   inBackground(jestStage('e2e', 'rest')),
   jestStage('slow', 'rest'),
   // test/simulation/sim.test.ts has seeds 1 to 25.
@@ -77,7 +78,7 @@ export const stages: readonly Stage[] = [
   check('costs', 'rest', make('costs')),
   jestStage('clients', 'rest'),
   jestStage('examples', 'rest'),
-  jestStage('page', 'rest'),
+  jestStage('dashboard', 'rest'),
   { name: 'containers', tier: 'rest', command: ['test/e2e/containers/run.sh'], isJest: true },
   { name: 'cri', tier: 'rest', command: ['test/e2e/cri/run.sh'], isJest: true },
   // Last, because it reuses what the other stages have downloaded.
@@ -85,18 +86,19 @@ export const stages: readonly Stage[] = [
 ];
 
 const groups: Readonly<Record<string, readonly Tier[]>> = {
-  verify: ['verify'],
-  test: ['verify', 'test'],
+  static: ['static'],
+  test: ['static', 'test'],
   rest: ['rest'],
-  all: ['verify', 'test', 'rest'],
+  all: ['static', 'test', 'rest'],
 };
 
 export class UnknownStageError extends Error {}
 
 /** Returns the stages that the names select. A name is a group, a stage, or the path of test files. */
-export function selectStages(names: readonly string[]): readonly Stage[] {
+export function selectStages(given: readonly string[]): readonly Stage[] {
+  const names = given.flatMap((name) => (name === 'verify' ? ['static', 'unit'] : (formerStages.get(name) ?? name)));
   const paths = names.filter((name) => name.includes('/'));
-  const known = [...Object.keys(groups), ...stages.map(({ name }) => name)];
+  const known = ['verify', ...Object.keys(groups), ...stages.map(({ name }) => name)];
   const unknown = names.find((name) => !paths.includes(name) && !known.includes(name));
   if (unknown !== undefined)
     throw new UnknownStageError(`unknown stage "${unknown}": use a path, or one of ${known.join(', ')}`);

@@ -66,7 +66,7 @@ export class Administrator {
       this.#change();
       return;
     }
-    this.#ask(step, () => {
+    this.#send(step, () => {
       this.#steps.shift();
       this.#later(5);
     });
@@ -74,7 +74,7 @@ export class Administrator {
   #change(): void {
     if (++this.#changes % 3 === 0) {
       this.password++;
-      this.#ask(['/v3/auth/user/changepw', { name: 'tenant', password: `p${this.password}` }], () => {
+      this.#send(['/v3/auth/user/changepw', { name: 'tenant', password: `p${this.password}` }], () => {
         this.oldestPassword = this.password;
         this.#later(600);
       });
@@ -83,12 +83,12 @@ export class Administrator {
     const next = this.rights === 'granted' ? 'revoked' : 'granted';
     this.rights = 'changing';
     this.turn++;
-    this.#ask(next === 'granted' ? grant : revoke, () => {
+    this.#send(next === 'granted' ? grant : revoke, () => {
       this.rights = next;
       this.#later(next === 'granted' ? 1000 : 200);
     });
   }
-  #ask(step: Step, done: () => void): void {
+  #send(step: Step, done: () => void): void {
     const { world } = this.#cluster;
     this.#caller.tell('grpc', ...step, administrator(), (answer) => {
       // A retry may find that the first attempt succeeded.
@@ -97,7 +97,7 @@ export class Administrator {
         (answer.value.code === 0 || /already|not granted/.test(String(answer.value.fields.details)));
       if (isDone) done();
       else if (!this.#cluster.quiet)
-        world.after(world.between(20, 200), this.life, 'administrator', () => this.#ask(step, done));
+        world.after(world.between(20, 200), this.life, 'administrator', () => this.#send(step, done));
     });
   }
 }

@@ -48,13 +48,13 @@ export class Caller {
 
   /** Calls an RPC. `done` is called exactly once, at the latest after the timeout. */
   call<Q, T>(kind: string, rpc: UnaryRpc<Q, T>, request: Q, done: (answer: Answer<T>) => void): void {
-    this.ask(
+    this.send(
       kind,
       (member) => runRpc(member, member.counters.count('unary', 'sim', kind), rpc, request, administrator, uncancelled),
       done,
     );
   }
-  ask<T>(
+  send<T>(
     kind: string,
     rpc: (member: RpcMember, process: Process) => Promise<T>,
     done: (answer: Answer<T>) => void,
@@ -109,11 +109,11 @@ export class Caller {
   ): void {
     const patience = new AbortController();
     let served: Process | undefined;
-    this.ask(
+    this.send(
       path,
       (_, process) => {
         served = process;
-        return process.clients().ask(way, path, request, headers, patience.signal);
+        return process.clients().send(way, path, request, headers, patience.signal);
       },
       (answer) => {
         if (answer.kind === 'unknown' && served !== undefined)

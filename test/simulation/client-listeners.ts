@@ -55,19 +55,19 @@ export class ClientListeners {
   }
 
   /** Makes a call with either protocol. `path` is the gateway's path, and bytes in the request are in base64. */
-  async ask(way: Way, path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
+  async send(way: Way, path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
     const answer = await (way === 'grpc'
-      ? this.#askByGrpc(path, request, headers, signal)
-      : this.#askByHttp(path, request, headers, signal));
+      ? this.#sendByGrpc(path, request, headers, signal)
+      : this.#sendByHttp(path, request, headers, signal));
     if (answer.code === internalCode || answer.fields.code === internalCode)
       throw new Error(`an internal error of ${path}: ${JSON.stringify(answer.fields)}`);
     return answer;
   }
-  async #askByGrpc(path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
+  async #sendByGrpc(path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
     const [service, name] = must(gatewayRoutes.get(path), path);
     const types = methodTypes(service, name);
-    const [asked, answered] = [messageType(types.request), messageType(types.response)];
-    const bytes = Buffer.from(asked.encode(asked.fromObject(request)).finish());
+    const [requested, answered] = [messageType(types.request), messageType(types.response)];
+    const bytes = Buffer.from(requested.encode(requested.fromObject(request)).finish());
     const { code, details, message } = await this.grpc(`${service}/${name}`, bytes, headers, signal);
     const form = { longs: String, bytes: String, enums: String };
     return {
@@ -75,7 +75,7 @@ export class ClientListeners {
       fields: code === 0 ? answered.toObject(answered.decode(message ?? Buffer.alloc(0)), form) : { details },
     };
   }
-  async #askByHttp(path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
+  async #sendByHttp(path: string, request: object, headers: CallerHeaders, signal: AbortSignal): Promise<Answered> {
     const { code, body } = await this.http(path, Buffer.from(JSON.stringify(request)), headers, signal);
     const fields = JSON.parse(body) as { readonly result?: Record<string, unknown> };
     return { code: code === 200 ? 0 : code, fields: fields.result ?? fields };

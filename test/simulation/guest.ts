@@ -88,7 +88,7 @@ export class Guest {
       commonName: way === 'http' ? 'root' : undefined,
     };
   }
-  #ask(
+  #send(
     way: Way,
     request: Request,
     headers: CallerHeaders,
@@ -108,9 +108,9 @@ export class Guest {
     const { world } = this.#cluster;
     const way = world.pick(['grpc', 'http'] as const);
     // A member that has not yet applied the auth change still serves local reads.
-    const asked = this.#cluster.member(this.#caller.member)?.process;
-    const isGuarded = asked?.server.state.auth.enabled === true || !request[0].startsWith('/v3/lease/');
-    this.#ask(way, request, this.#headers(way, who), (answer) => {
+    const requested = this.#cluster.member(this.#caller.member)?.process;
+    const isGuarded = requested?.server.state.auth.enabled === true || !request[0].startsWith('/v3/lease/');
+    this.#send(way, request, this.#headers(way, who), (answer) => {
       if (answer?.code === 0 && isGuarded)
         world.fail('rights', `${who} may call ${request[0]} with ${JSON.stringify(request[1])}`);
       this.#later();
@@ -120,7 +120,7 @@ export class Guest {
     const { world } = this.#cluster;
     const password = world.pick([this.#administrator.oldestPassword, this.#administrator.password]);
     const request = { name: 'tenant', password: `p${password}` };
-    this.#ask(world.pick(['grpc', 'http']), ['/v3/auth/authenticate', request], {}, (answer) => {
+    this.#send(world.pick(['grpc', 'http']), ['/v3/auth/authenticate', request], {}, (answer) => {
       if (answer?.code === 0) this.#session = { token: String(answer.fields.token), password };
       this.#later();
     });
@@ -130,7 +130,7 @@ export class Guest {
     const { world } = this.#cluster;
     const { rights, turn, oldestPassword } = this.#administrator;
     const request = world.pick(permitted);
-    this.#ask(world.pick(['grpc', 'http']), request, { token: session.token }, (answer, process) => {
+    this.#send(world.pick(['grpc', 'http']), request, { token: session.token }, (answer, process) => {
       if (answer?.code !== 0) this.#session = undefined;
       else if (rights === 'revoked' && turn === this.#administrator.turn)
         world.fail('rights', `the tenant can call ${request[0]}, although its permissions were revoked`);
@@ -145,7 +145,7 @@ export class Guest {
     const { lostMs } = process.running;
     world.after(tokenTtlMs * (1 + 2 * clockDrift), this.life, 'token rests', () => {
       if (this.#cluster.quiet) return;
-      this.#ask('grpc', ['/v3/kv/range', own], { token: session.token }, (answer, by) => {
+      this.#send('grpc', ['/v3/kv/range', own], { token: session.token }, (answer, by) => {
         // The time during which the process was paused does not count.
         if (answer?.code === 0 && by === process && process.running.lostMs === lostMs)
           world.fail('token-ends', `a token that was unused for more than ${tokenTtlMs} ms is still valid`);

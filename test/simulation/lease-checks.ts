@@ -6,7 +6,7 @@ interface KnownLease {
   /** No member may end it earlier than this. */
   notBefore: number;
   /** The time of the last renewal request, acknowledged or not. */
-  askedAt: number;
+  requestedAt: number;
   revokedByClient: boolean;
 }
 
@@ -27,18 +27,18 @@ export class LeaseChecks {
     return [...this.#leases.keys()].every((id) => this.#gone.has(id));
   }
   /** Records a grant. `askedAt` is the time of the request; the ttl began then or later. */
-  granted(id: string, ttl: number, askedAt: number): void {
-    this.#leases.set(id, { ttl, notBefore: this.#end(askedAt, ttl), askedAt, revokedByClient: false });
+  granted(id: string, ttl: number, requestedAt: number): void {
+    this.#leases.set(id, { ttl, notBefore: this.#end(requestedAt, ttl), requestedAt, revokedByClient: false });
     this.#checkGone(id);
   }
-  asking(id: string): void {
+  requesting(id: string): void {
     const lease = this.#leases.get(id);
-    if (lease !== undefined) lease.askedAt = this.#world.now;
+    if (lease !== undefined) lease.requestedAt = this.#world.now;
   }
-  renewed(id: string, ttl: number, askedAt: number): void {
+  renewed(id: string, ttl: number, requestedAt: number): void {
     const lease = this.#leases.get(id);
     if (lease === undefined) return;
-    lease.notBefore = Math.max(lease.notBefore, this.#end(askedAt, ttl));
+    lease.notBefore = Math.max(lease.notBefore, this.#end(requestedAt, ttl));
     this.#checkGone(id);
   }
   revoking(id: string): void {
@@ -56,15 +56,15 @@ export class LeaseChecks {
    */
   finish(calmSince: number): void {
     for (const [id, lease] of this.#leases) {
-      if (this.#gone.has(id) || lease.askedAt > calmSince) continue;
+      if (this.#gone.has(id) || lease.requestedAt > calmSince) continue;
       this.#world.fail(
         'lease-late',
-        `lease ${id} of ${lease.ttl} s, last renewed at ${lease.askedAt.toFixed(0)}, still exists at ${this.#world.now.toFixed(0)}; no faults since ${calmSince.toFixed(0)}`,
+        `lease ${id} of ${lease.ttl} s, last renewed at ${lease.requestedAt.toFixed(0)}, still exists at ${this.#world.now.toFixed(0)}; no faults since ${calmSince.toFixed(0)}`,
       );
     }
   }
-  #end(askedAt: number, ttl: number): number {
-    return askedAt + (ttl * 1000) / (1 + clockDrift);
+  #end(requestedAt: number, ttl: number): number {
+    return requestedAt + (ttl * 1000) / (1 + clockDrift);
   }
   #checkGone(id: string): void {
     const lease = this.#leases.get(id);

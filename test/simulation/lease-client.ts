@@ -28,7 +28,7 @@ export class LeaseClient {
   #grant(): void {
     if (this.#cluster.quiet) return;
     const { world, leases } = this.#cluster;
-    const askedAt = world.now;
+    const requestedAt = world.now;
     const ttl = leaseTtlMin + world.int(-1, 3);
     this.#caller.call('grant', leaseGrant, { TTL: ttl }, (answer) => {
       if (answer.kind !== 'answered') {
@@ -36,7 +36,7 @@ export class LeaseClient {
         return;
       }
       const id = String(answer.value.ID);
-      leases.granted(id, Number(answer.value.TTL ?? 0), askedAt);
+      leases.granted(id, Number(answer.value.TTL ?? 0), requestedAt);
       this.#attach(id, world.int(0, 8), Number(answer.value.TTL ?? 0));
     });
   }
@@ -53,9 +53,9 @@ export class LeaseClient {
       return;
     }
     this.#later(ttl * 200, ttl * 500, () => {
-      const askedAt = world.now;
-      leases.asking(id);
-      this.#caller.ask(
+      const requestedAt = world.now;
+      leases.requesting(id);
+      this.#caller.send(
         'keep alive',
         (member) => keepAlive(member, { ID: id }, administrator),
         (answer) => {
@@ -63,7 +63,7 @@ export class LeaseClient {
             this.#later(10, 200, () => this.#grant());
             return;
           }
-          if (answer.kind === 'answered') leases.renewed(id, Number(answer.value.TTL), askedAt);
+          if (answer.kind === 'answered') leases.renewed(id, Number(answer.value.TTL), requestedAt);
           this.#keep(id, renewals - 1, ttl);
         },
       );

@@ -57,7 +57,7 @@ export class LockClient {
     world.after(world.between(0, maxMs), this.life, 'lock client', () => this.#grant());
   }
   /** Makes a call and passes the response to `done`. Without a response, the client starts over. */
-  #ask(path: string, request: object, done: (fields: Answered['fields']) => void, timeoutMs?: number): void {
+  #send(path: string, request: object, done: (fields: Answered['fields']) => void, timeoutMs?: number): void {
     const way = this.#cluster.world.pick(this.#ways);
     const decide = ({ kind, ...rest }: { readonly kind: string; readonly value?: Answered }): void => {
       if (kind === 'answered' && rest.value?.code === 0) done(rest.value.fields);
@@ -68,7 +68,7 @@ export class LockClient {
   #grant(): void {
     if (this.#cluster.quiet) return;
     const { world } = this.#cluster;
-    this.#ask('/v3/lease/grant', { TTL: leaseTtlMin + world.int(0, 3) }, ({ ID: lease }) => {
+    this.#send('/v3/lease/grant', { TTL: leaseTtlMin + world.int(0, 3) }, ({ ID: lease }) => {
       this.#enter(world.pick(['lock', 'election']), String(lease));
     });
   }
@@ -77,15 +77,15 @@ export class LockClient {
     const path = kind === 'lock' ? '/v3/lock/lock' : '/v3/election/campaign';
     const request = { name: Buffer.from(kind).toString('base64'), lease };
     const renew = (place: Answered['fields']): void => {
-      const askedAt = world.now;
+      const requestedAt = world.now;
       // The lease is alive, so it has been alive since the client joined the queue.
-      this.#ask('/v3/lease/keepalive', { ID: lease }, ({ TTL: ttl }) => {
+      this.#send('/v3/lease/keepalive', { ID: lease }, ({ TTL: ttl }) => {
         if (Number(ttl ?? 0) > 0)
-          this.#checks.owns(kind, this.#caller.number, askedAt + (Number(ttl) * 1000) / (1 + clockDrift));
+          this.#checks.owns(kind, this.#caller.number, requestedAt + (Number(ttl) * 1000) / (1 + clockDrift));
         this.#own(kind, place);
       });
     };
-    this.#ask(path, request, renew, patienceMs);
+    this.#send(path, request, renew, patienceMs);
   }
   #own(kind: Kind, place: Answered['fields']): void {
     const { world } = this.#cluster;
@@ -98,7 +98,7 @@ export class LockClient {
       this.#checks.leaves(kind, this.#caller.number);
       const [path, request] =
         kind === 'lock' ? ['/v3/lock/unlock', { key: place.key }] : ['/v3/election/resign', { leader: place.leader }];
-      this.#ask(path as string, request as object, () => this.#later(500));
+      this.#send(path as string, request as object, () => this.#later(500));
     });
   }
 }

@@ -30,13 +30,13 @@ export class PermissionsModel {
   permits(request: InternalRaftRequest): boolean {
     if (!this.#enabled) return true;
     const { header } = request;
-    const asks = new Asks(this.#keysOf);
-    asks.request(request);
-    if (asks.nothing) return true;
+    const required = new RequiredPermissions(this.#keysOf);
+    required.request(request);
+    if (required.nothing) return true;
     const roles = this.#users.get(header?.username ?? '');
     if (roles === undefined || Number(header?.auth_revision ?? 0) < this.#revision) return false;
     if (roles.has('root')) return true;
-    return !asks.root && asks.keys.every((one) => this.#covers(roles, one));
+    return !required.root && required.keys.every((one) => this.#covers(roles, one));
   }
   /** Applies a permitted request about users. */
   apply(request: InternalRaftRequest): void {
@@ -84,7 +84,7 @@ export class PermissionsModel {
 }
 
 /** The permissions that a request needs. */
-class Asks {
+class RequiredPermissions {
   root = false;
   known = false;
   readonly keys: Grant[] = [];

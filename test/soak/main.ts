@@ -25,7 +25,7 @@ async function main(): Promise<number> {
   const flags = [...clusterFlags, ...(values.port === undefined ? [] : [`--api-port=${values.port}`])];
   const failures = await withTemporaryCluster('soak', flags, async (cluster) => {
     // The modules of the cluster tests read this variable when they are loaded.
-    process.env['LAB_STATE_DIR'] = cluster.stateDirectory;
+    process.env['TEST_CLUSTER_DIR'] = cluster.stateDirectory;
     const { Soak } = await import('./run.ts');
     const found = await new Soak({ minutes, seed, outputDirectory }).run();
     if (found.length > 0) await cluster.tryRun('logs', 'soak', path.join(outputDirectory, 'logs'));

@@ -24,11 +24,11 @@ const never = new AbortController().signal;
 /** A resolver that answers every query with the same address. */
 class OtherResolver {
   readonly #socket = createSocket('udp4');
-  asked = 0;
+  received = 0;
   port = 0;
   async start(): Promise<void> {
     this.#socket.on('message', (message, { port, address }) => {
-      this.asked++;
+      this.received++;
       const { id = 0, questions = [] } = decode(message);
       this.#socket.send(
         encode({
@@ -263,9 +263,9 @@ describe('a server on real sockets', () => {
 
   test('answers of other resolvers are cached, with a decreasing TTL', async () => {
     expect(addresses(await request('example.org'))).toEqual(['192.0.2.9']);
-    const requested = other.asked;
+    const requested = other.received;
     expect((await request('EXAMPLE.org')).answers).toMatchObject([{ name: 'EXAMPLE.org', data: '192.0.2.9' }]);
-    expect(other.asked).toBe(requested);
+    expect(other.received).toBe(requested);
   });
 
   test("counts queries under upstream's names", async () => {

@@ -341,7 +341,7 @@ describe('NodeRestriction', () => {
       metadata: { name: 'd.example.com' },
       spec: { tokenRequests: [{ audience: 'disk' }] },
     });
-    const ask = (...audiences: readonly string[]) =>
+    const send = (...audiences: readonly string[]) =>
       admit(
         deps,
         {
@@ -355,14 +355,14 @@ describe('NodeRestriction', () => {
         { as: w1, resource: 'serviceaccounts', subresource: 'token' },
         plugins,
       );
-    await expect(ask('vault')).resolves.toBeDefined();
-    await expect(ask('disk')).resolves.toBeDefined();
-    await expect(ask('bank')).rejects.toMatchObject(
+    await expect(send('vault')).resolves.toBeDefined();
+    await expect(send('disk')).resolves.toBeDefined();
+    await expect(send('bank')).rejects.toMatchObject(
       refusal(
         'serviceaccounts "default" is forbidden: audience "bank" not found in pod spec volume, system:node:w1-k8s is not authorized to request tokens for this audience',
       ),
     );
-    await expect(ask('vault', 'disk')).rejects.toMatchObject(
+    await expect(send('vault', 'disk')).rejects.toMatchObject(
       refusal('serviceaccounts "default" is forbidden: node may only request 0 or 1 audiences'),
     );
   });

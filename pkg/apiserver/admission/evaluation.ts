@@ -65,7 +65,7 @@ export class Decisions {
     return this.#known.get(JSON.stringify(question));
   }
   /** Returns undefined when the per-request limit of checks is reached. */
-  async ask(question: AuthorizationCheck): Promise<AuthorizationDecision | undefined> {
+  async authorize(question: AuthorizationCheck): Promise<AuthorizationDecision | undefined> {
     if (this.#known.size >= authorizerChecksMax) return undefined;
     const { verb, path = '', resource, serviceAccount } = question;
     const {
@@ -174,7 +174,7 @@ export class Evaluation {
         return program.tryEvaluate(this.#bindings, { costLimit: perCallCostLimit, meter: load });
       } catch (thrown) {
         if (!(thrown instanceof PendingAuthorization)) throw thrown;
-        if ((await this.#answers.ask(thrown.question)) === undefined)
+        if ((await this.#answers.authorize(thrown.question)) === undefined)
           return {
             kind: 'error',
             code: 'runtime',

@@ -124,10 +124,10 @@ describe('PodTolerationRestriction', () => {
 });
 
 test('ExtendedResourceToleration tolerates the taints of requested devices', async () => {
-  const asking = pod({
+  const requesting = pod({
     containers: [{ name: 'c', image: 'x', resources: { requests: { 'example.com/gpu': '1', cpu: '1' } } }],
   });
-  expect(specOf(await run(testDeps(), 'ExtendedResourceToleration', asking))['tolerations']).toEqual([
+  expect(specOf(await run(testDeps(), 'ExtendedResourceToleration', requesting))['tolerations']).toEqual([
     { key: 'example.com/gpu', operator: 'Exists', effect: 'NoSchedule' },
   ]);
 });
@@ -271,27 +271,27 @@ describe('pods on their nodes', () => {
     });
     return deps;
   }
-  const asking = (cpu: string, generation: number, nodeName = 'w1'): JsonObject => ({
+  const requesting = (cpu: string, generation: number, nodeName = 'w1'): JsonObject => ({
     ...pod({ nodeName, containers: [{ name: 'c', image: 'x', resources: { requests: { cpu } } }] }, { generation }),
     status: { qosClass: 'Guaranteed' },
   });
   test('a resize must fit the node', async () => {
     const deps = await withNode();
-    const resize = { subresource: 'resize', oldObject: asking('1', 1) };
-    await expect(run(deps, 'PodResizeValidator', asking('3', 2), resize)).rejects.toMatchObject(
+    const resize = { subresource: 'resize', oldObject: requesting('1', 1) };
+    await expect(run(deps, 'PodResizeValidator', requesting('3', 2), resize)).rejects.toMatchObject(
       rejection(
         'pods "p" is forbidden: node didn\'t have enough allocatable resources: cpu, requested: 3000, allocatable: 2000',
       ),
     );
-    await run(deps, 'PodResizeValidator', asking('2', 2), resize);
-    await expect(run(deps, 'PodResizeValidator', asking('2', 2, 'gone'), resize)).rejects.toMatchObject(
+    await run(deps, 'PodResizeValidator', requesting('2', 2), resize);
+    await expect(run(deps, 'PodResizeValidator', requesting('2', 2, 'gone'), resize)).rejects.toMatchObject(
       rejection('pods "p" is forbidden: node "gone" not found'),
     );
   });
   test('a node must declare the features that an update needs; CPU of a Guaranteed pod needs none since 1.36', async () => {
     const deps = await withNode();
-    const oldObject = asking('1', 1);
-    await run(deps, 'NodeDeclaredFeatureValidator', asking('2', 2), { subresource: 'resize', oldObject });
+    const oldObject = requesting('1', 1);
+    await run(deps, 'NodeDeclaredFeatureValidator', requesting('2', 2), { subresource: 'resize', oldObject });
     const whole = pod(
       {
         nodeName: 'w1',

@@ -108,14 +108,14 @@ function registration(group: string, service: object | undefined, more: object =
 }
 
 async function condition(name: string): Promise<Record<string, string>> {
-  const { body } = await server.ask('GET', `${services}/${name}`);
+  const { body } = await server.send('GET', `${services}/${name}`);
   const { conditions = [] } = (body['status'] ?? {}) as { readonly conditions?: Record<string, string>[] };
   return conditions[0] ?? {};
 }
 
 beforeAll(async () => {
   peer = await HttpsPeer.start();
-  peer.answer = remote;
+  peer.handle = remote;
   server = new TestServer();
   await server.start();
   const proxy = await server.certificate('front-proxy-client', 'client auth');
@@ -134,14 +134,14 @@ afterAll(async () => {
   await peer.stop();
 });
 
-const certificate = (): string => Buffer.from(peer.authority.certPem).toString('base64');
+const certificate = (): string => Buffer.from(peer.ca.certPem).toString('base64');
 
 describe('a version that another server handles', () => {
   beforeAll(async () => {
     const insecure = { insecureSkipTLSVerify: true };
     expect(
       (
-        await server.ask('POST', services, {
+        await server.send('POST', services, {
           body: registration(
             'metrics.example.com',
             { namespace: 'kube-system', name: 'metrics', port: portOfPeer() },
@@ -169,7 +169,7 @@ describe('a version that another server handles', () => {
 
   test('gets its requests with the identity of the caller, without identity headers of the client', async () => {
     peer.requests.length = 0;
-    const made = await server.ask('POST', '/apis/metrics.example.com/v1/namespaces/a/things?x=1', {
+    const made = await server.send('POST', '/apis/metrics.example.com/v1/namespaces/a/things?x=1', {
       body: { k: 'v' },
       headers: {
         'x-remote-user': 'mallory',
@@ -197,33 +197,33 @@ describe('a version that another server handles', () => {
   });
 
   test('cannot redirect the client', async () => {
-    expect(await server.ask('GET', '/apis/metrics.example.com/v1/namespaces/a/things/elsewhere')).toMatchObject({
+    expect(await server.send('GET', '/apis/metrics.example.com/v1/namespaces/a/things/elsewhere')).toMatchObject({
       status: 502,
       text: 'the backend attempted to redirect this request, which is not permitted',
     });
   });
 
   test('is authorized first', async () => {
-    expect((await server.ask('GET', '/apis/metrics.example.com/v1/things', { admin: false })).status).toBe(403);
+    expect((await server.send('GET', '/apis/metrics.example.com/v1/things', { admin: false })).status).toBe(403);
   });
 
   test('is part of discovery, plain and aggregated', async () => {
     await server.until(async () =>
       JSON.stringify(
         (
-          await server.ask('GET', '/apis', {
+          await server.send('GET', '/apis', {
             headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },
           })
         ).body,
       ).includes('"things"'),
     );
-    const groups = (await server.ask('GET', '/apis')).body['groups'] as { readonly name: string }[];
+    const groups = (await server.send('GET', '/apis')).body['groups'] as { readonly name: string }[];
     expect(groups.at(-1)).toEqual({
       name: 'metrics.example.com',
       versions: [{ groupVersion: 'metrics.example.com/v1', version: 'v1' }],
       preferredVersion: { groupVersion: 'metrics.example.com/v1', version: 'v1' },
     });
-    const aggregated: Reply = await server.ask('GET', '/apis', {
+    const aggregated: Reply = await server.send('GET', '/apis', {
       headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },
     });
     expect((aggregated.body['items'] as JsonObject[]).at(-1)).toEqual({
@@ -252,28 +252,28 @@ describe('a version that another server handles', () => {
         },
       ],
     });
-    const again = await server.ask('GET', '/apis', {
+    const again = await server.send('GET', '/apis', {
       headers: {
         accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList',
         'if-none-match': aggregated.headers['etag'] as string,
       },
     });
     expect(again.status).toBe(304);
-    expect((await server.ask('GET', '/apis/metrics.example.com')).body).toMatchObject({
+    expect((await server.send('GET', '/apis/metrics.example.com')).body).toMatchObject({
       kind: 'APIGroup',
       name: 'metrics.example.com',
     });
-    expect((await server.ask('GET', '/apis/metrics.example.com/v1')).body).toMatchObject({ kind: 'APIResourceList' });
+    expect((await server.send('GET', '/apis/metrics.example.com/v1')).body).toMatchObject({ kind: 'APIResourceList' });
   });
 
   test('is part of the OpenAPI documents', async () => {
-    expect((await server.ask('GET', '/openapi/v3')).body).toMatchObject({
+    expect((await server.send('GET', '/openapi/v3')).body).toMatchObject({
       paths: {
         'apis/apps/v1': {},
         'apis/metrics.example.com/v1': { serverRelativeURL: '/openapi/v3/apis/metrics.example.com/v1?hash=AB' },
       },
     });
-    const swagger = (await server.ask('GET', '/openapi/v2')).body as {
+    const swagger = (await server.send('GET', '/openapi/v2')).body as {
       readonly paths: JsonObject;
       readonly definitions: JsonObject;
     };
@@ -293,7 +293,7 @@ describe('a version that another server handles', () => {
     const socket = connectTls({
       host: '127.0.0.1',
       port: server.port,
-      ca: server.authority.certPem,
+      ca: server.ca.certPem,
       cert: server.admin.certPem,
       key: server.admin.keyPem,
     });
@@ -315,9 +315,9 @@ describe('a version that another server handles', () => {
   });
 
   test('is handled by this server again after its APIService is deleted', async () => {
-    expect((await server.ask('DELETE', `${services}/v1.metrics.example.com`)).status).toBe(200);
-    await server.until(async () => (await server.ask('GET', '/apis/metrics.example.com/v1')).status === 404);
-    expect(JSON.stringify((await server.ask('GET', '/apis')).body)).not.toContain('metrics.example.com');
+    expect((await server.send('DELETE', `${services}/v1.metrics.example.com`)).status).toBe(200);
+    await server.until(async () => (await server.send('GET', '/apis/metrics.example.com/v1')).status === 404);
+    expect(JSON.stringify((await server.send('GET', '/apis')).body)).not.toContain('metrics.example.com');
   });
 });
 
@@ -358,12 +358,12 @@ describe('an unavailable server', () => {
       port !== 0
         ? port
         : (
-            (await server.ask('GET', '/api/v1/namespaces/kube-system/services/closed')).body['spec'] as {
+            (await server.send('GET', '/api/v1/namespaces/kube-system/services/closed')).body['spec'] as {
               readonly ports: { readonly port: number }[];
             }
           ).ports[0]?.port;
     const group = `${name}.example.com`;
-    await server.ask('POST', services, {
+    await server.send('POST', services, {
       body: registration(group, { namespace: 'kube-system', name, port: to }, { caBundle: certificate() }),
     });
     await server.until(async () => (await condition(`v1.${group}`))['reason'] === reason);
@@ -372,38 +372,38 @@ describe('an unavailable server', () => {
       reason,
       message: expect.stringMatching(message) as unknown,
     });
-    expect((await server.ask('GET', `${services}/v1.${group}`)).body['metadata']).toMatchObject({
+    expect((await server.send('GET', `${services}/v1.${group}`)).body['metadata']).toMatchObject({
       managedFields: expect.arrayContaining([
         expect.objectContaining({ manager: 'kube-apiserver', subresource: 'status' }),
       ]) as unknown,
     });
-    const response = await server.ask('GET', `/apis/${group}/v1/things`);
+    const response = await server.send('GET', `/apis/${group}/v1/things`);
     expect(response).toMatchObject({ status: 503, text: 'service unavailable\n' });
     const items = (
-      await server.ask('GET', '/apis', {
+      await server.send('GET', '/apis', {
         headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },
       })
     ).body['items'] as { readonly metadata: { readonly name?: string }; readonly versions: JsonObject[] }[];
     expect(items.find(({ metadata }) => metadata.name === group)?.versions).toEqual([
       { version: 'v1', freshness: 'Stale' },
     ]);
-    await server.ask('DELETE', `${services}/v1.${group}`);
+    await server.send('DELETE', `${services}/v1.${group}`);
   });
 
   test('is omitted from discovery if it is optional', async () => {
     const optional = metricsV1ApiServices('1.37', { namespace: 'x', name: 'missing' });
-    for (const body of [metricsApiService('x', 'missing'), ...optional]) await server.ask('POST', services, { body });
+    for (const body of [metricsApiService('x', 'missing'), ...optional]) await server.send('POST', services, { body });
     await server.until(async () => (await condition('v1.metrics.k8s.io'))['reason'] === 'ServiceNotFound');
-    const groups = (await server.ask('GET', '/apis')).body['groups'] as readonly JsonObject[];
+    const groups = (await server.send('GET', '/apis')).body['groups'] as readonly JsonObject[];
     expect(groups.find(({ name }) => name === 'metrics.k8s.io')?.['versions']).toEqual([
       { groupVersion: 'metrics.k8s.io/v1beta1', version: 'v1beta1' },
     ]);
-    for (const version of ['v1', 'v1beta1']) await server.ask('DELETE', `${services}/${version}.metrics.k8s.io`);
+    for (const version of ['v1', 'v1beta1']) await server.send('DELETE', `${services}/${version}.metrics.k8s.io`);
   });
 });
 
 test('versions of this server are always available; those of custom resources are added and removed', async () => {
-  expect((await server.ask('GET', `${services}/v1.apps`)).body).toMatchObject({
+  expect((await server.send('GET', `${services}/v1.apps`)).body).toMatchObject({
     metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'onstart' } },
     status: {
       conditions: [
@@ -411,12 +411,12 @@ test('versions of this server are always available; those of custom resources ar
       ],
     },
   });
-  await server.until(async () => (await server.ask('GET', `${services}/v1beta1.networking.k8s.io`)).status === 200);
-  expect((await server.ask('GET', `${services}/v1beta1.networking.k8s.io`)).body).toMatchObject({
+  await server.until(async () => (await server.send('GET', `${services}/v1beta1.networking.k8s.io`)).status === 200);
+  expect((await server.send('GET', `${services}/v1beta1.networking.k8s.io`)).body).toMatchObject({
     spec: { groupPriorityMinimum: 17_200, versionPriority: 12 },
     metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'onstart' } },
   });
-  await server.ask('POST', services, { body: registration('mine.example.com', undefined) });
+  await server.send('POST', services, { body: registration('mine.example.com', undefined) });
   await server.until(async () => (await condition('v1.mine.example.com'))['reason'] === 'Local');
   const definition = {
     kind: 'CustomResourceDefinition',
@@ -430,16 +430,16 @@ test('versions of this server are always available; those of custom resources ar
     },
   };
   expect(
-    (await server.ask('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { body: definition })).status,
+    (await server.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', { body: definition })).status,
   ).toBe(201);
-  await server.until(async () => (await server.ask('GET', `${services}/v1.shop.example.com`)).status === 200);
-  expect((await server.ask('GET', `${services}/v1.shop.example.com`)).body).toMatchObject({
+  await server.until(async () => (await server.send('GET', `${services}/v1.shop.example.com`)).status === 200);
+  expect((await server.send('GET', `${services}/v1.shop.example.com`)).body).toMatchObject({
     metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } },
     spec: { group: 'shop.example.com', version: 'v1', groupPriorityMinimum: 1000, versionPriority: 100 },
     status: { conditions: [{ status: 'True', reason: 'Local' }] },
   });
-  await server.ask('DELETE', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.shop.example.com');
-  await server.until(async () => (await server.ask('GET', `${services}/v1.shop.example.com`)).status === 404);
+  await server.send('DELETE', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions/widgets.shop.example.com');
+  await server.until(async () => (await server.send('GET', `${services}/v1.shop.example.com`)).status === 404);
 });
 
 describe('merging', () => {

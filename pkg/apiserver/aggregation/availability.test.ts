@@ -27,15 +27,15 @@ beforeAll(async () => {
 });
 beforeEach(() => {
   peer.requests.length = 0;
-  peer.answer = () => ({ body: list });
+  peer.handle = () => ({ body: list });
 });
-afterEach(() => server.ask('DELETE', `${services}/${name}`));
+afterEach(() => server.send('DELETE', `${services}/${name}`));
 afterAll(async () => {
   await server.end();
   await peer.stop();
 });
 
-async function register(ca = peer.authority.certPem): Promise<void> {
+async function register(ca = peer.ca.certPem): Promise<void> {
   const spec = {
     group: 'far.example.com',
     version: 'v1',
@@ -45,17 +45,17 @@ async function register(ca = peer.authority.certPem): Promise<void> {
     caBundle: Buffer.from(ca).toString('base64'),
   };
   const body = { kind: 'APIService', apiVersion: 'apiregistration.k8s.io/v1', metadata: { name }, spec };
-  expect((await server.ask('POST', services, { body })).status).toBe(201);
+  expect((await server.send('POST', services, { body })).status).toBe(201);
 }
 
 const condition = async (): Promise<JsonObject> => {
-  const { body } = await server.ask('GET', `${services}/${name}`);
+  const { body } = await server.send('GET', `${services}/${name}`);
   return (at(body as JsonObject, 'status', 'conditions') as readonly JsonObject[] | undefined)?.[0] ?? {};
 };
 const until = (status: string): Promise<void> => server.until(async () => (await condition())['status'] === status);
 
 test('a server whose certificate is signed by another CA is unavailable', async () => {
-  await register(server.authority.certPem);
+  await register(server.ca.certPem);
   await until('False');
   expect(await condition()).toMatchObject({
     reason: 'FailedDiscoveryCheck',
@@ -65,7 +65,7 @@ test('a server whose certificate is signed by another CA is unavailable', async 
 
 test('one successful response out of several is enough', async () => {
   let requested = 0;
-  peer.answer = () => (++requested === 4 || requested > 5 ? { body: list } : { status: 500, body: {} });
+  peer.handle = () => (++requested === 4 || requested > 5 ? { body: list } : { status: 500, body: {} });
   await register();
   await server.until(async () => (await condition())['status'] !== undefined);
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
@@ -73,7 +73,7 @@ test('one successful response out of several is enough', async () => {
 
 test('a request that hangs does not keep the others from being sent', async () => {
   let requested = 0;
-  peer.answer = () => (++requested === 1 ? new Promise(() => undefined) : { body: list });
+  peer.handle = () => (++requested === 1 ? new Promise(() => undefined) : { body: list });
   await register();
   await server.until(async () => (await condition())['status'] !== undefined);
   expect(await condition()).toMatchObject({ status: 'True', reason: 'Passed' });
@@ -83,13 +83,13 @@ test('a request has the same id in the audit logs of both servers', async () => 
   await register();
   await until('True');
   peer.requests.length = 0;
-  const { headers } = await server.ask('GET', '/apis/far.example.com/v1/things');
+  const { headers } = await server.send('GET', '/apis/far.example.com/v1/things');
   expect(peer.requests[0]?.headers['audit-id']).toBe(headers['audit-id']);
 });
 
 test('a response for an older registration with the same name is ignored', async () => {
   let response = (_: PeerResponse): void => undefined;
-  peer.answer = () =>
+  peer.handle = () =>
     new Promise((resolve) => {
       response = resolve;
     });
@@ -107,7 +107,7 @@ test('a response for an older registration with the same name is ignored', async
         ]);
   })().catch(() => undefined);
   const merge = { 'content-type': 'application/merge-patch+json' };
-  await server.ask('PATCH', `${services}/${name}`, { body: { spec: { service: { name: 'none' } } }, headers: merge });
+  await server.send('PATCH', `${services}/${name}`, { body: { spec: { service: { name: 'none' } } }, headers: merge });
   response({ body: list });
   await until('False');
   stop.abort();

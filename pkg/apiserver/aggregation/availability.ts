@@ -89,17 +89,17 @@ const headStartMs = 250;
  * responds.
  */
 async function anyResponse(
-  ask: (signal: AbortSignal) => Promise<void>,
+  probe: (signal: AbortSignal) => Promise<void>,
   clock: Clock,
   signal: AbortSignal,
 ): Promise<void> {
   const link = linkSignal(signal);
-  const first = ask(link.signal);
+  const first = probe(link.signal);
   const waited = sleep(clock, headStartMs, { signal: link.signal });
   try {
     const hasResponded = await Promise.race([first.then(() => true), waited.then(() => false)]).catch(() => false);
     if (hasResponded) return;
-    await Promise.any([first, ...Array.from({ length: attemptsMax - 1 }, () => ask(link.signal))]);
+    await Promise.any([first, ...Array.from({ length: attemptsMax - 1 }, () => probe(link.signal))]);
   } catch (err) {
     throw err instanceof AggregateError ? err.errors.at(-1) : err;
   } finally {

@@ -56,7 +56,7 @@ export function aggregatedEndpoints(
     return {
       ...page,
       path: page.path,
-      answer: (exchange) => (!aggregator.hasRemote ? page.answer(exchange) : merged(page, exchange)),
+      handle: (exchange) => (!aggregator.hasRemote ? page.handle(exchange) : merged(page, exchange)),
     };
   });
 }
@@ -66,7 +66,7 @@ function groupsEndpoint(
 ): (page: RouteHandler, exchange: Exchange) => Promise<ApiResponse | undefined> {
   return async (page, exchange) => {
     const { 'if-none-match': _, ...headers } = exchange.headers;
-    const response = await page.answer({ ...exchange, headers });
+    const response = await page.handle({ ...exchange, headers });
     const own = parsed(response);
     if (response === undefined || own === undefined) return response;
     const priorityOf = (group: string): number => aggregator.priorityOf(group);
@@ -129,8 +129,8 @@ class RemoteDocuments {
     const present = others.flatMap(({ registration: { group, version }, document }) =>
       document === undefined ? [] : [{ document, group, version }],
     );
-    if (present.length === 0) return page.answer(exchange);
-    const response = await page.answer(asJson(exchange));
+    if (present.length === 0) return page.handle(exchange);
+    const response = await page.handle(asJson(exchange));
     const own = parsed(response);
     if (response?.kind !== 'bytes' || own === undefined) return response;
     const merged = mergeSwagger(own, present);
@@ -141,7 +141,7 @@ class RemoteDocuments {
   }
 
   async index(page: RouteHandler, exchange: Exchange): Promise<ApiResponse | undefined> {
-    const response = await page.answer(exchange);
+    const response = await page.handle(exchange);
     const own = parsed(response);
     if (response?.kind !== 'bytes' || own === undefined) return response;
     const added: Record<string, JsonValue> = {};

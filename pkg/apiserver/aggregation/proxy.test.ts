@@ -14,7 +14,7 @@ import { RemoteServers } from './remote-server.ts';
 test('discovery does not wait for a server that hangs', async () => {
   const peer = await HttpsPeer.start();
   try {
-    peer.answer = () => new Promise(() => undefined);
+    peer.handle = () => new Promise(() => undefined);
     const clock = new VirtualClock();
     const storage = new MemoryStorage({ clock });
     const port = Number(new URL(peer.url).port);

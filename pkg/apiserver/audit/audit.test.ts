@@ -415,7 +415,7 @@ test('the webhook gets event lists, with retries until it accepts them', async (
   const peer = await HttpsPeer.start();
   try {
     let rejections = 1;
-    peer.answer = () => (rejections-- > 0 ? { status: 404, body: {} } : { status: 202, body: {} });
+    peer.handle = () => (rejections-- > 0 ? { status: 404, body: {} } : { status: 202, body: {} });
     const clock = new VirtualClock(startMs);
     const one = await auditor(
       [{ level: 'Metadata' }],

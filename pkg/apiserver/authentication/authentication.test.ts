@@ -37,10 +37,10 @@ async function prepare(config: Partial<AuthenticationConfig> = {}) {
     .set('sa.key', key)
     .set('tokens.csv', 'secret-a,alice,alice-uid,"dev, qa"\nsecret-b,"bob, jr",bob-uid\n\n');
   const built = await buildAuthentication({ ...base, ...config }, deps);
-  const ask = (credentials: Partial<RequestCredentials>) =>
+  const authenticateAs = (credentials: Partial<RequestCredentials>) =>
     built.authenticator.authenticate({ rawHeaders: [], ...credentials }, deps.clock.nowMs());
-  const bearer = (token: string) => ask({ rawHeaders: ['Authorization', `Bearer ${token}`] });
-  return { deps, ca, built, ask, bearer };
+  const bearer = (token: string) => authenticateAs({ rawHeaders: ['Authorization', `Bearer ${token}`] });
+  return { deps, ca, built, authenticateAs, bearer };
 }
 
 const rejected = { status: 401, message: 'Unauthorized', reason: 'Unauthorized' };
@@ -87,7 +87,7 @@ describe('tokens in secrets', () => {
 
 describe('client certificates', () => {
   test('contain the user and groups; expired certificates and those from other CAs are rejected', async () => {
-    const { ca, ask, deps } = await prepare();
+    const { ca, authenticateAs, deps } = await prepare();
     const cert = async (authority: typeof ca, notAfterMs: number) =>
       new X509Certificate(
         (
@@ -101,24 +101,26 @@ describe('client certificates', () => {
         ).certPem,
       );
     const good = await cert(ca, startMs + hourMs);
-    const known = await ask({ certificate: good });
+    const known = await authenticateAs({ certificate: good });
     expect(known).toMatchObject({ name: 'alice', groups: ['dev', 'qa', 'system:authenticated'] });
     expect(known?.extra['authentication.kubernetes.io/credential-id']?.[0]).toMatch(/^X509SHA256=[0-9a-f]{64}$/);
     deps.clock.advance(2 * hourMs);
-    await expect(ask({ certificate: good })).rejects.toMatchObject(rejected);
+    await expect(authenticateAs({ certificate: good })).rejects.toMatchObject(rejected);
     const other = await createCa('kubernetes', startMs - hourMs, startMs + 100 * hourMs);
-    await expect(ask({ certificate: await cert(other, startMs + 100 * hourMs) })).rejects.toMatchObject(rejected);
+    await expect(authenticateAs({ certificate: await cert(other, startMs + 100 * hourMs) })).rejects.toMatchObject(
+      rejected,
+    );
   });
 
   test('a certificate for servers only does not authenticate a client', async () => {
-    const { ca, ask } = await prepare();
+    const { ca, authenticateAs } = await prepare();
     const pair = await createCertificate(ca, {
       commonName: 'alice',
       usages: ['server auth'],
       notBeforeMs: startMs - hourMs,
       notAfterMs: startMs + hourMs,
     });
-    await expect(ask({ certificate: new X509Certificate(pair.certPem) })).rejects.toMatchObject(rejected);
+    await expect(authenticateAs({ certificate: new X509Certificate(pair.certPem) })).rejects.toMatchObject(rejected);
   });
 });
 
@@ -169,7 +171,7 @@ describe('front proxy', () => {
 
 describe('tokens', () => {
   test('token file, anonymous requests and invalid tokens', async () => {
-    const { bearer, ask } = await prepare();
+    const { bearer, authenticateAs } = await prepare();
     expect(await bearer('secret-a')).toEqual({
       name: 'alice',
       uid: 'alice-uid',
@@ -177,8 +179,15 @@ describe('tokens', () => {
       extra: {},
     });
     expect(await bearer('secret-b')).toMatchObject({ name: 'bob, jr', groups: ['system:authenticated'] });
-    expect(await ask({})).toEqual({ name: 'system:anonymous', uid: '', groups: ['system:unauthenticated'], extra: {} });
-    expect(await ask({ rawHeaders: ['Authorization', 'Basic YTpi'] })).toMatchObject({ name: 'system:anonymous' });
+    expect(await authenticateAs({})).toEqual({
+      name: 'system:anonymous',
+      uid: '',
+      groups: ['system:unauthenticated'],
+      extra: {},
+    });
+    expect(await authenticateAs({ rawHeaders: ['Authorization', 'Basic YTpi'] })).toMatchObject({
+      name: 'system:anonymous',
+    });
     await expect(bearer('wrong')).rejects.toMatchObject(rejected);
   });
 
@@ -201,8 +210,8 @@ describe('tokens', () => {
   });
 
   test('a token in a subprotocol is read as upstream does', async () => {
-    const { ask } = await prepare();
-    const offer = (...protocols: readonly string[]) => ask({ protocols });
+    const { authenticateAs } = await prepare();
+    const offer = (...protocols: readonly string[]) => authenticateAs({ protocols });
     const token = (text: string) => `base64url.bearer.authorization.k8s.io.${text}`;
     const good = token(Buffer.from('secret-a').toString('base64url'));
     expect(await offer(good, 'binary.k8s.io')).toMatchObject({ name: 'alice' });
@@ -212,8 +221,8 @@ describe('tokens', () => {
   });
 
   test('anonymous requests can be disabled', async () => {
-    const { ask } = await prepare({ anonymous: false });
-    await expect(ask({})).rejects.toMatchObject(rejected);
+    const { authenticateAs } = await prepare({ anonymous: false });
+    await expect(authenticateAs({})).rejects.toMatchObject(rejected);
   });
 
   test('bootstrap tokens are valid until they expire', async () => {

@@ -35,15 +35,16 @@ async function server() {
   const certificate = new X509Certificate(certPem);
   return {
     authenticator,
-    ask: (...rawHeaders: readonly string[]) => authenticator.authenticate({ rawHeaders, certificate }, startMs),
+    authenticateAs: (...rawHeaders: readonly string[]) =>
+      authenticator.authenticate({ rawHeaders, certificate }, startMs),
   };
 }
 
 describe('names in the headers of a front proxy', () => {
   test('each line is one name, whatever it contains', async () => {
-    const { ask } = await server();
+    const { authenticateAs } = await server();
     expect(
-      await ask(
+      await authenticateAs(
         ...['X-Remote-User', 'cn=Smith, John', 'X-Remote-User', 'ignored', 'X-Remote-Uid', 'a, b'],
         ...['X-Remote-Group', 'x, system:masters', 'x-remote-group', '', 'X-REMOTE-GROUP', 'dev'],
         ...['X-Remote-Extra-Scopes', 'a, b', 'X-Remote-Extra-scopes', 'c'],
@@ -57,8 +58,8 @@ describe('names in the headers of a front proxy', () => {
   });
 
   test('names are UTF-8, and extra keys may be any string', async () => {
-    const { ask } = await server();
-    const user = await ask(
+    const { authenticateAs } = await server();
+    const user = await authenticateAs(
       ...['X-Remote-User', headerValue('Łukasz'), 'X-Remote-Extra-Example.com%2fT%C3%BCr', '1'],
       ...['X-Remote-Extra-constructor', '2', 'X-Remote-Extra-__proto__', '3', 'X-Remote-Extra-50%', '4'],
     );

@@ -29,7 +29,7 @@ beforeEach(async () => {
   peer.requests.length = 0;
   keys = new Map();
   await addKey('one');
-  peer.answer = async ({ url }) => {
+  peer.handle = async ({ url }) => {
     if (url === '/.well-known/openid-configuration')
       return { body: { issuer: peer.url, jwks_uri: `${peer.url}/keys` } };
     return {
@@ -98,7 +98,7 @@ async function withFlags(
   more: object = {},
 ): Promise<{ readonly deps: TestDeps; readonly authentication: Authentication }> {
   const deps = testDeps();
-  deps.files.set('ca', peer.authority.certPem);
+  deps.files.set('ca', peer.ca.certPem);
   return { deps, authentication: await buildAuthentication({ ...base, oidc: flags(more) }, deps) };
 }
 
@@ -163,9 +163,9 @@ describe('OpenID Connect by flags', () => {
 
   test('distributed groups are fetched, from a token that another provider may have signed', async () => {
     const { deps, authentication } = await withFlags({ groupsPrefix: 'oidc:' });
-    const { answer } = peer;
+    const { handle: answer } = peer;
     let held: Record<string, unknown> = { groups: ['a'] };
-    peer.answer = async (request) => (request.url === '/groups' ? { body: await token(held) } : answer(request));
+    peer.handle = async (request) => (request.url === '/groups' ? { body: await token(held) } : answer(request));
     const elsewhere = (sub: string, more: object = {}): Promise<string> =>
       token({
         sub,
@@ -239,7 +239,7 @@ describe('the authentication configuration', () => {
         {
           issuer: {
             url: peer.url,
-            certificateAuthority: peer.authority.certPem,
+            certificateAuthority: peer.ca.certPem,
             audiences: ['client', 'second'],
             audienceMatchPolicy: 'MatchAny',
           },
@@ -371,7 +371,7 @@ describe('webhook tokens', () => {
   }
 
   test('sends a TokenReview, and caches positive and negative responses', async () => {
-    peer.answer = ({ body }) => {
+    peer.handle = ({ body }) => {
       const good = (body as { readonly spec: { readonly token: string } }).spec.token === 'good';
       return {
         body: {
@@ -416,7 +416,7 @@ describe('webhook tokens', () => {
   });
 
   test('a token for other audiences is not valid for this server', async () => {
-    peer.answer = () => ({
+    peer.handle = () => ({
       body: { status: { authenticated: true, user: { username: 'w' }, audiences: ['elsewhere'] } },
     });
     const { deps, authentication } = await withWebhook();

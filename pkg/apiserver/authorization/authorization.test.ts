@@ -18,7 +18,7 @@ async function start(deps: TestDeps, modes: readonly string[] = ['Node', 'RBAC']
     controller.abort();
     await Promise.all(running);
   };
-  const ask = (who: User, verb: string, resource: string, more: Partial<RequestAttributes> = {}) => {
+  const decide = (who: User, verb: string, resource: string, more: Partial<RequestAttributes> = {}) => {
     const [plural = '', subresource = ''] = resource.split('/');
     return authorization.authorizer.authorize({
       user: who,
@@ -34,7 +34,7 @@ async function start(deps: TestDeps, modes: readonly string[] = ['Node', 'RBAC']
       ...more,
     });
   };
-  return { ...authorization, ask, stop };
+  return { ...authorization, decide, stop };
 }
 
 /** Lets the mirrors receive what was written. */
@@ -85,25 +85,28 @@ describe('RBAC', () => {
         { kind: 'ServiceAccount', name: 'sa', namespace: 'ns' },
       ),
     );
-    const { ask, stop } = await start(deps);
-    expect(await ask(user('zed'), 'get', 'pods')).toEqual({
+    const { decide, stop } = await start(deps);
+    expect(await decide(user('zed'), 'get', 'pods')).toEqual({
       allowed: true,
       reason: 'RBAC: allowed by RoleBinding "b/ns" of Role "pods" to User "zed"',
     });
-    expect(await ask(user('other', 'gg'), 'get', 'pods/log')).toEqual({
+    expect(await decide(user('other', 'gg'), 'get', 'pods/log')).toEqual({
       allowed: true,
       reason: 'RBAC: allowed by RoleBinding "b/ns" of Role "pods" to Group "gg"',
     });
-    expect(await ask(user('system:serviceaccount:ns:sa'), 'get', 'pods')).toEqual({
+    expect(await decide(user('system:serviceaccount:ns:sa'), 'get', 'pods')).toEqual({
       allowed: true,
       reason: 'RBAC: allowed by RoleBinding "b/ns" of Role "pods" to ServiceAccount "sa/ns"',
     });
-    expect((await ask(user('zed'), 'get', 'configmaps', { name: 'one' })).allowed).toBe(true);
-    expect((await ask(user('zed'), 'get', 'configmaps', { name: 'two' })).allowed).toBeUndefined();
-    expect((await ask(user('zed'), 'list', 'configmaps')).allowed).toBeUndefined();
-    expect((await ask(user('zed'), 'patch', 'deployments/scale', { group: 'apps' })).allowed).toBe(true);
-    expect(await ask(user('zed'), 'get', 'pods', { namespace: 'default' })).toEqual({ allowed: undefined, reason: '' });
-    expect(await ask(user('zed', 'system:masters'), 'delete', 'nodes')).toEqual({ allowed: true, reason: '' });
+    expect((await decide(user('zed'), 'get', 'configmaps', { name: 'one' })).allowed).toBe(true);
+    expect((await decide(user('zed'), 'get', 'configmaps', { name: 'two' })).allowed).toBeUndefined();
+    expect((await decide(user('zed'), 'list', 'configmaps')).allowed).toBeUndefined();
+    expect((await decide(user('zed'), 'patch', 'deployments/scale', { group: 'apps' })).allowed).toBe(true);
+    expect(await decide(user('zed'), 'get', 'pods', { namespace: 'default' })).toEqual({
+      allowed: undefined,
+      reason: '',
+    });
+    expect(await decide(user('zed', 'system:masters'), 'delete', 'nodes')).toEqual({ allowed: true, reason: '' });
     await stop();
   });
 
@@ -130,10 +133,10 @@ describe('RBAC', () => {
 
   test('follows changes, and names missing roles', async () => {
     const deps = testDeps();
-    const { ask, stop, authorizer } = await start(deps);
+    const { decide, stop, authorizer } = await start(deps);
     await put(deps, rbac, 'rolebindings', binding('b', 'ClusterRole', 'gone', { kind: 'User', name: 'zed' }));
     await settle();
-    expect(await ask(user('zed'), 'get', 'pods')).toEqual({
+    expect(await decide(user('zed'), 'get', 'pods')).toEqual({
       allowed: undefined,
       reason: 'RBAC: clusterrole.rbac.authorization.k8s.io "gone" not found',
     });
@@ -144,13 +147,13 @@ describe('RBAC', () => {
       rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }],
     });
     await settle();
-    expect((await ask(user('zed'), 'get', 'pods')).allowed).toBe(true);
+    expect((await decide(user('zed'), 'get', 'pods')).allowed).toBe(true);
     expect((await authorizer.rulesFor(user('zed'), 'ns')).resourceRules).toEqual([
       { verbs: ['get'], apiGroups: [''], resources: ['pods'] },
     ]);
     await deps.storage.delete(storedAt(rbac, 'rolebindings'), { namespace: 'ns', name: 'b' });
     await settle();
-    expect(await ask(user('zed'), 'get', 'pods')).toEqual({ allowed: undefined, reason: '' });
+    expect(await decide(user('zed'), 'get', 'pods')).toEqual({ allowed: undefined, reason: '' });
     await stop();
   });
 
@@ -289,13 +292,15 @@ describe('nodes', () => {
         metadata: { name: `of-${node}` },
         spec: { nodeName: node },
       });
-    const { ask, stop } = await start(deps);
+    const { decide, stop } = await start(deps);
     const about = { group: 'resource.k8s.io', namespace: '' };
     for (const verb of ['get', 'update', 'patch', 'delete']) {
-      const decisions = ['of-w1-k8s', 'of-w2-k8s'].map((name) => ask(w1, verb, 'resourceslices', { ...about, name }));
+      const decisions = ['of-w1-k8s', 'of-w2-k8s'].map((name) =>
+        decide(w1, verb, 'resourceslices', { ...about, name }),
+      );
       expect((await Promise.all(decisions)).map(({ allowed }) => allowed)).toEqual([true, undefined]);
     }
-    expect((await ask(w1, 'create', 'resourceslices', about)).allowed).toBe(true);
+    expect((await decide(w1, 'create', 'resourceslices', about)).allowed).toBe(true);
     await stop();
   });
 
@@ -325,7 +330,7 @@ describe('nodes', () => {
         csi: { nodePublishSecretRef: { namespace: 'csi', name: 'key' } },
       },
     });
-    const { ask, stop } = await start(deps);
+    const { decide, stop } = await start(deps);
     for (const [resource, name] of [
       ['secrets', 'vol'],
       ['secrets', 'pull'],
@@ -338,29 +343,29 @@ describe('nodes', () => {
       expect([
         name,
         (
-          await ask(w1, 'get', resource as string, {
+          await decide(w1, 'get', resource as string, {
             name: name as string,
             ...(resource === 'persistentvolumes' ? { namespace: '' } : {}),
           })
         ).allowed,
       ]).toEqual([name, true]);
     }
-    expect((await ask(w1, 'get', 'secrets', { namespace: 'csi', name: 'key' })).allowed).toBe(true);
-    expect((await ask(w1, 'create', 'serviceaccounts/token', { name: 'sa' })).allowed).toBe(true);
-    expect(await ask(w1, 'get', 'secrets', { name: 'other' })).toEqual({
+    expect((await decide(w1, 'get', 'secrets', { namespace: 'csi', name: 'key' })).allowed).toBe(true);
+    expect((await decide(w1, 'create', 'serviceaccounts/token', { name: 'sa' })).allowed).toBe(true);
+    expect(await decide(w1, 'get', 'secrets', { name: 'other' })).toEqual({
       allowed: undefined,
       reason: "no relationship found between node 'w1-k8s' and this object",
     });
     await deps.storage.delete(storedAt('', 'pods'), { namespace: 'ns', name: 'p' });
     await settle();
-    expect((await ask(w1, 'get', 'secrets', { name: 'vol' })).allowed).toBeUndefined();
+    expect((await decide(w1, 'get', 'secrets', { name: 'vol' })).allowed).toBeUndefined();
     await stop();
   });
 
   test('get the reasons of a real server', async () => {
-    const { ask, stop } = await start(testDeps());
+    const { decide, stop } = await start(testDeps());
     const reason = async (...question: [string, string, Partial<RequestAttributes>?]) =>
-      (await ask(w1, ...question)).reason;
+      (await decide(w1, ...question)).reason;
     const coordination = { group: 'coordination.k8s.io' };
     expect(await reason('list', 'pods')).toBe('can only list/watch pods with spec.nodeName field selector');
     expect(await reason('get', 'nodes', { name: 'w2-k8s', namespace: '' })).toBe(
@@ -381,13 +386,13 @@ describe('nodes', () => {
       'spec.nodeName!=w1-k8s',
       'a,spec.nodeName=w1-k8s',
     ])
-      expect((await ask(w1, 'list', 'pods', { namespace: '', fieldSelector })).allowed).toBeUndefined();
-    expect((await ask(w1, 'list', 'pods', { namespace: '', fieldSelector: 'spec.nodeName=w1-k8s' })).allowed).toBe(
+      expect((await decide(w1, 'list', 'pods', { namespace: '', fieldSelector })).allowed).toBeUndefined();
+    expect((await decide(w1, 'list', 'pods', { namespace: '', fieldSelector: 'spec.nodeName=w1-k8s' })).allowed).toBe(
       true,
     );
-    expect((await ask(w1, 'get', 'nodes', { namespace: '', name: 'w1-k8s' })).allowed).toBe(true);
-    expect((await ask(w1, 'list', 'services', { namespace: '' })).allowed).toBe(true);
-    expect((await ask(w1, 'create', 'events')).allowed).toBe(true);
+    expect((await decide(w1, 'get', 'nodes', { namespace: '', name: 'w1-k8s' })).allowed).toBe(true);
+    expect((await decide(w1, 'list', 'services', { namespace: '' })).allowed).toBe(true);
+    expect((await decide(w1, 'create', 'events')).allowed).toBe(true);
     await stop();
   });
 });

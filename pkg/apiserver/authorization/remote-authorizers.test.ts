@@ -116,7 +116,7 @@ describe('the webhook', () => {
   afterAll(() => peer.stop());
   beforeEach(() => {
     peer.requests.length = 0;
-    peer.answer = ({ body }): PeerResponse => {
+    peer.handle = ({ body }): PeerResponse => {
       const { user: name } = (body as { readonly spec: { readonly user: string } }).spec;
       if (name === 'broken') return { status: 400, body: {} };
       if (name === 'both') return { body: { status: { allowed: true, denied: true, reason: 'unsure' } } };
@@ -235,7 +235,7 @@ describe('the webhook', () => {
       failurePolicy: 'NoOpinion' | 'Deny',
     ): WebhookAuthorizer =>
       new WebhookAuthorizer(
-        new JsonClient({ url: peer.url, ca: peer.authority.certPem }, deps),
+        new JsonClient({ url: peer.url, ca: peer.ca.certPem }, deps),
         {
           name: 'w',
           version: 'v1',

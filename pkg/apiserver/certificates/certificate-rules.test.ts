@@ -23,7 +23,7 @@ const causes = (reply: Reply): readonly string[] =>
   jsonObjects(field(reply, 'details', 'causes')).map((cause) => `${cause['field']}: ${cause['message']}`);
 
 async function created(path: string, body: object): Promise<Reply> {
-  const reply = await server.ask('POST', path, { body });
+  const reply = await server.send('POST', path, { body });
   expect([reply.status, field(reply, 'message')]).toEqual([201, undefined]);
   return reply;
 }
@@ -37,7 +37,7 @@ const stub = async (algorithm: Parameters<typeof createStubRequest>[0]): Promise
   (await createStubRequest(algorithm)).der.toString('base64');
 
 function patch(path: string, body: object, headers: Record<string, string> = {}): Promise<Reply> {
-  return server.ask('PATCH', path, { body, headers: { 'content-type': 'application/merge-patch+json', ...headers } });
+  return server.send('PATCH', path, { body, headers: { 'content-type': 'application/merge-patch+json', ...headers } });
 }
 
 async function grant(user: string, rule: object): Promise<void> {
@@ -95,15 +95,15 @@ describe('ClusterTrustBundle', () => {
     ['headers', (ca) => ca.replace('\n', '\nName: value\n\n'), 'entry 0 has PEM block headers'],
     ['other bytes', (ca) => ca.replace('\nMII', '\nAAA'), 'entry 0 does not parse as X.509'],
   ])('rejects a bundle with %s', async (_, pem, detail) => {
-    const body = bundle('bad', pem(server.authority.certPem, server.admin.certPem));
-    expect(causes(await server.ask('POST', bundles, { body }))).toEqual([
+    const body = bundle('bad', pem(server.ca.certPem, server.admin.certPem));
+    expect(causes(await server.send('POST', bundles, { body }))).toEqual([
       `spec.trustBundle: Invalid value: "<value omitted>": ${detail}`,
     ]);
   });
 
   test('the name must match the signer, which is immutable', async () => {
-    const pem = server.authority.certPem;
-    expect(causes(await server.ask('POST', bundles, { body: bundle('a', pem, signerName) }))).toEqual([
+    const pem = server.ca.certPem;
+    expect(causes(await server.send('POST', bundles, { body: bundle('a', pem, signerName) }))).toEqual([
       'metadata.name: Invalid value: "a": ClusterTrustBundle for signerName example.com/pods must be named with prefix example.com:pods:',
     ]);
     await created(bundles, bundle('example.com:pods:a', pem, signerName));
@@ -111,7 +111,7 @@ describe('ClusterTrustBundle', () => {
       'metadata.name: Invalid value: "example.com:pods:a": ClusterTrustBundle without signer name must not have ":" in its name',
       'spec.signerName: Invalid value: "": field is immutable',
     ]);
-    const listed = await server.ask(
+    const listed = await server.send(
       'GET',
       `${api}/v1beta1/clustertrustbundles?fieldSelector=spec.signerName=${signerName}`,
     );
@@ -124,7 +124,7 @@ describe('ClusterTrustBundle', () => {
       { 'impersonate-user': 'system:serviceaccount:default:app' },
       { 'impersonate-user': 'bob' },
     ];
-    const replies = await Promise.all(readers.map((headers) => server.ask('GET', bundles, { headers })));
+    const replies = await Promise.all(readers.map((headers) => server.send('GET', bundles, { headers })));
     expect(replies.map(({ status }) => status)).toEqual([200, 200, 403]);
   });
 });
@@ -146,14 +146,14 @@ describe('PodCertificateRequest', () => {
       'spec: Invalid value: exactly one of (stubPKCS10Request) or (pkixPublicKey, proofOfPossession) must be set',
     ],
   ])('rejects %j', async (changes, cause) => {
-    expect(causes(await server.ask('POST', requests, { body: request(changes) }))).toEqual([cause]);
+    expect(causes(await server.send('POST', requests, { body: request(changes) }))).toEqual([cause]);
   });
 
   test('rejects a weak key and a wrong signature', async () => {
     const { der } = await createStubRequest('Ed25519');
     der.fill(0, der.length - 8);
     const stubs = [await stub('RSA-2048'), der.toString('base64')];
-    const replies = stubs.map((each) => server.ask('POST', requests, { body: request({ stubPKCS10Request: each }) }));
+    const replies = stubs.map((each) => server.send('POST', requests, { body: request({ stubPKCS10Request: each }) }));
     expect((await Promise.all(replies)).flatMap(causes)).toEqual([
       'spec.stubPKCS10Request: Invalid value: "2048-bit modulus": RSA keys must have modulus size 3072 or 4096',
       'spec.stubPKCS10Request: Invalid value: invalid signature',
@@ -167,7 +167,7 @@ describe('PodCertificateRequest', () => {
       const proofOfPossession = sign('sha256', Buffer.from(String(text)), key).toString('base64');
       return request({ stubPKCS10Request: null, pkixPublicKey, proofOfPossession });
     };
-    expect(causes(await server.ask('POST', betaRequests, { body: proving('another pod') }))).toEqual([
+    expect(causes(await server.send('POST', betaRequests, { body: proving('another pod') }))).toEqual([
       'spec.proofOfPossession: Invalid value: could not verify proof-of-possession signature',
     ]);
     const name = nameOf(await created(betaRequests, proving(spec['podUID'])));
@@ -176,7 +176,7 @@ describe('PodCertificateRequest', () => {
       pkixPublicKey,
     );
     expect(field(patched, 'spec')).not.toHaveProperty('pkixPublicKey');
-    const beta = await server.ask('GET', `${betaRequests}/${name}`);
+    const beta = await server.send('GET', `${betaRequests}/${name}`);
     expect([field(beta, 'spec', 'pkixPublicKey'), field(beta, 'metadata', 'annotations')]).toEqual([
       pkixPublicKey,
       undefined,
@@ -187,7 +187,7 @@ describe('PodCertificateRequest', () => {
     const path = `${requests}/${nameOf(await created(requests, request()))}`;
     const nowMs = Date.now();
     const issued = (changes: JsonObject = {}, atMs = nowMs): object =>
-      issuedStatus(server.authority, { ...spec, ...changes }, atMs);
+      issuedStatus(server.ca, { ...spec, ...changes }, atMs);
     const denied = { type: 'Denied', status: 'True', reason: 'No', lastTransitionTime: formatTime(nowMs) };
     const rejected: readonly (readonly [object, string])[] = [
       [issued({ stubPKCS10Request: await stub('ECDSA-P521') }), 'was not issued to the requested public key'],
@@ -209,7 +209,7 @@ describe('PodCertificateRequest', () => {
     expect(causes(await patch(path, { spec: { podName: 'other' } }))).toEqual([
       expect.stringMatching(/^spec: .*field is immutable$/),
     ]);
-    const table = await server.ask('GET', path, {
+    const table = await server.send('GET', path, {
       headers: { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' },
     });
     expect(field(table, 'rows', 0, 'cells')).toEqual([
@@ -232,14 +232,14 @@ describe('PodCertificateRequest', () => {
         { 'content-type': 'application/apply-patch+yaml' },
       );
     await apply('', { metadata: { name, labels: { a: 'b' } } });
-    const status = issuedStatus(server.authority, spec, Date.now());
+    const status = issuedStatus(server.ca, spec, Date.now());
     expect((await apply('/status', { status })).body).toMatchObject({ metadata: { labels: { a: 'b' } }, spec, status });
   });
 
   test('writing the status requires the verb sign', async () => {
     const path = `${requests}/${nameOf(await created(requests, request()))}/status`;
     const issue = (): Promise<Reply> =>
-      patch(path, { status: issuedStatus(server.authority, spec, Date.now()) }, { 'impersonate-user': 'signer' });
+      patch(path, { status: issuedStatus(server.ca, spec, Date.now()) }, { 'impersonate-user': 'signer' });
     await grant('signer', { verbs: ['patch'], resources: ['podcertificaterequests/status'] });
     await server.until(async () => (await issue()).status !== 403);
     expect(causes(await issue())).toEqual([
@@ -252,7 +252,7 @@ describe('PodCertificateRequest', () => {
 
 describe('a node', () => {
   const post = (changes: JsonObject): Promise<Reply> =>
-    server.ask('POST', requests, { body: request(changes), headers: asNode });
+    server.send('POST', requests, { body: request(changes), headers: asNode });
 
   test.each<[JsonObject, number, string]>([
     [{ nodeName: 'w2' }, 403, 'Spec.NodeName="w2", which is not the requesting node "w1"'],
@@ -279,7 +279,7 @@ describe('a node', () => {
     const other = nameOf(await created(requests, request({ nodeName: 'w2' })));
     const own = `${requests}/${nameOf(await post({}))}`;
     const status = async (method: string, path: string): Promise<number> =>
-      (await server.ask(method, path, { headers: asNode })).status;
+      (await server.send(method, path, { headers: asNode })).status;
     await server.until(async () => (await status('GET', own)) === 200);
     expect(await status('GET', `${requests}?fieldSelector=spec.nodeName=w1`)).toBe(200);
     const denied = [

@@ -75,7 +75,7 @@ beforeAll(async () => {
     webhook.listen(0, '127.0.0.1', resolve);
   });
   server = await startLiveServer();
-  await server.ask('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } });
+  await server.send('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } });
   const version = (name: string, member: string, storage: boolean): object => ({
     name,
     served: true,
@@ -93,7 +93,7 @@ beforeAll(async () => {
     },
     selectableFields: [{ jsonPath: `.spec.${member}` }],
   });
-  const made = await server.ask('POST', crds, {
+  const made = await server.send('POST', crds, {
     body: {
       metadata: { name: `things.${group}` },
       spec: {
@@ -135,13 +135,13 @@ test('an integer beyond 2^53 passes through the webhook exactly', async () => {
   const spec = { colour: 'red', count: 9223372036854775807n };
   expect(
     (
-      await server.ask('POST', v2, {
+      await server.send('POST', v2, {
         body: { apiVersion: `${group}/v2`, kind: 'Thing', metadata: { name: 'exact' }, spec },
       })
     ).status,
   ).toBe(201);
-  expect((await server.ask('GET', `${v1}/exact`)).body['spec']).toEqual({ color: 'red', count: 9223372036854775807n });
-  expect((await server.ask('DELETE', `${v1}/exact`)).status).toBe(200);
+  expect((await server.send('GET', `${v1}/exact`)).body['spec']).toEqual({ color: 'red', count: 9223372036854775807n });
+  expect((await server.send('DELETE', `${v1}/exact`)).status).toBe(200);
 });
 
 const thing = (name: string, version: string, spec: object): object => ({
@@ -153,30 +153,30 @@ const thing = (name: string, version: string, spec: object): object => ({
 const merge = { 'content-type': 'application/merge-patch+json' };
 
 test('objects written in one version can be read in the other, and are stored in the storage version', async () => {
-  expect((await server.ask('POST', v2, { body: thing('a', 'v2', { colour: 'red' }) })).body).toMatchObject({
+  expect((await server.send('POST', v2, { body: thing('a', 'v2', { colour: 'red' }) })).body).toMatchObject({
     apiVersion: `${group}/v2`,
     spec: { colour: 'red' },
   });
-  expect((await server.ask('GET', `${v1}/a`)).body).toMatchObject({
+  expect((await server.send('GET', `${v1}/a`)).body).toMatchObject({
     apiVersion: `${group}/v1`,
     spec: { color: 'red' },
   });
   expect(
     (
-      await server.ask('PATCH', `${v2}/a`, {
+      await server.send('PATCH', `${v2}/a`, {
         body: { spec: { colour: 'blue' }, metadata: { labels: { l: '1' } } },
         headers: merge,
       })
     ).body,
   ).toMatchObject({ metadata: { generation: 2, labels: { l: '1' } }, spec: { colour: 'blue' } });
   expect(
-    (await server.ask('PATCH', `${v2}/a`, { body: { spec: { colour: 'much too long' } }, headers: merge })).body[
+    (await server.send('PATCH', `${v2}/a`, { body: { spec: { colour: 'much too long' } }, headers: merge })).body[
       'message'
     ],
   ).toContain('spec.colour: Too long');
-  await server.ask('POST', v1, { body: thing('b', 'v1', { color: 'green' }) });
+  await server.send('POST', v1, { body: thing('b', 'v1', { color: 'green' }) });
   calls.length = 0;
-  const list = await server.ask('GET', `${v2}?fieldSelector=spec.colour%3Dgreen`);
+  const list = await server.send('GET', `${v2}?fieldSelector=spec.colour%3Dgreen`);
   expect(
     (list.body['items'] as readonly { readonly metadata: { readonly name: string } }[]).map(
       ({ metadata }) => metadata.name,
@@ -184,16 +184,16 @@ test('objects written in one version can be read in the other, and are stored in
   ).toEqual(['b']);
   expect(calls.every(({ version }) => version === 'apiextensions.k8s.io/v1')).toBe(true);
   calls.length = 0;
-  await server.ask('GET', v2);
+  await server.send('GET', v2);
   expect(calls).toEqual([]);
 });
 
 test('an invalid response is reported with its cause', async () => {
-  await server.ask('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
+  await server.send('POST', v1, { body: thing('c', 'v1', { color: 'red' }) });
   const failing = async (next: Responder, name: string): Promise<unknown> => {
-    await server.ask('POST', v1, { body: thing(name, 'v1', { color: 'red' }) });
+    await server.send('POST', v1, { body: thing(name, 'v1', { color: 'red' }) });
     result = next;
-    const reply = await server.ask('GET', `${v2}/${name}`);
+    const reply = await server.send('GET', `${v2}/${name}`);
     result = rename;
     return [reply.status, reply.body['message']];
   };
@@ -246,7 +246,7 @@ test('an invalid response is reported with its cause', async () => {
 });
 
 test('an unreachable webhook is reported with the cause', async () => {
-  await server.ask('PATCH', `${crds}/things.${group}`, {
+  await server.send('PATCH', `${crds}/things.${group}`, {
     headers: { 'content-type': 'application/json-patch+json' },
     body: [
       {
@@ -260,5 +260,5 @@ test('an unreachable webhook is reported with the cause', async () => {
   expect(reply.body['message']).toBe(
     `conversion webhook for ${group}/v1, Kind=Thing failed: Post "https://converter.n.svc:443/convert?timeout=30s": service "converter" not found`,
   );
-  expect((await server.ask('GET', `${v1}/a`)).status).toBe(200);
+  expect((await server.send('GET', `${v1}/a`)).status).toBe(200);
 });

@@ -11,7 +11,7 @@ afterAll(() => server.stop());
 test('a custom resource is served and published in discovery and OpenAPI until its CRD is deleted', async () => {
   const group = 'life.example.com';
   const etag = (
-    await server.ask('GET', '/apis', {
+    await server.send('GET', '/apis', {
       headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },
     })
   ).headers['etag'];
@@ -28,7 +28,7 @@ test('a custom resource is served and published in discovery and OpenAPI until i
       },
     },
   );
-  const aggregated = await server.ask('GET', '/apis', {
+  const aggregated = await server.send('GET', '/apis', {
     headers: { accept: 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList' },
   });
   expect(aggregated.headers['etag']).not.toBe(etag);
@@ -56,35 +56,35 @@ test('a custom resource is served and published in discovery and OpenAPI until i
       ],
     },
   ]);
-  expect((await server.ask('GET', `/apis/${group}`)).body).toMatchObject({
+  expect((await server.send('GET', `/apis/${group}`)).body).toMatchObject({
     kind: 'APIGroup',
     name: group,
     preferredVersion: { version: 'v1' },
   });
-  expect((await server.ask('GET', '/')).text).toContain(`/apis/${group}/v1`);
-  const index = (await server.ask('GET', '/openapi/v3')).body['paths'] as Record<
+  expect((await server.send('GET', '/')).text).toContain(`/apis/${group}/v1`);
+  const index = (await server.send('GET', '/openapi/v3')).body['paths'] as Record<
     string,
     { readonly serverRelativeURL: string }
   >;
-  const document = await server.ask('GET', index[`apis/${group}/v1`]?.serverRelativeURL ?? '');
+  const document = await server.send('GET', index[`apis/${group}/v1`]?.serverRelativeURL ?? '');
   expect(document.text).toContain('the letter');
   expect(Object.keys(document.body['paths'] as object)).toContain(
     `/apis/${group}/v1/namespaces/{namespace}/things/{name}/scale`,
   );
-  const v2 = await server.ask('GET', '/openapi/v2');
+  const v2 = await server.send('GET', '/openapi/v2');
   expect((v2.body['definitions'] as Record<string, unknown>)['com.example.life.v1.Thing']).toMatchObject({
     properties: { metadata: { $ref: '#/definitions/io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta' } },
   });
   expect(
-    (await server.ask('POST', things, { body: thing(group, 'x', { spec: { a: 'b', unknown: 1 } }) })).body,
+    (await server.send('POST', things, { body: thing(group, 'x', { spec: { a: 'b', unknown: 1 } }) })).body,
   ).toMatchObject({ kind: 'Thing', metadata: { generation: 1 }, spec: { a: 'b' } });
-  expect((await server.ask('DELETE', `${crds}/things.${group}`)).body).toMatchObject({
+  expect((await server.send('DELETE', `${crds}/things.${group}`)).body).toMatchObject({
     metadata: { finalizers: ['customresourcecleanup.apiextensions.k8s.io'] },
   });
   await server.until(`${crds}/things.${group}`, ({ status }) => status === 404);
-  expect(await server.ask('GET', things)).toMatchObject({ status: 404, text: '404 page not found\n' });
-  expect((await server.ask('GET', `/apis/${group}`)).status).toBe(404);
-  expect((await server.ask('GET', '/openapi/v3')).text).not.toContain(group);
+  expect(await server.send('GET', things)).toMatchObject({ status: 404, text: '404 page not found\n' });
+  expect((await server.send('GET', `/apis/${group}`)).status).toBe(404);
+  expect((await server.send('GET', '/openapi/v3')).text).not.toContain(group);
 });
 
 test('unknown fields are rejected, warned about or dropped, according to fieldValidation', async () => {
@@ -94,27 +94,27 @@ test('unknown fields are rejected, warned about or dropped, according to fieldVa
     spec({ a: { type: 'string' }, keep: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } }),
   );
   const body = thing(group, 'x', { spec: { a: 'b', bogus: 2, keep: { z: 1 } }, top: 1 });
-  expect(await server.ask('POST', `${things}?fieldValidation=Strict`, { body })).toMatchObject({
+  expect(await server.send('POST', `${things}?fieldValidation=Strict`, { body })).toMatchObject({
     status: 400,
     body: {
       message:
         'Thing in version "v1" cannot be handled as a Thing: strict decoding error: unknown field "spec.bogus", unknown field "top"',
     },
   });
-  const warned = await server.ask('POST', `${things}?dryRun=All`, { body });
+  const warned = await server.send('POST', `${things}?dryRun=All`, { body });
   expect(warned.headers['warning']).toBe('299 - "unknown field \\"spec.bogus\\"", 299 - "unknown field \\"top\\""');
   expect(warned.body).toMatchObject({ spec: { a: 'b', keep: { z: 1 } } });
   expect(
-    (await server.ask('POST', `${things}?dryRun=All&fieldValidation=Ignore`, { body })).headers['warning'],
+    (await server.send('POST', `${things}?dryRun=All&fieldValidation=Ignore`, { body })).headers['warning'],
   ).toBeUndefined();
-  const twice = await server.ask('POST', `${things}?fieldValidation=Strict`, {
+  const twice = await server.send('POST', `${things}?fieldValidation=Strict`, {
     body: `{"apiVersion":"${group}/v1","kind":"Thing","metadata":{"name":"x","bad":1},"spec":{"a":"1","a":"2"}}`,
   });
   expect(messageOf(twice)).toBe(
     'Thing in version "v1" cannot be handled as a Thing: strict decoding error: duplicate field "spec.a", unknown field "metadata.bad"',
   );
-  await server.ask('POST', things, { body: thing(group, 'y') });
-  const patched = await server.ask('PATCH', `${things}/y?fieldValidation=Strict`, {
+  await server.send('POST', things, { body: thing(group, 'y') });
+  const patched = await server.send('PATCH', `${things}/y?fieldValidation=Strict`, {
     body: { spec: { bogus: 1 } },
     headers: merge,
   });
@@ -132,11 +132,11 @@ test('a field called __proto__ is an ordinary field', async () => {
       '{"type":"object","properties":{"spec":{"type":"object","properties":{"__proto__":{"type":"string"},"constructor":{"type":"integer"}}}}}',
     ) as object,
   );
-  const made = await server.ask('POST', things, {
+  const made = await server.send('POST', things, {
     body: `{"apiVersion":"${group}/v1","kind":"Thing","metadata":{"name":"x","labels":{"constructor":"2"},"annotations":{"toString":"3"}},"spec":{"__proto__":"s","constructor":5}}`,
   });
   expect([made.status, made.text.includes('"__proto__":"s"')]).toEqual([201, true]);
-  const wrong = await server.ask('POST', things, {
+  const wrong = await server.send('POST', things, {
     body: `{"apiVersion":"${group}/v1","kind":"Thing","metadata":{"name":"y"},"spec":{"__proto__":1}}`,
   });
   expect(messageOf(wrong)).toBe(
@@ -171,11 +171,11 @@ test('status and scale are separate subresources', async () => {
       },
     },
   );
-  const made = await server.ask('POST', things, {
+  const made = await server.send('POST', things, {
     body: thing(group, 'x', { spec: { replicas: 3 }, status: { up: true } }),
   });
   expect(made.body['status']).toBeUndefined();
-  const updated = await server.ask('PATCH', `${things}/x/status`, {
+  const updated = await server.send('PATCH', `${things}/x/status`, {
     body: { metadata: { labels: { a: 'b' } }, spec: { replicas: 9 }, status: { replicas: 1, selector: 'a=b' } },
     headers: merge,
   });
@@ -189,28 +189,28 @@ test('status and scale are separate subresources', async () => {
     { manager: 'unknown' },
     { subresource: 'status', fieldsV1: { 'f:status': { 'f:replicas': {} } } },
   ]);
-  expect((await server.ask('GET', `${things}/x/scale`)).body).toMatchObject({
+  expect((await server.send('GET', `${things}/x/scale`)).body).toMatchObject({
     kind: 'Scale',
     apiVersion: 'autoscaling/v1',
     spec: { replicas: 3 },
     status: { replicas: 1, selector: 'a=b' },
   });
   expect(
-    (await server.ask('PATCH', `${things}/x/scale`, { body: { spec: { replicas: 5 } }, headers: merge })).body,
+    (await server.send('PATCH', `${things}/x/scale`, { body: { spec: { replicas: 5 } }, headers: merge })).body,
   ).toMatchObject({ spec: { replicas: 5 } });
-  expect((await server.ask('GET', `${things}/x`)).body).toMatchObject({
+  expect((await server.send('GET', `${things}/x`)).body).toMatchObject({
     metadata: { generation: 2 },
     spec: { replicas: 5 },
   });
-  const wrong = await server.ask('PATCH', `${things}/x/status`, { body: { status: { up: 'no' } }, headers: merge });
+  const wrong = await server.send('PATCH', `${things}/x/status`, { body: { status: { up: 'no' } }, headers: merge });
   expect(messageOf(wrong)).toBe(
     'Thing.doors.example.com "x" is invalid: status.up: Invalid value: "string": up in body must be of type boolean: "string"',
   );
   expect(
-    messageOf(await server.ask('PATCH', `${things}/x`, { body: { spec: { replicas: -1 } }, headers: merge })),
+    messageOf(await server.send('PATCH', `${things}/x`, { body: { spec: { replicas: -1 } }, headers: merge })),
   ).toBe('Thing.doors.example.com "x" is invalid: .spec.replicas: Invalid value: -1: should be a non-negative integer');
   expect(
-    messageOf(await server.ask('PATCH', `${things}/x/scale`, { body: { spec: { replicas: -1 } }, headers: merge })),
+    messageOf(await server.send('PATCH', `${things}/x/scale`, { body: { spec: { replicas: -1 } }, headers: merge })),
   ).toBe('Thing.doors.example.com "x" is invalid: .spec.replicas: Invalid value: -1: should be a non-negative integer');
 });
 
@@ -221,19 +221,19 @@ test('an object without a replicas field can be scaled, without knowing its reso
       subresources: { scale: { specReplicasPath: '.spec.replicas', statusReplicasPath: '.status.replicas' } },
     },
   });
-  await server.ask('POST', things, { body: thing(group, 'x') });
-  expect(messageOf(await server.ask('GET', `${things}/x/scale`))).toBe(
+  await server.send('POST', things, { body: thing(group, 'x') });
+  expect(messageOf(await server.send('GET', `${things}/x/scale`))).toBe(
     'Internal error occurred: the spec replicas field ".spec.replicas" does not exist',
   );
-  expect(messageOf(await server.ask('PATCH', `${things}/x/scale`, { body: {}, headers: merge }))).toBe(
+  expect(messageOf(await server.send('PATCH', `${things}/x/scale`, { body: {}, headers: merge }))).toBe(
     'the spec replicas field ".spec.replicas" cannot be empty',
   );
   expect(
-    (await server.ask('PATCH', `${things}/x/scale`, { body: { spec: { replicas: 2 } }, headers: merge })).body,
+    (await server.send('PATCH', `${things}/x/scale`, { body: { spec: { replicas: 2 } }, headers: merge })).body,
   ).toMatchObject({ spec: { replicas: 2 } });
   expect(
     (
-      await server.ask('PUT', `${things}/x/scale`, {
+      await server.send('PUT', `${things}/x/scale`, {
         body: { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'x' }, spec: { replicas: 3 } },
       })
     ).body,
@@ -253,9 +253,9 @@ test('a patch has the version of its path, and a type that custom kinds support'
       ],
     },
   );
-  await server.ask('POST', things, { body: thing(group, 'x') });
+  await server.send('POST', things, { body: thing(group, 'x') });
   const patch = async (body: object, headers = merge): Promise<unknown> =>
-    messageOf(await server.ask('PATCH', `${things}/x`, { body, headers }));
+    messageOf(await server.send('PATCH', `${things}/x`, { body, headers }));
   const versionProblem = `Invalid value: "${group}/v1beta1": must be ${group}/v1`;
   expect(await patch({ apiVersion: `${group}/v1beta1` })).toBe(
     `Thing.${group} "x" is invalid: apiVersion: ${versionProblem}`,
@@ -275,46 +275,46 @@ test('a patch has the version of its path, and a type that custom kinds support'
 test('unsupported paths and verbs of a custom kind', async () => {
   const group = 'absent.example.com';
   const things = await define(group, { type: 'object' });
-  expect(await server.ask('GET', `${things}/x/status`)).toMatchObject({
+  expect(await server.send('GET', `${things}/x/status`)).toMatchObject({
     status: 404,
     body: { message: 'things.absent.example.com "x" not found' },
   });
-  expect(await server.ask('PUT', things, { body: thing(group, 'x') })).toMatchObject({
+  expect(await server.send('PUT', things, { body: thing(group, 'x') })).toMatchObject({
     status: 400,
     body: { message: 'name must be provided', reason: 'BadRequest' },
   });
-  expect(await server.ask('HEAD', things)).toMatchObject({ status: 200, text: '' });
-  expect((await server.ask('POST', `${things}/other`, { body: thing(group, 'x') })).body['metadata']).toMatchObject({
+  expect(await server.send('HEAD', things)).toMatchObject({ status: 200, text: '' });
+  expect((await server.send('POST', `${things}/other`, { body: thing(group, 'x') })).body['metadata']).toMatchObject({
     name: 'x',
   });
-  expect(await server.ask('GET', `/apis/${group}/v2/things`)).toMatchObject({
+  expect(await server.send('GET', `/apis/${group}/v2/things`)).toMatchObject({
     status: 404,
     text: '404 page not found\n',
   });
-  expect(await server.ask('GET', `/apis/${group}/v1/others`)).toMatchObject({
+  expect(await server.send('GET', `/apis/${group}/v1/others`)).toMatchObject({
     status: 404,
     text: '404 page not found\n',
   });
-  expect(await server.ask('GET', things, { headers: { accept: 'application/vnd.kubernetes.protobuf' } })).toMatchObject(
-    { status: 406 },
-  );
-  expect(messageOf(await server.ask('GET', things, { headers: { accept: 'text/html' } }))).toBe(
+  expect(
+    await server.send('GET', things, { headers: { accept: 'application/vnd.kubernetes.protobuf' } }),
+  ).toMatchObject({ status: 406 });
+  expect(messageOf(await server.send('GET', things, { headers: { accept: 'text/html' } }))).toBe(
     'only the following media types are accepted: application/json, application/yaml',
   );
   expect(
-    (await server.ask('GET', things, { headers: { accept: 'application/vnd.kubernetes.protobuf,application/json' } }))
+    (await server.send('GET', things, { headers: { accept: 'application/vnd.kubernetes.protobuf,application/json' } }))
       .headers['content-type'],
   ).toBe('application/json');
   expect(
     (
-      await server.ask('GET', things, {
+      await server.send('GET', things, {
         headers: { accept: 'application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1' },
       })
     ).headers['content-type'],
   ).toBe('application/vnd.kubernetes.protobuf');
   expect(
     (
-      await server.ask('POST', things, {
+      await server.send('POST', things, {
         body: 'k8s\0',
         headers: { 'content-type': 'application/vnd.kubernetes.protobuf' },
       })
@@ -322,7 +322,7 @@ test('unsupported paths and verbs of a custom kind', async () => {
   ).toBe(415);
   expect(
     (
-      await server.ask('PATCH', `${things}/x`, {
+      await server.send('PATCH', `${things}/x`, {
         body: {},
         headers: { 'content-type': 'application/strategic-merge-patch+json' },
       })
@@ -353,7 +353,7 @@ test('columns by path, type and priority; ages of dates; empty cells for missing
       },
     },
   );
-  await server.ask('POST', things, {
+  await server.send('POST', things, {
     body: thing(group, 'x', {
       spec: {
         n: 3,
@@ -365,8 +365,8 @@ test('columns by path, type and priority; ages of dates; empty cells for missing
       },
     }),
   });
-  await server.ask('POST', things, { body: thing(group, 'y') });
-  const table = await server.ask('GET', things, {
+  await server.send('POST', things, { body: thing(group, 'y') });
+  const table = await server.send('GET', things, {
     headers: { accept: 'application/json;as=Table;g=meta.k8s.io;v=v1' },
   });
   expect(table.body).toMatchObject({
@@ -407,7 +407,7 @@ test('an update is not rejected for invalid fields that it does not change', asy
       },
     }),
   );
-  await server.ask('POST', things, {
+  await server.send('POST', things, {
     body: thing(group, 'x', { spec: { a: 'long text', b: '1', m: [{ k: 'one', v: 'long text' }] } }),
   });
   const limited = spec({
@@ -424,14 +424,14 @@ test('an update is not rejected for invalid fields that it does not change', asy
       },
     },
   });
-  await server.ask('PATCH', `${crds}/things.${group}`, {
+  await server.send('PATCH', `${crds}/things.${group}`, {
     body: [{ op: 'replace', path: '/spec/versions/0/schema/openAPIV3Schema', value: limited }],
     headers: { 'content-type': 'application/json-patch+json' },
   });
   await server.until(`${things}/absent`, ({ status }) => status === 404);
   expect(
     (
-      await server.ask('PATCH', `${things}/x`, {
+      await server.send('PATCH', `${things}/x`, {
         body: {
           spec: {
             b: '2',
@@ -445,12 +445,15 @@ test('an update is not rejected for invalid fields that it does not change', asy
       })
     ).status,
   ).toBe(200);
-  expect(messageOf(await server.ask('PATCH', `${things}/x`, { body: { spec: { a: 'other' } }, headers: merge }))).toBe(
+  expect(messageOf(await server.send('PATCH', `${things}/x`, { body: { spec: { a: 'other' } }, headers: merge }))).toBe(
     'Thing.ratchet.example.com "x" is invalid: spec.a: Too long: may not be more than 3 bytes',
   );
   expect(
     messageOf(
-      await server.ask('PATCH', `${things}/x`, { body: { spec: { m: [{ k: 'one', v: 'changed' }] } }, headers: merge }),
+      await server.send('PATCH', `${things}/x`, {
+        body: { spec: { m: [{ k: 'one', v: 'changed' }] } },
+        headers: merge,
+      }),
     ),
   ).toBe('Thing.ratchet.example.com "x" is invalid: spec.m[0].v: Too long: may not be more than 3 bytes');
 });
@@ -470,7 +473,7 @@ test('lists as sets or maps, and embedded resources', async () => {
       e: { type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true },
     }),
   );
-  const reply = await server.ask('POST', things, {
+  const reply = await server.send('POST', things, {
     body: thing(group, 'x', {
       spec: {
         set: ['a', 'b', 'a', 'a'],
@@ -492,7 +495,7 @@ test('lists as sets or maps, and embedded resources', async () => {
   ]);
   expect(
     (
-      await server.ask('POST', things, {
+      await server.send('POST', things, {
         body: thing(group, 'y', {
           spec: { e: { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p' }, spec: { any: 1 } } },
         }),
@@ -500,7 +503,7 @@ test('lists as sets or maps, and embedded resources', async () => {
     ).status,
   ).toBe(201);
   const embedded = async (e: object): Promise<unknown> =>
-    messageOf(await server.ask('POST', things, { body: thing(group, 'z', { spec: { e } }) }));
+    messageOf(await server.send('POST', things, { body: thing(group, 'z', { spec: { e } }) }));
   expect(await embedded({ apiVersion: 5, kind: 'Pod' })).toBe(
     'Thing in version "v1" cannot be handled as a Thing: spec.e.apiVersion: Invalid value: 5: must be a string',
   );
@@ -526,7 +529,7 @@ test('an apply in one version and an update in another are tracked together', as
     },
   );
   const beta = things.replace('/v1/', '/v1beta1/');
-  const made = await server.ask('PATCH', `${beta}/x?fieldManager=one`, {
+  const made = await server.send('PATCH', `${beta}/x?fieldManager=one`, {
     body: thing(group, 'x', { spec: { a: '1' } }, 'v1beta1'),
     headers: apply,
   });
@@ -535,16 +538,16 @@ test('an apply in one version and an update in another are tracked together', as
     body: { apiVersion: `${group}/v1beta1`, spec: { a: '1', b: 'x' } },
     headers: { warning: `299 - "${group}/v1beta1 Thing is deprecated; use ${group}/v1 Thing"` },
   });
-  expect((await server.ask('GET', `${things}/x`)).body).toMatchObject({ apiVersion: `${group}/v1`, spec: { a: '1' } });
+  expect((await server.send('GET', `${things}/x`)).body).toMatchObject({ apiVersion: `${group}/v1`, spec: { a: '1' } });
   expect(
     messageOf(
-      await server.ask('PATCH', `${things}/x?fieldManager=two`, {
+      await server.send('PATCH', `${things}/x?fieldManager=two`, {
         body: thing(group, 'x', { spec: { a: '2' } }),
         headers: apply,
       }),
     ),
   ).toBe(`Apply failed with 1 conflict: conflict with "one": .spec.a`);
-  const watched = await server.ask('GET', `${beta}?watch=true&timeoutSeconds=1`);
+  const watched = await server.send('GET', `${beta}?watch=true&timeoutSeconds=1`);
   expect(JSON.parse(watched.text.split('\n')[0] ?? '')).toMatchObject({
     type: 'ADDED',
     object: { apiVersion: `${group}/v1beta1`, kind: 'Thing' },

@@ -66,14 +66,14 @@ test.each<[what: string, schema: object, errors: string, options?: Options]>([
 ])('a CRD with %s is rejected', async (...row) => {
   const [, schema, errors, options] = row;
   const body = definition('bad.example.com', schema, options);
-  expect(messageOf(await server.ask('POST', `${crds}?dryRun=All`, { body }))).toBe(
+  expect(messageOf(await server.send('POST', `${crds}?dryRun=All`, { body }))).toBe(
     `CustomResourceDefinition.apiextensions.k8s.io "things.bad.example.com" is invalid: ${errors}`,
   );
 });
 
 test('a CRD in a protected group needs the approval annotation', async () => {
   const body = definition('x.k8s.io', { type: 'object' });
-  expect(messageOf(await server.ask('POST', `${crds}?dryRun=All`, { body }))).toBe(
+  expect(messageOf(await server.send('POST', `${crds}?dryRun=All`, { body }))).toBe(
     'CustomResourceDefinition.apiextensions.k8s.io "things.x.k8s.io" is invalid: metadata.annotations[api-approved.kubernetes.io]: Required value: protected groups must have approval annotation "api-approved.kubernetes.io", see https://github.com/kubernetes/enhancements/pull/1111',
   );
 });
@@ -86,17 +86,17 @@ test('a placeholder for the CA bundle of a conversion webhook delays serving, un
     strategy: 'Webhook',
     webhook: { conversionReviewVersions: ['v1'], clientConfig: { url: 'https://127.0.0.1:1/convert', caBundle } },
   });
-  await server.ask('POST', crds, { body: definition(group, spec({}), { conversion: conversion('Cg==') }) });
+  await server.send('POST', crds, { body: definition(group, spec({}), { conversion: conversion('Cg==') }) });
   await server.until(path, ({ text }) => text.includes('"InvalidCABundle"'));
-  expect((await server.ask('GET', things)).status).toBe(404);
-  const waiting = (await server.ask('GET', path)).body as JsonObject;
+  expect((await server.send('GET', things)).status).toBe(404);
+  const waiting = (await server.send('GET', path)).body as JsonObject;
   // A change here would cause an endless update loop.
   expect(withAcceptedNames(definitionOf(waiting), takenNames([], group), 'later')).toBe(waiting);
   const { certPem } = await createCa('webhooks', Date.now() - 60_000, Date.now() + 3_600_000);
   const body = { spec: { conversion: conversion(Buffer.from(certPem).toString('base64')) } };
-  await server.ask('PATCH', path, { body, headers: merge });
+  await server.send('PATCH', path, { body, headers: merge });
   await server.until(path, ({ text }) => text.includes('InitialNamesAccepted'));
-  expect((await server.ask('GET', things)).status).toBe(200);
+  expect((await server.send('GET', things)).status).toBe(200);
 });
 
 test('hostile schemas and objects get a response', async () => {
@@ -112,25 +112,27 @@ test('hostile schemas and objects get a response', async () => {
       any: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true },
     },
   });
-  expect((await server.ask('POST', things, { body: thing(group, 'x', { re: `${'a'.repeat(50_000)}!` }) })).status).toBe(
-    422,
-  );
-  expect((await server.ask('POST', things, { body: thing(group, 'x', { e: 'no' }) })).status).toBe(422);
+  expect(
+    (await server.send('POST', things, { body: thing(group, 'x', { re: `${'a'.repeat(50_000)}!` }) })).status,
+  ).toBe(422);
+  expect((await server.send('POST', things, { body: thing(group, 'x', { e: 'no' }) })).status).toBe(422);
   const nested = `${'{"a":'.repeat(2000)}1${'}'.repeat(2000)}`;
   expect(
     (
-      await server.ask('POST', things, {
+      await server.send('POST', things, {
         body: `{"apiVersion":"${group}/v1","kind":"Thing","metadata":{"name":"x"},"any":${nested}}`,
       })
     ).status,
   ).toBe(400);
-  expect((await server.ask('POST', things, { body: thing(group, 'ok', { deep: { d: { d: {} } } }) })).status).toBe(201);
+  expect((await server.send('POST', things, { body: thing(group, 'ok', { deep: { d: { d: {} } } }) })).status).toBe(
+    201,
+  );
 });
 
 test('each status field of a CRD has an owner in managedFields', async () => {
   const group = 'owned.example.com';
   await define(group, { type: 'object' });
-  const { metadata } = (await server.ask('GET', `${crds}/things.${group}`)).body as {
+  const { metadata } = (await server.send('GET', `${crds}/things.${group}`)).body as {
     readonly metadata: { readonly managedFields: readonly { readonly manager: string }[] };
   };
   expect(metadata.managedFields.find(({ manager }) => manager === 'kube-apiserver')).toMatchObject({
@@ -148,7 +150,7 @@ test('each status field of a CRD has an owner in managedFields', async () => {
 test('a finalizer without a domain causes a warning, not an error', async () => {
   const group = 'finalizers.example.com';
   const things = await define(group, { type: 'object' });
-  const made = await server.ask('POST', `${things}?dryRun=All`, {
+  const made = await server.send('POST', `${things}?dryRun=All`, {
     body: { ...thing(group, 'x'), metadata: { name: 'x', finalizers: ['plain', 'a.com/x'] } },
   });
   expect([made.status, made.headers['warning']]).toEqual([
@@ -156,7 +158,7 @@ test('a finalizer without a domain causes a warning, not an error', async () => 
     '299 - "metadata.finalizers: \\"plain\\": prefer a domain-qualified finalizer name to avoid accidental conflicts with other finalizer writers"',
   ]);
   expect(
-    messageOf(await server.ask('POST', things, { body: { apiVersion: `${group}/v1`, kind: 'Thing', metadata: 'x' } })),
+    messageOf(await server.send('POST', things, { body: { apiVersion: `${group}/v1`, kind: 'Thing', metadata: 'x' } })),
   ).toBe(
     'Thing in version "v1" cannot be handled as a Thing: json: cannot unmarshal string into Go value of type v1.ObjectMeta',
   );
@@ -166,16 +168,16 @@ test('a deleted CRD remains while its objects have finalizers, and no new object
   const group = 'held.example.com';
   const things = await define(group, { type: 'object' });
   await server.until('/apis/apiregistration.k8s.io/v1/apiservices/v1.held.example.com', ({ status }) => status === 200);
-  const watching = server.ask('GET', `${things}?watch=true`);
-  await server.ask('POST', things, {
+  const watching = server.send('GET', `${things}?watch=true`);
+  await server.send('POST', things, {
     body: { ...thing(group, 'x'), metadata: { name: 'x', finalizers: ['a.com/x'] } },
   });
-  await server.ask('DELETE', `${crds}/things.${group}`);
+  await server.send('DELETE', `${crds}/things.${group}`);
   await server.until(
     `${things}/x`,
     ({ body }) => (body['metadata'] as { readonly deletionTimestamp?: string }).deletionTimestamp !== undefined,
   );
-  expect(await server.ask('POST', things, { body: thing(group, 'late') })).toMatchObject({
+  expect(await server.send('POST', things, { body: thing(group, 'late') })).toMatchObject({
     status: 403,
     body: {
       message:
@@ -183,7 +185,7 @@ test('a deleted CRD remains while its objects have finalizers, and no new object
     },
   });
   expect(
-    (await server.ask('PATCH', `${things}/x`, { body: { metadata: { finalizers: null } }, headers: merge })).status,
+    (await server.send('PATCH', `${things}/x`, { body: { metadata: { finalizers: null } }, headers: merge })).status,
   ).toBe(200);
   await server.until(`${crds}/things.${group}`, ({ status }) => status === 404);
   await server.until('/apis/apiregistration.k8s.io/v1/apiservices/v1.held.example.com', ({ status }) => status === 404);
@@ -192,7 +194,7 @@ test('a deleted CRD remains while its objects have finalizers, and no new object
 
 test('a CRD of realistic size: every field of a Pod, twice', async () => {
   const group = 'large.example.com';
-  const document = (await server.ask('GET', '/openapi/v2')).body['definitions'] as Record<string, object>;
+  const document = (await server.send('GET', '/openapi/v2')).body['definitions'] as Record<string, object>;
   const schema = inlined(document, { $ref: '#/definitions/io.k8s.api.core.v1.PodSpec' }, 0) as object;
   const things = await define(group, {
     type: 'object',
@@ -208,12 +210,12 @@ test('a CRD of realistic size: every field of a Pod, twice', async () => {
       },
     ],
   };
-  const made = await server.ask('POST', things, { body: thing(group, 'x', { spec: { one: pod, two: pod } }) });
+  const made = await server.send('POST', things, { body: thing(group, 'x', { spec: { one: pod, two: pod } }) });
   expect([made.status, made.headers['warning']]).toEqual([
     201,
     '299 - "unknown field \\"spec.one.containers[0].livenessProbe.httpGet.unknown\\"", 299 - "unknown field \\"spec.two.containers[0].livenessProbe.httpGet.unknown\\""',
   ]);
-  const applied = await server.ask('PATCH', `${things}/x?fieldManager=m&force=true`, {
+  const applied = await server.send('PATCH', `${things}/x?fieldManager=m&force=true`, {
     body: thing(group, 'x', {
       spec: { one: { containers: [{ name: 'c', ports: [{ containerPort: 81, protocol: 'TCP' }] }] } },
     }),
@@ -313,6 +315,6 @@ test('every keyword of a schema can be published in every format', async () => {
   });
   const types = ['application/json', 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf'];
   for (const accept of types)
-    expect((await server.ask('GET', '/openapi/v2', { headers: { accept } })).status).toBe(200);
-  expect((await server.ask('GET', `/openapi/v3/apis/${group}/v1`)).status).toBe(200);
+    expect((await server.send('GET', '/openapi/v2', { headers: { accept } })).status).toBe(200);
+  expect((await server.send('GET', `/openapi/v3/apis/${group}/v1`)).status).toBe(200);
 });

@@ -45,8 +45,8 @@ const schema = {
 
 beforeAll(async () => {
   server = await startLiveServer();
-  await server.ask('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } });
-  const made = await server.ask('POST', crds, {
+  await server.send('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } });
+  const made = await server.send('POST', crds, {
     body: {
       apiVersion: 'apiextensions.k8s.io/v1',
       kind: 'CustomResourceDefinition',
@@ -93,9 +93,9 @@ const sample = (name: string, spec: object): object => ({
   spec,
 });
 const create = (name: string, spec: object): Promise<Reply> =>
-  server.ask('POST', samples, { body: sample(name, spec) });
+  server.send('POST', samples, { body: sample(name, spec) });
 const patch = (name: string, type: string, body: unknown, query = ''): Promise<Reply> =>
-  server.ask('PATCH', `${samples}/${name}${query}`, { body, headers: { 'content-type': `application/${type}` } });
+  server.send('PATCH', `${samples}/${name}${query}`, { body, headers: { 'content-type': `application/${type}` } });
 const specOf = (reply: Reply): unknown => reply.body['spec'];
 
 describe('64-bit integers', () => {
@@ -108,10 +108,10 @@ describe('64-bit integers', () => {
     expect(made.text).toContain(
       '"free":{"10":1,"9":2,"list":[-9223372036854775808,{"deep":9007199254740993}],"retention.ms":9223372036854775807}',
     );
-    expect((await server.ask('GET', samples)).text).toContain('"size":9223372036854775807');
-    const yaml = await server.ask('GET', `${samples}/big`, { headers: { accept: 'application/yaml' } });
+    expect((await server.send('GET', samples)).text).toContain('"size":9223372036854775807');
+    const yaml = await server.send('GET', `${samples}/big`, { headers: { accept: 'application/yaml' } });
     expect(yaml.text).toContain('    retention.ms: 9223372036854775807\n');
-    const again = await server.ask('POST', `${samples}?dryRun=All`, {
+    const again = await server.send('POST', `${samples}?dryRun=All`, {
       body: yaml.text.replace('name: big', 'name: again').replace(/ {2}resourceVersion.*\n/, ''),
       headers: { 'content-type': 'application/yaml' },
     });
@@ -150,46 +150,46 @@ describe('64-bit integers', () => {
   });
 
   test('are validated exactly', async () => {
-    const judged = async (spec: object): Promise<unknown> =>
-      (await server.ask('POST', `${samples}?dryRun=All`, { body: sample('x', spec) })).body['message'] ?? 'fine';
-    expect(await judged({ chosen: most })).toBe('fine');
-    expect(await judged({ chosen: most - 1n })).toContain(
+    const checked = async (spec: object): Promise<unknown> =>
+      (await server.send('POST', `${samples}?dryRun=All`, { body: sample('x', spec) })).body['message'] ?? 'fine';
+    expect(await checked({ chosen: most })).toBe('fine');
+    expect(await checked({ chosen: most - 1n })).toContain(
       'spec.chosen: Unsupported value: 9223372036854775806: supported values: "9223372036854775807", "5"',
     );
-    expect(await judged({ small: 2147483648 })).toContain(
+    expect(await checked({ small: 2147483648 })).toContain(
       'Checked value must be of type integer with format int32 in spec.small',
     );
-    expect(await judged({ limited: most })).toContain(
+    expect(await checked({ limited: most })).toContain(
       'spec.limited: Invalid value: 9223372036854775807: spec.limited in body should be less than or equal to 9007199254740992',
     );
-    expect(await judged({ limited: 6 })).toContain('spec.limited in body should be a multiple of 4');
-    expect(await judged({ size: 1e19 })).toContain(
+    expect(await checked({ limited: 6 })).toContain('spec.limited in body should be a multiple of 4');
+    expect(await checked({ size: 1e19 })).toContain(
       'spec.size: Invalid value: "float64": spec.size in body must be of type int64: "float64"',
     );
-    expect(await judged({ size: least })).toContain('integer overflow evaluating rule: is a number of 64 bits');
+    expect(await checked({ size: least })).toContain('integer overflow evaluating rule: is a number of 64 bits');
     expect((await patch('big', 'merge-patch+json', { spec: { size: most - 1n } })).body['message']).toContain(
       'size may only grow',
     );
   });
 
   test('are shown in columns, selected by, and watched', async () => {
-    const table = await server.ask('GET', samples, {
+    const table = await server.send('GET', samples, {
       headers: { accept: 'application/json;as=Table;g=meta.k8s.io;v=v1' },
     });
     expect(table.text).toContain('"cells":["big",9223372036854775807,null,null]');
     expect(
-      (await server.ask('GET', `${samples}?fieldSelector=spec.size%3D9223372036854775807`)).body['items'],
+      (await server.send('GET', `${samples}?fieldSelector=spec.size%3D9223372036854775807`)).body['items'],
     ).toHaveLength(1);
     expect(
-      (await server.ask('GET', `${samples}?fieldSelector=spec.size%3D9223372036854775806`)).body['items'],
+      (await server.send('GET', `${samples}?fieldSelector=spec.size%3D9223372036854775806`)).body['items'],
     ).toHaveLength(0);
-    expect((await server.ask('GET', `${samples}?watch=true&timeoutSeconds=1`)).text).toContain(
+    expect((await server.send('GET', `${samples}?watch=true&timeoutSeconds=1`)).text).toContain(
       '"size":9223372036854775807',
     );
   });
 
   test('larger ones are doubles, written as Go writes them', async () => {
-    const made = await server.ask('POST', `${samples}?dryRun=All`, {
+    const made = await server.send('POST', `${samples}?dryRun=All`, {
       body: '{"apiVersion":"example.org/v1","kind":"Sample","metadata":{"name":"x"},"spec":{"free":{"a":9223372036854775808,"b":1e21,"c":0.0000001,"d":1.0,"e":1e3}}}',
     });
     expect(made.text).toContain('"free":{"a":9223372036854776000,"b":1e+21,"c":1e-7,"d":1,"e":1000}');
@@ -212,16 +212,16 @@ test.each([
   ['port', 'http', true],
   ['port', 80, 1.5],
 ])('spec.%s may be %j and not %j', async (name, good, bad) => {
-  const ask = (value: unknown): Promise<Reply> =>
-    server.ask('POST', `${samples}?dryRun=All`, { body: sample('x', { [name]: value }) });
-  const [taken, rejected] = [await ask(good), await ask(bad)];
+  const send = (value: unknown): Promise<Reply> =>
+    server.send('POST', `${samples}?dryRun=All`, { body: sample('x', { [name]: value }) });
+  const [taken, rejected] = [await send(good), await send(bad)];
   expect([taken.status, taken.body['message'], rejected.status]).toEqual([201, undefined, 422]);
   expect(rejected.body['message']).toContain(`spec.${name}`);
 });
 
 test('columns show the age of a date, and the first of several values', async () => {
   await create('columns', { size: 3, since: '2020-01-01T00:00:00Z', hosts: ['a.example', 'b.example'] });
-  const table = await server.ask('GET', `${samples}/columns`, {
+  const table = await server.send('GET', `${samples}/columns`, {
     headers: { accept: 'application/json;as=Table;g=meta.k8s.io;v=v1' },
   });
   expect(table.text).toMatch(/"cells":\["columns",3,"\d+y\d*d?","a\.example"\]/);
@@ -229,7 +229,7 @@ test('columns show the age of a date, and the first of several values', async ()
 
 test('the scale is read and written at its paths', async () => {
   await create('scaled', { replicas: 2 });
-  const scaled = await server.ask('PATCH', `${samples}/scaled/scale`, {
+  const scaled = await server.send('PATCH', `${samples}/scaled/scale`, {
     body: { spec: { replicas: 3 } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
@@ -237,7 +237,7 @@ test('the scale is read and written at its paths', async () => {
 });
 
 test('the status is validated separately', async () => {
-  const rejected = await server.ask('PATCH', `${samples}/scaled/status`, {
+  const rejected = await server.send('PATCH', `${samples}/scaled/status`, {
     body: { status: { phase: 5 } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
@@ -249,16 +249,16 @@ test('the status is validated separately', async () => {
 
 test('a dry run accepts objects that only storage rejects', async () => {
   const body = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'm', resourceVersion: '5', generation: 7 } };
-  const dry = await server.ask('POST', '/api/v1/namespaces/n/configmaps?dryRun=All', { body });
+  const dry = await server.send('POST', '/api/v1/namespaces/n/configmaps?dryRun=All', { body });
   expect([dry.status, dry.body['metadata']]).toEqual([
     201,
     expect.objectContaining({ resourceVersion: '5', generation: 7 }),
   ]);
-  expect((await server.ask('POST', '/api/v1/namespaces/n/configmaps', { body })).status).toBe(500);
+  expect((await server.send('POST', '/api/v1/namespaces/n/configmaps', { body })).status).toBe(500);
 });
 
 test('unknown fields in YAML are reported in the order of the fields', async () => {
-  const made = await server.ask('POST', '/api/v1/namespaces/n/configmaps?dryRun=All', {
+  const made = await server.send('POST', '/api/v1/namespaces/n/configmaps?dryRun=All', {
     body: 'apiVersion: v1\nzeta: 1\nkind: ConfigMap\nmetadata: {name: m, b: 1, a: 1}\nalpha: 1\n',
     headers: { 'content-type': 'application/yaml' },
   });

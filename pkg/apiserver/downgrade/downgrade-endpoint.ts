@@ -10,7 +10,7 @@ import { planStoredDowngrade, type ServerVersion } from './stored-version.ts';
 export function downgradeEndpoints(storage: Storage, server: ServerVersion): readonly RouteHandler[] {
   const { features } = server;
   const earlier = kubernetesVersions.filter((version) => !isAtLeast(version, features.version));
-  const answer: RouteHandler['answer'] = async ({ info }) => {
+  const handle: RouteHandler['handle'] = async ({ info }) => {
     if (info.method !== 'GET') throw methodNotAllowed();
     const to = findKubernetesVersion(info.query.get('to') ?? '');
     if (to === undefined || !earlier.includes(to)) throw badRequest(`the to parameter must be ${earlier.join(' or ')}`);
@@ -18,5 +18,5 @@ export function downgradeEndpoints(storage: Storage, server: ServerVersion): rea
     const { loss } = await planStoredDowngrade(storage, features, target);
     return { kind: 'bytes', status: 200, contentType: 'application/json', body: JSON.stringify(loss) };
   };
-  return earlier.length === 0 ? [] : [{ path: downgradeCheckPath, listed: false, answer }];
+  return earlier.length === 0 ? [] : [{ path: downgradeCheckPath, listed: false, handle }];
 }

@@ -12,7 +12,7 @@ export function dumpEndpoints(flows: FlowController): readonly RouteHandler[] {
   const page = (name: string, rows: (query: URLSearchParams) => readonly (readonly string[])[]): RouteHandler => ({
     path: `${base}/${name}`,
     listed: false,
-    answer: ({ info }) =>
+    handle: ({ info }) =>
       Promise.resolve({
         kind: 'bytes',
         status: 200,

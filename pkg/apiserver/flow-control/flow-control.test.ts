@@ -231,7 +231,7 @@ describe('the controller', () => {
   async function start(serverSeats = 600): Promise<{
     readonly deps: TestDeps;
     readonly flows: FlowController;
-    readonly ask: (name: string, url?: string, ...groups: string[]) => Promise<Admission>;
+    readonly send: (name: string, url?: string, ...groups: string[]) => Promise<Admission>;
     readonly stop: () => Promise<void>;
   }> {
     const deps = testDeps();
@@ -245,7 +245,7 @@ describe('the controller', () => {
     return {
       deps,
       flows,
-      ask: (name, url = '/api/v1/namespaces/ns/pods', ...groups) =>
+      send: (name, url = '/api/v1/namespaces/ns/pods', ...groups) =>
         flows.admit(user(name, ...groups), parseRequestInfo('GET', url), never),
       stop: async () => {
         controller.abort();
@@ -255,20 +255,20 @@ describe('the controller', () => {
   }
 
   test('classifies requests by the stored FlowSchemas', async () => {
-    const { ask, stop } = await start();
-    expect((await ask('admin', undefined, 'system:masters')).level).toBe('exempt');
-    expect((await ask('x', '/healthz')).level).toBe('exempt');
-    expect((await ask('system:node:a', '/api/v1/nodes/a', 'system:nodes')).level).toBe('node-high');
-    expect((await ask('system:kube-scheduler')).level).toBe('workload-high');
-    expect((await ask('system:serviceaccount:ns:a', undefined, 'system:serviceaccounts')).level).toBe('workload-low');
-    const anyone = await ask('alice');
+    const { send, stop } = await start();
+    expect((await send('admin', undefined, 'system:masters')).level).toBe('exempt');
+    expect((await send('x', '/healthz')).level).toBe('exempt');
+    expect((await send('system:node:a', '/api/v1/nodes/a', 'system:nodes')).level).toBe('node-high');
+    expect((await send('system:kube-scheduler')).level).toBe('workload-high');
+    expect((await send('system:serviceaccount:ns:a', undefined, 'system:serviceaccounts')).level).toBe('workload-low');
+    const anyone = await send('alice');
     expect(anyone.level).toBe('global-default');
     expect(anyone.schemaUid).toMatch(/^[-0-9a-f]{36}$/);
     await stop();
   });
 
   test('follows changes: a new level, a schema for it, and a schema without a level', async () => {
-    const { deps, ask, flows, stop } = await start();
+    const { deps, send, flows, stop } = await start();
     const schema = (name: string, to: string): JsonObject => ({
       kind: 'FlowSchema',
       apiVersion: `${group}/v1`,
@@ -288,7 +288,7 @@ describe('the controller', () => {
     });
     await put(deps, group, 'flowschemas', schema('mine', 'special'));
     await settle();
-    expect((await ask('alice')).level).toBe('global-default');
+    expect((await send('alice')).level).toBe('global-default');
     const status = async (): Promise<unknown> =>
       (
         (await deps.storage.get(storedAt(group, 'flowschemas'), { namespace: '', name: 'mine' }))?.object[
@@ -312,7 +312,7 @@ describe('the controller', () => {
       spec: { type: 'Limited', limited: { nominalConcurrencyShares: 1, limitResponse: { type: 'Reject' } } },
     });
     await settle();
-    expect(await ask('alice')).toMatchObject({ level: 'special' });
+    expect(await send('alice')).toMatchObject({ level: 'special' });
     expect(await status()).toMatchObject([
       {
         status: 'False',
@@ -325,7 +325,7 @@ describe('the controller', () => {
   });
 
   test('a full level rejects requests while others continue; seats are lent on demand and shown in the debug endpoints', async () => {
-    const { ask, flows, stop, deps } = await start(60);
+    const { send, flows, stop, deps } = await start(60);
     const held: Admission[] = [];
     const limit = flows.levels.find(({ spec }) => spec.name === 'catch-all')?.set.limit ?? 0;
     for (let i = 0; i < limit; i++)
@@ -344,13 +344,13 @@ describe('the controller', () => {
         never,
       ),
     ).toMatchObject({ level: 'catch-all', refusal: 'concurrency-limit' });
-    expect((await ask('alice')).release).toBeDefined();
+    expect((await send('alice')).release).toBeDefined();
     deps.clock.advance(10_000);
     expect(flows.levels.find(({ spec }) => spec.name === 'catch-all')?.set.limit).toBeGreaterThan(limit);
     const text = async (name: string): Promise<string> => {
       const response = await dumpEndpoints(flows)
         .find(({ path }) => path.endsWith(name))
-        ?.answer({ info: parseRequestInfo('GET', `/debug/x?includeRequestDetails=1`) } as never);
+        ?.handle({ info: parseRequestInfo('GET', `/debug/x?includeRequestDetails=1`) } as never);
       return (response as { readonly body: string }).body;
     };
     expect(await text('dump_priority_levels')).toMatch(

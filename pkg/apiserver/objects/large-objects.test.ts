@@ -33,11 +33,11 @@ test('an object that fits in storage only without its managedFields is stored wi
     metadata: { name },
     data: { large: 'a' },
   });
-  await server.ask('POST', maps, { body: { metadata: { name: 'b' }, data: { a: 'a' } } });
+  await server.send('POST', maps, { body: { metadata: { name: 'b' }, data: { a: 'a' } } });
   const responses = [
-    await server.ask('POST', maps, { body: large('a') }),
-    await server.ask('PUT', `${maps}/b`, { body: large('b') }),
-    await server.ask('PATCH', `${maps}/c?fieldManager=m`, {
+    await server.send('POST', maps, { body: large('a') }),
+    await server.send('PUT', `${maps}/b`, { body: large('b') }),
+    await server.send('PATCH', `${maps}/c?fieldManager=m`, {
       body: large('c'),
       headers: { 'content-type': 'application/apply-patch+yaml' },
     }),

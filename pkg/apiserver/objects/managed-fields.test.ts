@@ -5,7 +5,7 @@ beforeAll(() => server.start());
 afterAll(() => server.end());
 
 test('the creator of a pod owns the submitted fields and their defaults, including empty structs', async () => {
-  const created = await server.ask('POST', '/api/v1/namespaces/default/pods?fieldManager=me', {
+  const created = await server.send('POST', '/api/v1/namespaces/default/pods?fieldManager=me', {
     admin: true,
     body: { metadata: { name: 'p' }, spec: { containers: [{ name: 'c', image: 'nginx' }] } },
   });

@@ -24,7 +24,7 @@ const metaOf = ({ body }: Reply, field: string): unknown => at(body as JsonObjec
 
 function create(name: string, nodeName?: string): Promise<Reply> {
   const spec = { nodeName, containers: [{ name: 'c', image: 'i' }] };
-  return server.ask('POST', pods, { body: { metadata: { name }, spec } });
+  return server.send('POST', pods, { body: { metadata: { name }, spec } });
 }
 
 /** Returns the type and the deletionGracePeriodSeconds of each event, from the pod's creation to its removal. */
@@ -47,15 +47,15 @@ test.each([
   ['listed', undefined, '?fieldSelector=metadata.name%3Dlisted'],
 ])('watchers see the %s pod as terminating before it is removed', async (name, nodeName, path) => {
   const created = await create(name, nodeName);
-  expect((await server.ask('DELETE', `${pods}${path}`)).status).toBe(200);
+  expect((await server.send('DELETE', `${pods}${path}`)).status).toBe(200);
   expect(await eventsAfter(created)).toEqual(['MODIFIED 0', 'DELETED 0']);
 });
 
 test("the kubelet's deletion ends the grace period before it removes the pod", async () => {
   const created = await create('running', 'n');
-  const marked = await server.ask('DELETE', `${pods}/running`);
+  const marked = await server.send('DELETE', `${pods}/running`);
   const preconditions = { uid: metaOf(marked, 'uid'), resourceVersion: metaOf(marked, 'resourceVersion') };
-  const removed = await server.ask('DELETE', `${pods}/running`, { body: { gracePeriodSeconds: 0, preconditions } });
+  const removed = await server.send('DELETE', `${pods}/running`, { body: { gracePeriodSeconds: 0, preconditions } });
   expect(removed.status).toBe(200);
   expect(await eventsAfter(created)).toEqual(['MODIFIED 30', 'MODIFIED 0', 'DELETED 0']);
 });
@@ -63,19 +63,19 @@ test("the kubelet's deletion ends the grace period before it removes the pod", a
 test('an update between the two writes does not prevent the removal', async () => {
   const created = await create('updated');
   const headers = { 'content-type': 'application/merge-patch+json' };
-  beforeRemoval = () => server.ask('PATCH', `${pods}/updated/status`, { body: { status: { message: 'm' } }, headers });
+  beforeRemoval = () => server.send('PATCH', `${pods}/updated/status`, { body: { status: { message: 'm' } }, headers });
   const body = { preconditions: { resourceVersion: metaOf(created, 'resourceVersion') } };
-  expect((await server.ask('DELETE', `${pods}/updated`, { body })).status).toBe(200);
-  expect((await server.ask('GET', `${pods}/updated`)).status).toBe(404);
+  expect((await server.send('DELETE', `${pods}/updated`, { body })).status).toBe(200);
+  expect((await server.send('GET', `${pods}/updated`)).status).toBe(404);
 });
 
 test('a deletion succeeds if another client completes it, and spares a new pod of the same name', async () => {
   const created = await create('web-0');
   beforeRemoval = async () => {
-    await server.ask('DELETE', `${pods}/web-0`);
+    await server.send('DELETE', `${pods}/web-0`);
     await create('web-0');
   };
-  const removed = await server.ask('DELETE', `${pods}/web-0`);
+  const removed = await server.send('DELETE', `${pods}/web-0`);
   expect([removed.status, metaOf(removed, 'uid')]).toEqual([200, metaOf(created, 'uid')]);
-  expect((await server.ask('GET', `${pods}/web-0`)).status).toBe(200);
+  expect((await server.send('GET', `${pods}/web-0`)).status).toBe(200);
 });

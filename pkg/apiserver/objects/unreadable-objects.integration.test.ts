@@ -45,42 +45,42 @@ const unsafe = 'ignoreStoreReadErrorWithClusterBreakingPotential=true';
     await put('/registry/podtemplates/default/b', 'text');
     const first =
       'StorageError: corrupt object, Code: 7, Key: /registry/podtemplates/default/a, ResourceVersion: 0, AdditionalErrorMsg: data from the storage is not transformable revision=0: identity transformer tried to read encrypted data';
-    expect((await newer.ask('GET', path)).body).toMatchObject({
+    expect((await newer.send('GET', path)).body).toMatchObject({
       code: 500,
       reason: 'StorageReadError',
       message: `failed to read one or more podtemplates from the storage: ${first} (and 1 more)`,
       details: { causes: [{ message: first }, { field: '/registry/podtemplates/default/b' }] },
     });
-    expect((await newer.ask('GET', '/api/v1/namespaces/kube-system/podtemplates')).status).toBe(200);
+    expect((await newer.send('GET', '/api/v1/namespaces/kube-system/podtemplates')).status).toBe(200);
     for (const method of ['GET', 'DELETE'])
-      expect((await newer.ask(method, `${path}/b`)).text).toMatch(/Key: \/podtemplates.*not decodable revision=[1-9]/);
-    expect((await older.ask('GET', path)).body).toMatchObject({ code: 500, reason: 'InternalError' });
-    expect((await older.ask('DELETE', `${path}/a?${unsafe}`)).status).toBe(500);
+      expect((await newer.send(method, `${path}/b`)).text).toMatch(/Key: \/podtemplates.*not decodable revision=[1-9]/);
+    expect((await older.send('GET', path)).body).toMatchObject({ code: 500, reason: 'InternalError' });
+    expect((await older.send('DELETE', `${path}/a?${unsafe}`)).status).toBe(500);
 
-    expect((await newer.ask('DELETE', `${path}/a?${unsafe}&dryRun=All`)).status).toBe(200);
-    expect((await newer.ask('GET', `${path}/a`)).status).toBe(500);
+    expect((await newer.send('DELETE', `${path}/a?${unsafe}&dryRun=All`)).status).toBe(200);
+    expect((await newer.send('GET', `${path}/a`)).status).toBe(500);
     for (const name of ['a', 'b'])
-      expect((await newer.ask('DELETE', `${path}/${name}?${unsafe}`)).body).toMatchObject({ status: 'Success' });
-    expect((await newer.ask('GET', path)).body).toMatchObject({ items: [] });
+      expect((await newer.send('DELETE', `${path}/${name}?${unsafe}`)).body).toMatchObject({ status: 'Success' });
+    expect((await newer.send('GET', path)).body).toMatchObject({ items: [] });
   });
 
   test('the option needs its own verb, and never deletes a readable object', async () => {
     const path = '/api/v1/namespaces/default/secrets';
     const rbac = '/apis/rbac.authorization.k8s.io/v1';
     const metadata = { name: 'a' };
-    await newer.ask('POST', path, { body: { metadata } });
+    await newer.send('POST', path, { body: { metadata } });
     const rules = [{ apiGroups: [''], resources: ['secrets'], verbs: ['delete'] }];
-    await newer.ask('POST', `${rbac}/clusterroles`, { body: { metadata, rules } });
-    await newer.ask('POST', `${rbac}/clusterrolebindings`, {
+    await newer.send('POST', `${rbac}/clusterroles`, { body: { metadata, rules } });
+    await newer.send('POST', `${rbac}/clusterrolebindings`, {
       body: { metadata, roleRef: { kind: 'ClusterRole', name: 'a' }, subjects: [{ kind: 'User', name: 'a' }] },
     });
     const asUser = (query: string): Promise<Reply> =>
-      newer.ask('DELETE', `${path}/a?${query}`, { headers: { 'impersonate-user': 'a' } });
+      newer.send('DELETE', `${path}/a?${query}`, { headers: { 'impersonate-user': 'a' } });
     await newer.until(async () => (await asUser('dryRun=All')).status === 200);
     expect((await asUser(unsafe)).body['message']).toBe(
       'secrets "a" is forbidden: not permitted to do "unsafe-delete-ignore-read-errors", reason: ',
     );
-    expect((await newer.ask('DELETE', `${path}/a?${unsafe}`)).status).toBe(409);
-    expect((await newer.ask('GET', `${path}/a`)).status).toBe(200);
+    expect((await newer.send('DELETE', `${path}/a?${unsafe}`)).status).toBe(409);
+    expect((await newer.send('GET', `${path}/a`)).status).toBe(200);
   });
 });

@@ -16,7 +16,7 @@ export interface FunctionResponse {
 export function functionOutgoing(
   serve: (request: OutgoingRequest) => FunctionResponse | Upgraded | Promise<FunctionResponse | Upgraded>,
 ): Outgoing {
-  const ask = async (request: OutgoingRequest): Promise<OutgoingResponse | Upgraded> => {
+  const send = async (request: OutgoingRequest): Promise<OutgoingResponse | Upgraded> => {
     const link = linkSignal(request.signal);
     let isRead = false;
     try {
@@ -29,9 +29,9 @@ export function functionOutgoing(
     }
   };
   const sender: Sender = {
-    upgrade: ask,
+    upgrade: send,
     send: async (request) => {
-      const response = await ask(request);
+      const response = await send(request);
       if ('kind' in response) throw new Error(`${request.path}: unexpected protocol upgrade`);
       return response as OutgoingResponse;
     },

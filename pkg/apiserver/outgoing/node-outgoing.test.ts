@@ -8,21 +8,21 @@ test('in-flight calls survive hundreds of other identities and the renewal of th
   const held = new Promise<void>((resolve) => {
     release = resolve;
   });
-  peer.answer = async ({ url }) => {
+  peer.handle = async ({ url }) => {
     if (url === '/slow') await held;
     return { body: {} };
   };
   const connections = nodeOutgoing().keepAlive();
-  const { certPem } = peer.authority;
-  const ask = async (path: string, ca: string): Promise<number> => {
+  const { certPem } = peer.ca;
+  const send = async (path: string, ca: string): Promise<number> => {
     const { hostname: host, port } = new URL(peer.url);
     const request = { host, port: Number(port), tls: { ca }, method: 'GET', path, headers: {} };
     const response = await connections.send(request);
     await readToEnd(response);
     return response.status;
   };
-  const slow = ask('/slow', certPem);
-  for (let i = 1; i <= 201; i++) expect(await ask('/', `${certPem}${'\n'.repeat(i)}`)).toBe(200);
+  const slow = send('/slow', certPem);
+  for (let i = 1; i <= 201; i++) expect(await send('/', `${certPem}${'\n'.repeat(i)}`)).toBe(200);
   release();
   expect(await slow).toBe(200);
   connections.close();
@@ -31,9 +31,9 @@ test('in-flight calls survive hundreds of other identities and the renewal of th
 
 test('a server is verified by its address, regardless of a forwarded Host header', async () => {
   const peer = await HttpsPeer.start();
-  peer.answer = ({ headers }) => ({ body: { host: headers.host } });
+  peer.handle = ({ headers }) => ({ body: { host: headers.host } });
   const { hostname: host, port } = new URL(peer.url);
-  const tls = { ca: peer.authority.certPem };
+  const tls = { ca: peer.ca.certPem };
   const request = {
     host,
     port: Number(port),

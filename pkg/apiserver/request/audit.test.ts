@@ -34,7 +34,7 @@ afterAll(async () => {
 test('the log records the submitted object with its defaults', async () => {
   const spec = { containers: [{ name: 'c', image: 'i' }] };
   const body = { apiVersion: 'v1', kind: 'Pod', metadata: { generateName: 'p' }, spec };
-  const made = await server.ask('POST', '/api/v1/namespaces/default/pods', { body });
+  const made = await server.send('POST', '/api/v1/namespaces/default/pods', { body });
   expect((await eventsOf(made, 'ResponseComplete')).at(-1)).toMatchObject({
     requestObject: {
       kind: 'Pod',
@@ -46,7 +46,7 @@ test('the log records the submitted object with its defaults', async () => {
 
 test('a rejected credential produces one event with the response status', async () => {
   const headers = { authorization: 'Bearer wrong' };
-  const rejected = await server.ask('GET', '/api/v1/namespaces/default/pods', { headers, admin: false });
+  const rejected = await server.send('GET', '/api/v1/namespaces/default/pods', { headers, admin: false });
   expect(await eventsOf(rejected, 'ResponseStarted')).toMatchObject([
     { responseStatus: { status: 'Failure', message: 'Unauthorized', code: 401 } },
   ]);
@@ -54,8 +54,8 @@ test('a rejected credential produces one event with the response status', async 
 
 test('the log records the metadata of a list as the client received it', async () => {
   const maps = '/api/v1/namespaces/default/configmaps';
-  for (const name of ['a', 'b']) await server.ask('POST', maps, { body: { metadata: { name } } });
-  const page = await server.ask('GET', `${maps}?limit=1`);
+  for (const name of ['a', 'b']) await server.send('POST', maps, { body: { metadata: { name } } });
+  const page = await server.send('GET', `${maps}?limit=1`);
   expect(page.body['metadata']).toHaveProperty('continue');
   expect((await eventsOf(page, 'ResponseComplete')).at(-1)).toMatchObject({
     responseObject: { kind: 'ConfigMapList', metadata: page.body['metadata'] },

@@ -49,7 +49,7 @@ const rootless = /^\/(?:\/|apis\/\/)/;
 /** Finds the handler of the request and runs it. Throws 404, 405 and 406. */
 export async function route(exchange: Exchange, server: ServerContext): Promise<ApiResponse> {
   const { info } = exchange;
-  if (!info.resourceRequest) return server.site.answer(exchange);
+  if (!info.resourceRequest) return server.site.handle(exchange);
   const served = server.table.find(info.group, info.version, info.resource);
   if (served === undefined) {
     if (!server.table.hasGroup(info.group)) return pathNotFound(exchange);

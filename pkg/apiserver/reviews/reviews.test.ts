@@ -30,10 +30,10 @@ async function start(authorizer: Partial<Authorizer> = {}) {
     },
     deps,
   );
-  const asked: RequestAttributes[] = [];
+  const requested: RequestAttributes[] = [];
   const full: Authorizer = {
     authorize: (attributes) => {
-      asked.push(attributes);
+      requested.push(attributes);
       return Promise.resolve({ allowed: attributes.user.name === 'zed', reason: '' });
     },
     rulesFor: () => Promise.resolve({ resourceRules: [{ verbs: ['get'] }], nonResourceRules: [], incomplete: false }),
@@ -72,14 +72,14 @@ async function start(authorizer: Partial<Authorizer> = {}) {
       body,
     });
   };
-  return { create, documents, asked };
+  return { create, documents, requested };
 }
 
 const pods = { verb: 'get', resource: 'pods', namespace: 'ns' };
 
 describe('access reviews', () => {
   test("return the authorizer's decision and the spec", async () => {
-    const { create, asked } = await start();
+    const { create, requested } = await start();
     expect(
       await create('subjectaccessreviews', {
         kind: 'SubjectAccessReview',
@@ -94,7 +94,7 @@ describe('access reviews', () => {
         },
       }),
     ).toMatchObject({ kind: 'SubjectAccessReview', metadata: {}, status: { allowed: true } });
-    expect(asked[0]).toMatchObject({
+    expect(requested[0]).toMatchObject({
       verb: 'get',
       resource: 'pods',
       namespace: 'ns',
@@ -105,7 +105,7 @@ describe('access reviews', () => {
     expect(
       await create('selfsubjectaccessreviews', { spec: { nonResourceAttributes: { path: '/healthz', verb: 'get' } } }),
     ).toMatchObject({ status: { allowed: false, denied: true } });
-    expect(asked[1]).toMatchObject({ resourceRequest: false, path: '/healthz', user: { name: 'alice' } });
+    expect(requested[1]).toMatchObject({ resourceRequest: false, path: '/healthz', user: { name: 'alice' } });
     expect(await create('selfsubjectrulesreviews', { spec: { namespace: 'ns' } })).toMatchObject({
       spec: {},
       status: { resourceRules: [{ verbs: ['get'] }], incomplete: false },

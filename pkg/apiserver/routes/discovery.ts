@@ -157,7 +157,7 @@ class DiscoveryRoot implements RouteHandler {
     this.#make = make;
   }
 
-  answer(exchange: Exchange): Promise<ApiResponse> {
+  handle(exchange: Exchange): Promise<ApiResponse> {
     if (this.path === '/api') onlyGet(exchange);
     if (!wantsAggregated(exchange.headers.accept ?? ''))
       return Promise.resolve(objectResponse(exchange, this.#plain()));
@@ -194,7 +194,7 @@ export function discoveryEndpoints(table: ResourceTable, address: ServerAddress)
   const own = named().filter(({ group }) => table.hasGroup(group));
   const page = (path: string, object: () => JsonObject): RouteHandler => ({
     path,
-    answer: (exchange) => {
+    handle: (exchange) => {
       onlyGet(exchange);
       return Promise.resolve(objectResponse(exchange, object()));
     },
@@ -217,7 +217,7 @@ export function discoveryEndpoints(table: ResourceTable, address: ServerAddress)
     ...own.flatMap((group) => [
       {
         path: `/apis/${group.group}`,
-        answer: (exchange: Exchange) =>
+        handle: (exchange: Exchange) =>
           Promise.resolve(objectResponse(exchange, { kind: 'APIGroup', apiVersion: 'v1', ...apiGroup(group) })),
       },
       ...group.versions.map((version) =>
@@ -243,7 +243,7 @@ class CustomGroupEndpoints implements RouteHandler {
       ...versions.map((version) => `/apis/${group}/${version}`),
     ]);
   }
-  answer(exchange: Exchange): Promise<ApiResponse | undefined> {
+  handle(exchange: Exchange): Promise<ApiResponse | undefined> {
     const [, , name, version, ...more] = withoutTrailingSlashes(exchange.info.path).split('/');
     const group = this.#table.customGroups.find((candidate) => candidate.group === name);
     if (group === undefined || more.length > 0 || (version !== undefined && !group.versions.includes(version)))
@@ -261,5 +261,5 @@ class CustomGroupEndpoints implements RouteHandler {
 
 /** Returns a handler that responds with a 404 Status for unserved versions of a served group. */
 function unknownBelow(path: string): RouteHandler {
-  return { path: `${path}/*`, listed: false, answer: () => Promise.reject(unknownResource()) };
+  return { path: `${path}/*`, listed: false, handle: () => Promise.reject(unknownResource()) };
 }

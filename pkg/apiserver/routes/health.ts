@@ -35,15 +35,15 @@ export function healthEndpoints(checks: HealthChecks, logger: Logger): readonly 
   const pages = (['healthz', 'livez', 'readyz'] as const).flatMap((path): readonly RouteHandler[] => {
     const own = counted(path);
     return [
-      { path: `/${path}`, answer: (exchange: Exchange) => all(path, own, exchange, logger) },
-      ...own.map((check): RouteHandler => ({ path: `/${path}/${check.name}`, answer: () => one(check) })),
+      { path: `/${path}`, handle: (exchange: Exchange) => all(path, own, exchange, logger) },
+      ...own.map((check): RouteHandler => ({ path: `/${path}/${check.name}`, handle: () => one(check) })),
     ];
   });
   return [
     ...pages,
     {
       path: '/metrics/slis',
-      answer: async () => ({ kind: 'bytes', status: 200, contentType: metricsType, body: await counts.page() }),
+      handle: async () => ({ kind: 'bytes', status: 200, contentType: metricsType, body: await counts.page() }),
     },
   ];
 }

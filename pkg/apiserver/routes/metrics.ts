@@ -6,7 +6,7 @@ export const metricsType = 'text/plain; version=0.0.4; charset=utf-8; escaping=u
 export function metricsEndpoint(registry: Registry): RouteHandler {
   return {
     path: '/metrics',
-    answer: async ({ headers }) => {
+    handle: async ({ headers }) => {
       const page = await registry.negotiate(headers['accept'] as string | undefined);
       return { kind: 'bytes', status: 200, ...(page ?? { contentType: metricsType, body: await registry.metrics() }) };
     },

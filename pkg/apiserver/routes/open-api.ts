@@ -108,7 +108,7 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
   return [
     {
       path: '/openapi/v2',
-      answer: async (exchange) => {
+      handle: async (exchange) => {
         const wanted = wantedType(exchange, protobufTypes);
         if (wanted === undefined) return emptyBody(406);
         const { buildOpenApiV2 } = await import('../../api/openapi/documents.ts');
@@ -130,7 +130,7 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
     },
     {
       path: '/openapi/v3',
-      answer: async () => {
+      handle: async () => {
         const { openApiV3Paths } = await import('../../api/openapi/documents.ts');
         refresh();
         return {
@@ -145,7 +145,7 @@ export function openApiEndpoints(table: ResourceTable): readonly RouteHandler[] 
       path: '/openapi/v3/*',
       listed: false,
       also: () => ['/openapi/v3/'],
-      answer: async (exchange) => {
+      handle: async (exchange) => {
         const { buildCustomOpenApiV3, buildOpenApiV3Document, openApiV3Paths } = await import(
           '../../api/openapi/documents.ts'
         );

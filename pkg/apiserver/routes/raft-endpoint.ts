@@ -10,7 +10,7 @@ export function raftEndpoint(look: () => Promise<EtcdClusterStatus>): RouteHandl
   return {
     path: '/debug/raft',
     listed: false,
-    answer: async ({ info }) => {
+    handle: async ({ info }) => {
       if (info.method !== 'GET') throw methodNotAllowed();
       return { kind: 'bytes', status: 200, contentType: 'application/json', body: JSON.stringify(await look()) };
     },

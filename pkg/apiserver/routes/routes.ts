@@ -13,7 +13,7 @@ export interface RouteHandler {
   /** Returns further paths for the list at the root that exist at the moment. */
   also?(): readonly string[];
   /** Returns undefined if the path does not exist. */
-  answer(exchange: Exchange): Promise<ApiResponse | undefined>;
+  handle(exchange: Exchange): Promise<ApiResponse | undefined>;
 }
 
 const notFound: ApiResponse = {
@@ -39,13 +39,13 @@ export class Routes {
     }
   }
 
-  async answer(exchange: Exchange): Promise<ApiResponse> {
+  async handle(exchange: Exchange): Promise<ApiResponse> {
     const requested = exchange.info.path;
     if (roots.has(requested) && exchange.upgrade === undefined) return this.#root();
     const path = literalPaths.test(requested) ? requested : withoutTrailingSlashes(requested);
     if (exchange.upgrade !== undefined && this.#pages.get(path)?.upgrades !== true) throw methodNotAllowed();
     const page = this.#pages.get(path) ?? this.#below.find((candidate) => path.startsWith(candidate.path.slice(0, -1)));
-    return (await page?.answer(exchange)) ?? notFound;
+    return (await page?.handle(exchange)) ?? notFound;
   }
 
   /** Returns the paths for the list at the root, sorted. */

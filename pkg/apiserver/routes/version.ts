@@ -39,7 +39,7 @@ export function versionEndpoint(object: JsonObject): RouteHandler {
   const body = JSON.stringify(object, undefined, 2);
   return {
     path: '/version',
-    answer: ({ info }) => {
+    handle: ({ info }) => {
       if (info.method !== 'GET') throw methodNotAllowed();
       return Promise.resolve({ kind: 'bytes', status: 200, contentType: 'application/json', body });
     },

@@ -75,7 +75,7 @@ function page(kind: 'Statusz' | 'Flagz', object: () => JsonObject, lines: () => 
   const path = `/${kind.toLowerCase()}`;
   return {
     path,
-    answer: (exchange): Promise<ApiResponse> => {
+    handle: (exchange): Promise<ApiResponse> => {
       const requested = wanted(exchange, kind);
       if (requested === undefined)
         return Promise.resolve({

@@ -37,10 +37,10 @@ export async function followPeers(
 ): Promise<void> {
   const { signal } = query;
   const followed = new Map<string, Followed>();
-  const tell = async (state: Followed, name: string, tookMs: number, says = ''): Promise<void> => {
-    if (state.told === says || signal.aborted) return;
-    state.told = says;
-    await hear([{ step: requestedStep([{ name, tookMs, ...(says !== '' && { says }) }], journal) }]);
+  const tell = async (state: Followed, name: string, tookMs: number, detail = ''): Promise<void> => {
+    if (state.told === detail || signal.aborted) return;
+    state.told = detail;
+    await hear([{ step: requestedStep([{ name, tookMs, ...(detail !== '' && { says: detail }) }], journal) }]);
   };
   const follow = async (peer: ReadyEndpoint, state: Followed, connection: LinkedSignal): Promise<void> => {
     const [name, began] = [peerName(peer), journal.nowMs()];

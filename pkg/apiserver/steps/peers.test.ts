@@ -39,16 +39,16 @@ const queryStepsOf = (entries: readonly TraceEvent[]): readonly Step[] =>
 
 const maps = '/api/v1/namespaces/default/configmaps';
 const write = (server: TestServer, name: string): Promise<Reply> =>
-  server.ask('POST', maps, { body: { metadata: { name } }, headers: { 'user-agent': 'kubectl/v1.35.0' } });
+  server.send('POST', maps, { body: { metadata: { name } }, headers: { 'user-agent': 'kubectl/v1.35.0' } });
 
 beforeAll(async () => {
   const now = Date.now();
   const proxies = await createCa('front-proxy-ca', now - 3_600_000, now + 3_600_000);
   for (const [i, server] of servers.entries()) {
     server.outgoing = outgoing;
-    if (server !== first) server.authority = first.authority;
+    if (server !== first) server.ca = first.ca;
     const own = new TestServer();
-    own.authority = proxies;
+    own.ca = proxies;
     const client = await own.certificate('front-proxy-client', 'client auth');
     server.files.set('proxy-ca.crt', proxies.certPem).set('proxy.crt', client.certPem).set('proxy.key', client.keyPem);
     await server.start({
@@ -82,7 +82,7 @@ afterAll(async () => {
 
 test('without a CA bundle for peers, the response reports that and contains only local entries', async () => {
   await write(first, 'early');
-  const { status, text, headers } = await first.ask('GET', '/debug/steps');
+  const { status, text, headers } = await first.send('GET', '/debug/steps');
   expect(status).toBe(200);
   expect(writesOf(linesOf(text), 'configmaps/default/early')).toHaveLength(1);
   expect(String(headers['warning'])).toContain(
@@ -95,7 +95,7 @@ test('without a CA bundle for peers, the response reports that and contains only
       kind: 'ConfigMap',
       apiVersion: 'v1',
       metadata: { name: 'kube-root-ca.crt', namespace: 'kube-system', uid: 'a' },
-      data: { 'ca.crt': first.authority.certPem },
+      data: { 'ca.crt': first.ca.certPem },
     },
   );
 });
@@ -103,7 +103,7 @@ test('without a CA bundle for peers, the response reports that and contains only
 test('one server returns the writes of all servers in order, and queries each peer once', async () => {
   for (const [i, server] of [first, second, third, second, first].entries()) await write(server, `order-${i}`);
   sent.length = 0;
-  const { text, headers } = await first.ask('GET', '/debug/steps');
+  const { text, headers } = await first.send('GET', '/debug/steps');
   const entries = linesOf(text);
   expect(
     writesOf(entries, 'configmaps/default/order-').map(({ object, user, agent }) => [object, user, agent]),
@@ -116,32 +116,32 @@ test('one server returns the writes of all servers in order, and queries each pe
   ]);
   expect(headers['warning']).toBeUndefined();
   expect(sent.map(({ host }) => host)).toEqual(['192.0.2.12', '192.0.2.13']);
-  const own = linesOf((await first.ask('GET', '/debug/steps?own=1')).text);
+  const own = linesOf((await first.send('GET', '/debug/steps?own=1')).text);
   expect(writesOf(own, 'configmaps/default/order-')).toHaveLength(2);
   expect(sent).toHaveLength(2);
 });
 
 test('peers authorize the original user', async () => {
   sent.length = 0;
-  await first.ask('GET', '/debug/steps', {
+  await first.send('GET', '/debug/steps', {
     headers: { 'impersonate-user': 'eve', 'impersonate-group': 'system:masters' },
   });
   expect(sent[0]?.headers).toEqual({
     'x-remote-user': 'eve',
     'x-remote-group': ['system:masters', 'system:authenticated'],
   });
-  expect((await first.ask('GET', '/debug/steps', { headers: { 'impersonate-user': 'eve' } })).status).toBe(403);
+  expect((await first.send('GET', '/debug/steps', { headers: { 'impersonate-user': 'eve' } })).status).toBe(403);
   expect(sent).toHaveLength(2);
 });
 
 test('reports a server that cannot query and one that is down, and returns the rest', async () => {
-  const reported = await third.ask('GET', '/debug/steps');
+  const reported = await third.send('GET', '/debug/steps');
   expect(reported.status).toBe(200);
   expect(String(reported.headers['warning'])).toContain(
     'without 192.0.2.11:0: cannot query other API servers without --proxy-client-cert-file',
   );
   ports.delete('192.0.2.13');
-  const { text } = await first.ask('GET', '/debug/steps');
+  const { text } = await first.send('GET', '/debug/steps');
   ports.set('192.0.2.13', third.port);
   const entries = linesOf(text);
   expect(writesOf(entries, 'configmaps/default/order-')).toHaveLength(4);
@@ -153,7 +153,7 @@ test('reports a server that cannot query and one that is down, and returns the r
 
 test('a watch streams entries from all servers, and each step names its server', async () => {
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    const { ca, cert, key } = { ca: first.authority.certPem, cert: first.admin.certPem, key: first.admin.keyPem };
+    const { ca, cert, key } = { ca: first.ca.certPem, cert: first.admin.certPem, key: first.admin.keyPem };
     const options = { host: '127.0.0.1', port: first.port, path: '/debug/steps?watch=1', ca, cert, key, agent: false };
     request(options, resolve).once('error', reject).end();
   });
@@ -182,5 +182,5 @@ test('a watch streams entries from all servers, and each step names its server',
   expect(writesOf(received, 'configmaps/default/watched-')).toHaveLength(3);
   response.destroy();
   // With no watchers left, components connected to the other servers stop reporting too.
-  await first.until(async () => (await second.ask('GET', '/debug/steps/wanted')).text === '{"wanted":false}\n');
+  await first.until(async () => (await second.send('GET', '/debug/steps/wanted')).text === '{"wanted":false}\n');
 });

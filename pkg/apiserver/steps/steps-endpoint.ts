@@ -31,7 +31,7 @@ export function stepsEndpoint(sources: StepSources): RouteHandler {
     path: '/debug/steps',
     listed: false,
     upgrades: true,
-    answer: async (exchange) => {
+    handle: async (exchange) => {
       const { method, query } = exchange.info;
       if (method === 'POST') return take(exchange, journal);
       if (method !== 'GET') throw methodNotAllowed();
@@ -53,7 +53,7 @@ async function entriesOfAll(
   const { user, cancellation } = exchange;
   const { news, outcomes } = await queryPeers(peers, { user, since, signal: cancellation.signal }, journal);
   if (outcomes.length === 0) return journal.since(since);
-  for (const { name, says } of outcomes) if (says !== undefined) warn(exchange, `without ${name}: ${says}`);
+  for (const { name, says: detail } of outcomes) if (detail !== undefined) warn(exchange, `without ${name}: ${detail}`);
   const own = journal.since(since).map((line) => JSON.parse(line) as TraceEvent);
   return [...inOrder([...own, ...news]), { step: requestedStep(outcomes, journal) }].map(entryLine);
 }
@@ -73,7 +73,7 @@ export function wantedEndpoint(journal: Journal): RouteHandler {
   return {
     path: '/debug/steps/wanted',
     listed: false,
-    answer: async (exchange) => {
+    handle: async (exchange) => {
       const { signal } = exchange.cancellation;
       if (!queryBool(exchange.info.query, 'watch'))
         return { kind: 'bytes', status: 200, contentType: 'application/json', body: lineOf(journal.wanted) };

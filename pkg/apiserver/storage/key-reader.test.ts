@@ -6,7 +6,7 @@ const item = (key: string): KeyValue => ({ key, value: Buffer.from(key), modRevi
 
 /** Responds on request, and records which keys were read in one call. */
 class SlowStore {
-  readonly asked: string[][] = [];
+  readonly requested: string[][] = [];
   readonly #answers: (() => void)[] = [];
   refusal: EtcdError | undefined;
   range({ key }: { readonly key: string }): Promise<RangeResult> {
@@ -16,7 +16,7 @@ class SlowStore {
     return this.#query(keys, this.refusal);
   }
   #query(keys: readonly string[], rejection: EtcdError | undefined): Promise<readonly KeyValue[]> {
-    this.asked.push([...keys]);
+    this.requested.push([...keys]);
     return new Promise((resolve, reject) => {
       this.#answers.push(() => {
         if (rejection === undefined) resolve(keys.filter((key) => !key.startsWith('no')).map(item));
@@ -41,15 +41,15 @@ function make(): { readonly store: SlowStore; readonly reader: KeyReader } {
 test('keys requested while two calls are in flight share the next call', async () => {
   const { store, reader } = make();
   const reads = ['a', 'b', 'c', 'no', 'c', 'd'].map((key) => reader.read(key));
-  expect(store.asked).toEqual([['a'], ['b']]);
+  expect(store.requested).toEqual([['a'], ['b']]);
   await store.answer();
-  expect(store.asked).toEqual([['a'], ['b'], ['c', 'no', 'd']]);
+  expect(store.requested).toEqual([['a'], ['b'], ['c', 'no', 'd']]);
   // Requested after that call had started: its result could be outdated.
   const later = reader.read('c');
   await store.answer();
   await store.answer();
   await store.answer();
-  expect(store.asked.slice(3)).toEqual([['c']]);
+  expect(store.requested.slice(3)).toEqual([['c']]);
   expect((await Promise.all([...reads, later])).map((found) => found?.key)).toEqual([
     'a',
     'b',
@@ -66,7 +66,7 @@ test('a call has a limit of keys; others wait for the next call', async () => {
   const reads = Array.from({ length: 2 + 100 }, (_, i) => reader.read(`k${i}`));
   await store.answer();
   await store.answer();
-  expect(store.asked.map(({ length }) => length)).toEqual([1, 1, 64, 36]);
+  expect(store.requested.map(({ length }) => length)).toEqual([1, 1, 64, 36]);
   await store.answer();
   await store.answer();
   expect((await Promise.all(reads)).map((found) => found?.key)).toEqual(Array.from({ length: 102 }, (_, i) => `k${i}`));
@@ -94,5 +94,5 @@ test('keys are read one by one if etcd does not allow such transactions', async 
   const reads = ['a', 'b', 'c', 'd'].map((key) => reader.read(key));
   for (let i = 0; i < 5; i++) await store.answer();
   expect((await Promise.all(reads)).map((found) => found?.key)).toEqual(['a', 'b', 'c', 'd']);
-  expect(store.asked).toEqual([['a'], ['b'], ['c', 'd'], ['c'], ['d']]);
+  expect(store.requested).toEqual([['a'], ['b'], ['c', 'd'], ['c'], ['d']]);
 });

@@ -424,7 +424,7 @@ describe('the endpoint of a service', () => {
 });
 
 describe('proxied pages', () => {
-  const ask = (path: string, options: { readonly method?: string; readonly headers?: Record<string, string> } = {}) =>
+  const send = (path: string, options: { readonly method?: string; readonly headers?: Record<string, string> } = {}) =>
     new Promise<{ readonly status: number | undefined; readonly headers: IncomingHttpHeaders; readonly body: Buffer }>(
       (resolve, reject) => {
         const request = requestPlain({ host: '127.0.0.1', port, path, ...options }, (response) => {
@@ -441,26 +441,26 @@ describe('proxied pages', () => {
   const changed = '<a href="/nodes/w1/proxy/x">\u00e9</a>';
 
   test('have links through the proxy, compressed or not', async () => {
-    const plain = await ask('/nodes/w1/proxy/page');
+    const plain = await send('/nodes/w1/proxy/page');
     expect(plain.body.toString()).toBe(changed);
     expect(plain.headers['access-control-allow-origin']).toBeUndefined();
-    const zipped = await ask('/nodes/w1/proxy/page', { headers: { 'accept-encoding': 'gzip' } });
+    const zipped = await send('/nodes/w1/proxy/page', { headers: { 'accept-encoding': 'gzip' } });
     expect(zipped.headers['content-encoding']).toBe('gzip');
     expect(gunzipSync(zipped.body).toString()).toBe(changed);
-    expect((await ask('/nodes/w1/proxy/page', { method: 'HEAD' })).status).toBe(200);
+    expect((await send('/nodes/w1/proxy/page', { method: 'HEAD' })).status).toBe(200);
   });
 
   test('have redirects through the proxy', async () => {
-    expect((await ask('/nodes/w1/proxy/moved')).headers.location).toBe('/nodes/w1/proxy/login?next=/');
+    expect((await send('/nodes/w1/proxy/moved')).headers.location).toBe('/nodes/w1/proxy/login?next=/');
   });
 
   test.each(['GET', 'HEAD'])('%s without a trailing slash is redirected', async (method) => {
-    const { status, headers } = await ask('/nodes/w1/proxy?a=b&c', { method });
+    const { status, headers } = await send('/nodes/w1/proxy?a=b&c', { method });
     expect([status, headers.location]).toEqual([301, '/nodes/w1/proxy/?a=b&c']);
   });
 
   test('other methods are forwarded unchanged, query included, with the addresses of client and proxy', async () => {
-    const { body } = await ask('/nodes/w1/proxy?a=b&c', {
+    const { body } = await send('/nodes/w1/proxy?a=b&c', {
       method: 'DELETE',
       headers: { authorization: 'Bearer x', 'impersonate-user': 'x', cookie: 'session=1', host: 'api.example' },
     });

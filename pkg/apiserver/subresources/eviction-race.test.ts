@@ -33,17 +33,17 @@ beforeAll(async () => {
   server = await new TestServer(interrupted).start();
   const budget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata: { name: 'all' } };
   const spec = { minAvailable: 1, selector: { matchLabels: { app: 'web' } } };
-  await server.ask('POST', budgets, { body: { ...budget, spec } });
+  await server.send('POST', budgets, { body: { ...budget, spec } });
 });
 afterAll(() => server.end());
 
 const setStatus = (path: string, status: object): Promise<Reply> =>
-  server.ask('PATCH', `${path}/status`, { body: { status }, headers: merge });
+  server.send('PATCH', `${path}/status`, { body: { status }, headers: merge });
 
 async function makePod(name: string, status: object): Promise<void> {
   const spec = { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] };
   const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name, labels: { app: 'web' } }, spec };
-  expect((await server.ask('POST', pods, { body: pod })).status).toBe(201);
+  expect((await server.send('POST', pods, { body: pod })).status).toBe(201);
   await setStatus(`${pods}/${name}`, status);
 }
 
@@ -57,12 +57,12 @@ const allow = (disruptionsAllowed: number, currentHealthy: number): Promise<Repl
   });
 
 const evict = (name: string, deleteOptions?: JsonObject): Promise<Reply> =>
-  server.ask('POST', `${pods}/${name}/eviction`, {
+  server.send('POST', `${pods}/${name}/eviction`, {
     body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name }, deleteOptions },
   });
 
 const isDeleted = async (name: string): Promise<boolean> => {
-  const { status, body } = await server.ask('GET', `${pods}/${name}`);
+  const { status, body } = await server.send('GET', `${pods}/${name}`);
   return status === 404 || 'deletionTimestamp' in (body['metadata'] as object);
 };
 
@@ -90,7 +90,7 @@ test('a new pod of the same name is not evicted for the old one', async () => {
   await allow(1, 1);
   await makePod('again', ready);
   meanwhile = async () => {
-    await server.ask('DELETE', `${pods}/again?gracePeriodSeconds=0`);
+    await server.send('DELETE', `${pods}/again?gracePeriodSeconds=0`);
     await makePod('again', ready);
   };
   expect((await evict('again')).status).toBe(429);
@@ -99,7 +99,7 @@ test('a new pod of the same name is not evicted for the old one', async () => {
 
 test("the client's resourceVersion precondition refers to the pod before eviction", async () => {
   await makePod('exact', { phase: 'Pending' });
-  const { resourceVersion } = (await server.ask('GET', `${pods}/exact`)).body['metadata'] as JsonObject;
+  const { resourceVersion } = (await server.send('GET', `${pods}/exact`)).body['metadata'] as JsonObject;
   expect((await evict('exact', { preconditions: { resourceVersion: '1' } })).status).toBe(409);
   expect((await evict('exact', { preconditions: { resourceVersion } })).status).toBe(201);
   expect(await isDeleted('exact')).toBe(true);
@@ -117,13 +117,13 @@ test('a PDB with an invalid selector does not block evictions in its namespace',
 
 test('deletecollection skips a new object that reuses a listed name', async () => {
   const all = '/api/v1/namespaces/default/pods?labelSelector=app%3Dweb&gracePeriodSeconds=0';
-  await server.ask('DELETE', all);
+  await server.send('DELETE', all);
   await makePod('one', ready);
   meanwhile = async () => {
-    await server.ask('DELETE', `${pods}/one?gracePeriodSeconds=0`);
+    await server.send('DELETE', `${pods}/one?gracePeriodSeconds=0`);
     await makePod('one', ready);
   };
-  expect((await server.ask('DELETE', all)).status).toBe(200);
+  expect((await server.send('DELETE', all)).status).toBe(200);
   expect(await isDeleted('one')).toBe(false);
 });
 
@@ -131,7 +131,7 @@ test('webhooks and policies for deletions are not invoked for evictions', async 
   const admission = '/apis/admissionregistration.k8s.io/v1';
   const rules = [{ apiGroups: [''], apiVersions: ['v1'], operations: ['DELETE'], resources: ['pods'] }];
   const make = (plural: string, kind: string, spec: object): Promise<Reply> =>
-    server.ask('POST', `${admission}/${plural}`, {
+    server.send('POST', `${admission}/${plural}`, {
       body: { apiVersion: 'admissionregistration.k8s.io/v1', kind, metadata: { name: 'none' }, spec },
     });
   await make('validatingadmissionpolicies', 'ValidatingAdmissionPolicy', {
@@ -143,6 +143,6 @@ test('webhooks and policies for deletions are not invoked for evictions', async 
     validationActions: ['Deny'],
   });
   await makePod('guarded', { phase: 'Failed' });
-  await server.until(async () => (await server.ask('DELETE', `${pods}/guarded?dryRun=All`)).status === 422);
+  await server.until(async () => (await server.send('DELETE', `${pods}/guarded?dryRun=All`)).status === 422);
   expect((await evict('guarded')).status).toBe(201);
 });

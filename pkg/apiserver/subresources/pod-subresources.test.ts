@@ -18,9 +18,9 @@ async function makePod(name: string, status?: object, more: object = {}): Promis
     metadata: { name, labels: { app: name } },
     spec: { containers: [{ name: 'c', image: 'i' }], ...more },
   };
-  expect((await server.ask('POST', pods, { body: pod })).status).toBe(201);
+  expect((await server.send('POST', pods, { body: pod })).status).toBe(201);
   if (status !== undefined)
-    expect((await server.ask('PATCH', `${pods}/${name}/status`, { body: { status }, headers: merge })).status).toBe(
+    expect((await server.send('PATCH', `${pods}/${name}/status`, { body: { status }, headers: merge })).status).toBe(
       200,
     );
 }
@@ -32,7 +32,7 @@ async function makeBudget(name: string, app: string, status: object): Promise<vo
     metadata: { name },
     spec: { minAvailable: 1, selector: { matchLabels: { app } } },
   };
-  expect((await server.ask('POST', budgets, { body: budget })).status).toBe(201);
+  expect((await server.send('POST', budgets, { body: budget })).status).toBe(201);
   const counts = {
     observedGeneration: 1,
     disruptionsAllowed: 0,
@@ -42,12 +42,12 @@ async function makeBudget(name: string, app: string, status: object): Promise<vo
     ...status,
   };
   expect(
-    (await server.ask('PATCH', `${budgets}/${name}/status`, { body: { status: counts }, headers: merge })).status,
+    (await server.send('PATCH', `${budgets}/${name}/status`, { body: { status: counts }, headers: merge })).status,
   ).toBe(200);
 }
 
 const evict = (name: string): Promise<Reply> =>
-  server.ask('POST', `${pods}/${name}/eviction`, {
+  server.send('POST', `${pods}/${name}/eviction`, {
     body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } },
   });
 const causes = ({ body }: Reply): unknown => (body['details'] as { readonly causes?: unknown }).causes;
@@ -56,7 +56,7 @@ describe('eviction', () => {
   test('a pod with a node gets the condition DisruptionTarget first', async () => {
     await makePod('bound', ready, { nodeName: 'n' });
     expect(await evict('bound')).toMatchObject({ status: 201, body: { status: 'Success', code: 201 } });
-    const { body } = await server.ask('GET', `${pods}/bound`);
+    const { body } = await server.send('GET', `${pods}/bound`);
     expect(body['status']).toMatchObject({
       conditions: [
         { type: 'Ready' },
@@ -74,7 +74,7 @@ describe('eviction', () => {
     await makePod('spent', ready);
     await makeBudget('one', 'spent', { disruptionsAllowed: 1 });
     expect((await evict('spent')).status).toBe(201);
-    expect((await server.ask('GET', `${budgets}/one`)).body['status']).toMatchObject({
+    expect((await server.send('GET', `${budgets}/one`)).body['status']).toMatchObject({
       disruptionsAllowed: 0,
       conditions: [{ type: 'DisruptionAllowed', status: 'False', reason: 'InsufficientPods' }],
     });
@@ -84,7 +84,7 @@ describe('eviction', () => {
     await makePod('older', ready);
     expect(
       (
-        await server.ask('POST', `${pods}/older/eviction`, {
+        await server.send('POST', `${pods}/older/eviction`, {
           body: { apiVersion: 'policy/v1beta1', kind: 'Eviction', metadata: { name: 'older' } },
         })
       ).status,
@@ -92,7 +92,7 @@ describe('eviction', () => {
   });
 
   test('a pod that cannot be decoded is not evicted', async () => {
-    const reply = await server.ask('POST', `${pods}/unread/eviction`, {
+    const reply = await server.send('POST', `${pods}/unread/eviction`, {
       body: {
         apiVersion: 'policy/v1',
         kind: 'Eviction',
@@ -114,7 +114,7 @@ describe('eviction', () => {
 
   test('has delete options', async () => {
     await makePod('optional', ready);
-    const reply = await server.ask('POST', `${pods}/optional/eviction`, {
+    const reply = await server.send('POST', `${pods}/optional/eviction`, {
       body: {
         apiVersion: 'policy/v1',
         kind: 'Eviction',
@@ -138,7 +138,7 @@ describe('eviction', () => {
     await makePod('kept', ready);
     await makeBudget('none', 'kept', {});
     const message = async (status: object): Promise<unknown> => {
-      await server.ask('PATCH', `${budgets}/none/status`, { body: { status }, headers: merge });
+      await server.send('PATCH', `${budgets}/none/status`, { body: { status }, headers: merge });
       const reply = await evict('kept');
       expect([reply.status, reply.headers['retry-after']]).toEqual([429, undefined]);
       return causes(reply);
@@ -186,7 +186,7 @@ describe('eviction', () => {
 test("a binding's preconditions apply to the pod", async () => {
   await makePod('changed');
   const bind = (metadata: object): Promise<Reply> =>
-    server.ask('POST', `${pods}/changed/binding`, {
+    server.send('POST', `${pods}/changed/binding`, {
       body: { apiVersion: 'v1', kind: 'Binding', metadata: { name: 'changed', ...metadata }, target: { name: 'n' } },
     });
   const { status, body } = await bind({ resourceVersion: '1' });
@@ -194,7 +194,7 @@ test("a binding's preconditions apply to the pod", async () => {
     409,
     expect.stringMatching(/ResourceVersion in precondition: 1, ResourceVersion in object meta: \d+$/),
   ]);
-  const { metadata } = (await server.ask('GET', `${pods}/changed`)).body as { metadata: { resourceVersion: string } };
+  const { metadata } = (await server.send('GET', `${pods}/changed`)).body as { metadata: { resourceVersion: string } };
   expect((await bind({ resourceVersion: metadata.resourceVersion })).status).toBe(201);
 });
 
@@ -202,7 +202,7 @@ test('a bound pod is no longer nominated, and gets the labels of the binding', a
   await makePod('chosen', { nominatedNodeName: 'm' });
   expect(
     (
-      await server.ask('POST', `${pods}/chosen/binding`, {
+      await server.send('POST', `${pods}/chosen/binding`, {
         body: {
           apiVersion: 'v1',
           kind: 'Binding',
@@ -212,7 +212,7 @@ test('a bound pod is no longer nominated, and gets the labels of the binding', a
       })
     ).status,
   ).toBe(201);
-  const { metadata, spec, status } = (await server.ask('GET', `${pods}/chosen`)).body as {
+  const { metadata, spec, status } = (await server.send('GET', `${pods}/chosen`)).body as {
     readonly metadata: object;
     readonly spec: object;
     readonly status: object;
@@ -231,8 +231,8 @@ test('static pods cannot be changed', async () => {
     metadata: { name: 'static', annotations: { 'kubernetes.io/config.mirror': 'x' } },
     spec: { nodeName: 'n', containers: [{ name: 'c', image: 'i' }] },
   };
-  expect((await server.ask('POST', pods, { body: pod })).status).toBe(201);
-  const debug = await server.ask('PATCH', `${pods}/static/ephemeralcontainers`, {
+  expect((await server.send('POST', pods, { body: pod })).status).toBe(201);
+  const debug = await server.send('PATCH', `${pods}/static/ephemeralcontainers`, {
     body: { spec: { ephemeralContainers: [{ name: 'd', image: 'i' }] } },
     headers: merge,
   });
@@ -240,7 +240,7 @@ test('static pods cannot be changed', async () => {
     status: 422,
     body: { message: 'Pod "static" is invalid: []: Forbidden: static pods do not support ephemeral containers' },
   });
-  const resize = await server.ask('PATCH', `${pods}/static/resize`, { body: {}, headers: merge });
+  const resize = await server.send('PATCH', `${pods}/static/resize`, { body: {}, headers: merge });
   expect(resize).toMatchObject({
     status: 422,
     body: { message: 'Pod "static" is invalid: []: Forbidden: static pods cannot be resized' },
@@ -249,7 +249,7 @@ test('static pods cannot be changed', async () => {
 
 test('a resize that adds a container is rejected, not ignored', async () => {
   await makePod('sized');
-  const { status, body } = await server.ask('PATCH', `${pods}/sized/resize`, {
+  const { status, body } = await server.send('PATCH', `${pods}/sized/resize`, {
     body: {
       spec: {
         containers: [
@@ -271,7 +271,7 @@ test('a uid conflict while scaling names the scale subresource', async () => {
   const template = { metadata: { labels: { a: 'b' } }, spec: { containers: [{ name: 'c', image: 'i' }] } };
   expect(
     (
-      await server.ask('POST', url, {
+      await server.send('POST', url, {
         body: {
           apiVersion: 'apps/v1',
           kind: 'ReplicaSet',
@@ -281,7 +281,7 @@ test('a uid conflict while scaling names the scale subresource', async () => {
       })
     ).status,
   ).toBe(201);
-  const { status, body } = await server.ask('PATCH', `${url}/r/scale`, {
+  const { status, body } = await server.send('PATCH', `${url}/r/scale`, {
     body: { metadata: { uid: 'gone' }, spec: { replicas: 2 } },
     headers: merge,
   });

@@ -24,7 +24,7 @@ export interface Reply {
   readonly body: Record<string, unknown>;
 }
 
-export interface Ask {
+export interface SendOptions {
   readonly body?: unknown;
   readonly headers?: Record<string, string>;
   /** false: send no client certificate. */
@@ -45,7 +45,7 @@ export class TestServer {
   /** The outbound transport. Servers in one test reach each other on ports that only the test knows. */
   outgoing: Outgoing = nodeOutgoing();
   /** The CA, created at startup. Servers of one cluster share it. */
-  authority!: KeyPair;
+  ca!: KeyPair;
   admin!: KeyPair;
   port = 0;
   running: Promise<void> = Promise.resolve();
@@ -56,7 +56,7 @@ export class TestServer {
 
   certificate(commonName: string, usage: 'server auth' | 'client auth', more: object = {}): Promise<KeyPair> {
     const now = Date.now();
-    return createCertificate(this.authority, {
+    return createCertificate(this.ca, {
       commonName,
       usages: [usage],
       notBeforeMs: now - hourMs,
@@ -67,16 +67,13 @@ export class TestServer {
 
   async start(more: Partial<ApiServerConfig> = {}): Promise<this> {
     const clock = this.#clock;
-    this.authority ??= await createCa('test', clock.nowMs() - hourMs, clock.nowMs() + hourMs);
+    this.ca ??= await createCa('test', clock.nowMs() - hourMs, clock.nowMs() + hourMs);
     const serving = await this.certificate('kube-apiserver', 'server auth', {
       ipAddresses: ['127.0.0.1'],
       dnsNames: ['localhost', 'kubernetes.default.svc'],
     });
     this.admin = await this.certificate('admin', 'client auth', { organizations: ['system:masters'] });
-    this.files
-      .set('ca.crt', this.authority.certPem)
-      .set('server.crt', serving.certPem)
-      .set('server.key', serving.keyPem);
+    this.files.set('ca.crt', this.ca.certPem).set('server.crt', serving.certPem).set('server.key', serving.keyPem);
     const server = await buildHttpsServer(
       {
         ...localConfig({ cert: serving.certPem, key: serving.keyPem }),
@@ -105,7 +102,7 @@ export class TestServer {
     );
     this.running = runServices(server.services, this.stop.signal);
     this.port = await server.listening();
-    await this.until(async () => (await this.ask('GET', '/readyz')).status === 200);
+    await this.until(async () => (await this.send('GET', '/readyz')).status === 200);
     return this;
   }
 
@@ -118,7 +115,11 @@ export class TestServer {
     }
   }
 
-  ask(method: string, path: string, { body, headers = {}, admin = true, options = {} }: Ask = {}): Promise<Reply> {
+  send(
+    method: string,
+    path: string,
+    { body, headers = {}, admin = true, options = {} }: SendOptions = {},
+  ): Promise<Reply> {
     return new Promise((resolve, reject) => {
       const sent = body === undefined || typeof body === 'string' || Buffer.isBuffer(body) ? body : jsonText(body);
       const outgoing = request(
@@ -127,7 +128,7 @@ export class TestServer {
           port: this.port,
           method,
           path,
-          ca: this.authority.certPem,
+          ca: this.ca.certPem,
           agent: false,
           ...(admin ? { cert: this.admin.certPem, key: this.admin.keyPem } : {}),
           headers: {

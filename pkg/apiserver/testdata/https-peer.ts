@@ -22,12 +22,12 @@ export interface PeerResponse {
 /** A loopback HTTPS server that acts as the remote peer in tests. */
 export class HttpsPeer {
   readonly requests: PeerRequest[] = [];
-  readonly authority: KeyPair;
+  readonly ca: KeyPair;
   readonly url: string;
   readonly server: Server;
-  answer: (request: PeerRequest) => PeerResponse | Promise<PeerResponse> = () => ({ status: 404, body: {} });
+  handle: (request: PeerRequest) => PeerResponse | Promise<PeerResponse> = () => ({ status: 404, body: {} });
   constructor(ca: KeyPair, server: Server) {
-    this.authority = ca;
+    this.ca = ca;
     this.server = server;
     this.url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
   }
@@ -68,7 +68,7 @@ export class HttpsPeer {
           client,
         };
         peer.requests.push(seen);
-        void Promise.resolve(peer.answer(seen)).then(({ status = 200, headers = {}, body }) => {
+        void Promise.resolve(peer.handle(seen)).then(({ status = 200, headers = {}, body }) => {
           response.writeHead(status, { 'content-type': 'application/json', ...headers });
           response.end(JSON.stringify(body));
         });
@@ -88,7 +88,7 @@ export class HttpsPeer {
           name: 'peer',
           cluster: {
             server: `${this.url}${path}`,
-            'certificate-authority-data': Buffer.from(this.authority.certPem).toString('base64'),
+            'certificate-authority-data': Buffer.from(this.ca.certPem).toString('base64'),
           },
         },
       ],

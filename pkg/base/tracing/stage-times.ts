@@ -17,9 +17,9 @@ export class StageTimes {
   }
 
   /** Ends the current stage and records it as `name`. */
-  mark(name: string, says?: string): void {
+  mark(name: string, detail?: string): void {
     const nowMs = this.#clock.monotonicMs();
-    this.parts.push({ name, tookMs: nowMs - this.#lastMs, ...(says !== undefined && { says }) });
+    this.parts.push({ name, tookMs: nowMs - this.#lastMs, ...(detail !== undefined && { says: detail }) });
     this.#lastMs = nowMs;
   }
 }

@@ -32,7 +32,10 @@ export interface Step {
   /** For a request: the user who sent it. */
   readonly user?: string;
   readonly verdict?: SchedulingOutcome;
-  /** The stages in order, such as authentication, admission and storage for a request. */
+  /**
+   * The stages in order, such as authentication, admission and storage for a request. `says` is the key under which
+   * recordings and /debug/steps store a detail.
+   */
   readonly parts?: readonly { readonly name: string; readonly tookMs: number; readonly says?: string }[];
 }
 

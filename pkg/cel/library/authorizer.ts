@@ -94,20 +94,20 @@ function content(value: CelValue | undefined): Check {
 const label = '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$';
 const subdomain = '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$';
 
-function serviceAccount(asking: AuthorizerState, namespace: string, name: string): Outcome {
+function serviceAccount(checking: AuthorizerState, namespace: string, name: string): Outcome {
   if (name.length > 253 || matchesPattern(name, subdomain) !== true) return new Failure('Invalid service account name');
   if (namespace.length > 63 || matchesPattern(namespace, label) !== true)
     return new Failure('Invalid service account namespace');
   return new CelOpaque(authorizerType.name, {
-    host: asking.host,
+    host: checking.host,
     serviceAccount: { namespace, name },
   } satisfies AuthorizerState);
 }
 
-function path(asking: AuthorizerState, text: string): Outcome {
+function path(checking: AuthorizerState, text: string): Outcome {
   return text.trim() === ''
     ? new Failure('path must not be empty')
-    : new CelOpaque(pathCheckType.name, { ...asking, path: text } satisfies Check);
+    : new CelOpaque(pathCheckType.name, { ...checking, path: text } satisfies Check);
 }
 
 function resource(check: Check, name: string): Outcome {
@@ -125,7 +125,7 @@ function narrow(name: keyof ResourceCheck, id: string): FunctionDeclaration {
   );
 }
 
-function ask({ host, ...question }: Check, verb: string): Outcome {
+function authorize({ host, ...question }: Check, verb: string): Outcome {
   const full: AuthorizationCheck = { ...question, verb };
   const response = host(full);
   if (response === undefined) throw new PendingAuthorization(full);
@@ -180,10 +180,10 @@ export const authorizerLibrary: Library = [
   declare(
     'check',
     memberOverload('pathcheck_check', [pathCheckType, stringType], decisionType, (value, verb) =>
-      ask(content(value), verb as string),
+      authorize(content(value), verb as string),
     ),
     memberOverload('resourcecheck_check', [resourceCheckType, stringType], decisionType, (value, verb) =>
-      ask(content(value), verb as string),
+      authorize(content(value), verb as string),
     ),
   ),
   declare(

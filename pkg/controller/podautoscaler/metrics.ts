@@ -20,10 +20,10 @@ export async function proposalOf(
   const { resource, containerResource, pods, object, external } = metric;
   if (resource !== undefined) return resourceProposal(client, { ...resource, container: undefined }, query, signal);
   if (containerResource !== undefined) return resourceProposal(client, containerResource, query, signal);
-  const asker = { client, query, signal };
-  if (pods !== undefined) return podsProposal(asker, pods);
-  if (object !== undefined) return objectProposal(asker, object);
-  if (external !== undefined) return externalProposal(asker, external);
+  const metricsRequest = { client, query, signal };
+  if (pods !== undefined) return podsProposal(metricsRequest, pods);
+  if (object !== undefined) return objectProposal(metricsRequest, object);
+  if (external !== undefined) return externalProposal(metricsRequest, external);
   const cause = `unknown metric source type "${metric.type}"`;
   return { kind: 'failed', reason: 'InvalidMetricSourceType', cause, message: cause };
 }

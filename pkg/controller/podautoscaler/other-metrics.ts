@@ -19,7 +19,7 @@ const externalGroup = 'external.metrics.k8s.io';
 
 type Source<K extends 'pods' | 'object' | 'external'> = NonNullable<MetricSpec[K]>;
 
-interface Asker {
+interface MetricsRequest {
   readonly client: ApiClient;
   readonly query: MetricQuery;
   readonly signal: AbortSignal;
@@ -39,7 +39,7 @@ function selectorQuery({ selector }: MetricIdentifier): string | undefined {
 
 /** Queries the custom metrics API, in its preferred version, for a metric of objects in the namespace. */
 async function customMetric(
-  { client, query, signal }: Asker,
+  { client, query, signal }: MetricsRequest,
   metric: MetricIdentifier,
   { below, labelSelector }: { readonly below: string; readonly labelSelector?: string },
 ): Promise<MetricValueList> {
@@ -72,14 +72,18 @@ function currentValue(target: MetricTarget, milli: bigint, replicas: number) {
 }
 
 /** Proposes replicas for a Pods metric, which is averaged over the target's pods. */
-export async function podsProposal(asker: Asker, { metric, target }: Source<'pods'>): Promise<MetricProposal> {
-  const { query } = asker;
+export async function podsProposal(
+  metricsRequest: MetricsRequest,
+  { metric, target }: Source<'pods'>,
+): Promise<MetricProposal> {
+  const { query } = metricsRequest;
   try {
-    const { items } = await customMetric(asker, metric, { below: 'pods/*', labelSelector: query.selector }).catch(
-      (err: unknown) => {
-        throw new Error(`unable to get metric ${metric.name}`, { cause: err });
-      },
-    );
+    const { items } = await customMetric(metricsRequest, metric, {
+      below: 'pods/*',
+      labelSelector: query.selector,
+    }).catch((err: unknown) => {
+      throw new Error(`unable to get metric ${metric.name}`, { cause: err });
+    });
     if (items.length === 0)
       throw new Error(`unable to get metric ${metric.name}: no metrics returned from custom metrics API`);
     const samples = new Map(
@@ -94,7 +98,7 @@ export async function podsProposal(asker: Asker, { metric, target }: Source<'pod
     const status = { type: 'Pods', pods: { metric: identifier(metric), current } };
     return { kind: 'replicas', replicas, name: `pods metric ${metric.name}`, status };
   } catch (err) {
-    if (asker.signal.aborted) throw err;
+    if (metricsRequest.signal.aborted) throw err;
     const cause = errorMessage(err);
     const message = `failed to get pods metric value: ${cause}`;
     return { kind: 'failed', reason: 'FailedGetPodsMetric', cause, message };
@@ -102,16 +106,19 @@ export async function podsProposal(asker: Asker, { metric, target }: Source<'pod
 }
 
 /** Proposes replicas for an Object metric, such as the request rate of an Ingress. */
-export async function objectProposal(asker: Asker, source: Source<'object'>): Promise<MetricProposal> {
+export async function objectProposal(
+  metricsRequest: MetricsRequest,
+  source: Source<'object'>,
+): Promise<MetricProposal> {
   const { metric, target, describedObject } = source;
-  const { query } = asker;
+  const { query } = metricsRequest;
   const { kind, name } = describedObject;
   try {
     const request = async (): Promise<MetricValueList> =>
       kind === 'Namespace'
-        ? customMetric(asker, metric, { below: 'metrics' })
-        : customMetric(asker, metric, {
-            below: `${(await targetKind(asker.client, describedObject, asker.signal)).resource}/${encodeURIComponent(name)}`,
+        ? customMetric(metricsRequest, metric, { below: 'metrics' })
+        : customMetric(metricsRequest, metric, {
+            below: `${(await targetKind(metricsRequest.client, describedObject, metricsRequest.signal)).resource}/${encodeURIComponent(name)}`,
           });
     const { items } = await request().catch((err: unknown) => {
       throw new Error(
@@ -134,7 +141,7 @@ export async function objectProposal(asker: Asker, source: Source<'object'>): Pr
         : `external metric ${metric.name}(${selectorText(metric.selector)})`;
     return { kind: 'replicas', replicas, name: source, status };
   } catch (err) {
-    if (asker.signal.aborted) throw err;
+    if (metricsRequest.signal.aborted) throw err;
     const cause = errorMessage(err);
     const which = target.type === 'AverageValue' ? `failed to get ${metric.name} object metric: ` : '';
     const message = `failed to get object metric value: ${which}${cause}`;
@@ -143,8 +150,11 @@ export async function objectProposal(asker: Asker, source: Source<'object'>): Pr
 }
 
 /** Proposes replicas for an External metric, such as a queue length. All matching series are summed. */
-export async function externalProposal(asker: Asker, { metric, target }: Source<'external'>): Promise<MetricProposal> {
-  const { client, query, signal } = asker;
+export async function externalProposal(
+  metricsRequest: MetricsRequest,
+  { metric, target }: Source<'external'>,
+): Promise<MetricProposal> {
+  const { client, query, signal } = metricsRequest;
   const selected = selectorQuery(metric);
   try {
     const path = `/apis/${externalGroup}/v1beta1/namespaces/${encodeURIComponent(query.namespace)}/${encodeURIComponent(metric.name)}`;

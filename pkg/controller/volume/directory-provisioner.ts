@@ -172,7 +172,7 @@ class DirectoryProvisioner {
   async syncVolume(name: string, signal: AbortSignal): Promise<void> {
     const volume = this.#volumes.get(name);
     if (volume === undefined) {
-      await this.#tidy(name, signal);
+      await this.#cleanUp(name, signal);
       return;
     }
     if (!isDirectoryVolume(volume)) return;
@@ -201,7 +201,7 @@ class DirectoryProvisioner {
   }
 
   /** Cancels node requests for a volume that does not exist. Its claim may have been deleted during the copy. */
-  async #tidy(name: string, signal: AbortSignal): Promise<void> {
+  async #cleanUp(name: string, signal: AbortSignal): Promise<void> {
     const isClaimed = this.#claims.list().some((claim) => directoryVolumeName(claim) === name);
     for (const node of this.#requests.nodesWith(name)) {
       const { removal } = workOn(node, name);

@@ -51,15 +51,15 @@ export const defaultZone: Zone = { name: 'cluster.local', ttl: 30 };
 export function recordsOf(cluster: ClusterState, { namespace, name }: ServiceName, zone: Zone): readonly DnsRecord[] {
   const server = new ClusterZone({ ...zoneOptions, zones: [zone.name], ttl: zone.ttl }, namesOf(cluster), []);
   const full = `${name}.${namespace}.svc.${zone.name}`;
-  const ask = (type: string): readonly DnsRecord[] => {
+  const lookUp = (type: string): readonly DnsRecord[] => {
     const question = { name: full, type, class: 'IN' };
     const query = { question, name: full, transport: 'udp', client: '', recursionDesired: true } as const;
     const reply = server.answer({ ...query, checkingDisabled: false, dnssecOk: false }, () => nowhere);
     return reply === undefined || reply instanceof Promise ? [] : reply.answers;
   };
-  const found = ask('A');
+  const found = lookUp('A');
   // A CNAME is returned for every query type, so a second query would duplicate it.
-  return found[0]?.type === 'CNAME' ? found : [...found, ...ask('AAAA')];
+  return found[0]?.type === 'CNAME' ? found : [...found, ...lookUp('AAAA')];
 }
 
 /** The empty response that stands in for upstream DNS servers. */

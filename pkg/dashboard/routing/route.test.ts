@@ -78,13 +78,13 @@ const find = <T>(resource: string, name: string): T & ApiObject =>
 /** The input names a Service, an entry point and a node, as in `open node-port worker-2`. */
 function describeChange(input: string): string {
   const [name = '', key = 'name', node = 'worker-1'] = input.split(' ');
-  const asked = find<Service>('services', name);
+  const requested = find<Service>('services', name);
   const entryPoint = must(
-    entryPointsOf(asked, 0).find((one) => entryPointKey(one) === key),
+    entryPointsOf(requested, 0).find((one) => entryPointKey(one) === key),
     `door ${key}`,
   );
   const route = routeRequest(cluster, {
-    service: asked,
+    service: requested,
     entryPoint,
     port: 0,
     node: find<Node>('nodes', node),

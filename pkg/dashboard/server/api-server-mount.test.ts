@@ -21,20 +21,20 @@ afterAll(async () => {
 const anonymous = { admin: false };
 
 test('the API server serves the dashboard without authentication, and nothing else', async () => {
-  expect(await server.ask('GET', '/glass/', anonymous)).toMatchObject({
+  expect(await server.send('GET', '/glass/', anonymous)).toMatchObject({
     status: 200,
     text: '<!doctype html>',
     headers: { 'x-frame-options': 'DENY', 'content-security-policy': expect.stringContaining("default-src 'none'") },
   });
-  expect(await server.ask('HEAD', '/dashboard/', anonymous)).toMatchObject({ status: 200, text: '' });
-  expect((await server.ask('GET', '/glass/page.json', anonymous)).status).toBe(404);
+  expect(await server.send('HEAD', '/dashboard/', anonymous)).toMatchObject({ status: 200, text: '' });
+  expect((await server.send('GET', '/glass/page.json', anonymous)).status).toBe(404);
   for (const url of ['/api/v1/pods', '/glassy', '/'])
-    expect([url, (await server.ask('GET', url, anonymous)).status]).toEqual([url, 403]);
+    expect([url, (await server.send('GET', url, anonymous)).status]).toEqual([url, 403]);
   for (const url of ['/glass/../api/v1/pods', '/glass%2f../api/v1/pods'])
-    expect((await server.ask('GET', url, anonymous)).text).not.toContain('PodList');
+    expect((await server.send('GET', url, anonymous)).text).not.toContain('PodList');
 });
 
 test('write methods are rejected', async () => {
   for (const method of ['POST', 'PUT', 'PATCH', 'DELETE'])
-    expect((await server.ask(method, '/dashboard/', { body: {} })).status).toBe(405);
+    expect((await server.send(method, '/dashboard/', { body: {} })).status).toBe(405);
 });

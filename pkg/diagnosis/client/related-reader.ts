@@ -66,7 +66,7 @@ export class RelatedReader implements Related {
       return (
         (this.#snapshot.cluster.get(`${resourceName(resource)}/${namespace}/${name}`) as T & ApiObject) ?? 'missing'
       );
-    return this.#ask(`get ${resourceName(resource)}/${namespace}/${name}`, () =>
+    return this.#send(`get ${resourceName(resource)}/${namespace}/${name}`, () =>
       this.#reader.object<T>(resource, namespace, name),
     );
   }
@@ -74,13 +74,13 @@ export class RelatedReader implements Related {
   list<T>(resource: Resource, namespace?: string): readonly (T & ApiObject)[] | undefined {
     const key = `list ${resourceName(resource)}/${namespace ?? ''}`;
     if (this.#isListed(resource, namespace)) return this.#listed<T>(resource, namespace);
-    return this.#ask(key, async () =>
+    return this.#send(key, async () =>
       (await this.#reader.list(resource, namespace)).map(([, one]) => one as T & ApiObject),
     );
   }
 
   data(namespace: string, { kind, name }: DataReference): Data | 'missing' | undefined {
-    return this.#ask(`data ${kind}/${namespace}/${name}`, async () => {
+    return this.#send(`data ${kind}/${namespace}/${name}`, async () => {
       if (this.#dataBytes > dataBytesMax) return undefined;
       const object = await this.#reader.object<DataObject>(kind === 'Secret' ? secrets : configMaps, namespace, name);
       return object === 'missing' ? object : this.#dataOf(object, kind === 'Secret', namespace);
@@ -89,7 +89,7 @@ export class RelatedReader implements Related {
 
   hasSecret(namespace: string, name: string): boolean | undefined {
     const resource = { ...secrets, metadataOnly: true };
-    return this.#ask(
+    return this.#send(
       `has ${namespace}/${name}`,
       async () => (await this.#reader.object(resource, namespace, name)) !== 'missing',
     );
@@ -101,7 +101,7 @@ export class RelatedReader implements Related {
     for (const [kind, secret] of podReferences(pod as unknown as JsonObject))
       if (kind === 'secret' && !pod.spec?.imagePullSecrets?.some((one) => one.name === secret))
         this.data(namespace, { kind: 'Secret', name: secret });
-    const lines = this.#ask(`log ${namespace}/${name}/${container}/${previous}`, () =>
+    const lines = this.#send(`log ${namespace}/${name}/${container}/${previous}`, () =>
       this.#reader.logTail(namespace, name, container, previous),
     );
     return this.#dataBytes > dataBytesMax ? undefined : lines?.map((line) => this.redact(namespace, line));
@@ -134,7 +134,7 @@ export class RelatedReader implements Related {
     return this.#answers.get(key) as readonly (T & ApiObject)[];
   }
 
-  #ask<T>(key: string, fetch: () => Promise<T>): T | undefined {
+  #send<T>(key: string, fetch: () => Promise<T>): T | undefined {
     if (!this.#answers.has(key) && this.#requests < requestsMax) {
       this.#requests++;
       this.#answers.set(key, undefined);

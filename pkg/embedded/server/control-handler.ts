@@ -47,7 +47,7 @@ const json = (status: number, body: string): ApiResponse => ({
   body: `${body}\n`,
 });
 
-async function answer(
+async function handle(
   { info, request, cancellation }: Exchange,
   server: ControlActions | undefined,
 ): Promise<ApiResponse | undefined> {
@@ -81,6 +81,6 @@ export function controlHandler(server: () => ControlActions | undefined): RouteH
   return {
     path: `${base}/*`,
     also: () => [`${base}/openapi.json`],
-    answer: (exchange) => answer(exchange, server()),
+    handle: (exchange) => handle(exchange, server()),
   };
 }

@@ -27,13 +27,13 @@ const clock = new SystemClock();
 
   test('reads what the etcd3 package writes, and vice versa', async () => {
     const other = new Etcd3({ hosts: [...cluster.endpoints] });
-    await put('/judge/ours', 'ü');
-    expect(await other.get('/judge/ours').string()).toBe('ü');
-    await other.put('/judge/theirs').value('x');
-    const { items, count } = await client.range({ key: '/judge/', rangeEnd: Buffer.from('/judge0') });
+    await put('/shared/ours', 'ü');
+    expect(await other.get('/shared/ours').string()).toBe('ü');
+    await other.put('/shared/theirs').value('x');
+    const { items, count } = await client.range({ key: '/shared/', rangeEnd: Buffer.from('/shared0') });
     expect(items.map((item) => [item.key, item.value.toString()])).toEqual([
-      ['/judge/ours', 'ü'],
-      ['/judge/theirs', 'x'],
+      ['/shared/ours', 'ü'],
+      ['/shared/theirs', 'x'],
     ]);
     expect(count).toBe(2);
     other.close();

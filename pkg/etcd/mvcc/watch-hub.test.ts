@@ -197,13 +197,13 @@ describe('WatchHub', () => {
     const { hub, put } = setUp();
     put('a');
     const sink = Object.assign(new RecordingSink(), {
-      asked: 0,
+      requested: 0,
       ready: () => {
-        sink.asked++;
+        sink.requested++;
         return false;
       },
     });
     const watcher = hub.watch({ ...options, startRevision: 1 }, sink);
-    expect([hub.catchUp(), sink.asked, sink.seen, watcher.state]).toEqual([false, 1, [], 'behind']);
+    expect([hub.catchUp(), sink.requested, sink.seen, watcher.state]).toEqual([false, 1, [], 'behind']);
   });
 });

@@ -90,8 +90,8 @@ const faults: readonly Fault[] = [
     name: 'a joint configuration counts only its incoming half',
     options: { membership: true, conditions: 'moving' },
     install: () => {
-      const half = (conf: Configuration, says: (member: MemberId) => boolean): boolean =>
-        2 * conf.state.voters.filter(says).length > conf.state.voters.length;
+      const half = (conf: Configuration, agrees: (member: MemberId) => boolean): boolean =>
+        2 * conf.state.voters.filter(agrees).length > conf.state.voters.length;
       jest.spyOn(Configuration.prototype, 'voteResult').mockImplementation(function voteResult(
         this: Configuration,
         voteOf,

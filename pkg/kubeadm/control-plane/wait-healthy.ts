@@ -37,8 +37,8 @@ export function healthUrl(component: Exclude<Component, 'etcd'>, endpoint: ApiEn
 }
 
 /**
- * Waits for a component on this node to be healthy. The error includes its last log line. Pass `ask` to check with
- * credentials instead of anonymously.
+ * Waits for a component on this node to be healthy. The error includes its last log line. Pass `sendRequest` to check
+ * with credentials instead of anonymously.
  */
 export async function waitForComponent(
   component: Exclude<Component, 'etcd'>,

@@ -98,6 +98,6 @@ const responseMsMax = 5000;
 /** Rejects unless the status is 200. */
 export async function fetchText(url: string, tls: { readonly rejectUnauthorized?: boolean } = {}): Promise<string> {
   const { status, text } = await sendRequest(url, { tls, timeoutMs: responseMsMax });
-  if (status !== 200) throw new Error(`${url} answers ${status}`);
+  if (status !== 200) throw new Error(`${url} returned HTTP ${status}`);
   return text;
 }

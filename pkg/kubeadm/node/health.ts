@@ -9,7 +9,7 @@ const responseMsMax = 15_000;
 /** Resolves if the health endpoint reports success. Otherwise rejects with its response. */
 export async function checkHealth(url: string): Promise<true> {
   const { status, text } = await sendRequest(url, { tls: insecureTlsOptions(), timeoutMs: responseMsMax });
-  if (status !== 200) throw new Error(`${url} answers ${status}: ${text.slice(0, 200)}`);
+  if (status !== 200) throw new Error(`${url} returned HTTP ${status}: ${text.slice(0, 200)}`);
   return true;
 }
 

@@ -18,7 +18,7 @@ type Verdict = keyof typeof verdicts;
 /** The maximum number of attempts after update conflicts. */
 const attemptsMax = 10;
 
-async function judge({ server, flags, terminal }: Call, found: FoundObject, verdict: Verdict): Promise<void> {
+async function setVerdict({ server, flags, terminal }: Call, found: FoundObject, verdict: Verdict): Promise<void> {
   const { type, opposite, reason, done } = verdicts[verdict];
   for (let attempt = 1; ; attempt++) {
     const request = asTyped<CertificateSigningRequest>(await server.get(found));
@@ -28,8 +28,8 @@ async function judge({ server, flags, terminal }: Call, found: FoundObject, verd
       throw new Failure(
         `error: certificate signing request ${JSON.stringify(metadata.name ?? '')} is already ${opposite}`,
       );
-    const isJudged = conditions.some((condition) => condition.type === type);
-    if (isJudged && !flags.on('force')) return;
+    const hasVerdict = conditions.some((condition) => condition.type === type);
+    if (hasVerdict && !flags.on('force')) return;
     const condition = {
       type,
       status: 'True',
@@ -37,7 +37,10 @@ async function judge({ server, flags, terminal }: Call, found: FoundObject, verd
       message: `This CSR was ${done} by kubectl certificate ${verdict}.`,
       lastUpdateTime: formatTime(terminal.clock.nowMs()),
     };
-    const body = { ...request, status: { ...status, conditions: isJudged ? conditions : [...conditions, condition] } };
+    const body = {
+      ...request,
+      status: { ...status, conditions: hasVerdict ? conditions : [...conditions, condition] },
+    };
     try {
       await server.json('PUT', pathOf(found, 'approval'), { body });
       return;
@@ -67,7 +70,7 @@ const judging = (verdict: Verdict, summary: string): Command => ({
           throw new Failure(
             `error: can only handle CertificateSigningRequest.certificates.k8s.io objects, got ${kind}${group === '' ? '' : `.${group}`}`,
           );
-        await judge(call, found, verdict);
+        await setVerdict(call, found, verdict);
         print(found.object, verdicts[verdict].done);
       },
       { args },

@@ -27,7 +27,7 @@ export async function cgroupDriver(
   configured: unknown,
   { signal }: { readonly signal: AbortSignal },
 ): Promise<Cgroups> {
-  const usesSystemd = (await askRuntime(deps, signal)) ?? configured === 'systemd';
+  const usesSystemd = (await queryRuntime(deps, signal)) ?? configured === 'systemd';
   if (!usesSystemd) return deps.cgroups;
   if (deps.slices === undefined)
     throw new KubeletError(
@@ -37,7 +37,7 @@ export async function cgroupDriver(
   return new SystemdCgroups(deps.cgroups, deps.slices, deps.clock);
 }
 
-async function askRuntime({ cri, clock }: CgroupDriverDeps, signal: AbortSignal): Promise<boolean | undefined> {
+async function queryRuntime({ cri, clock }: CgroupDriverDeps, signal: AbortSignal): Promise<boolean | undefined> {
   for (let tries = 1; ; tries++) {
     try {
       return await cri.usesSystemdCgroups({ signal });

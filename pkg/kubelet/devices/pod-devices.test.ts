@@ -37,7 +37,7 @@ async function startPlugin(): Promise<void> {
   await eventually('the node has the devices', () => allocatable() === '2');
 }
 
-const asking = (name: string, count: number): Partial<Pod['spec']> => ({
+const requesting = (name: string, count: number): Partial<Pod['spec']> => ({
   containers: [
     {
       name,
@@ -59,7 +59,7 @@ afterEach(async () => {
 });
 
 test('a pod gets devices from the plugin, and its status reports their health', async () => {
-  rig.run('user', asking('user', 1));
+  rig.run('user', requesting('user', 1));
   await eventually('it runs', () => rig.isReady('user'));
   const [made] = rig.runtime.named('user');
   expect(made?.config).toMatchObject({
@@ -78,9 +78,9 @@ test('a pod gets devices from the plugin, and its status reports their health', 
 });
 
 test('rejects a pod that requests too many devices, and frees those of a deleted pod', async () => {
-  rig.run('first', asking('first', 1));
+  rig.run('first', requesting('first', 1));
   await eventually('the first runs', () => rig.isReady('first'));
-  rig.run('greedy', asking('greedy', 2));
+  rig.run('greedy', requesting('greedy', 2));
   await eventually('it is refused', () => rig.pod('greedy')?.status?.phase === 'Failed');
   expect(rig.pod('greedy')?.status).toMatchObject({
     reason: 'UnexpectedAdmissionError',
@@ -88,12 +88,12 @@ test('rejects a pod that requests too many devices, and frees those of a deleted
   });
   await rig.delete('first');
   await eventually('the first is gone', () => rig.pod('first') === undefined);
-  rig.run('later', asking('later', 2));
+  rig.run('later', requesting('later', 2));
   await eventually('both devices are used', () => rig.isReady('later'));
 });
 
 test('a pod fails, and can be replaced, if its device is gone after a reboot', async () => {
-  rig.run('user', asking('user', 1));
+  rig.run('user', requesting('user', 1));
   await eventually('it runs', () => rig.isReady('user'));
   await rig.stopKubelet();
   plugin.stop();
@@ -112,7 +112,7 @@ test('a pod fails, and can be replaced, if its device is gone after a reboot', a
 
 test('a container does not start without its CDI devices on a runtime that would ignore them', async () => {
   rig.runtime.looksUpCdi = async () => Promise.resolve(false);
-  rig.run('user', asking('user', 1));
+  rig.run('user', requesting('user', 1));
   await eventually('the reason', () =>
     rig.events.some((event) => event.includes('unresolvable CDI devices vendor.com/gpu=1')),
   );
@@ -120,7 +120,7 @@ test('a container does not start without its CDI devices on a runtime that would
 });
 
 test('the pod resources API reports which pod has which devices', async () => {
-  rig.run('user', asking('user', 2));
+  rig.run('user', requesting('user', 2));
   await eventually('it runs', () => rig.isReady('user'));
   const channel = new PluginChannel(
     path.join(rig.directory, 'pod-resources', 'kubelet.sock'),

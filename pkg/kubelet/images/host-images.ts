@@ -17,7 +17,7 @@ interface Settings {
 }
 
 /** Longer than the host's timeout for a credential helper. */
-const askMsMax = 40_000;
+const requestMsMax = 40_000;
 
 /** Image settings that the host of a local cluster passes to a node. On other nodes, the file is absent. */
 export class HostImages {
@@ -52,7 +52,7 @@ export class HostImages {
       const body = await new Promise<string>((resolve, reject) => {
         const url = `${credentials.url}?registry=${encodeURIComponent(registry)}`;
         const headers = { 'x-coxswain-machine': credentials.key };
-        get(url, { headers, agent: false, signal: AbortSignal.timeout(askMsMax) }, (response) => {
+        get(url, { headers, agent: false, signal: AbortSignal.timeout(requestMsMax) }, (response) => {
           if (response.statusCode === 200) resolve(text(response));
           else response.destroy(new Error(`the host responded with status ${response.statusCode}`)).on('error', reject);
         }).on('error', reject);

@@ -48,11 +48,11 @@ export async function rotateLogs(
       await rename(rotated, container.logPath);
       throw err;
     }
-    await tidyRotated(container.logPath, limits.containerLogMaxFiles);
+    await removeRotated(container.logPath, limits.containerLogMaxFiles);
   }
 }
 
-async function tidyRotated(log: string, filesMax: number): Promise<void> {
+async function removeRotated(log: string, filesMax: number): Promise<void> {
   const directory = path.dirname(log);
   const prefix = `${path.basename(log)}.`;
   const found = (await readdir(directory)).filter((name) => name.startsWith(prefix)).sort();

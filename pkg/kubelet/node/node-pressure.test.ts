@@ -14,12 +14,12 @@ test('sets a condition as soon as any threshold is met, and keeps it for the tra
   });
   const pressure = new NodePressure(clock, [...hard, ...soft], 300_000);
   const free = (bytes: number): readonly [boolean, readonly string[]] => {
-    const judged = pressure.judge({
+    const evaluated = pressure.evaluate({
       'memory.available': { available: bytes, capacity: 4 * gibibyte },
       'nodefs.available': { available: 11, capacity: 100 },
     });
-    expect(judged.pressure).toEqual({ ...none, memory: judged.pressure.memory });
-    return [judged.pressure.memory, judged.starved.map(({ amount }) => amount)];
+    expect(evaluated.pressure).toEqual({ ...none, memory: evaluated.pressure.memory });
+    return [evaluated.pressure.memory, evaluated.starved.map(({ amount }) => amount)];
   };
   expect(free(gibibyte)).toEqual([false, []]);
   expect(free(gibibyte - 1)).toEqual([true, []]);
@@ -41,7 +41,7 @@ test('the grace period resets when the resource recovers', () => {
   });
   const pressure = new NodePressure(clock, soft, 0);
   const starved = (available: number): number =>
-    pressure.judge({ 'pid.available': { available, capacity: 32_768 } }).starved.length;
+    pressure.evaluate({ 'pid.available': { available, capacity: 32_768 } }).starved.length;
   expect(starved(999)).toBe(0);
   clock.advance(50_000);
   expect(starved(1000)).toBe(0);
@@ -58,7 +58,7 @@ test('pods are evicted until evictionMinimumReclaim is available above the thres
   });
   const pressure = new NodePressure(new VirtualClock(), hard, 0);
   const free = (available: number): Supplies => ({ 'nodefs.available': { available, capacity: 100 } });
-  const starved = (available: number): boolean => pressure.judge(free(available)).starved.length > 0;
+  const starved = (available: number): boolean => pressure.evaluate(free(available)).starved.length > 0;
   expect([12, 9, 12, 14, 15, 12].map(starved)).toEqual([false, true, true, true, false, false]);
   expect([14, 15].map((available) => pressure.isRelieved(free(available)))).toEqual([false, true]);
 });
@@ -67,7 +67,7 @@ test('percentages are relative to capacity, and 0% disables a threshold', () => 
   const { hard } = parseThresholds({ evictionHard: { 'nodefs.inodesFree': '5%', 'nodefs.available': '0%' } });
   const pressure = new NodePressure(new VirtualClock(), hard, 0);
   const inodes = (available: number): boolean =>
-    pressure.judge({
+    pressure.evaluate({
       'nodefs.inodesFree': { available, capacity: 1000 },
       'nodefs.available': { available: 0, capacity: 10 },
     }).pressure.disk;

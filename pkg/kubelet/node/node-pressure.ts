@@ -10,7 +10,7 @@ import {
 
 export type Pressure = Readonly<Record<PressureKind, boolean>>;
 
-export interface Judgement {
+export interface PressureEvaluation {
   /** The conditions of the node. */
   readonly pressure: Pressure;
   /** The thresholds for which pods must be evicted now. */
@@ -37,7 +37,7 @@ export class NodePressure {
   }
 
   /** Evaluates new observations. Unknown signals are skipped. */
-  judge(supplies: Supplies): Judgement {
+  evaluate(supplies: Supplies): PressureEvaluation {
     const nowMs = this.#clock.monotonicMs();
     const passed = this.#thresholds.filter(
       (threshold) =>

@@ -23,7 +23,7 @@ function pod(spec: Partial<Pod['spec']> = {}, annotations: Record<string, string
     status: {},
   };
 }
-const asking = (resource: string, amount: string): Pod =>
+const requesting = (resource: string, amount: string): Pod =>
   pod({ containers: [{ name: 'c', image: 'i', resources: { requests: { [resource]: amount } } }] });
 const zone = (value: string): Pod['spec']['affinity'] => ({
   nodeAffinity: {
@@ -41,11 +41,11 @@ const [evicting, fromFile] = [{ key: 'gone', effect: 'NoExecute' as const }, { '
 test.each<readonly [string, Pod, Partial<AdmittingNode>, readonly Pod[]]>([
   ['a pod that fits', pod(), {}, []],
   ['a critical pod takes the resources that it needs', pod({ priority: 2_000_000_000 }), {}, [pod()]],
-  ['an extended resource that the node does not know', asking('example.com/other', '1'), {}, []],
+  ['an extended resource that the node does not know', requesting('example.com/other', '1'), {}, []],
   [
     'an extended resource that a DRA driver provides in place of a device plugin',
     {
-      ...asking('example.com/dongle', '1'),
+      ...requesting('example.com/dongle', '1'),
       status: {
         extendedResourceClaimStatus: {
           resourceClaimName: 'claim',
@@ -72,14 +72,14 @@ test.each<readonly [string, string, Pod, Partial<AdmittingNode>, readonly Pod[]]
   [
     'OutOfpods',
     "Node didn't have enough resource: pods, requested: 1, used: 2, capacity: 2",
-    asking('cpu', '0'),
+    requesting('cpu', '0'),
     {},
-    [asking('cpu', '0'), asking('cpu', '0')],
+    [requesting('cpu', '0'), requesting('cpu', '0')],
   ],
   [
     'OutOfexample.com/dongle',
     "Node didn't have enough resource: example.com/dongle, requested: 3, used: 0, capacity: 2",
-    asking('example.com/dongle', '3'),
+    requesting('example.com/dongle', '3'),
     {},
     [],
   ],

@@ -271,7 +271,7 @@ export class Prober implements ProbeVerdicts {
         'Unhealthy',
         `${kindNames[watched.kind]} probe errored and resulted in unknown state: ${result.output}`,
       );
-    else this.#judge(watched, result.outcome === 'failure' ? 'failure' : 'success');
+    else this.#recordOutcome(watched, result.outcome === 'failure' ? 'failure' : 'success');
     // A container that failed its probe is not probed again while it stops.
     if (watched.kind === 'readiness' || watched.verdict !== 'failure') this.#scheduleNext(watched, periodMs);
   }
@@ -298,7 +298,7 @@ export class Prober implements ProbeVerdicts {
     return result;
   }
 
-  #judge(watched: Watched, outcome: 'success' | 'failure'): void {
+  #recordOutcome(watched: Watched, outcome: 'success' | 'failure'): void {
     watched.streak = watched.last === outcome ? watched.streak + 1 : 1;
     watched.last = outcome;
     const threshold =

@@ -21,20 +21,20 @@ test("serves the playground's files and nothing outside its directory", async ()
     await once(socket.listen(0, '127.0.0.1'), 'listening');
     const base = `http://127.0.0.1:${(socket.address() as AddressInfo).port}`;
     running = new SiteServer(site, socket).run(stop.signal);
-    const ask = async (requested: string, method = 'GET'): Promise<string> => {
+    const send = async (requested: string, method = 'GET'): Promise<string> => {
       const response = await fetch(base + requested, { method });
       return `${response.status} ${response.headers.get('content-type')} ${await response.text()}`;
     };
-    expect(await ask('/')).toBe('200 text/html; charset=utf-8 <!doctype html>');
-    expect(await ask('/coxswain/index.html?x')).toBe('200 text/html; charset=utf-8 <!doctype html>');
-    expect(await ask('/coxswain/index.html', 'POST')).toMatch(/^405/);
+    expect(await send('/')).toBe('200 text/html; charset=utf-8 <!doctype html>');
+    expect(await send('/coxswain/index.html?x')).toBe('200 text/html; charset=utf-8 <!doctype html>');
+    expect(await send('/coxswain/index.html', 'POST')).toMatch(/^405/);
     for (const other of [
       '/index.html',
       '/coxswain/secret.js',
       '/coxswain/..%2fsecret.js',
       '/coxswain/%2e%2e/secret.js',
     ])
-      expect(await ask(other)).toMatch(/^404/);
+      expect(await send(other)).toMatch(/^404/);
   } finally {
     stop.abort();
     await running;

@@ -15,9 +15,12 @@ export function balancedAllocation(resources: readonly string[]): Plugin {
     name: 'NodeResourcesBalancedAllocation',
     preScore: (pod) => {
       const { requested } = podAmounts(pod);
-      const asks = (name: string): boolean => (requested[name] ?? 0) > 0;
-      if (!resources.some(asks)) return undefined;
-      return { requested, counted: resources.filter((name) => asks(name) || !countsIfRequested(name)) } satisfies State;
+      const isRequested = (name: string): boolean => (requested[name] ?? 0) > 0;
+      if (!resources.some(isRequested)) return undefined;
+      return {
+        requested,
+        counted: resources.filter((name) => isRequested(name) || !countsIfRequested(name)),
+      } satisfies State;
     },
     score: (_, node, state) => {
       const { requested, counted } = state as State;

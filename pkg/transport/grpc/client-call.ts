@@ -63,7 +63,7 @@ export class ClientCall extends ClientStream {
       this.#finish({ kind: 'status', code: internal, details: 'the response is incomplete' });
     else this.#finish({ kind: 'status', code: this.#code, details: this.#details });
   }
-  lose(reason: string, sent: boolean): void {
+  fail(reason: string, sent: boolean): void {
     this.#finish({ kind: 'lost', reason, sent });
   }
   #finish(outcome: CallOutcome): void {

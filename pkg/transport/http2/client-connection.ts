@@ -85,7 +85,7 @@ export class ClientConnection {
       this.#flushLater();
       this.#forget(stream.id);
     }
-    stream.lose('cancelled', true);
+    stream.fail('cancelled', true);
   }
   /** Lets the server send more on this stream, once most of its window is used and the reader keeps up. */
   acknowledge(stream: ClientStream): void {
@@ -107,7 +107,7 @@ export class ClientConnection {
     this.#socket.destroy();
     for (const [id, call] of this.#calls.entries()) {
       this.#calls.delete(id);
-      call.lose(reason, true);
+      call.fail(reason, true);
     }
   }
 
@@ -122,7 +122,7 @@ export class ClientConnection {
     if (this.#leaving) return;
     this.#leaving = true;
     this.#options.onEnd(reason);
-    for (const call of this.#queue.splice(0)) call.lose(reason, false);
+    for (const call of this.#queue.splice(0)) call.fail(reason, false);
   }
 
   // --- sending
@@ -278,7 +278,7 @@ export class ClientConnection {
     if (call === undefined) return;
     this.#forget(id);
     const rejected: ErrorCode = 'refusedStream';
-    call.lose(`the server reset the call with code ${code}`, code !== errorCodes[rejected]);
+    call.fail(`the server reset the call with code ${code}`, code !== errorCodes[rejected]);
   }
   #settings(payload: Buffer): void {
     for (const [id, value] of settingsOf(payload)) {
@@ -312,7 +312,7 @@ export class ClientConnection {
     for (const [id, call] of this.#calls.entries()) {
       if (id <= lastStream) continue;
       this.#forget(id);
-      call.lose(reason, false);
+      call.fail(reason, false);
     }
     if (this.#calls.size === 0) this.#socket.end();
   }

@@ -31,5 +31,5 @@ export abstract class ClientStream {
   /** The server has ended the stream. */
   abstract takeEnd(): void;
   /** The stream ended early. `sent: false`: the server has certainly not seen the request. */
-  abstract lose(reason: string, sent: boolean): void;
+  abstract fail(reason: string, sent: boolean): void;
 }

@@ -6,7 +6,7 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { SeededRandom } from '../../../pkg/base/random.ts';
 import { namespaces, services } from '../../../pkg/client/resources.ts';
 import { FakeApiServer } from '../../../pkg/client/testing/fake-api-server.ts';
-import { ask, ServerUnderTest, zone } from './servers.ts';
+import { lookUp, ServerUnderTest, zone } from './servers.ts';
 
 /**
  * Benchmarks cluster DNS with dnsperf, alternating with nsd, which serves the same names from a zone file. It then
@@ -95,10 +95,10 @@ async function newNameTimes(api: FakeApiServer, server: ServerUnderTest): Promis
   for (let index = 0; index < newServices; index++) {
     const name = `new-${index}.default.svc.${zone}`;
     // A name that was just queried and missing is the hardest case, because caches remember negative answers.
-    await ask(server.port, name);
+    await lookUp(server.port, name);
     const startMs = performance.now();
     addService(api, `new-${index}`, `10.97.0.${index + 1}`);
-    while (!(await ask(server.port, name)))
+    while (!(await lookUp(server.port, name)))
       if (performance.now() - startMs > 10_000) throw new Error(`${name} had no address after 10 s`);
     times.push(performance.now() - startMs);
   }

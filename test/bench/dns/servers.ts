@@ -12,7 +12,7 @@ const startMaxMs = 30_000;
 const millisecondsPerTick = 10;
 
 /** Returns whether the name has an address. */
-export async function ask(port: number, name: string): Promise<boolean> {
+export async function lookUp(port: number, name: string): Promise<boolean> {
   const message = encode({
     type: 'query',
     id: 1 + Math.floor(Math.random() * 65_000),
@@ -55,7 +55,7 @@ export class ServerUnderTest {
     });
     const server = new ServerUnderTest(name, port, child);
     const endMs = performance.now() + startMaxMs;
-    while (!(await ask(port, probe))) {
+    while (!(await lookUp(port, probe))) {
       if (performance.now() > endMs || child.exitCode !== null) throw new Error(`${name} did not start: ${stderr}`);
       await new Promise((resolve) => {
         setTimeout(resolve, 50);

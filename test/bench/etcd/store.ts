@@ -108,13 +108,13 @@ export class StoreUnderTest {
     const status = codec<StatusResponse>('etcdserverpb.StatusResponse');
     const statuses = await Promise.all(
       this.origins.map(async (url) =>
-        status.decode(await ask(url, '/etcdserverpb.Maintenance/Status', Buffer.alloc(0))),
+        status.decode(await send(url, '/etcdserverpb.Maintenance/Status', Buffer.alloc(0))),
       ),
     );
     const targetID = statuses[0]?.header?.member_id ?? 0;
     const leader = statuses.findIndex((one) => one.header?.member_id === statuses[0]?.leader);
     if (leader > 0)
-      await ask(
+      await send(
         this.origins[leader] as string,
         '/etcdserverpb.Maintenance/MoveLeader',
         codec<MoveLeaderRequest>('etcdserverpb.MoveLeaderRequest').encode({ targetID }),
@@ -154,7 +154,7 @@ function origin(port: number): string {
 }
 
 /** Makes a unary call and returns the encoded response. */
-async function ask(url: string, method: string, request: Buffer): Promise<Buffer> {
+async function send(url: string, method: string, request: Buffer): Promise<Buffer> {
   const connection = new Connection(url);
   try {
     return await new Promise((resolve, reject) => {

@@ -2,17 +2,17 @@ import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { stateDirectory } from '../../e2e/cluster/cluster.ts';
 
-const lab = path.join(stateDirectory, 'lab');
+const sandboxRoot = path.join(stateDirectory, 'lab');
 const read = (...parts: readonly string[]): string => readFileSync(path.join(...parts), 'utf8').trim();
 
 /** Returns the path through which this process can reach a node's root directory. */
 export function nodeRoot(name: string): string {
-  return `/proc/${read(lab, 'pid')}/root/proc/${read(lab, 'nodes', name, 'pid')}/root`;
+  return `/proc/${read(sandboxRoot, 'pid')}/root/proc/${read(sandboxRoot, 'nodes', name, 'pid')}/root`;
 }
 
 /** Returns the CPU time of a node, from its cgroup. */
 export function nodeCpuMs(name: string): number {
-  return Number(read('/sys/fs/cgroup/cpuacct', read(lab, 'cgroup'), name, 'cpuacct.usage')) / 1e6;
+  return Number(read('/sys/fs/cgroup/cpuacct', read(sandboxRoot, 'cgroup'), name, 'cpuacct.usage')) / 1e6;
 }
 
 export interface ProcessUse {

@@ -35,7 +35,7 @@ function heapUsed() {
 }
 
 /** Sends one request on a new connection. */
-function ask({ kubeconfig, url }, method, path, body) {
+function send({ kubeconfig, url }, method, path, body) {
   const pem = (name) => Buffer.from(new RegExp(`${name}: *(\\S+)`).exec(kubeconfig)[1], 'base64');
   const credentials = {
     ca: pem('certificate-authority-data'),
@@ -65,10 +65,10 @@ test.concurrent.each(Array.from({ length: COUNT }, (_, index) => index))('contro
   const collection = '/api/v1/namespaces/default/configmaps';
   const object = { metadata: { name: 'mine' } };
   // Creating the same name in each test shows that the control planes are isolated.
-  const create = () => ask(controlPlane, 'POST', collection, object);
+  const create = () => send(controlPlane, 'POST', collection, object);
   const statuses = [await create(), await create()];
   await controlPlane.reset();
-  statuses.push(await ask(controlPlane, 'GET', `${collection}/mine`));
+  statuses.push(await send(controlPlane, 'GET', `${collection}/mine`));
   await controlPlane.stop();
   tookMs.push(performance.now() - beganMs);
   expect(statuses).toEqual([201, 409, 404]);

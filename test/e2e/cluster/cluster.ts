@@ -6,17 +6,18 @@ import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespa
 import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+import { variable } from '../../runner/former-names.cjs';
 
 export const repository = path.resolve(__dirname, '../../..');
-/** The soak test and the startup benchmark set LAB_STATE_DIR to use this module with another cluster. */
-export const stateDirectory = process.env['LAB_STATE_DIR'] ?? path.join(repository, '.coxswain');
+/** The soak test and the startup benchmark set TEST_CLUSTER_DIR to use this module with another cluster. */
+export const stateDirectory = variable('TEST_CLUSTER_DIR') ?? path.join(repository, '.coxswain');
 export const kubeconfig = path.join(stateDirectory, 'kubeconfig');
 
 export const driver = new NamespaceDriver({
   stateDirectory,
   deployDirectory: path.join(repository, 'deploy'),
   bundle: path.join(repository, 'dist/coxswain.cjs'),
-  hostPort: Number(process.env['LAB_PORT'] ?? 6443),
+  hostPort: Number(variable('TEST_CLUSTER_PORT') ?? 6443),
 });
 
 /** Runs `coxswain cluster`. Throws with its full error output if it fails. */

@@ -51,7 +51,7 @@ export class EtcdHosts {
     this.#hub = hub;
   }
   static async create(): Promise<EtcdHosts> {
-    const directory = mkdtempSync(path.join(tmpdir(), 'etcd-lab-'));
+    const directory = mkdtempSync(path.join(tmpdir(), 'etcd-hosts-'));
     const bundle = (entry: string, name: string): void => {
       buildSync({
         entryPoints: [path.join(__dirname, entry)],

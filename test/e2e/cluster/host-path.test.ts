@@ -5,7 +5,7 @@ import { useCluster } from './use-cluster.ts';
 
 useCluster('shared');
 
-const name = `lab-test-${process.pid}`;
+const name = `host-path-test-${process.pid}`;
 const folders = ['', '/home', '/mnt', '/opt', '/srv', '/tmp', '/usr/local', '/var/data'].map(
   (parent) => `${parent}/${name}`,
 );

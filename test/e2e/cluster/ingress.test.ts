@@ -25,7 +25,7 @@ interface Addressed {
 }
 
 const namespace = 'edge';
-const asks = 2;
+const requestCount = 2;
 
 /** The course's Ingress, plus a backend. */
 const courseIngress = `
@@ -115,7 +115,7 @@ async function request(address: string, path: string, host: string, ...flags: re
 /** Sends requests from a node continuously. `stop` returns their number, and the responses that were not 200. */
 function sendRequests(address: string): { stop(): Promise<{ sent: number; failed: readonly string[] }> } {
   const script = `i=0; while [ ! -e /tmp/edge-stop ]; do i=$((i+1)); c=$(curl -s -o /dev/null --max-time 20 -H 'Host: myapp.example.com' -w '%{http_code}' http://${address}/api); [ "$c" = 200 ] || echo "$c"; done; echo "sent $i"`;
-  const running = Array.from({ length: asks }, () => clusterNode('w2-k8s').exec(['sh', '-c', script]));
+  const running = Array.from({ length: requestCount }, () => clusterNode('w2-k8s').exec(['sh', '-c', script]));
   return {
     stop: async () => {
       await clusterNode('w2-k8s').exec(['touch', '/tmp/edge-stop']);

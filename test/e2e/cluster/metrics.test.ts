@@ -8,7 +8,7 @@ useCluster('shared');
 const clients = ['rest_client_requests_total', 'rest_client_request_duration_seconds_bucket'];
 const events = 'coxswain_events_dropped_total';
 const queues = ['workqueue_adds_total', 'workqueue_depth', 'workqueue_queue_duration_seconds_bucket'];
-const asked = {
+const requested = {
   'kube-apiserver': [
     'apiserver_request_total',
     'apiserver_request_duration_seconds_bucket',
@@ -54,7 +54,7 @@ const curlAsAdmin = `sed -nE 's/^ *client-(certificate|key)-data: *"?([^"]*)"?$/
 const read = async (port: number, scheme: 'http' | 'https', page: string): Promise<string> =>
   (await clusterNode('m-k8s').exec(['bash', '-c', curlAsAdmin, `${scheme}://127.0.0.1:${port}/${page}`])).stdout;
 const scrape = (port: number, scheme: 'http' | 'https' = 'https'): Promise<string> => read(port, scheme, 'metrics');
-const sources: Readonly<Record<keyof typeof asked, () => Promise<string>>> = {
+const sources: Readonly<Record<keyof typeof requested, () => Promise<string>>> = {
   'kube-apiserver': () => kubectl('get', '--raw', '/metrics'),
   'kube-controller-manager': () => scrape(10257),
   'kube-scheduler': () => scrape(10259),
@@ -62,11 +62,11 @@ const sources: Readonly<Record<keyof typeof asked, () => Promise<string>>> = {
   kubelet: () => kubectl('get', '--raw', '/api/v1/nodes/m-k8s/proxy/metrics'),
 };
 
-test.each(Object.keys(asked) as (keyof typeof asked)[])(
+test.each(Object.keys(requested) as (keyof typeof requested)[])(
   '%s exports the metrics that dashboards and alerts use',
   async (name) => {
     const missing = (text: string): readonly string[] =>
-      asked[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
+      requested[name].filter((metric) => !new RegExp(`^${metric}[{ ]`, 'm').test(text));
     const text = await eventually('all metrics', sources[name], (found) => missing(found).length === 0).catch(
       sources[name],
     );

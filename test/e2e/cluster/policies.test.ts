@@ -184,14 +184,14 @@ test('a policy applies to the first packet of a new pod, and allowed traffic wor
       { to: [{ podSelector: { matchLabels: { name: 'page' } }, namespaceSelector: {} }], ports: [{ port: 'mysql' }] },
     ],
   });
-  const ask = (ip: string, word: string): string =>
+  const lookUp = (ip: string, word: string): string =>
     `timeout 1 wget -qO /dev/null http://${ip}:3306/passwd && echo ${word}; `;
   await run(
     ...['a', 'b', 'c', 'd'].map((name) => ({
       name,
       namespace: 'shop',
       labels: { out: 'little' },
-      command: `${ask(allowed, 'allowed')}${ask(target, 'forbidden').repeat(3)}echo done; sleep 100000`,
+      command: `${lookUp(allowed, 'allowed')}${lookUp(target, 'forbidden').repeat(3)}echo done; sleep 100000`,
     })),
   );
   for (const name of ['a', 'b', 'c', 'd'])

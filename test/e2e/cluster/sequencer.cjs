@@ -1,13 +1,14 @@
 const { readFileSync } = require('node:fs');
+const { variable } = require('../../runner/former-names.cjs');
 const { default: Sequencer } = require('@jest/test-sequencer');
 
 const uses = ['new', 'shared', 'destructive', 'custom', undefined];
 const rank = ({ path }) => uses.indexOf(/^useCluster\('(\w+)'\)/m.exec(readFileSync(path, 'utf8'))?.[1]);
 
-/** An optimization: any order works, but this one recreates the cluster least often. LAB_ORDER=reverse checks that. */
+/** Any order works, but this one recreates the cluster least often. CLUSTER_TEST_ORDER=reverse checks that. */
 module.exports = class ByClusterUse extends Sequencer {
   sort(tests) {
     const sorted = [...tests].sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1));
-    return process.env.LAB_ORDER === 'reverse' ? sorted.reverse() : sorted;
+    return variable('CLUSTER_TEST_ORDER') === 'reverse' ? sorted.reverse() : sorted;
   }
 };

@@ -398,7 +398,7 @@ deletionPolicy: Delete
     // The rest of the test acts as the driver's csi-snapshotter.
     const uid = await kubectl('get', 'volumegroupsnapshot', 'ledger', '-o', 'jsonpath={.metadata.uid}');
     const content = `groupsnapcontent-${uid}`;
-    const asked = await eventually(
+    const requested = await eventually(
       'the driver is asked',
       () => json<GroupContent>('get', 'volumegroupsnapshotcontent', content),
       ({ metadata }) => metadata.finalizers !== undefined,
@@ -406,7 +406,7 @@ deletionPolicy: Delete
     const { group_snapshot: taken } = await call<{ readonly group_snapshot: DriverGroup }>(
       'GroupController',
       'CreateVolumeGroupSnapshot',
-      { name: uid, source_volume_ids: asked.spec.source.volumeHandles },
+      { name: uid, source_volume_ids: requested.spec.source.volumeHandles },
     );
     const status = {
       volumeGroupSnapshotHandle: taken.group_snapshot_id,

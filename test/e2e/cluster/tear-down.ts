@@ -9,10 +9,10 @@ function output(program: string, ...args: readonly string[]): string {
 
 /** Returns the processes, mounts, cgroups, interfaces and listening ports that a deleted cluster left on the host. */
 function leftovers(cgroup: string, port: number): readonly string[] {
-  const lab = `${stateDirectory}/lab`;
+  const sandboxRoot = `${stateDirectory}/lab`;
   const processes = output('ps', '-eo', 'pid,args')
     .split('\n')
-    .filter((line) => line.includes(lab) && !line.includes('ps -eo'));
+    .filter((line) => line.includes(sandboxRoot) && !line.includes('ps -eo'));
   const mounts = output('cat', '/proc/self/mounts')
     .split('\n')
     .filter((line) => line.includes(stateDirectory));

@@ -25,11 +25,11 @@ function recordCondition(condition: Condition): void {
 
 /** Links the commands on a new node's disk as `update-alternatives` would, so that the tests cover both back ends. */
 function selectLegacyIptables(node: string): void {
-  const lab = path.join(stateDirectory, 'lab');
-  const sbin = path.join(lab, 'nodes', node, 'disk/%/upper/usr/sbin');
+  const sandboxRoot = path.join(stateDirectory, 'lab');
+  const sbin = path.join(sandboxRoot, 'nodes', node, 'disk/%/upper/usr/sbin');
   mkdirSync(sbin, { recursive: true });
   // The driver recognizes its directory by this file.
-  writeFileSync(path.join(lab, 'host-port'), String(driver.hostPort));
+  writeFileSync(path.join(sandboxRoot, 'host-port'), String(driver.hostPort));
   for (const family of ['iptables', 'ip6tables'])
     for (const verb of ['', '-save', '-restore']) symlinkSync('xtables-legacy-multi', path.join(sbin, family + verb));
 }

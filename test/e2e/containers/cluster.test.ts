@@ -72,8 +72,8 @@ test("a local image serves pods through its Service's name, and other containers
     body: { metadata: { name: 'web' }, spec: { type: 'NodePort', selector: { app: 'web' }, ports: [{ port: 80 }] } },
   });
   await until(async () => ((await phase('web')) === 'Running' ? true : undefined));
-  const ask = 'until busybox wget -qO- http://web.default.svc.cluster.local/; do busybox sleep 0.1; done';
-  await api.createNamespacedPod(pod('client', ['busybox', 'sh', '-c', ask]));
+  const fetchScript = 'until busybox wget -qO- http://web.default.svc.cluster.local/; do busybox sleep 0.1; done';
+  await api.createNamespacedPod(pod('client', ['busybox', 'sh', '-c', fetchScript]));
   await until(async () => {
     const log = await api.readNamespacedPodLog({ namespace: 'default', name: 'client' });
     return log.includes('made here') ? log : undefined;

@@ -36,7 +36,7 @@ function etcd(name: string, entrypoint: readonly string[]): Promise<StartedTestC
     .start();
 }
 
-async function ask(container: StartedTestContainer, ...words: readonly string[]): Promise<string> {
+async function runEtcdctl(container: StartedTestContainer, ...words: readonly string[]): Promise<string> {
   const { exitCode, output } = await container.exec([etcdctl, ...words]);
   expect({ exitCode, output }).toMatchObject({ exitCode: 0 });
   return output;
@@ -54,13 +54,13 @@ afterAll(async () => {
 
 test("etcdctl make-mirror copies every key from this etcd to upstream's, and back", async () => {
   const content = (container: StartedTestContainer, prefix: string): Promise<string> =>
-    ask(container, 'get', '--prefix', prefix);
+    runEtcdctl(container, 'get', '--prefix', prefix);
   for (const [from, to, prefix] of [
     [ours, 'theirs', '/a/'],
     [theirs, 'ours', '/b/'],
   ] as const) {
-    for (let index = 0; index < 20; index++) await ask(from, 'put', `${prefix}${index}`, `value ${index}`);
-    await ask(from, 'del', `${prefix}7`);
+    for (let index = 0; index < 20; index++) await runEtcdctl(from, 'put', `${prefix}${index}`, `value ${index}`);
+    await runEtcdctl(from, 'del', `${prefix}7`);
     // The mirror runs until its container stops, so an earlier exit is a failure.
     const mirror = from.exec([etcdctl, 'make-mirror', `--prefix=${prefix}`, `${to}:2379`]);
     const exited = mirror.then(({ output }) => Promise.reject(new Error(`make-mirror exited: ${output}`)));
@@ -70,7 +70,7 @@ test("etcdctl make-mirror copies every key from this etcd to upstream's, and bac
     const [wanted, target] = [await content(from, prefix), from === ours ? theirs : ours];
     expect(wanted.split('\n').filter((line) => line.startsWith(prefix))).toHaveLength(19);
     await mirrored((text) => text === wanted);
-    await ask(from, 'put', `${prefix}late`, 'too');
+    await runEtcdctl(from, 'put', `${prefix}late`, 'too');
     await mirrored((text) => text.includes(`${prefix}late`));
   }
 });

@@ -10,9 +10,11 @@ const onNode = (...command: string[]): Promise<string> => host.coxswain(['shell'
 const downloads = (): readonly string[] => host.takeRequests().filter((line) => / GET \S+\/v2\/.+\/sha256:/.test(line));
 
 async function digestOf(repository: string, registry = 'plain.test'): Promise<string> {
-  const ask = `fetch('https://${registry}/v2/${repository}/manifests/1', { headers: { authorization: 'Bearer t' } })
+  const fetchScript = `fetch('https://${registry}/v2/${repository}/manifests/1', { headers: { authorization: 'Bearer t' } })
     .then(({ headers }) => console.log(headers.get('docker-content-digest')))`;
-  return (await host.run([process.execPath, '-e', ask], { env: { NODE_EXTRA_CA_CERTS: host.caFile } })).stdout.trim();
+  return (
+    await host.run([process.execPath, '-e', fetchScript], { env: { NODE_EXTRA_CA_CERTS: host.caFile } })
+  ).stdout.trim();
 }
 
 async function createPullSecret(): Promise<void> {
@@ -113,13 +115,13 @@ describe('a cluster behind a proxy on the loopback', () => {
   test("pods reach the internet, but not the host's loopback, a metadata service, or cluster addresses outside", async () => {
     const targets = ['web.example', '10.0.2.2', '10.0.2.3', ...forbiddenAddresses];
     const script = `for to in ${targets.join(' ')}; do (timeout 5 wget -qO- http://$to:8000/ > /dev/null 2>&1 && echo $to) & done; wait`;
-    const ask = `timeout 3 wget -qO- 'http://192.168.1.1:5000/credentials?registry=ecr.test' 2>&1; echo`;
+    const fetchScript = `timeout 3 wget -qO- 'http://192.168.1.1:5000/credentials?registry=ecr.test' 2>&1; echo`;
     const image = 'plain.test/team/app:1';
     host.takeRequests();
     const [ofPod, ofNode, login] = await host.runPods([
       { image, script },
       { image, script: script.replace('web.example', mockAddress), hostNetwork: true },
-      { image, script: ask, hostNetwork: true },
+      { image, script: fetchScript, hostNetwork: true },
     ]);
     expect([ofPod, ofNode, login]).toEqual(['web.example', mockAddress, expect.stringContaining('403')]);
     expect(new Set(host.takeRequests().filter((line) => line.startsWith('web')))).toEqual(

@@ -163,7 +163,7 @@ class CountedCall extends ClientStream {
   takeEnd(): void {
     this.ends++;
   }
-  lose(): void {
+  fail(): void {
     this.ends++;
   }
 }

@@ -15,7 +15,7 @@ const areThere = kubectl !== undefined && controllerManager !== undefined && sch
 let server: Server | undefined;
 afterAll(async () => server?.stop());
 
-async function ask(line: string, input?: object): Promise<string> {
+async function send(line: string, input?: object): Promise<string> {
   const args = ['--kubeconfig', server?.kubeconfig ?? '', ...line.split(' ')];
   const { code, stdout, stderr } = await run(kubectl ?? '', args, { input: JSON.stringify(input) });
   expect({ line, code, stderr }).toEqual({ line, code: 0, stderr: '' });
@@ -27,11 +27,11 @@ async function report(kind: 'node' | 'pod', name: string, status: Node['status']
   const now = new Date().toISOString();
   const ready = { type: 'Ready', status: 'True', reason: 'Test', message: '', lastTransitionTime: now };
   const conditions = [kind === 'node' ? { ...ready, lastHeartbeatTime: now } : ready];
-  await ask(`patch ${kind} ${name} --subresource=status -p ${JSON.stringify({ status: { ...status, conditions } })}`);
+  await send(`patch ${kind} ${name} --subresource=status -p ${JSON.stringify({ status: { ...status, conditions } })}`);
 }
 
 const podsOf = async (): Promise<readonly string[]> =>
-  (await ask('get pods -l app=web --field-selector spec.nodeName=w1 -o name')).split('\n').filter(Boolean);
+  (await send('get pods -l app=web --field-selector spec.nodeName=w1 -o name')).split('\n').filter(Boolean);
 
 async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) => boolean): Promise<T> {
   for (let tries = 0; tries < 150; tries++) {
@@ -48,27 +48,27 @@ async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) =
   const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-client-go-'));
   server = await startProcesses(directory, programs as Readonly<Record<keyof typeof programs, string>>);
   const capacity = { cpu: '4', memory: '8Gi', pods: '110' };
-  await ask('create -f -', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w1' } });
+  await send('create -f -', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w1' } });
   await report('node', 'w1', { capacity, allocatable: capacity });
 
-  await ask('create deployment web --image=nginx --replicas=3');
+  await send('create deployment web --image=nginx --replicas=3');
   const pods = await until('three pods have a node', podsOf, ({ length }) => length === 3);
   for (const name of pods) await report('pod', name.replace('pod/', ''), { phase: 'Running' });
-  expect(await ask('rollout status deployment web --timeout=30s')).toContain('successfully rolled out');
-  const holders = await ask('-n kube-system get leases -o name');
+  expect(await send('rollout status deployment web --timeout=30s')).toContain('successfully rolled out');
+  const holders = await send('-n kube-system get leases -o name');
   for (const name of Object.keys(programs)) expect(holders).toContain(`/${name}\n`);
-  expect(await ask('get events -o custom-columns=:.reason')).toMatch(/Scheduled\n[^]*SuccessfulCreate\n/);
+  expect(await send('get events -o custom-columns=:.reason')).toMatch(/Scheduled\n[^]*SuccessfulCreate\n/);
 
   // Exercises the garbage collector and the namespace controller, which finds all kinds through discovery.
-  await ask('delete deployment web');
+  await send('delete deployment web');
   await until(
     'the replica set went too',
-    () => ask('get replicasets -o name'),
+    () => send('get replicasets -o name'),
     (names) => names === '',
   );
-  await ask('create namespace short');
-  await ask('-n short create configmap a --from-literal=k=v');
-  await ask('delete namespace short --timeout=60s');
+  await send('create namespace short');
+  await send('-n short create configmap a --from-literal=k=v');
+  await send('delete namespace short --timeout=60s');
 
   const failures = Object.keys(programs).flatMap((name) =>
     readFileSync(path.join(directory, `${name}.log`), 'utf8')

@@ -132,13 +132,13 @@ describe.each(encodings)('in %s', (encoding) => {
       kind: 'ServiceAccount',
       metadata: { name: name('robot') },
     });
-    const asked = await client.create(`${accounts}/${name('robot')}/token`, {
+    const requested = await client.create(`${accounts}/${name('robot')}/token`, {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenRequest',
       metadata: {},
       spec: { audiences: [], expirationSeconds: 3600 },
     });
-    expect(asked).toMatchObject({
+    expect(requested).toMatchObject({
       status: 201,
       object: {
         kind: 'TokenRequest',
@@ -146,8 +146,8 @@ describe.each(encodings)('in %s', (encoding) => {
         metadata: { name: name('robot'), namespace: 'default' },
       },
     });
-    const token = String(at(asked.object, 'status', 'token'));
-    expect(at(asked.object, 'status', 'expirationTimestamp')).toMatch(/^\d{4}-/);
+    const token = String(at(requested.object, 'status', 'token'));
+    expect(at(requested.object, 'status', 'expirationTimestamp')).toMatch(/^\d{4}-/);
     const review = await client.create('/apis/authentication.k8s.io/v1/tokenreviews', {
       apiVersion: 'authentication.k8s.io/v1',
       kind: 'TokenReview',

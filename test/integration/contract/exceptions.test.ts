@@ -139,7 +139,7 @@ test('escalate with resourceNames covers every request that has the name in its 
     rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['get'] }],
   });
   const apply = (name: string): Promise<Reply> =>
-    user.ask('PATCH', `${roles}/${name}?fieldManager=a`, { body: role(name), type: 'application/apply-patch+yaml' });
+    user.send('PATCH', `${roles}/${name}?fieldManager=a`, { body: role(name), type: 'application/apply-patch+yaml' });
   const replies = [
     user.create(roles, role('posted')),
     user.update(`${roles}/put`, role('put')),
@@ -157,7 +157,7 @@ test('admission sees the options of the operation, not those of the verb', async
   await addPolicy('limitranges', ['CREATE', 'UPDATE'], { expression: 'false', messageExpression });
   await untilStatus(422, () => client.create(`${ranges}?dryRun=All`, range('new')));
   const apply = (name: string): Promise<Reply> =>
-    client.ask('PATCH', `${ranges}/${name}?fieldManager=a`, {
+    client.send('PATCH', `${ranges}/${name}?fieldManager=a`, {
       body: range(name),
       type: 'application/apply-patch+yaml',
     });

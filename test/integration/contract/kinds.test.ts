@@ -114,7 +114,7 @@ describe('through a server', () => {
     const message = encodeMessage('io.k8s.api.core.v1.ConfigMap', { metadata: { name: 'later' }, data: { k: 'v' } });
     // Field 999, length-delimited, and field 998, a number.
     const unknown = Buffer.from([0xba, 0x3e, 2, 0x68, 0x69, 0xb0, 0x3e, 5]);
-    const made = await client.ask('POST', '/api/v1/namespaces/default/configmaps', {
+    const made = await client.send('POST', '/api/v1/namespaces/default/configmaps', {
       body: encodeEnvelope('v1', 'ConfigMap', Buffer.concat([unknown, message, unknown])),
       type: protobufType,
     });
@@ -130,7 +130,7 @@ describe('through a server', () => {
     const client = server.client('protobuf');
     const bytes = encodeObject({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'cut' }, data: { k: 'v' } });
     const send = (body: Buffer): Promise<{ readonly status: number; readonly object: JsonObject }> =>
-      client.ask('POST', '/api/v1/namespaces/default/configmaps', { body, type: protobufType });
+      client.send('POST', '/api/v1/namespaces/default/configmaps', { body, type: protobufType });
     for (const body of [
       bytes.subarray(0, bytes.length - 8),
       Buffer.from('{}'),

@@ -29,7 +29,7 @@ const unmoved: Readonly<Record<string, string>> = {
 };
 
 /** Scrapes until every metric has a value, then compares the metrics with the expected definitions. */
-async function judge(
+async function checkMetrics(
   facts: Readonly<Record<string, readonly MetricFact[]>>,
   read: (page: string) => Promise<string>,
 ): Promise<void> {
@@ -83,7 +83,7 @@ describe('the control plane', () => {
   });
 
   /** Scrapes a component. Returns '' while it does not respond. */
-  const ask = (program: keyof typeof ports, page: string): Promise<string> =>
+  const scrape = (program: keyof typeof ports, page: string): Promise<string> =>
     new Promise((resolve) => {
       const headers = { authorization: `Bearer ${token}` };
       const options = { host: '127.0.0.1', port: ports[program], path: page, headers, rejectUnauthorized: false };
@@ -174,7 +174,7 @@ describe('the control plane', () => {
     await client.get('/api/v1/endpoints');
     let count = 0;
     try {
-      await judge(
+      await checkMetrics(
         Object.fromEntries(Object.entries(stableMetrics).filter(([page]) => /^kube-(api|con|sch)/.test(page))),
         async (name) => {
           const [program = 'kube-apiserver', page = ''] = name.split(' ') as [keyof typeof ports, string];
@@ -184,17 +184,17 @@ describe('the control plane', () => {
             kind: 'ConfigMap',
             metadata,
           });
-          await ask(program, '/healthz');
-          return ask(program, page);
+          await scrape(program, '/healthz');
+          return scrape(program, page);
         },
       );
-      const page = new Scrape(await ask('kube-apiserver', '/metrics'));
+      const page = new Scrape(await scrape('kube-apiserver', '/metrics'));
       const deprecated = { name: 'apiserver_requested_deprecated_apis', type: 'gauge' } as const;
       expect(page.sum(deprecated, { resource: 'endpoints', version: 'v1' })).toBe(1);
       expect(page.sum({ name: 'apiserver_storage_objects', type: 'gauge' }, { resource: 'nodes' })).toBe(2);
       const total = { name: 'apiserver_request_total', type: 'counter' } as const;
       expect(page.sum(total, { verb: 'POST', resource: 'nodes', scope: 'resource', code: '201' })).toBe(2);
-      const ends = new Scrape(await ask('kube-controller-manager', '/metrics'));
+      const ends = new Scrape(await scrape('kube-controller-manager', '/metrics'));
       const finished = { name: 'job_controller_jobs_finished_total', type: 'counter' } as const;
       expect(ends.sum(finished, { result: 'succeeded', reason: 'CompletionsReached' })).toBe(1);
     } finally {
@@ -222,7 +222,7 @@ test('the kubelet and kube-proxy serve every stable metric', async () => {
   );
   const counts = new HealthMetrics();
   counts.record('healthz', 'ping', true);
-  await judge(
+  await checkMetrics(
     Object.fromEntries(Object.entries(stableMetrics).filter(([name]) => /^(kubelet|kube-proxy)/.test(name))),
     async (name) => (name.endsWith('/slis') ? counts.page() : page),
   );
@@ -257,7 +257,7 @@ test('etcd serves the metrics of its public alerts and dashboard', async () => {
         { compare: [], success: [{ kind: 'put', key: `k${n}`, value: Buffer.from('v') }], failure: [] },
         { timeoutMs: 60_000 },
       );
-    await judge({ etcd: etcdMetrics }, async () => {
+    await checkMetrics({ etcd: etcdMetrics }, async () => {
       const text = await (await fetch(`${url(clientA)}/metrics`)).text();
       // Makes one peer unreachable.
       running[1]?.child.kill('SIGKILL');

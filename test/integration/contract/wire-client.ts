@@ -67,25 +67,25 @@ export class WireClient {
     this.#session.on('error', () => undefined);
   }
 
-  get(path: string, ask: RequestOptions = {}): Promise<Reply> {
-    return this.ask('GET', path, ask);
+  get(path: string, send: RequestOptions = {}): Promise<Reply> {
+    return this.send('GET', path, send);
   }
   create(path: string, body: JsonObject): Promise<Reply> {
-    return this.ask('POST', path, { body });
+    return this.send('POST', path, { body });
   }
   update(path: string, body: JsonObject): Promise<Reply> {
-    return this.ask('PUT', path, { body });
+    return this.send('PUT', path, { body });
   }
   remove(path: string, body?: JsonObject): Promise<Reply> {
-    return this.ask('DELETE', path, body === undefined ? {} : { body });
+    return this.send('DELETE', path, body === undefined ? {} : { body });
   }
   /** Patches are always sent as JSON, regardless of the client's encoding. */
   patch(path: string, type: 'strategic-merge-patch' | 'merge-patch' | 'json-patch', body: unknown): Promise<Reply> {
-    return this.ask('PATCH', path, { body: jsonText(body), type: `application/${type}+json` });
+    return this.send('PATCH', path, { body: jsonText(body), type: `application/${type}+json` });
   }
 
-  async ask(method: string, path: string, ask: RequestOptions = {}): Promise<Reply> {
-    const { stream, headers } = await this.#send(method, path, ask);
+  async send(method: string, path: string, send: RequestOptions = {}): Promise<Reply> {
+    const { stream, headers } = await this.#send(method, path, send);
     const chunks: Buffer[] = [];
     for await (const chunk of stream) chunks.push(chunk as Buffer);
     const bytes = Buffer.concat(chunks);

@@ -76,7 +76,7 @@ export async function openFirefox(): Promise<FirefoxPage> {
       browserErrors.push(message.params.text ?? '');
   });
   let last = 0;
-  const ask = async <T>(method: string, params: object): Promise<T> => {
+  const send = async <T>(method: string, params: object): Promise<T> => {
     const id = ++last;
     const answer = await new Promise<Message>((resolve) => {
       waiting.set(id, resolve);
@@ -85,16 +85,16 @@ export async function openFirefox(): Promise<FirefoxPage> {
     if (answer.type === 'error') throw new Error(`${method}: ${answer.message ?? ''}`);
     return answer.result as T;
   };
-  await ask('session.new', { capabilities: {} });
-  await ask('session.subscribe', { events: ['log.entryAdded'] });
-  const { contexts } = await ask<{ contexts: readonly { context: string }[] }>('browsingContext.getTree', {});
+  await send('session.new', { capabilities: {} });
+  await send('session.subscribe', { events: ['log.entryAdded'] });
+  const { contexts } = await send<{ contexts: readonly { context: string }[] }>('browsingContext.getTree', {});
   const context = contexts[0]?.context;
   return {
     browserErrors,
-    open: (url) => ask('browsingContext.navigate', { context, url, wait: 'interactive' }),
+    open: (url) => send('browsingContext.navigate', { context, url, wait: 'interactive' }),
     valueOf: async (expression) => {
       const target = { context };
-      const { result } = await ask<{ result: { value?: unknown } }>('script.evaluate', {
+      const { result } = await send<{ result: { value?: unknown } }>('script.evaluate', {
         expression,
         target,
         awaitPromise: true,
@@ -106,10 +106,10 @@ export async function openFirefox(): Promise<FirefoxPage> {
         { type: 'keyDown', value },
         { type: 'keyUp', value },
       ]);
-      await ask('input.performActions', { context, actions: [{ type: 'key', id: 'keyboard', actions: keys }] });
+      await send('input.performActions', { context, actions: [{ type: 'key', id: 'keyboard', actions: keys }] });
     },
     close: async () => {
-      await ask('browser.close', {}).catch(() => undefined);
+      await send('browser.close', {}).catch(() => undefined);
       socket.close();
       await ended;
       rmSync(profile, { recursive: true, force: true });

@@ -29,9 +29,9 @@ function wantedBy({ spec }: Pod): readonly Wanted[] {
 export async function missingSettings(client: ApiClient, pod: Pod): Promise<string | undefined> {
   const { namespace = '' } = pod.metadata;
   for (const { kind, name, key } of wantedBy(pod)) {
-    const asked =
+    const requested =
       kind === 'Secret' ? client.get(secrets, { namespace, name }) : client.get(configMaps, { namespace, name });
-    const found = await asked.catch(() => undefined);
+    const found = await requested.catch(() => undefined);
     if (found === undefined) return `${kind.toLowerCase()} "${name}" not found`;
     if (key !== undefined && !Object.hasOwn(found.data ?? {}, key))
       return `couldn't find key ${key} in ${kind} ${namespace}/${name}`;

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { firstPaintFiles } from '../../../deploy/build/write-site.ts';
 
-const built = path.resolve(__dirname, '../../../dist/page');
+const built = path.resolve(__dirname, '../../../dist/dashboard');
 
 test('the first paint needs at most 100 KB compressed', () => {
   const sizes = [...firstPaintFiles(built)].map(

@@ -4,11 +4,11 @@ import { TestServer } from './test-servers.ts';
 import { tools35 } from './test-tools.ts';
 
 const differences = (
-  pairs: readonly { readonly asked: string; readonly real: string; readonly ours: string }[],
+  pairs: readonly { readonly requested: string; readonly real: string; readonly ours: string }[],
 ): string =>
   pairs
     .filter(({ real, ours }) => real !== ours)
-    .map(({ asked, real, ours }) => `${asked}\n--- real\n${real}\n--- ours\n${ours}`)
+    .map(({ requested, real, ours }) => `${requested}\n--- real\n${real}\n--- ours\n${ours}`)
     .join('\n\n');
 
 /** Removes differences in the order of fields, in whitespace and in ids. */
@@ -78,7 +78,7 @@ function comparable(text: string, server: TestServer): string {
     const pairs = [];
     for (const step of httpRequests) {
       const [reported, printed] = await both((server) => request(server, step));
-      pairs.push({ asked: `${step.path} ${JSON.stringify(step.body)}`, real: reported, ours: printed });
+      pairs.push({ requested: `${step.path} ${JSON.stringify(step.body)}`, real: reported, ours: printed });
     }
     expect(differences(pairs)).toBe('');
   });

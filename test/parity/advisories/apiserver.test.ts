@@ -1,12 +1,12 @@
 import { startControlPlane, type ControlPlane } from '../../../pkg/embedded/control-plane.ts';
-import { type Answer, type Ask, asker } from './raw-client.ts';
+import { type Answer, type Send, rawClient } from './raw-client.ts';
 
 // All tests share one server and use separate objects.
 let controlPlane: ControlPlane;
-let ask: Ask;
+let send: Send;
 beforeAll(async () => {
   controlPlane = await startControlPlane({ controllers: ['namespace-controller'], scheduler: false });
-  ask = asker(controlPlane.kubeconfig);
+  send = rawClient(controlPlane.kubeconfig);
 });
 afterAll(async () => controlPlane.stop());
 
@@ -19,7 +19,7 @@ const pod = (name: string, spec: object = {}, metadata: object = {}): object => 
 });
 
 async function made(path: string, object: object): Promise<{ readonly metadata: { readonly uid: string } }> {
-  const answer = await ask('POST', path, object);
+  const answer = await send('POST', path, object);
   expect(answer).toMatchObject({ status: 201 });
   return JSON.parse(answer.text) as never;
 }
@@ -52,7 +52,7 @@ async function define(
     },
   });
   const path = scope === 'Cluster' ? `/apis/${group}/v1/${plural}` : `/apis/${group}/v1/namespaces/default/${plural}`;
-  while ((await ask('GET', path)).status !== 200);
+  while ((await send('GET', path)).status !== 200);
   await made(path, { apiVersion: `${group}/v1`, kind, metadata: { name: 'one' }, items: [1, 2, 3] });
 }
 
@@ -63,8 +63,8 @@ test('a cluster-scoped custom object cannot be reached through a namespace', asy
     ['GET', 'wides'],
     ['DELETE', 'wides/one'],
   ] as const)
-    expect(await ask(method, `/apis/wide.example/v1/namespaces/default/${path}`)).toMatchObject({ status: 404 });
-  expect(await ask('GET', '/apis/wide.example/v1/wides/one')).toMatchObject({ status: 200 });
+    expect(await send(method, `/apis/wide.example/v1/namespaces/default/${path}`)).toMatchObject({ status: 404 });
+  expect(await send('GET', '/apis/wide.example/v1/wides/one')).toMatchObject({ status: 200 });
 });
 
 test('no encoding of a name gives access to objects of another kind', async () => {
@@ -79,10 +79,10 @@ test('no encoding of a name gives access to objects of another kind', async () =
     'one%2F..%2F..%2Fnears',
     '%2Fnears%2Fone',
   ]) {
-    const { status, text } = await ask('GET', `${root}/near/${name}`);
+    const { status, text } = await send('GET', `${root}/near/${name}`);
     expect([name, status >= 400, text.includes('"kind":"Nears"')]).toEqual([name, true, false]);
   }
-  const listed = JSON.parse((await ask('GET', `${root}/near`)).text) as { readonly items: readonly object[] };
+  const listed = JSON.parse((await send('GET', `${root}/near`)).text) as { readonly items: readonly object[] };
   expect(listed.items).toHaveLength(1);
 });
 
@@ -107,16 +107,16 @@ test('tables with a JSONPath range column can be read concurrently', async () =>
       ],
     },
   };
-  const answer = await ask('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
+  const answer = await send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', definition);
   if (answer.status !== 201) {
     expect(answer).toMatchObject({ status: 422 });
     return;
   }
   const path = '/apis/range.example/v1/namespaces/default/ranges';
-  while ((await ask('GET', path)).status !== 200);
+  while ((await send('GET', path)).status !== 200);
   await made(path, { apiVersion: 'range.example/v1', kind: 'Range', metadata: { name: 'one' }, items: [1, 2, 3] });
   const table = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
-  const answers = await Promise.all(Array.from({ length: 50 }, () => ask('GET', path, undefined, table)));
+  const answers = await Promise.all(Array.from({ length: 50 }, () => send('GET', path, undefined, table)));
   expect(new Set(answers.map(({ status, text }) => `${status} ${text}`)).size).toBe(1);
   expect(answers[0]?.status).toBe(200);
 });
@@ -150,11 +150,11 @@ test('a policy for nodes sees the original old object, regardless of the status 
   await made('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'w2', labels: { zone: 'a' } } });
   const change = { metadata: { labels: { zone: 'b' } } };
   let answer: Answer;
-  do answer = await ask('PATCH', '/api/v1/nodes/w2', change);
-  while (answer.status === 200 && (await ask('PATCH', '/api/v1/nodes/w2', { metadata: { labels: { zone: 'a' } } })));
+  do answer = await send('PATCH', '/api/v1/nodes/w2', change);
+  while (answer.status === 200 && (await send('PATCH', '/api/v1/nodes/w2', { metadata: { labels: { zone: 'a' } } })));
   expect(answer.text).toContain('zones are fixed');
-  await ask('PATCH', '/api/v1/nodes/w2/status', change);
-  expect((await ask('GET', '/api/v1/nodes/w2')).text).toContain('"zone":"a"');
+  await send('PATCH', '/api/v1/nodes/w2/status', change);
+  expect((await send('GET', '/api/v1/nodes/w2')).text).toContain('"zone":"a"');
 });
 
 test('a service account that is limited to its mountable secrets cannot read others through envFrom', async () => {
@@ -164,7 +164,7 @@ test('a service account that is limited to its mountable secrets cannot read oth
     metadata: { name: 'careful', annotations: { 'kubernetes.io/enforce-mountable-secrets': 'true' } },
   });
   const containers = [{ name: 'c', image: 'i', envFrom: [{ secretRef: { name: 'of-others' } }] }];
-  expect(await ask('POST', pods, pod('reader', { serviceAccountName: 'careful', containers }))).toMatchObject({
+  expect(await send('POST', pods, pod('reader', { serviceAccountName: 'careful', containers }))).toMatchObject({
     status: 403,
     text: expect.stringContaining('does not reference that secret') as string,
   });
@@ -179,14 +179,14 @@ test.each(['127.0.0.1', '::1', '169.254.169.254', '224.0.0.1', '0.0.0.0'])(
       ...{ apiVersion: 'discovery.k8s.io/v1', kind: 'EndpointSlice', metadata },
       ...{ addressType: ip.includes(':') ? 'IPv6' : 'IPv4', endpoints: [{ addresses: [ip] }] },
     };
-    expect((await ask('POST', '/api/v1/namespaces/default/endpoints', endpoints)).status).toBe(422);
-    expect((await ask('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', slice)).status).toBe(422);
+    expect((await send('POST', '/api/v1/namespaces/default/endpoints', endpoints)).status).toBe(422);
+    expect((await send('POST', '/apis/discovery.k8s.io/v1/namespaces/default/endpointslices', slice)).status).toBe(422);
   },
 );
 
 test("a namespace editor cannot point its Services at other tenants' addresses", async () => {
   for (const role of ['system:aggregate-to-edit', 'system:aggregate-to-admin']) {
-    const { text } = await ask('GET', `/apis/rbac.authorization.k8s.io/v1/clusterroles/${role}`);
+    const { text } = await send('GET', `/apis/rbac.authorization.k8s.io/v1/clusterroles/${role}`);
     const { rules } = JSON.parse(text) as {
       readonly rules: readonly { readonly verbs: readonly string[]; readonly resources?: readonly string[] }[];
     };
@@ -200,9 +200,9 @@ test("a namespace editor cannot point its Services at other tenants' addresses",
 
 test('requests for unknown resources create no metric series', async () => {
   const series = async (): Promise<number> =>
-    (await ask('GET', '/metrics')).text.split('\n').filter((line) => line.startsWith('apiserver_request')).length;
+    (await send('GET', '/metrics')).text.split('\n').filter((line) => line.startsWith('apiserver_request')).length;
   const strange = async (index: number): Promise<Answer> =>
-    ask(index % 2 === 0 ? 'GET' : `VERB${index}`, `/apis/g${index}.example/v${index}/things${index}/x`);
+    send(index % 2 === 0 ? 'GET' : `VERB${index}`, `/apis/g${index}.example/v${index}/things${index}/x`);
   await Promise.all([0, 2].map(strange));
   const before = await series();
   await Promise.all(Array.from({ length: 100 }, (_, index) => strange(2 * index + 10)));
@@ -219,8 +219,8 @@ test('an autoscaler that an old client has patched has no metric without its tar
     spec: { ...spec, targetCPUUtilizationPercentage: 50 },
   });
   const annotations = { 'autoscaling.alpha.kubernetes.io/metrics': '[{"type":"Resource"},{"type":"Pods"}]' };
-  await ask('PATCH', `${path}/old`, { metadata: { annotations }, spec: { targetCPUUtilizationPercentage: null } });
-  const { text } = await ask('GET', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/old');
+  await send('PATCH', `${path}/old`, { metadata: { annotations }, spec: { targetCPUUtilizationPercentage: null } });
+  const { text } = await send('GET', '/apis/autoscaling/v2/namespaces/default/horizontalpodautoscalers/old');
   const stored = JSON.parse(text) as { readonly spec: { readonly metrics?: readonly object[] } };
   for (const metric of stored.spec.metrics ?? []) expect(Object.keys(metric)).toHaveLength(2);
 });
@@ -243,9 +243,9 @@ test.each([
   await made(`${root}/pods`, pod('last', { automountServiceAccountToken: false }, metadata));
   const times = 'finalizers' in metadata ? 0 : 5;
   controlPlane.faults.refuseWrites({ operation: 'DELETE', resource: 'pods', namespace: name, status: 500, times });
-  await ask('DELETE', root);
-  while (!(await ask('GET', root)).text.includes(condition));
-  expect((await ask('GET', `${policies}/closed`)).status).toBe(200);
-  await ask('PATCH', `${root}/pods/last`, { metadata: { finalizers: null } });
-  while ((await ask('GET', root)).status !== 404);
+  await send('DELETE', root);
+  while (!(await send('GET', root)).text.includes(condition));
+  expect((await send('GET', `${policies}/closed`)).status).toBe(200);
+  await send('PATCH', `${root}/pods/last`, { metadata: { finalizers: null } });
+  while ((await send('GET', root)).status !== 404);
 });

@@ -49,7 +49,7 @@ test.each([
 });
 
 test('DNS: a response cached with the CD bit is not served to queries without it', async () => {
-  const asked: boolean[] = [];
+  const requested: boolean[] = [];
   const keep = { entriesMax: 10, ttlMin: 5, ttlMax: 30, disabled: [] };
   const options = { zones: [''], success: keep, denial: keep, failureMs: 0, staleMs: 0, keepTtl: false };
   const plugin = cachePlugin({ ...options, staleMode: 'verify' }, new VirtualClock(), {
@@ -57,14 +57,14 @@ test('DNS: a response cached with the CD bit is not served to queries without it
     miss: () => undefined,
   });
   const resolve = plugin((query) => {
-    asked.push(query.checkingDisabled);
+    requested.push(query.checkingDisabled);
     const answers = [{ name: 'a.example', type: 'A', ttl: 30, data: '192.0.2.1' } as const];
     return { rcode: 'NOERROR', authoritative: false, answers, authorities: [], additionals: [] } satisfies Reply;
   });
   const query = { question: { name: 'a.example', type: 'A', class: 'IN' }, name: 'a.example', dnssecOk: false };
   for (const checkingDisabled of [true, true, false, false])
     await resolve({ ...query, checkingDisabled } as unknown as Query);
-  expect(asked).toEqual([true, false]);
+  expect(requested).toEqual([true, false]);
 });
 
 test('CNI: a plugin type cannot name a binary outside the plugin directories', async () => {

@@ -6,7 +6,7 @@ export interface Answer {
   readonly text: string;
 }
 
-export type Ask = (
+export type Send = (
   method: string,
   path: string,
   body?: object,
@@ -14,7 +14,7 @@ export type Ask = (
 ) => Promise<Answer>;
 
 /** Returns a function that sends requests with unmodified paths. Client libraries would normalize them. */
-export function asker(kubeconfig: string): Ask {
+export function rawClient(kubeconfig: string): Send {
   const config = new KubeConfig();
   config.loadFromString(kubeconfig);
   const { hostname, port } = new URL(config.getCurrentCluster()?.server ?? '');

@@ -71,5 +71,5 @@ function reasonOf(operation: Operation, status: number, text: string): string {
   if (level !== undefined) return `${level}: off in a real server too, unless --runtime-config turns it on`;
   if (operation.path.startsWith('/logs'))
     return "the machine's /var/log: off by default in a real server too (--enable-logs-handler); not built";
-  return `answers ${status}: ${text.trim().slice(0, 160)}`;
+  return `returns ${status}: ${text.trim().slice(0, 160)}`;
 }

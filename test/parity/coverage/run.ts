@@ -27,7 +27,7 @@ interface Reply {
   readonly text: string;
 }
 
-function ask(agent: Agent, port: number, token: string, operation: Operation): Promise<Reply> {
+function send(agent: Agent, port: number, token: string, operation: Operation): Promise<Reply> {
   const body = bodyOf(operation.method);
   return new Promise((resolve, reject) => {
     const outgoing = request(
@@ -71,7 +71,7 @@ async function probeAll(
     probed.push(
       ...(await Promise.all(
         operations.slice(at, at + atOnce).map(async (operation) => {
-          const { status, text } = await ask(agent, port, token, operation);
+          const { status, text } = await send(agent, port, token, operation);
           return { operation, verdict: verdictOf(operation, status, text) };
         }),
       )),
@@ -103,7 +103,7 @@ async function main(): Promise<number> {
     say(`${probed.filter(({ verdict }) => verdict.served).length} of ${probed.length} operations are served`);
     if (!process.argv.includes('--check')) writeFileSync(page, text);
     else if (!existsSync(page) || readFileSync(page, 'utf8') !== text) {
-      say(`${path.relative(root, page)} is stale: run "make coverage"`);
+      say(`${path.relative(root, page)} is stale: run "make api-coverage"`);
       return 1;
     }
     return 0;

@@ -1,4 +1,4 @@
-import type { Bench } from './judge.ts';
+import type { Bench } from './comparison.ts';
 
 /** Keyed by the name of the recording. Each module is loaded on demand. */
 export const benches: Readonly<Record<string, () => Promise<Bench>>> = {

@@ -1,4 +1,4 @@
-import type { Recording } from './judge.ts';
+import type { Recording } from './comparison.ts';
 import { apiDifferences } from './known-differences/api.ts';
 import { controllerDifferences } from './known-differences/controllers.ts';
 import { endpointSliceDifferences } from './known-differences/endpoint-slices.ts';

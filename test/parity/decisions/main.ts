@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { createGunzip } from 'node:zlib';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { benches } from './benches.ts';
-import type { Recording } from './judge.ts';
+import type { Recording } from './comparison.ts';
 import { knownDifferences } from './known-differences.ts';
 import { replay, type Difference } from './replay.ts';
 
@@ -38,9 +38,9 @@ function describe(recording: Recording, differences: readonly Difference[]): str
   return [...lines, `      asked ${short(JSON.stringify(recording.in))}`].join('\n');
 }
 
-async function judgeFile(file: string, tallies: Map<string, Tally>): Promise<void> {
+async function compareFile(file: string, tallies: Map<string, Tally>): Promise<void> {
   const group = path.basename(file).replace(/\.jsonl(\.gz)?$/, '');
-  const bench = (await benches[group]?.()) ?? { judges: {} };
+  const bench = (await benches[group]?.()) ?? { comparisons: {} };
   try {
     for await (const recording of recordingsIn(file)) {
       const { fn } = recording;
@@ -68,7 +68,7 @@ async function main(): Promise<number> {
   for (const folder of folders.length > 0 ? folders : [path.join(root, 'test/recorded/decisions')]) {
     if (!existsSync(folder)) throw new Error(`directory ${folder} does not exist`);
     for (const name of readdirSync(folder).sort())
-      if (/\.jsonl(\.gz)?$/.test(name)) await judgeFile(path.join(folder, name), tallies);
+      if (/\.jsonl(\.gz)?$/.test(name)) await compareFile(path.join(folder, name), tallies);
   }
   const total = { all: 0, agree: 0, known: 0 };
   for (const [fn, tally] of tallies) {
@@ -85,7 +85,7 @@ main().then(
     process.exitCode = code;
   },
   (error: unknown) => {
-    process.stderr.write(`judge: ${errorMessage(error)}\n`);
+    process.stderr.write(`test-parity: ${errorMessage(error)}\n`);
     process.exitCode = 2;
   },
 );

@@ -1,5 +1,5 @@
 import { textOf } from './compare.ts';
-import { judgeOf, type Bench, type Recording } from './judge.ts';
+import { comparisonOf, type Bench, type Recording } from './comparison.ts';
 import type { KnownDifference } from './known-differences.ts';
 
 export interface Difference {
@@ -16,16 +16,16 @@ export type Verdict =
 /** Compares with each recorded result, and returns the closest match. */
 export async function replay(
   recording: Recording,
-  { judges }: Bench,
+  { comparisons }: Bench,
   known: readonly KnownDifference[],
 ): Promise<Verdict> {
-  const ask = judgeOf(recording.fn, judges);
-  if (ask === undefined) return failure('no judge', `none for ${recording.fn}`);
+  const compare = comparisonOf(recording.fn, comparisons);
+  if (compare === undefined) return failure('no comparison', `none for ${recording.fn}`);
   let nearest: readonly Difference[] | undefined;
   for (const out of [recording.out, ...(recording.also ?? [])]) {
     let differences: readonly Difference[];
     try {
-      differences = differencesOf(await ask(structuredClone(recording.in), out));
+      differences = differencesOf(await compare(structuredClone(recording.in), out));
     } catch (error) {
       return failure('an error', String(error instanceof Error ? error.stack : error));
     }
@@ -44,7 +44,7 @@ function failure(part: string, ours: string): Verdict {
   return { kind: 'differs', differences: [{ part, ours, upstream: 'an answer' }] };
 }
 
-function differencesOf(parts: Awaited<ReturnType<Bench['judges'][string]>>): readonly Difference[] {
+function differencesOf(parts: Awaited<ReturnType<Bench['comparisons'][string]>>): readonly Difference[] {
   return Object.entries(parts)
     .map(([part, [ours, upstream]]) => ({ part, ours: textOf(ours), upstream: textOf(upstream) }))
     .filter(({ ours, upstream }) => ours !== upstream);

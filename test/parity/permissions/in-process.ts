@@ -56,7 +56,7 @@ function requestOf({ method, url, body }: Sent, headers: Readonly<Record<string,
 }
 
 /** Calls the server's handler without a connection. */
-export async function askInProcess(
+export async function sendInProcess(
   server: ApiServer,
   sent: Sent,
   more: Readonly<Record<string, string>>,
@@ -72,7 +72,7 @@ export async function askInProcess(
   };
   if (headers['upgrade'] === undefined) {
     const response = new CollectedResponse();
-    await server.answer({ ...incoming, response });
+    await server.handle({ ...incoming, response });
     cancellation.abort(enough);
     return { status: response.statusCode, text: response.chunks.join('') };
   }
@@ -88,6 +88,6 @@ export async function askInProcess(
       },
     });
     socket.on('error', () => undefined);
-    server.answer({ ...incoming, upgrade: { socket, head: Buffer.alloc(0) } }).catch(reject);
+    server.handle({ ...incoming, upgrade: { socket, head: Buffer.alloc(0) } }).catch(reject);
   });
 }

@@ -5,8 +5,8 @@ import { discover } from './discovery.ts';
 import { knownDifference } from './known-differences.ts';
 import { expectedFor, type World } from './model.ts';
 import { TestServer } from './test-server.ts';
-import { formNames, forms, isAsked, placesFor, sentFor, type FormName, type Place } from './requests.ts';
-import { askers, identityOf } from './users.ts';
+import { formNames, forms, isSent, placesFor, sentFor, type FormName, type Place } from './requests.ts';
+import { requesters, identityOf } from './users.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
 
 const server = new TestServer();
@@ -41,9 +41,9 @@ beforeAll(async () => {
   places = placesFor(world.resources);
   answers = await collect(
     places,
-    async (place, form, asker) => {
+    async (place, form, requester) => {
       const sent = sentFor(place, form);
-      const { status, text } = await server.ask(sent, askers[asker] as (typeof askers)[number]);
+      const { status, text } = await server.send(sent, requesters[requester] as (typeof requesters)[number]);
       return verdictOf(sent.method, status, text);
     },
     1,
@@ -57,14 +57,14 @@ afterAll(async () => {
 
 /** Calls `check` for every request that was sent, and returns the mismatches. */
 function complaints(
-  check: (place: Place, form: FormName, asker: number, verdict: Verdict) => string | undefined,
+  check: (place: Place, form: FormName, requester: number, verdict: Verdict) => string | undefined,
 ): readonly string[] {
   return places.flatMap((place) =>
     formNames.flatMap((form) =>
-      askers.flatMap(({ as }, asker) => {
-        if (!isAsked(place, form, asker, askers.length)) return [];
-        const verdict = answers.get(place.path)?.[form][asker] as Verdict;
-        const complaint = check(place, form, asker, verdict);
+      requesters.flatMap(({ as }, requester) => {
+        if (!isSent(place, form, requester, requesters.length)) return [];
+        const verdict = answers.get(place.path)?.[form][requester] as Verdict;
+        const complaint = check(place, form, requester, verdict);
         return complaint === undefined ? [] : [`${as}: ${form} ${place.path}: ${verdict} instead of ${complaint}`];
       }),
     ),
@@ -72,13 +72,13 @@ function complaints(
 }
 
 test("every path follows upstream's rules for every user", () => {
-  const wrong = complaints((place, form, asker, verdict) => {
+  const wrong = complaints((place, form, requester, verdict) => {
     const creates = answers.get(place.path)?.[form].at(-1) === 'c';
     const expected = expectedFor(
       world,
       place,
       forms[form],
-      identityOf(askers[asker] as (typeof askers)[number]),
+      identityOf(requesters[requester] as (typeof requesters)[number]),
       creates,
     );
     const isKnown = knownDifference(place, form, expected, verdict) !== undefined;
@@ -91,8 +91,8 @@ test('verdicts match kube-apiserver 1.34.3, except for the listed differences', 
   const recorded = readAnswers(readFileSync(path.join(__dirname, 'recorded-1.34.3.txt'), 'utf8'));
   const plain = (verdict: string): string => verdict.replace('c', 'a');
   let compared = 0;
-  const wrong = complaints((place, form, asker, verdict) => {
-    const real = recorded.get(place.path)?.[form][asker];
+  const wrong = complaints((place, form, requester, verdict) => {
+    const real = recorded.get(place.path)?.[form][requester];
     if (real === undefined || real === '-') return undefined;
     compared++;
     const isSame = plain(real) === plain(verdict);

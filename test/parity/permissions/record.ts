@@ -12,7 +12,7 @@ import { collect, writeAnswers } from './verdict-table.ts';
 import { discover } from './discovery.ts';
 import type { Reply } from './in-process.ts';
 import { placesFor, sentFor, type Sent } from './requests.ts';
-import { askers, setup, tokenFile, tokenOf } from './users.ts';
+import { requesters, setup, tokenFile, tokenOf } from './users.ts';
 import { verdictOf } from './verdict.ts';
 
 /**
@@ -127,7 +127,7 @@ async function record(wire: Wire, file: string): Promise<void> {
   const answers = await collect(
     places,
     async (place, form, i) => {
-      const { name, headers = {}, proxied: byProxy = false } = askers[i] as (typeof askers)[number];
+      const { name, headers = {}, proxied: byProxy = false } = requesters[i] as (typeof requesters)[number];
       const sent = sentFor(place, form);
       const more = { ...(name === undefined ? {} : { authorization: `Bearer ${tokenOf(name)}` }), ...headers };
       // The server closes an HTTP/2 connection after an unauthenticated request.

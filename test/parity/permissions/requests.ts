@@ -83,22 +83,22 @@ export function placesFor(resources: readonly Resource[]): readonly Place[] {
 const byEverybody: ReadonlySet<FormName> = new Set(['get', 'watch', 'post', 'put-dry', 'apply', 'delete']);
 const briefForms: ReadonlySet<FormName> = new Set(['get', 'socket', 'post', 'delete']);
 /** The number of users for forms that differ only after authorization. */
-const askersOfVariants = 3;
+const requestersOfVariants = 3;
 
 /**
  * Reports whether a user sends this request. Every user sends every verb. Variants of a verb are sent by a subset that
  * rotates between paths.
  */
-export function isAsked(
+export function isSent(
   { path, resource, brief = false }: Place,
   form: FormName,
-  asker: number,
-  askers: number,
+  requester: number,
+  requesters: number,
 ): boolean {
   if (brief && !briefForms.has(form)) return false;
   if (byEverybody.has(form) || (form === 'socket' && resource?.name.includes('/') === true)) return true;
-  const first = (path.length * 5 + formNames.indexOf(form) * 3) % askers;
-  return (asker - first + askers) % askers < askersOfVariants;
+  const first = (path.length * 5 + formNames.indexOf(form) * 3) % requesters;
+  return (requester - first + requesters) % requesters < requestersOfVariants;
 }
 
 export interface Sent {

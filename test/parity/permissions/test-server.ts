@@ -11,9 +11,9 @@ import { nodeOutgoing } from '../../../pkg/apiserver/outgoing/node-outgoing.ts';
 import { buildApiServer, type ApiServer } from '../../../pkg/apiserver/server.ts';
 import { MemoryStorage } from '../../../pkg/apiserver/storage/memory-storage.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
-import { askInProcess, type Reply } from './in-process.ts';
+import { sendInProcess, type Reply } from './in-process.ts';
 import type { Sent } from './requests.ts';
-import { setup, tokenFile, tokenOf, type Asker } from './users.ts';
+import { setup, tokenFile, tokenOf, type Requester } from './users.ts';
 
 const hourMs = 3_600_000;
 const readyWithinMs = 60_000;
@@ -82,9 +82,9 @@ export class TestServer {
     await this.#until(async () => (await this.#asRoot('GET', '/apis')).text.includes('rights.example.com'));
   }
 
-  ask(sent: Sent, { name, headers = {}, proxied = false }: Asker): Promise<Reply> {
+  send(sent: Sent, { name, headers = {}, proxied = false }: Requester): Promise<Reply> {
     const more = { ...(name === undefined ? {} : { authorization: `Bearer ${tokenOf(name)}` }), ...headers };
-    return askInProcess(this.#server, sent, more, proxied ? this.#proxy : undefined);
+    return sendInProcess(this.#server, sent, more, proxied ? this.#proxy : undefined);
   }
 
   async read(path: string): Promise<unknown> {
@@ -100,7 +100,7 @@ export class TestServer {
 
   #asRoot(method: string, url: string, object?: object): Promise<Reply> {
     const body = object === undefined ? '' : JSON.stringify(object);
-    return askInProcess(this.#server, { method, url, headers: root, body }, {}, undefined);
+    return sendInProcess(this.#server, { method, url, headers: root, body }, {}, undefined);
   }
 
   async #until(holds: () => Promise<boolean>): Promise<void> {

@@ -1,5 +1,5 @@
 /** A test user. Its RBAC objects are created before the first request. */
-export interface Asker {
+export interface Requester {
   readonly as: string;
   /** The user name of the token. If absent, no token is sent. */
   readonly name?: string;
@@ -13,7 +13,7 @@ export interface Asker {
 
 export const team = 'team';
 
-export const askers: readonly Asker[] = [
+export const requesters: readonly Requester[] = [
   { as: 'anonymous', acts: { name: 'system:anonymous', groups: ['system:unauthenticated'] } },
   { as: 'stranger', name: 'stranger' },
   { as: 'viewer of the namespace', name: 'viewer' },
@@ -41,7 +41,7 @@ export const askers: readonly Asker[] = [
 ];
 
 /** Returns the identity that a request is authorized as. */
-export function identityOf({ name = '', groups = [], acts }: Asker): { name: string; groups: readonly string[] } {
+export function identityOf({ name = '', groups = [], acts }: Requester): { name: string; groups: readonly string[] } {
   return acts ?? { name, groups: [...groups, 'system:authenticated'] };
 }
 
@@ -49,7 +49,7 @@ export const tokenOf = (name: string): string => `token-of-${name.replaceAll(':'
 
 /** The file of --token-auth-file. */
 export function tokenFile(): string {
-  const users = [{ name: 'root', groups: ['system:masters'] }, ...askers];
+  const users = [{ name: 'root', groups: ['system:masters'] }, ...requesters];
   return users
     .filter(({ name }) => name !== undefined)
     .map(({ name = '', groups = [] }) => `${tokenOf(name)},${name},${name}-uid,"${groups.join(',')}"\n`)

@@ -1,5 +1,5 @@
-import { formNames, isAsked, type FormName, type Place } from './requests.ts';
-import { askers } from './users.ts';
+import { formNames, isSent, type FormName, type Place } from './requests.ts';
+import { requesters } from './users.ts';
 import type { Verdict } from './verdict.ts';
 
 /** One server's verdicts: for each path and request form, one letter per user. */
@@ -26,7 +26,7 @@ export function writeAnswers(answers: Answers): string {
   };
   const lines = [...answers].map(([path, row]) => `${path} ${formNames.map((form) => codeOf(row[form])).join('')}`);
   return [
-    `# askers: ${askers.map(({ as }) => as).join(', ')}`,
+    `# askers: ${requesters.map(({ as }) => as).join(', ')}`,
     `# forms: ${formNames.join(', ')}`,
     ...[...table].map(([verdicts, code]) => `${code} = ${verdicts}`),
     ...lines,
@@ -48,20 +48,20 @@ export function readAnswers(text: string): Answers {
   return answers;
 }
 
-const notAsked = '-';
+const notSent = '-';
 
 /** Collects the verdicts for every path, form and user, with at most `atOnce` requests in flight. */
 export async function collect(
   places: readonly Place[],
-  ask: (place: Place, form: FormName, asker: number) => Promise<Verdict>,
+  send: (place: Place, form: FormName, requester: number) => Promise<Verdict>,
   atOnce: number,
 ): Promise<Answers> {
   const answers = new Map(places.map(({ path }) => [path, {} as Record<FormName, string>]));
   const rest = places.flatMap((place) => formNames.map((form) => [place, form] as const)).values();
   const worker = async (): Promise<void> => {
     for (const [place, form] of rest) {
-      const verdicts = askers.map((_, asker) =>
-        isAsked(place, form, asker, askers.length) ? ask(place, form, asker) : notAsked,
+      const verdicts = requesters.map((_, requester) =>
+        isSent(place, form, requester, requesters.length) ? send(place, form, requester) : notSent,
       );
       (answers.get(place.path) as Record<FormName, string>)[form] = (await Promise.all(verdicts)).join('');
     }

@@ -23,9 +23,9 @@ class SmallServer {
   answer(request: IncomingMessage, body: string, response: ServerResponse): void {
     const { method = '' } = request;
     const [url = '', query] = (request.url ?? '').split('?');
-    const asked = `${request.headers.authorization} ${method} ${url}`;
-    const isRepeated = this.requests.includes(asked);
-    this.requests.push(asked);
+    const requested = `${request.headers.authorization} ${method} ${url}`;
+    const isRepeated = this.requests.includes(requested);
+    this.requests.push(requested);
     const reply = (status: number, value: object): void => {
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(value));
     };

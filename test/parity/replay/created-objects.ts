@@ -32,22 +32,22 @@ export class CreatedObjects {
   async remove(): Promise<void> {
     for (const target of [...this.#paths].reverse()) await this.#remove(target).catch(() => undefined);
     if (this.#namespace !== undefined)
-      await this.#ask('DELETE', `/api/v1/namespaces/${this.#namespace}`).catch(() => undefined);
+      await this.#send('DELETE', `/api/v1/namespaces/${this.#namespace}`).catch(() => undefined);
   }
 
   async #remove(target: string): Promise<void> {
-    const { status, body } = await this.#ask('GET', target);
+    const { status, body } = await this.#send('GET', target);
     if (status !== 200 || !isJsonObject(body)) return;
     // The server removes a CRD's finalizer after deleting its objects. A volume's finalizer is restored until it is
     // deleted.
     const isVolume = body['kind'] === 'PersistentVolume';
     if (hasFinalizers(metadataOf(body)) && body['kind'] !== 'CustomResourceDefinition' && !isVolume)
       await this.#dropFinalizers(target);
-    await this.#ask('DELETE', `${target}?gracePeriodSeconds=0&propagationPolicy=Background`);
+    await this.#send('DELETE', `${target}?gracePeriodSeconds=0&propagationPolicy=Background`);
     if (isVolume) await this.#dropFinalizers(target);
   }
 
-  #ask(method: string, target: string): Promise<Reply> {
+  #send(method: string, target: string): Promise<Reply> {
     return this.#connection.send({ as: 'admin', method, path: target });
   }
 

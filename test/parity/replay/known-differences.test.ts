@@ -31,12 +31,12 @@ test('only listed steps may differ, and all listed steps must', () => {
 });
 
 test('a step that races may differ or agree', () => {
-  const judged = (ok: boolean) =>
+  const checked = (ok: boolean) =>
     gate(
       [{ mode: 'replay', results: [{ name: 'a', area: 'x', ok, steps: [{ id: 's01', ok }] }] }],
       [{ scenario: 'a', step: 's01', reason: 'a race', races: true }],
     );
-  expect([judged(true), judged(false)].map(({ unexpected, obsolete }) => [...unexpected, ...obsolete])).toEqual([
+  expect([checked(true), checked(false)].map(({ unexpected, obsolete }) => [...unexpected, ...obsolete])).toEqual([
     [],
     [],
   ]);
@@ -56,10 +56,10 @@ test('an age in years depends on the present date; other changes in the same tex
     ok: false,
     diff: [['/cells/#', expected, got]] as const,
   });
-  const judged = (expected: string, got: string) =>
+  const checked = (expected: string, got: string) =>
     gate([{ mode: 'replay', results: [{ name: 'a', area: 'x', ok: false, steps: [step(expected, got)] }] }], [])
       .unexpected;
-  expect(judged('3 (6y325d ago)', '3 (6y352d ago)')).toEqual([]);
-  expect(judged('MESSAGE\n6y325d  Normal', 'MESSAGE\n6y352d  Normal')).toEqual([]);
-  expect(judged('3 (6y325d ago)', '4 (6y352d ago)')).toEqual(['replay a s01: GET /pods']);
+  expect(checked('3 (6y325d ago)', '3 (6y352d ago)')).toEqual([]);
+  expect(checked('MESSAGE\n6y325d  Normal', 'MESSAGE\n6y352d  Normal')).toEqual([]);
+  expect(checked('3 (6y325d ago)', '4 (6y352d ago)')).toEqual(['replay a s01: GET /pods']);
 });

@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../../../pkg/base/json.ts';
 
 /** A request or a watch. `${name}` refers to a variable: see variables.ts. */
-interface Asked {
+interface RecordedRequest {
   readonly path: string;
   /** A user of the server, `anonymous`, or `token:` and a token; admin if absent. */
   readonly as?: string;
@@ -24,7 +24,7 @@ export interface Wait {
   readonly intervalMs?: number;
 }
 
-export interface RequestStep extends Asked {
+export interface RequestStep extends RecordedRequest {
   readonly id?: string;
   readonly method: string;
   readonly body?: JsonValue;
@@ -44,7 +44,7 @@ export interface RequestStep extends Asked {
   readonly expect?: Answer;
 }
 
-export interface Watch extends Asked {
+export interface Watch extends RecordedRequest {
   /** Number of events that precede the inner steps. */
   readonly initial?: number;
   /** Number of all events. */

@@ -5,6 +5,7 @@ import { SystemClock } from '../../../pkg/base/clock.ts';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { SystemRandom } from '../../../pkg/base/random.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
+import { variable } from '../../runner/former-names.cjs';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { failureLines } from './failures.ts';
@@ -19,8 +20,6 @@ const clock = new SystemClock();
 const classesShown = 25;
 const linesShown = 100;
 
-/** An empty variable counts as unset, so that the Makefile can always pass it. */
-const variable = (name: string): string | undefined => process.env[name] || undefined;
 const words = (name: string): readonly string[] => (variable(name) ?? '').split(/\s+/).filter((word) => word !== '');
 
 const say = (line: string): void => {
@@ -33,7 +32,7 @@ const recordedKubectlName = 'kubectl-1.36.4';
 /** Links the newest available kubectl under the name in the recordings. */
 function kubectlIn(dir: string): string | undefined {
   const fetched = path.join(root, '.cache/clients/kubectl');
-  const program = variable('ORACLE_KUBECTL') ?? (existsSync(fetched) ? fetched : findProgram('kubectl'));
+  const program = variable('REPLAY_KUBECTL') ?? (existsSync(fetched) ? fetched : findProgram('kubectl'));
   if (program === undefined) return undefined;
   const link = path.join(dir, recordedKubectlName);
   symlinkSync(path.resolve(program), link);
@@ -78,7 +77,7 @@ function replayOn({ usersFile, kubeconfig }: Server, recordings: Recordings, dir
 }
 
 async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replayed> {
-  const bundle = path.resolve(root, variable('ORACLE_BUNDLE') ?? 'dist/coxswain.cjs');
+  const bundle = path.resolve(root, variable('REPLAY_BUNDLE') ?? 'dist/coxswain.cjs');
   if (!existsSync(bundle)) throw new Error(`${bundle} is missing: run \`npm run build\` first`);
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);
   const credentials = await writeCredentials(path.join(dir, 'pki'), `https://127.0.0.1:${api}`, clock.nowMs());
@@ -88,8 +87,8 @@ async function replayOnOurs(recordings: Recordings, dir: string): Promise<Replay
     bundle,
     clock,
     ports: { api, etcdClient, etcdPeer, controllerManager, scheduler },
-    etcdProgram: variable('ORACLE_ETCD'),
-    apiserverFlags: words('ORACLE_APISERVER_FLAGS'),
+    etcdProgram: variable('REPLAY_ETCD'),
+    apiserverFlags: words('REPLAY_APISERVER_FLAGS'),
   });
   try {
     const startMs = clock.monotonicMs();
@@ -133,7 +132,7 @@ function record(folder: string, { replays, answered }: Replayed): number {
 
 async function main(): Promise<number> {
   const keep = process.env['KEEP'] !== undefined;
-  const dir = mkdtempSync(path.join(tmpdir(), 'coxswain-oracle-'));
+  const dir = mkdtempSync(path.join(tmpdir(), 'coxswain-replay-'));
   const clear = (): void => {
     if (keep) say(`logs, responses and credentials are kept in ${dir}`);
     else rmSync(dir, { recursive: true, force: true });
@@ -144,20 +143,20 @@ async function main(): Promise<number> {
       process.kill(process.pid, name);
     });
   try {
-    const folders = words('ORACLE_DIRS').map((folder) => path.resolve(folder));
+    const folders = words('REPLAY_DIRS').map((folder) => path.resolve(folder));
     const recordings = readRecordings(folders.length > 0 ? folders : [path.join(root, 'test/recorded/conversations')]);
-    const usersFile = variable('ORACLE_SERVER');
+    const usersFile = variable('REPLAY_SERVER');
     const replayed =
       usersFile === undefined
         ? await replayOnOurs(recordings, dir)
-        : await replayOn({ usersFile, kubeconfig: variable('ORACLE_KUBECONFIG') }, recordings, dir);
+        : await replayOn({ usersFile, kubeconfig: variable('REPLAY_KUBECONFIG') }, recordings, dir);
     const { replays } = replayed;
     if (replays.every(({ results }) => results.length === 0))
       throw new Error('nothing was replayed: no recording matches');
     if (keep)
       for (const { mode, results } of replays)
         writeFileSync(path.join(dir, `${mode}.json`), JSON.stringify({ results }, null, 1));
-    const folder = variable('ORACLE_RECORD');
+    const folder = variable('REPLAY_RECORD');
     return folder === undefined ? summary(replays) : record(path.resolve(folder), replayed);
   } catch (err) {
     say(errorMessage(err));

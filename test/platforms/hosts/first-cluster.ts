@@ -23,9 +23,9 @@ async function type(command: string, { isShown = false, input = '' } = {}): Prom
   return output;
 }
 
-async function waitFor(expected: RegExp, ask: () => Promise<string>): Promise<void> {
+async function waitFor(expected: RegExp, probe: () => Promise<string>): Promise<void> {
   const deadline = Date.now() + 180_000;
-  for (let last = ''; !expected.test((last = await ask().catch(String))); await delay(250))
+  for (let last = ''; !expected.test((last = await probe().catch(String))); await delay(250))
     if (Date.now() > deadline) throw new Error(`expected ${expected}, and got: ${last}`);
 }
 

@@ -24,7 +24,7 @@ for (const kind of ['udp4', 'udp6'] as const) {
   socket.bind(8080);
 }
 
-const askHttp = (host: string, port: number): Promise<string> =>
+const probeHttp = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
     const request = get({ host, port, agent: false, timeout: deadlineMs }, (response) => {
       let text = '';
@@ -35,7 +35,7 @@ const askHttp = (host: string, port: number): Promise<string> =>
     request.on('error', (err: NodeJS.ErrnoException) => resolve(err.code ?? err.message));
   });
 
-const askUdp = (host: string, port: number): Promise<string> =>
+const probeUdp = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
     const socket = createSocket(host.includes(':') ? 'udp6' : 'udp4');
     const end = (answer: string): void => {
@@ -51,7 +51,7 @@ const askUdp = (host: string, port: number): Promise<string> =>
 
 const held = new Map<string, ReturnType<typeof createConnection>>();
 /** Sends a request on a persistent connection, which the first request opens. */
-const askHeld = (host: string, port: number): Promise<string> =>
+const probeHeld = (host: string, port: number): Promise<string> =>
   new Promise((resolve) => {
     const socket = held.get(`${host} ${port}`) ?? createConnection({ host, port });
     held.set(`${host} ${port}`, socket);
@@ -63,6 +63,6 @@ const askHeld = (host: string, port: number): Promise<string> =>
 
 createServer((request, response) => {
   const [, how = '', host = '', port = ''] = (request.url ?? '').split('/');
-  const ask = { http: askHttp, udp: askUdp, held: askHeld }[how] ?? askHttp;
-  void ask(decodeURIComponent(host), Number(port)).then((answer) => response.end(answer));
+  const probe = { http: probeHttp, udp: probeUdp, held: probeHeld }[how] ?? probeHttp;
+  void probe(decodeURIComponent(host), Number(port)).then((answer) => response.end(answer));
 }).listen(`/run/${name}.sock`);

@@ -9,7 +9,7 @@ import type { RenderOptions } from '../../../pkg/proxy/render-options.ts';
 import type { ServicePortModel } from '../../../pkg/proxy/service-model.ts';
 import {
   answers,
-  ask,
+  probe,
   expect,
   failureCount,
   run,
@@ -91,7 +91,7 @@ async function tryProxy(): Promise<void> {
     answers('client', 'http', '198.51.100.7', 80),
   );
   await expect('UDP', ['a 172.16.0.1', 'b 172.16.0.1'], () => answers('client', 'udp', '192.168.7.1', 30_053));
-  await expect('another port of the address is refused', 'ECONNREFUSED', () => ask('a', 'http', '10.96.0.80', 8080));
+  await expect('another port of the address is refused', 'ECONNREFUSED', () => probe('a', 'http', '10.96.0.80', 8080));
   await expect('settings', '1 2 70', () =>
     [
       readFileSync('/proc/sys/net/ipv4/vs/conntrack', 'utf8').trim(),
@@ -101,14 +101,14 @@ async function tryProxy(): Promise<void> {
   );
 
   // An endpoint terminates while it has an open connection. That connection continues, and new ones go elsewhere.
-  const holder = await ask('client', 'held', '192.168.7.1', 30_081);
+  const holder = await probe('client', 'held', '192.168.7.1', 30_081);
   const other = holder === 'a' ? 'b' : 'a';
   const ips = { a: '172.16.0.2', b: '172.16.0.3' } as const;
   await write('PUT', `${sliceUrl}/web-four`, slice('web', [ips[other]]));
   await expect('a terminated backend gets no new connections', [`${other} 172.16.0.1`], () =>
     answers('client', 'http', '192.168.7.1', 30_080),
   );
-  await expect('its open connection continues', holder, () => ask('client', 'held', '192.168.7.1', 30_081));
+  await expect('its open connection continues', holder, () => probe('client', 'held', '192.168.7.1', 30_081));
   await expect(
     'its weight is 0',
     true,
@@ -116,7 +116,7 @@ async function tryProxy(): Promise<void> {
   );
   await write('PUT', `${sliceUrl}/web-four`, slice('web', []));
   await expect('without backends, connections are refused', 'ECONNREFUSED', () =>
-    ask('client', 'http', '192.168.7.1', 30_080),
+    probe('client', 'http', '192.168.7.1', 30_080),
   );
 
   await write('PUT', `${sliceUrl}/web-four`, slice('web', [ips.a, ips.b]));
@@ -129,14 +129,14 @@ async function tryProxy(): Promise<void> {
   );
   await write('PUT', `${sliceUrl}/web-four`, slice('web', [ips.a, ips.b], true));
   await expect('with backends on other nodes only, external clients get no response', 'TIMEOUT', () =>
-    ask('client', 'http', '192.168.7.1', 30_080),
+    probe('client', 'http', '192.168.7.1', 30_080),
   );
   await expect(
     'but pods do',
     true,
     async () =>
-      (await ask('a', 'http', '192.168.7.1', 30_080)).startsWith('a') ||
-      (await ask('a', 'http', '192.168.7.1', 30_080)).startsWith('b'),
+      (await probe('a', 'http', '192.168.7.1', 30_080)).startsWith('a') ||
+      (await probe('a', 'http', '192.168.7.1', 30_080)).startsWith('b'),
   );
 
   await service('sticky', {
@@ -207,13 +207,15 @@ async function tryWriter(): Promise<void> {
   await expect('a pod, itself masqueraded', ['a fd00::3', 'b fd00::1'], () => answers('b', 'http', 'fd01::80', 80));
   await expect('a client outside reaches a node port', masqueraded, () => answers('client', 'http', 'fd07::1', 30_086));
   await expect('a source that may use the load balancer', masqueraded, () => answers('a', 'http', '2001:db8::7', 80));
-  await expect('one that may not', 'TIMEOUT', () => ask('b', 'http', '2001:db8::7', 80));
+  await expect('one that may not', 'TIMEOUT', () => probe('b', 'http', '2001:db8::7', 80));
   await writer.write([{ ...port, externalLocal: true }], options, false);
   await expect('externalTrafficPolicy Local keeps the address of the client', ['a fd07::9', 'b fd07::9'], () =>
     answers('client', 'http', 'fd07::1', 30_086),
   );
   await writer.write([{ ...port, externalLocal: true, local: [] }], options, false);
-  await expect('without local backends it gets no response', 'TIMEOUT', () => ask('client', 'http', 'fd07::1', 30_086));
+  await expect('without local backends it gets no response', 'TIMEOUT', () =>
+    probe('client', 'http', 'fd07::1', 30_086),
+  );
   await expect('nothing was lost', true, () => writer.isIntact());
   await writer.remove();
   await expect('nothing is left', ['', '', false], () => [

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import {
   answers,
-  ask,
+  probe,
   expect,
   run,
   serviceBody,
@@ -35,7 +35,7 @@ const present = (): JsonObject => ({
 });
 const nothing = { ipvs: false, iptables: false, nftables: false };
 
-const name = async (): Promise<string> => (await ask('node', 'http', ip, 80)).split(' ')[0] ?? '';
+const name = async (): Promise<string> => (await probe('node', 'http', ip, 80)).split(' ')[0] ?? '';
 /** Returns true, or the unexpected responses. */
 const isServed = async (): Promise<true | readonly string[]> => {
   const all = await answers('node', 'http', ip, 80);

@@ -21,12 +21,12 @@ export function run(command: string): string {
 let failures = 0;
 export const failureCount = (): number => failures;
 
-/** Waits up to five minutes until `ask` returns `wanted`. Reports the last result otherwise. */
-export async function expect(what: string, wanted: unknown, ask: () => unknown): Promise<unknown> {
+/** Waits up to five minutes until `probe` returns `wanted`. Reports the last result otherwise. */
+export async function expect(what: string, wanted: unknown, probe: () => unknown): Promise<unknown> {
   const end = Date.now() + 300_000;
   const text = JSON.stringify(wanted);
   for (;;) {
-    const answer = JSON.stringify(await ask());
+    const answer = JSON.stringify(await probe());
     if (answer === text) return say(`  ok ${what.padEnd(70)} ${Math.round(process.uptime())} s`);
     if (Date.now() > end) {
       failures++;
@@ -39,7 +39,7 @@ export async function expect(what: string, wanted: unknown, ask: () => unknown):
 /**
  * Sends a request from `from` to a Service. Returns the backend's name and the address that it saw, or an error code.
  */
-export const ask = (from: string, how: 'http' | 'udp' | 'held', host: string, port: number): Promise<string> =>
+export const probe = (from: string, how: 'http' | 'udp' | 'held', host: string, port: number): Promise<string> =>
   new Promise((resolve, reject) => {
     const path = `/${how}/${encodeURIComponent(host)}/${port}`;
     request({ socketPath: `/run/${from}.sock`, path, agent: false }, (response) => {
@@ -58,7 +58,7 @@ export async function answers(
   port: number,
 ): Promise<readonly string[]> {
   const all: string[] = [];
-  for (let i = 0; i < 6; i++) all.push(await ask(from, how, host, port));
+  for (let i = 0; i < 6; i++) all.push(await probe(from, how, host, port));
   return [...new Set(all)].sort();
 }
 

@@ -2,11 +2,11 @@
 # Starts the Vagrantfile's VMs under software emulation, and runs the course's steps on them. Requires root and about an
 # hour. Everything runs without an external network, and is removed afterwards.
 #
-# WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_LAB is a directory with a short
+# WORKERS=0 tests only the control plane. KEEP=1 keeps the VMs for inspection. VAGRANT_WORK is a directory with a short
 # path, which caches the image.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/../../.."
-here=$PWD/test/platforms/vagrant work=${VAGRANT_LAB:-/tmp/coxswain-vagrant} workers=${WORKERS:-2} passed=0 failed=0
+here=$PWD/test/platforms/vagrant work=${VAGRANT_WORK:-${VAGRANT_LAB:-/tmp/coxswain-vagrant}} workers=${WORKERS:-2} passed=0 failed=0
 export EMULATION=1 IMAGE_MIRROR=http://127.0.0.1:8099 WORKERS=$workers VAGRANT_NO_COLOR=1 VAGRANT_DOTFILE_PATH=$work/lab/machines VAGRANT_CWD=$PWD/vagrant
 export KUBECONFIG=$work/state/kubeconfig
 # The VMs start one at a time, because they share the CPUs that emulate them.

@@ -25,13 +25,13 @@ export function etcdFlags({ ports, dir, storeFlags = [] }: FlagOptions): readonl
   const client = `http://127.0.0.1:${ports.etcdClient}`;
   const peer = `http://127.0.0.1:${ports.etcdPeer}`;
   return [
-    '--name=oracle',
+    '--name=test',
     `--data-dir=${path.join(dir, 'etcd')}`,
     `--listen-client-urls=${client}`,
     `--advertise-client-urls=${client}`,
     `--listen-peer-urls=${peer}`,
     `--initial-advertise-peer-urls=${peer}`,
-    `--initial-cluster=oracle=${peer}`,
+    `--initial-cluster=test=${peer}`,
     '--initial-cluster-state=new',
     ...storeFlags,
   ];

@@ -183,7 +183,7 @@ export class ControlPlane {
   #apiReady(port: number): Promise<boolean> {
     const { credentials } = this.#options;
     return new Promise((resolve) => {
-      const asked = request(
+      const pending = request(
         {
           host: '127.0.0.1',
           port,
@@ -198,11 +198,11 @@ export class ControlPlane {
           resolve(response.statusCode === 200);
         },
       );
-      asked.once('timeout', () => {
-        asked.destroy();
+      pending.once('timeout', () => {
+        pending.destroy();
       });
-      asked.once('error', () => resolve(false));
-      asked.end();
+      pending.once('error', () => resolve(false));
+      pending.end();
     });
   }
 }

@@ -95,11 +95,11 @@ function kubeconfigText(server: string, caPem: string, pair: KeyPair, user: stri
   return JSON.stringify({
     apiVersion: 'v1',
     kind: 'Config',
-    'current-context': 'oracle',
-    clusters: [{ name: 'oracle', cluster: { server, 'certificate-authority-data': base64(caPem) } }],
+    'current-context': 'test',
+    clusters: [{ name: 'test', cluster: { server, 'certificate-authority-data': base64(caPem) } }],
     users: [
       { name: user, user: { 'client-certificate-data': base64(pair.certPem), 'client-key-data': base64(pair.keyPem) } },
     ],
-    contexts: [{ name: 'oracle', context: { cluster: 'oracle', user } }],
+    contexts: [{ name: 'test', context: { cluster: 'test', user } }],
   });
 }

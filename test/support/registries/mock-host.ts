@@ -112,7 +112,7 @@ export class MockHost {
     const state = path.join(this.directory, 'home/state/coxswain/clusters', name);
     mkdirSync(state, { recursive: true });
     await mustRun('cp', ['-al', path.join(repository, '.coxswain/cache'), state]);
-    return this.coxswain(['create', name, '--driver=lab', ...flags], { env });
+    return this.coxswain(['create', name, '--driver=namespaces', ...flags], { env });
   }
 
   kubectl(args: readonly string[], input?: string): Promise<string> {

@@ -153,7 +153,7 @@ describe('forward', () => {
     lines: string,
     exchange: QueryUpstream,
   ): {
-    readonly ask: () => Promise<Reply>;
+    readonly lookUp: () => Promise<Reply>;
     readonly clock: VirtualClock;
     readonly stop: AbortController;
     readonly causes: string[];
@@ -169,19 +169,19 @@ describe('forward', () => {
       reportFailure: (_, cause) => causes.push(cause),
     });
     const resolve = forwarder.plugin(() => failedReply('REFUSED'));
-    return { ask: async () => resolve(query('a.example')), clock, stop, causes };
+    return { lookUp: async () => resolve(query('a.example')), clock, stop, causes };
   };
 
   test('without a resolver, only names of other plugins have answers', async () => {
-    const { ask, causes } = rig('forward . /offline', () => Promise.reject(new Error('nobody to ask')));
-    expect((await ask()).rcode).toBe('SERVFAIL');
+    const { lookUp, causes } = rig('forward . /offline', () => Promise.reject(new Error('nobody to ask')));
+    expect((await lookUp()).rcode).toBe('SERVFAIL');
     expect(causes).toEqual(['this host has no name servers to forward to']);
   });
 
   test('tries the next resolver after a failure, and an unhealthy one last until it recovers', async () => {
     const requested: string[] = [];
     let well = false;
-    const { ask, clock, stop } = rig(
+    const { lookUp, clock, stop } = rig(
       'forward . 192.0.2.1 192.0.2.2 {\npolicy sequential\n}',
       ({ address }, message) => {
         requested.push(address);
@@ -190,27 +190,27 @@ describe('forward', () => {
           : Promise.resolve(response(message));
       },
     );
-    expect((await ask()).answers).toHaveLength(1);
+    expect((await lookUp()).answers).toHaveLength(1);
     expect(requested).toEqual(['192.0.2.1', '192.0.2.2']);
     await clock.advanceAsync(1100);
     requested.length = 0;
-    await ask();
+    await lookUp();
     expect(requested).toEqual(['192.0.2.2']);
     well = true;
     await clock.advanceAsync(600);
     requested.length = 0;
-    await ask();
+    await lookUp();
     expect(requested).toEqual(['192.0.2.1']);
     stop.abort(new Error('test over'));
   });
 
   test('an upstream that stays unresponsive is checked four times a minute', async () => {
     let requested = 0;
-    const { ask, clock, stop } = rig('forward . 192.0.2.1', () => {
+    const { lookUp, clock, stop } = rig('forward . 192.0.2.1', () => {
       requested++;
       return Promise.reject(new Error('down'));
     });
-    await ask();
+    await lookUp();
     await clock.advanceAsync(60_000);
     requested = 0;
     await clock.advanceAsync(600_000);
@@ -219,10 +219,10 @@ describe('forward', () => {
   });
 
   test('reports why no upstream answered, and refuses queries above the limit', async () => {
-    const { ask, causes, stop } = rig('forward . 192.0.2.1 {\nmax_concurrent 1\nmax_fails 0\n}', () =>
+    const { lookUp, causes, stop } = rig('forward . 192.0.2.1 {\nmax_concurrent 1\nmax_fails 0\n}', () =>
       Promise.reject(new Error('unreachable')),
     );
-    const both = await Promise.all([ask(), ask()]);
+    const both = await Promise.all([lookUp(), lookUp()]);
     expect(both.map((reply) => reply.rcode)).toEqual(['SERVFAIL', 'REFUSED']);
     expect(causes).toEqual(['more than 1 concurrent queries (max_concurrent)', '192.0.2.1:53: unreachable']);
     stop.abort(new Error('test over'));

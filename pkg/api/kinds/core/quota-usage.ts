@@ -129,9 +129,12 @@ function serviceUsage({ spec }: Service): ResourceList {
  * Returns whole bytes, as quotas require. An expanded PVC counts with its allocated size, even if it now requests less.
  */
 function claimedStorage({ spec, status }: PersistentVolumeClaim): string | undefined {
-  const asked = spec?.resources?.requests?.['storage'] as string | undefined;
-  if (asked === undefined) return undefined;
-  const larger = maxQuantity(asked, (status?.allocatedResources?.['storage'] as string | undefined) ?? asked);
+  const storageRequest = spec?.resources?.requests?.['storage'] as string | undefined;
+  if (storageRequest === undefined) return undefined;
+  const larger = maxQuantity(
+    storageRequest,
+    (status?.allocatedResources?.['storage'] as string | undefined) ?? storageRequest,
+  );
   return isWholeQuantity(larger) ? larger : quantityOfInteger(quantityToInteger(larger), parseQuantity(larger).format);
 }
 

@@ -22,7 +22,7 @@ beforeEach(async () => {
   space = `space-${String(spaces++)}`;
   maps = `/api/v1/namespaces/${space}/configmaps`;
   expect(
-    (await server.ask('POST', '/api/v1/namespaces', { body: { metadata: { name: space, labels: { team: 'a' } } } }))
+    (await server.send('POST', '/api/v1/namespaces', { body: { metadata: { name: space, labels: { team: 'a' } } } }))
       .status,
   ).toBe(201);
 });
@@ -40,7 +40,7 @@ const here = (): object => ({
 });
 
 async function store(kind: keyof typeof plurals, name: string, spec: object): Promise<void> {
-  const made = await server.ask('POST', `${registration}/${plurals[kind]}`, { body: { metadata: { name }, spec } });
+  const made = await server.send('POST', `${registration}/${plurals[kind]}`, { body: { metadata: { name }, spec } });
   expect(made.body['message']).toBeUndefined();
 }
 
@@ -68,7 +68,7 @@ async function mutating(
 }
 
 const make = (name: string, more: object = {}): Promise<Reply> =>
-  server.ask('POST', `${maps}?dryRun=All`, { body: { metadata: { name }, ...more } });
+  server.send('POST', `${maps}?dryRun=All`, { body: { metadata: { name }, ...more } });
 const rejected =
   (name: string, more: object = {}) =>
   async (): Promise<boolean> =>
@@ -146,7 +146,7 @@ describe('validating policies', () => {
 
   test('use their parameters', async () => {
     const limit = (name: string, max: string): Promise<Reply> =>
-      server.ask('POST', '/api/v1/namespaces/default/configmaps', {
+      server.send('POST', '/api/v1/namespaces/default/configmaps', {
         body: { metadata: { name, labels: { kind: 'limit' } }, data: { max } },
       });
     await limit('strict', '3');
@@ -181,8 +181,8 @@ describe('validating policies', () => {
     });
     await server.until(rejected('ok'));
     expect((await make('ok')).body['message']).toContain("with binding 'all' denied request: longer than 1");
-    await server.ask('DELETE', '/api/v1/namespaces/default/configmaps/strict');
-    await server.ask('DELETE', '/api/v1/namespaces/default/configmaps/loose');
+    await server.send('DELETE', '/api/v1/namespaces/default/configmaps/strict');
+    await server.send('DELETE', '/api/v1/namespaces/default/configmaps/loose');
     expect((await make('ok')).body['message']).toContain(
       "with binding 'named' denied request: failed to configure binding: no params found for policy binding with `Deny` parameterNotFoundAction",
     );
@@ -198,7 +198,7 @@ describe('validating policies', () => {
     expect((await make('x')).body['message']).toBe(
       "configmaps \"x\" is forbidden: ValidatingAdmissionPolicy 'lost' denied request: failed to configure policy: failed to find resource referenced by paramKind: 'rules.example/v1, Kind=Limit'",
     );
-    await server.ask('DELETE', `${registration}/validatingadmissionpolicies/lost`);
+    await server.send('DELETE', `${registration}/validatingadmissionpolicies/lost`);
     await server.until(async () => (await make('x')).status === 201);
     const broken = {
       validations: [{ expression: "object.data['nope'] == 'x'" }, { expression: "object.metadata.name != 'bad'" }],
@@ -257,10 +257,10 @@ describe('validating policies', () => {
       },
       {},
       async () =>
-        (await server.ask('POST', maps, { body: { metadata: { name: 'kept' } } })).status === 409 &&
-        (await server.ask('DELETE', `${maps}/kept?dryRun=All`)).status === 422,
+        (await server.send('POST', maps, { body: { metadata: { name: 'kept' } } })).status === 409 &&
+        (await server.send('DELETE', `${maps}/kept?dryRun=All`)).status === 422,
     );
-    expect((await server.ask('DELETE', `${maps}/kept`)).body['message']).toContain('denied request: stays');
+    expect((await server.send('DELETE', `${maps}/kept`)).body['message']).toContain('denied request: stays');
     await store('ValidatingAdmissionPolicy', 'self', {
       matchConstraints: {
         resourceRules: [
@@ -270,7 +270,7 @@ describe('validating policies', () => {
       validations: [{ expression: 'false' }],
     });
     await store('ValidatingAdmissionPolicyBinding', 'self', { policyName: 'self', validationActions: ['Deny'] });
-    expect((await server.ask('DELETE', `${registration}/validatingadmissionpolicies/self`)).status).toBe(200);
+    expect((await server.send('DELETE', `${registration}/validatingadmissionpolicies/self`)).status).toBe(200);
   });
 });
 
@@ -325,7 +325,7 @@ describe('mutating policies', () => {
     const rejectedWith = async (name: string, expression: object): Promise<unknown> => {
       await mutating(name, { mutations: [expression] }, rejected('x'));
       const { status, body } = await make('x');
-      await server.ask('DELETE', `${registration}/mutatingadmissionpolicies/${name}`);
+      await server.send('DELETE', `${registration}/mutatingadmissionpolicies/${name}`);
       await server.until(async () => (await make('x')).status === 201);
       return [status, body['reason'], String(body['message'])];
     };
@@ -387,10 +387,10 @@ describe('mutating policies', () => {
         ],
       },
       async () =>
-        (await server.ask('POST', `/api/v1/namespaces/${space}/pods?dryRun=All`, { body: pod })).status === 403,
+        (await server.send('POST', `/api/v1/namespaces/${space}/pods?dryRun=All`, { body: pod })).status === 403,
     );
     expect(
-      (await server.ask('POST', `/api/v1/namespaces/${space}/pods?dryRun=All`, { body: pod })).body['message'],
+      (await server.send('POST', `/api/v1/namespaces/${space}/pods?dryRun=All`, { body: pod })).body['message'],
     ).toBe(
       "policy 'atomic' with binding 'atomic' denied request: error applying patch: invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: .spec.containers[0].command",
     );
@@ -404,7 +404,7 @@ test('custom objects are validated and mutated by their own schema', async () =>
   };
   expect(
     (
-      await server.ask('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      await server.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
         body: {
           metadata: { name: 'things.rules.example' },
           spec: {
@@ -418,10 +418,10 @@ test('custom objects are validated and mutated by their own schema', async () =>
     ).status,
   ).toBe(201);
   const things = `/apis/rules.example/v1/namespaces/${space}/things`;
-  await server.until(async () => (await server.ask('GET', things)).status === 200);
+  await server.until(async () => (await server.send('GET', things)).status === 200);
   const matchConstraints = { resourceRules: [{ ...rule, apiGroups: ['rules.example'], resources: ['things'] }] };
   const create = (size: number): Promise<Reply> =>
-    server.ask('POST', `${things}?dryRun=All`, {
+    server.send('POST', `${things}?dryRun=All`, {
       body: { apiVersion: 'rules.example/v1', kind: 'Thing', metadata: { name: 't' }, spec: { size } },
     });
   await mutating(
@@ -478,14 +478,14 @@ test.each([
         { key: 'none', valueExpression: 'null' },
       ],
     };
-    await audited.ask('POST', `${registration}/validatingadmissionpolicies`, {
+    await audited.send('POST', `${registration}/validatingadmissionpolicies`, {
       body: { metadata: { name: 'p' }, spec },
     });
-    await audited.ask('POST', `${registration}/validatingadmissionpolicybindings`, {
+    await audited.send('POST', `${registration}/validatingadmissionpolicybindings`, {
       body: { metadata: { name: 'b' }, spec: { policyName: 'p', validationActions: ['Audit'] } },
     });
     const annotations = async (): Promise<Record<string, string>> => {
-      await audited.ask('POST', '/api/v1/namespaces/default/configmaps?dryRun=All', {
+      await audited.send('POST', '/api/v1/namespaces/default/configmaps?dryRun=All', {
         body: { metadata: { name: 'a' } },
       });
       const last = readFileSync(file, 'utf8')
@@ -522,8 +522,8 @@ test('writing a policy with parameters needs permission to read them', async () 
     { apiGroups: ['admissionregistration.k8s.io'], resources: ['*'], verbs: ['*'] },
     { apiGroups: [''], resources: ['secrets'], verbs: ['get'] },
   ];
-  await server.ask('POST', `${rbac}/clusterroles`, { body: { metadata: { name: 'policies' }, rules } });
-  await server.ask('POST', `${rbac}/clusterrolebindings`, {
+  await server.send('POST', `${rbac}/clusterroles`, { body: { metadata: { name: 'policies' }, rules } });
+  await server.send('POST', `${rbac}/clusterrolebindings`, {
     body: {
       metadata: { name: 'policies' },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'policies' },
@@ -531,7 +531,7 @@ test('writing a policy with parameters needs permission to read them', async () 
     },
   });
   const write = (plural: string, spec: object): Promise<Reply> =>
-    server.ask('POST', `${registration}/${plural}?dryRun=All`, {
+    server.send('POST', `${registration}/${plural}?dryRun=All`, {
       body: { metadata: { name: 'read' }, spec },
       headers: { 'impersonate-user': 'zed' },
     });

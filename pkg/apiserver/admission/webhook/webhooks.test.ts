@@ -34,7 +34,7 @@ const seen: {
 
 beforeAll(async () => {
   [peer] = await Promise.all([HttpsPeer.start(), server.start()]);
-  peer.answer = async ({ url, body }) => {
+  peer.handle = async ({ url, body }) => {
     const path = url.split('?')[0] ?? '';
     const { apiVersion, request } = body as { readonly apiVersion: string; readonly request: ReviewRequest };
     if (request.name !== 'probe') seen.push({ path, url, apiVersion, request });
@@ -63,7 +63,7 @@ let space = '';
 beforeEach(async () => {
   space = `space-${String(spaces++)}`;
   maps = `/api/v1/namespaces/${space}/configmaps`;
-  expect((await server.ask('POST', '/api/v1/namespaces', { body: { metadata: { name: space } } })).status).toBe(201);
+  expect((await server.send('POST', '/api/v1/namespaces', { body: { metadata: { name: space } } })).status).toBe(201);
   hooks.clear();
   raw.clear();
   seen.length = 0;
@@ -78,7 +78,7 @@ const rule = { operations: ['*'], apiGroups: [''], apiVersions: ['v1'], resource
 function hook(path: string, more: object = {}): object {
   return {
     name: `${path}.hooks.example`,
-    clientConfig: { url: `${peer.url}/${path}`, caBundle: Buffer.from(peer.authority.certPem).toString('base64') },
+    clientConfig: { url: `${peer.url}/${path}`, caBundle: Buffer.from(peer.ca.certPem).toString('base64') },
     sideEffects: 'None',
     admissionReviewVersions: ['v1'],
     namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': space } },
@@ -97,9 +97,9 @@ async function configure(
   const probe = hook('probe', { name: 'probe.hooks.example', rules: [{ ...rule, resources: ['secrets'] }] });
   const requested = (): Promise<number> =>
     server
-      .ask('POST', `/api/v1/namespaces/${space}/secrets?dryRun=All`, { body: { metadata: { name: 'probe' } } })
+      .send('POST', `/api/v1/namespaces/${space}/secrets?dryRun=All`, { body: { metadata: { name: 'probe' } } })
       .then(() => peer.requests.filter(({ url }) => url.startsWith(`/probe/${name}`)).length);
-  const made = await server.ask('POST', plural, {
+  const made = await server.send('POST', plural, {
     body: {
       metadata: { name },
       webhooks: [
@@ -114,13 +114,13 @@ async function configure(
   expect(made.text).not.toContain('Failure');
   await server.until(async () => (await requested()) > 0);
   return async () => {
-    await server.ask('DELETE', `${plural}/${name}`);
+    await server.send('DELETE', `${plural}/${name}`);
     await server.until(async () => (await requested()) === (await requested()));
   };
 }
 
 const make = (name: string, more: object = {}, query = ''): Promise<Reply> =>
-  server.ask('POST', `${maps}${query}`, { body: { metadata: { name }, ...more } });
+  server.send('POST', `${maps}${query}`, { body: { metadata: { name }, ...more } });
 const paths = (): readonly string[] => seen.map(({ path }) => path);
 const labels = ({ body }: Reply): unknown => (body['metadata'] as { readonly labels?: unknown }).labels;
 
@@ -318,7 +318,7 @@ test('rules, selectors and match conditions select the webhooks', async () => {
   await make('yes', { metadata: { name: 'yes', labels: { x: 'y' } } });
   expect(paths().toSorted()).toEqual(['/conditional', '/labelled', '/wildcards']);
   seen.length = 0;
-  await server.ask('PATCH', `${maps}/no`, {
+  await server.send('PATCH', `${maps}/no`, {
     body: { data: { a: 'b' } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
@@ -344,7 +344,7 @@ test('a deletion shows the old object and cannot be patched; a dry run is marked
     await configure('Validating', 'deletions', hook('gone', { rules: [{ ...rule, operations: ['DELETE'] }] })),
   ];
   await make('a');
-  await server.ask('DELETE', `${maps}/a?dryRun=All`);
+  await server.send('DELETE', `${maps}/a?dryRun=All`);
   expect(
     seen.map(({ path, request: { dryRun, object, oldObject } }) => [path, dryRun, object, oldObject?.metadata.name]),
   ).toEqual([
@@ -352,7 +352,7 @@ test('a deletion shows the old object and cannot be patched; a dry run is marked
     ['/gone', true, null, 'a'],
   ]);
   hooks.set('/going', () => patch({ op: 'add', path: '/metadata/labels', value: {} }));
-  expect(await server.ask('DELETE', `${maps}/a`)).toMatchObject({
+  expect(await server.send('DELETE', `${maps}/a`)).toMatchObject({
     status: 500,
     body: {
       message: expect.stringContaining(
@@ -361,7 +361,7 @@ test('a deletion shows the old object and cannot be patched; a dry run is marked
     },
   });
   hooks.set('/going', () => ({ allowed: false, status: { message: 'stay' } }));
-  expect(await server.ask('DELETE', `${maps}/a`)).toMatchObject({
+  expect(await server.send('DELETE', `${maps}/a`)).toMatchObject({
     status: 400,
     body: { message: 'admission webhook "going.hooks.example" denied the request: stay' },
   });
@@ -385,7 +385,7 @@ test('a webhook gets the version of its rule, unless matchPolicy is Exact', asyn
     hook('old', { rules }),
     hook('exact', { rules, matchPolicy: 'Exact' }),
   );
-  const made = await server.ask('POST', scalers, {
+  const made = await server.send('POST', scalers, {
     body: {
       metadata: { name: 'h' },
       spec: {
@@ -439,7 +439,7 @@ test('subresources have kinds of their own, and webhook configurations are exemp
     { ...hook('all', { rules: [all] }), namespaceSelector: {} },
     hook('unlabelled', { rules: [all], objectSelector: unlabelled }),
   );
-  const made = await server.ask('POST', `/apis/apps/v1/namespaces/${space}/deployments`, {
+  const made = await server.send('POST', `/apis/apps/v1/namespaces/${space}/deployments`, {
     body: {
       metadata: { name: 'd', labels: { exempt: 'yes' } },
       spec: {
@@ -452,7 +452,7 @@ test('subresources have kinds of their own, and webhook configurations are exemp
   expect(made.text).toContain('"kind":"Deployment"');
   expect(paths()).toEqual(['/all']);
   seen.length = 0;
-  const scaled = await server.ask('PATCH', `/apis/apps/v1/namespaces/${space}/deployments/d/scale`, {
+  const scaled = await server.send('PATCH', `/apis/apps/v1/namespaces/${space}/deployments/d/scale`, {
     body: { spec: { replicas: 4 } },
     headers: { 'content-type': 'application/merge-patch+json' },
   });
@@ -465,7 +465,7 @@ test('subresources have kinds of their own, and webhook configurations are exemp
   });
   expect([...paths()].sort()).toEqual(['/all', '/unlabelled']);
   seen.length = 0;
-  await server.ask(
+  await server.send(
     'POST',
     `/api/v1/namespaces/${space}/pods/absent/exec?command=ls&command=-l&container=c&stdout=true`,
   );
@@ -477,7 +477,7 @@ test('subresources have kinds of their own, and webhook configurations are exemp
   });
   expect(paths()).toEqual(['/all']);
   seen.length = 0;
-  await server.ask('POST', `${registration}/validatingwebhookconfigurations?dryRun=All`, {
+  await server.send('POST', `${registration}/validatingwebhookconfigurations?dryRun=All`, {
     body: { metadata: { name: 'other' } },
   });
   expect(seen).toEqual([]);
@@ -496,7 +496,7 @@ test('custom objects are converted to the version of a rule and back', async () 
       },
     },
   });
-  await server.ask('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+  await server.send('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
     body: {
       metadata: { name: 'boxes.hooks.example' },
       spec: {
@@ -508,7 +508,7 @@ test('custom objects are converted to the version of a rule and back', async () 
     },
   });
   const boxes = `/apis/hooks.example/v1/namespaces/${space}/boxes`;
-  await server.until(async () => (await server.ask('GET', boxes)).status === 200);
+  await server.until(async () => (await server.send('GET', boxes)).status === 200);
   hooks.set('/boxes', ({ object }) =>
     patch(
       { op: 'add', path: '/spec/size', value: 2 },
@@ -526,7 +526,7 @@ test('custom objects are converted to the version of a rule and back', async () 
       rules: [{ operations: ['CREATE'], apiGroups: ['hooks.example'], apiVersions: ['v2'], resources: ['boxes'] }],
     }),
   );
-  const made = await server.ask('POST', boxes, {
+  const made = await server.send('POST', boxes, {
     body: { apiVersion: 'hooks.example/v1', kind: 'Box', metadata: { name: 'b' }, spec: { size: 1 } },
   });
   expect(made).toMatchObject({
@@ -543,7 +543,7 @@ test('a connection cannot be patched', async () => {
     'connections',
     hook('exec', { rules: [{ ...rule, operations: ['CONNECT'], resources: ['pods/exec'] }] }),
   );
-  expect((await server.ask('POST', `/api/v1/namespaces/${space}/pods/p/exec?command=ls`)).body['message']).toContain(
+  expect((await server.send('POST', `/api/v1/namespaces/${space}/pods/p/exec?command=ls`)).body['message']).toContain(
     'attempted to modify the object, which is not supported for this operation',
   );
   await stop();

@@ -1,10 +1,10 @@
 import type { Storage } from '../../storage/storage.ts';
-import { TestServer, type Ask, type Reply } from '../../testdata/api-server.ts';
+import { TestServer, type SendOptions, type Reply } from '../../testdata/api-server.ts';
 
 export type { Reply };
 
 export interface LiveServer {
-  readonly ask: (method: string, url: string, options?: Ask) => Promise<Reply>;
+  readonly send: (method: string, url: string, options?: SendOptions) => Promise<Reply>;
   /** Repeats the request until the response is as wanted, and returns that. */
   readonly until: (url: string, wanted: (reply: Reply) => boolean, headers?: Record<string, string>) => Promise<Reply>;
   readonly storage: Storage;
@@ -15,10 +15,10 @@ export interface LiveServer {
 export async function startLiveServer(): Promise<LiveServer> {
   const server = await new TestServer().start();
   return {
-    ask: (method, url, options) => server.ask(method, url, options),
+    send: (method, url, options) => server.send(method, url, options),
     until: async (url, wanted, headers = {}) => {
       let reply: Reply | undefined;
-      await server.until(async () => wanted((reply = await server.ask('GET', url, { headers }))));
+      await server.until(async () => wanted((reply = await server.send('GET', url, { headers }))));
       return reply as Reply;
     },
     storage: server.storage,

@@ -3,7 +3,7 @@ import { startLiveServer, type LiveServer, type Reply } from './live-server.ts';
 /** Starts a server with the namespace `n`. */
 export async function startWithNamespace(): Promise<LiveServer> {
   const server = await startLiveServer();
-  expect((await server.ask('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } })).status).toBe(201);
+  expect((await server.send('POST', '/api/v1/namespaces', { body: { metadata: { name: 'n' } } })).status).toBe(201);
   return server;
 }
 
@@ -42,7 +42,7 @@ export function definition(
 export const definer =
   (server: () => LiveServer) =>
   async (group: string, schema: object, options: Options = {}): Promise<string> => {
-    const made = await server().ask('POST', crds, { body: definition(group, schema, options) });
+    const made = await server().send('POST', crds, { body: definition(group, schema, options) });
     expect([made.status, made.body['message']]).toEqual([201, undefined]);
     await server().until(`${crds}/things.${group}`, ({ text }) => text.includes('InitialNamesAccepted'));
     return `/apis/${group}/v1/namespaces/n/things`;

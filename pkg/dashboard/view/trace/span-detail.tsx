@@ -40,14 +40,14 @@ function Parts({ store, step }: { readonly store: Store; readonly step: Step }) 
   let from = 0;
   return (
     <div class="parts">
-      {(step.parts ?? []).map(({ name, tookMs, says = '' }, i) => {
+      {(step.parts ?? []).map(({ name, tookMs, says: detail = '' }, i) => {
         const start = from;
         from += tookMs;
         const share = (ms: number): string => `${(ms / (step.tookMs || 1)) * 100}%`;
         return (
           <div key={i}>
             <span title={name}>{store.t(phaseLabel(name))}</span>
-            <em title={says}>{says}</em>
+            <em title={detail}>{detail}</em>
             <span class="fall">
               <i style={{ left: share(start), width: `max(2px, ${share(tookMs)})` }} />
             </span>

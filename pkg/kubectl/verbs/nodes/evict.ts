@@ -11,7 +11,7 @@ import { qualifiedPodName } from './pods-to-evict.ts';
 
 const retryDelayMs = 5000;
 
-async function ask(call: Call, pod: Pod, signal: AbortSignal): Promise<void> {
+async function requestEviction(call: Call, pod: Pod, signal: AbortSignal): Promise<void> {
   const { server, flags, terminal } = call;
   const { name = '', namespace = '' } = pod.metadata;
   const grace = flags.int('grace-period', -1);
@@ -49,7 +49,7 @@ export async function evictPods(call: Call, pods: readonly Pod[]): Promise<void>
   const deadline = startDeadline(call.signal, terminal.clock, limitMs, late);
   const requested = pods.map(async (pod) => {
     try {
-      await ask(call, pod, deadline.signal);
+      await requestEviction(call, pod, deadline.signal);
     } catch (err) {
       if (err instanceof StatusError && err.is('NotFound')) return;
       throw err;

@@ -463,10 +463,10 @@ test.each(['', '{"driverName":', 'null', '{}'])(
 );
 
 test('an attachable volume is mounted only after the Node lists it as in use', async () => {
-  const callsWhenAsked: number[] = [];
-  const isReported = (): boolean => callsWhenAsked.push(calls.length) > 1;
+  const callsAtRequest: number[] = [];
+  const isReported = (): boolean => callsAtRequest.push(calls.length) > 1;
   await volumes(undefined, undefined, { isReported }).setUp(pod('a'), source());
-  expect([callsWhenAsked, calls.slice(0, 2)]).toEqual([
+  expect([callsAtRequest, calls.slice(0, 2)]).toEqual([
     [0, 0],
     ['stage', 'publish'],
   ]);

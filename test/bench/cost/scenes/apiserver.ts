@@ -35,7 +35,7 @@ class Client {
     this.#session = connect(`https://127.0.0.1:${port}`, { ca, cert, key });
   }
   /** Resolves at the end of the response. Rejects on an error status. */
-  ask(method: string, path: string, body?: string, type = 'application/json'): Promise<void> {
+  send(method: string, path: string, body?: string, type = 'application/json'): Promise<void> {
     return new Promise((resolve, reject) => {
       const stream = this.#session.request({ ':method': method, ':path': path, 'content-type': type });
       let status = 0;
@@ -76,10 +76,10 @@ interface OpenServer {
 async function openServer(): Promise<OpenServer> {
   const { TestServer } = await import('../../../../pkg/apiserver/testdata/api-server.ts');
   const server = await new TestServer().start();
-  const credentials = { ca: server.authority.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
+  const credentials = { ca: server.ca.certPem, cert: server.admin.certPem, key: server.admin.keyPem };
   const client = new Client(server.port, credentials);
   const writer = new Client(server.port, credentials);
-  await client.ask('POST', '/api/v1/namespaces', '{"metadata":{"name":"default"}}').catch(() => undefined);
+  await client.send('POST', '/api/v1/namespaces', '{"metadata":{"name":"default"}}').catch(() => undefined);
   return {
     client,
     writer,
@@ -99,26 +99,26 @@ export const apiServer: Scene = {
     const { client, close } = await openServer();
     const events = '/api/v1/namespaces/default/events';
     for (let i = 0; i < size; i++) {
-      await client.ask('POST', pods, podText(`there-${i}`));
-      await client.ask('POST', events, eventText(`there-${i}`));
+      await client.send('POST', pods, podText(`there-${i}`));
+      await client.send('POST', events, eventText(`there-${i}`));
     }
     const patch = (n: number): string => JSON.stringify({ metadata: { annotations: { n: String(n) } } });
     return {
       close,
       works: [
-        { name: 'create a pod', growthMax: 1.05, once: (n) => client.ask('POST', pods, podText(`new-${n}`)) },
-        { name: 'get a pod', growthMax: 1.05, once: () => client.ask('GET', `${pods}/there-7`) },
+        { name: 'create a pod', growthMax: 1.05, once: (n) => client.send('POST', pods, podText(`new-${n}`)) },
+        { name: 'get a pod', growthMax: 1.05, once: () => client.send('GET', `${pods}/there-7`) },
         {
           name: 'patch a pod',
           growthMax: 1.05,
-          once: (n) => client.ask('PATCH', `${pods}/there-7`, patch(n), 'application/strategic-merge-patch+json'),
+          once: (n) => client.send('PATCH', `${pods}/there-7`, patch(n), 'application/strategic-merge-patch+json'),
         },
-        { name: 'record an event', growthMax: 1.05, once: (n) => client.ask('POST', events, eventText(`new-${n}`)) },
-        { name: 'list the pods', growthMax: 10, once: () => client.ask('GET', `${pods}?resourceVersion=0`) },
+        { name: 'record an event', growthMax: 1.05, once: (n) => client.send('POST', events, eventText(`new-${n}`)) },
+        { name: 'list the pods', growthMax: 10, once: () => client.send('GET', `${pods}?resourceVersion=0`) },
         {
           name: 'delete a pod',
           growthMax: 1.05,
-          once: (n) => client.ask('DELETE', `${pods}/new-${n}?gracePeriodSeconds=0`),
+          once: (n) => client.send('DELETE', `${pods}/new-${n}?gracePeriodSeconds=0`),
         },
       ],
     };
@@ -132,7 +132,7 @@ export const apiServerWatchers: Scene = {
   async open(size): Promise<OpenScene> {
     const { client, writer, close } = await openServer();
     const maps = '/api/v1/namespaces/default/configmaps';
-    await client.ask('POST', maps, '{"metadata":{"name":"map"}}');
+    await client.send('POST', maps, '{"metadata":{"name":"map"}}');
     const audience = new Audience(size);
     // A watch starts with the current state of the object.
     const begun = audience.told();
@@ -141,7 +141,7 @@ export const apiServerWatchers: Scene = {
     const change = async (n: number): Promise<void> => {
       const told = audience.told();
       const data = JSON.stringify({ data: { n: String(n) } });
-      await writer.ask('PATCH', `${maps}/map`, data, 'application/merge-patch+json');
+      await writer.send('PATCH', `${maps}/map`, data, 'application/merge-patch+json');
       await told;
     };
     return { close, works: [{ name: 'tell all watchers of a change', growthMax: 10, once: change }] };

@@ -17,7 +17,7 @@ const pageMsMax = 120_000;
 
 /** Returns two clients: a cross-origin page with a token, and a page that `kubectl proxy` serves next to the API. */
 export function browserClients(): readonly Client[] {
-  const says = { 'watch-over-websocket': 'ADDED MODIFIED MODIFIED MODIFIED MODIFIED DELETED' };
+  const expected = { 'watch-over-websocket': 'ADDED MODIFIED MODIFIED MODIFIED MODIFIED DELETED' };
   return [
     {
       name: 'a page in Chromium',
@@ -28,7 +28,7 @@ export function browserClients(): readonly Client[] {
           return browse(`${origin}/page.html`, settings, origin, report, env);
         }),
       // A cross-origin page cannot read the Content-Encoding header.
-      says: { ...says, encoding: '', exec: 'hello 3' },
+      expected: { ...expected, encoding: '', exec: 'hello 3' },
     },
     {
       name: 'a page in Chromium through kubectl proxy',
@@ -45,7 +45,7 @@ export function browserClients(): readonly Client[] {
             await proxy.stop();
           }
         }),
-      says: { ...says, encoding: 'gzip' },
+      expected: { ...expected, encoding: 'gzip' },
     },
   ];
 }

@@ -10,7 +10,7 @@ export interface Client {
   /** Runs the scenario with the client, which prints one line for each step. */
   readonly walk: (env: Environment) => Promise<Outcome>;
   /** Expected output that is additional to, or differs from, that of the common steps. */
-  readonly says: Readonly<Record<string, string>>;
+  readonly expected: Readonly<Record<string, string>>;
 }
 
 /** Returns the names of the missing files. */

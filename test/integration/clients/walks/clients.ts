@@ -16,7 +16,7 @@ const curl = (version: string): Client => ({
   name: `curl --compressed ${version}`,
   missing: missing({ curl: '/usr/bin/curl', jq: '/usr/bin/jq' }),
   walk: (env) => run('bash', [path.join(programs, 'curl.sh'), version], { env }),
-  says: { encoding: 'gzip' },
+  expected: { encoding: 'gzip' },
 });
 
 const kubectl = (name: string): Client => ({
@@ -24,7 +24,7 @@ const kubectl = (name: string): Client => ({
   missing: missing({ [name]: fetched(name) }),
   walk: (env) => kubectlWalk(fetched(name) ?? '', env),
   // kubectl reports reasons instead of status codes, and request counts instead of page sizes.
-  says: { ...streams, pages: '4 requests', conflict: 'Conflict', absent: 'NotFound' },
+  expected: { ...streams, pages: '4 requests', conflict: 'Conflict', absent: 'NotFound' },
 });
 
 /** Version 2 needs Node.js 22.19. */
@@ -40,7 +40,7 @@ const clientNode = (folder: string, node: string | undefined): Client => {
     missing: missing({ '@kubernetes/client-node': entry, 'Node.js 22.19': node }),
     walk: (env) =>
       run(node ?? '', ['--import', 'tsx', path.join(programs, 'client-node.ts'), entry], { cwd: root, env }),
-    says: streams,
+    expected: streams,
   };
 };
 
@@ -58,7 +58,7 @@ export const clients: readonly Client[] = [
       'python3-h2': `${pythonPackages}/h2/__init__.py`,
     }),
     walk: (env) => run(python, [path.join(programs, 'httpx_walk.py')], { env }),
-    says: { protocol: 'HTTP/2', encoding: 'gzip' },
+    expected: { protocol: 'HTTP/2', encoding: 'gzip' },
   },
   {
     name: 'OkHttp',
@@ -69,13 +69,13 @@ export const clients: readonly Client[] = [
       'libgoogle-gson-java': `${jars}/gson.jar`,
     }),
     walk: (env) => okHttpWalk(path.join(programs, 'OkHttpWalk.java'), jars, env),
-    says: { protocol: 'h2', encoding: 'gzip', exec: 'hello 3' },
+    expected: { protocol: 'h2', encoding: 'gzip', exec: 'hello 3' },
   },
   {
     name: "Python's kubernetes",
     missing: missing({ 'python3-kubernetes': `${pythonPackages}/kubernetes/__init__.py` }),
     walk: (env) => run(python, [path.join(programs, 'kubernetes_walk.py')], { env }),
-    says: streams,
+    expected: streams,
   },
   clientNode(root, process.execPath),
   clientNode(path.join(root, '.cache/clients/client-node-2'), newNode),

@@ -8,20 +8,20 @@ import { started } from './started.ts';
 export async function kubectlWalk(program: string, env: Environment): Promise<Outcome> {
   const walk = env['WALK'] ?? '';
   const lines: string[] = [];
-  const ask = (args: readonly string[], input = ''): Promise<Outcome> => run(program, args, { env, input });
+  const invoke = (args: readonly string[], input = ''): Promise<Outcome> => run(program, args, { env, input });
   const ok = async (args: readonly string[], input = ''): Promise<string> => {
-    const { code, stdout, stderr } = await ask(args, input);
+    const { code, stdout, stderr } = await invoke(args, input);
     if (code !== 0) throw new Error(`kubectl ${args.join(' ')}: ${stderr}`);
     return stdout;
   };
   const reason = async (args: readonly string[], input = ''): Promise<string> =>
-    /\((\w+)\)/.exec((await ask(args, input)).stderr)?.[1] ?? 'no error';
+    /\((\w+)\)/.exec((await invoke(args, input)).stderr)?.[1] ?? 'no error';
 
   const { items } = JSON.parse(await ok(['get', 'configmaps', '-n', 'large', '-o', 'json'])) as {
     readonly items: readonly { readonly data: { readonly text: string } }[];
   };
   lines.push(`list ${items.length} ${items.reduce((sum, { data }) => sum + data.text.length, 0)}`);
-  const paged = await ask(['get', 'configmaps', '-n', 'large', '--chunk-size=100', '-v=6']);
+  const paged = await invoke(['get', 'configmaps', '-n', 'large', '--chunk-size=100', '-v=6']);
   lines.push(`pages ${paged.stderr.match(/limit=100.* 200 OK|limit=100.*status="200 OK"/g)?.length ?? 0} requests`);
 
   const own = ['-n', walk];
@@ -61,7 +61,7 @@ export async function kubectlWalk(program: string, env: Environment): Promise<Ou
   }
   lines.push(`watch ${events.join(' ')}`, `absent ${await reason(['get', 'configmap', 'a', ...own])}`);
 
-  const command = await ask(['exec', '-i', 'shell', '--', 'sh', '-c', 'read word; echo $word; exit 3'], 'hello\n');
+  const command = await invoke(['exec', '-i', 'shell', '--', 'sh', '-c', 'read word; echo $word; exit 3'], 'hello\n');
   lines.push(`exec ${command.stdout.trim()} ${command.code}`, `forward ${await forwarded(program, env)}`);
   return { code: 0, stdout: lines.join('\n'), stderr: '' };
 }

@@ -56,7 +56,7 @@ const everything: Readonly<Record<string, string>> = {
   absent: '404 NotFound',
 };
 
-for (const [index, { name, missing, walk, says }] of clients.entries()) {
+for (const [index, { name, missing, walk, expected }] of clients.entries()) {
   if (missing.length > 0) {
     process.stderr.write(
       `${name} is not tested, because this is missing: ${missing.join(', ')}. "make deps" installs it\n`,
@@ -77,6 +77,6 @@ for (const [index, { name, missing, walk, says }] of clients.entries()) {
       .trim()
       .split('\n')
       .map((line) => [line.split(' ', 1)[0] ?? '', line.slice(line.indexOf(' ') + 1)]);
-    expect(Object.fromEntries(said)).toEqual({ ...everything, ...says });
+    expect(Object.fromEntries(said)).toEqual({ ...everything, ...expected });
   });
 }

@@ -11,7 +11,7 @@ import { runSliced } from '../../../../pkg/base/work.ts';
 import type { JsonObject, JsonValue } from '../../../../pkg/base/json.ts';
 import { attempt } from '../attempt.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench, type Judge, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Comparison, type Parts } from '../comparison.ts';
 import { servedAs } from '../served.ts';
 
 interface Cause {
@@ -87,22 +87,22 @@ const kinds = [
 
 const versionOf = (object: JsonObject): string => String(object['apiVersion']);
 
-const creation = (plural: string): Judge =>
-  judge((sent: JsonObject, out: Answer) => {
+const creation = (plural: string): Comparison =>
+  comparison((sent: JsonObject, out: Answer) => {
     const served = servedAs(versionOf(sent), plural);
     return writeParts(served, () => created(served, sent), out);
   });
 
-const change = (plural: string): Judge =>
-  judge(({ new: sent, old }: { new: JsonObject; old: JsonObject }, out: Answer) => {
+const change = (plural: string): Comparison =>
+  comparison(({ new: sent, old }: { new: JsonObject; old: JsonObject }, out: Answer) => {
     const served = servedAs(versionOf(old), plural);
     return writeParts(served, () => updated(served, sent, old), out);
   });
 
-export const judges: Bench['judges'] = {
+export const comparisons: Bench['comparisons'] = {
   ...Object.fromEntries(kinds.map((plural) => [`api.create.${plural}`, creation(plural)])),
   ...Object.fromEntries(kinds.map((plural) => [`api.update.${plural}`, change(plural)])),
-  'patch.strategic': judge(
+  'patch.strategic': comparison(
     ({ object, patch }: { object: JsonObject; patch: JsonValue }, out: { object?: JsonObject; error?: string }) => {
       const { group, version } = splitApiVersion(versionOf(object));
       const typeName = typeNameOf(group, version, String(object['kind'])) ?? '';

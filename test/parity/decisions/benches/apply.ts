@@ -8,7 +8,7 @@ import { setDefaults } from '../../../../pkg/apiserver/objects/write-steps.ts';
 import { VirtualClock } from '../../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench, type Judge } from '../judge.ts';
+import { comparison, type Bench, type Comparison } from '../comparison.ts';
 import { servedAs, table } from '../served.ts';
 
 interface Write {
@@ -71,8 +71,8 @@ function managersOf(object: JsonObject): readonly JsonObject[] {
   return entries.map(({ manager, operation, fieldsV1: fields }) => ({ manager, operation, fields }));
 }
 
-const writes = (plural: string): Judge =>
-  judge(({ steps }: { steps: readonly Write[] }, out: readonly Outcome[]) => {
+const writes = (plural: string): Comparison =>
+  comparison(({ steps }: { steps: readonly Write[] }, out: readonly Outcome[]) => {
     const served = servedAs(String(steps[0]?.object['apiVersion']), plural);
     const target: WriterTarget = { served, subresource: '', server, exchange };
     let current: JsonObject | undefined;
@@ -90,6 +90,6 @@ const writes = (plural: string): Judge =>
     };
   });
 
-export const judges: Bench['judges'] = Object.fromEntries(
+export const comparisons: Bench['comparisons'] = Object.fromEntries(
   ['configmaps', 'cronjobs', 'deployments', 'networkpolicies'].map((plural) => [`apply.${plural}`, writes(plural)]),
 );

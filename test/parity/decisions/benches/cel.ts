@@ -1,7 +1,7 @@
 import type { JsonObject, JsonValue } from '../../../../pkg/base/json.ts';
 import { compileNode } from '../../../../pkg/api/structural/rule-compiler.ts';
 import { toCel } from '../../../../pkg/cel/schema/to-cel.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 const fields = {
   ...Object.fromEntries(['s', 't'].map((name) => [name, { type: 'string' }])),
@@ -19,8 +19,8 @@ function schemaWith(rule: string): JsonObject {
   return { type: 'object', properties: fields, 'x-kubernetes-validations': [{ rule }] };
 }
 
-export const judges: Bench['judges'] = {
-  'cel.rule': judge(
+export const comparisons: Bench['comparisons'] = {
+  'cel.rule': comparison(
     ({ rule, self }: { rule: string; self: JsonValue }, out: { result: string; cost?: number; error?: string }) => {
       const compiled = compileNode(schemaWith(rule), false, { version: '1.36' });
       if (compiled === undefined || 'fault' in compiled) throw new Error(compiled?.fault ?? 'the schema has no rule');

@@ -5,7 +5,7 @@ import { validateForSigner } from '../../../../pkg/controller/csr/recognize.ts';
 import type { CertificateSigningRequestSpec } from '../../../../pkg/generated/types/certificates-v1.ts';
 import type { ParsedSigningRequest } from '../../../../pkg/pki/signing-requests.ts';
 import { keyUsageBits, purposesOf } from '../../../../pkg/pki/usages.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 
 interface Question extends Pick<CertificateSigningRequestSpec, 'signerName' | 'usages' | 'expirationSeconds'> {
   readonly request: Partial<ParsedSigningRequest>;
@@ -32,26 +32,28 @@ const goPurposes: Readonly<Record<string, number>> = {
 };
 
 /** The signer's rules and the certificate are checked separately, because a rejected request gets no certificate. */
-export const judges: Bench['judges'] = {
-  certificate: judge(({ request, now, signingDuration, caNotAfter, ...asked }: Question, out: Answer): Parts => {
-    const none = { commonName: '', organizations: [], dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };
-    const spec = { ...asked, request: '' } as CertificateSigningRequestSpec;
-    const refused = [validateForSigner(spec, { ...none, ...request }), out.refused] as const;
-    const times = { durationMs: parseDurationMs(signingDuration), caExpiryMs: Date.parse(caNotAfter) };
-    try {
-      const grant = grantFor(spec, { ...times, nowMs: Date.parse(now) });
-      return {
-        refused,
-        error: [undefined, out.error],
-        times: [
-          [grant.notBeforeMs, grant.notAfterMs],
-          [Date.parse(out.notBefore ?? ''), Date.parse(out.notAfter ?? '')],
-        ],
-        keyUsage: [keyUsageBits(grant.usages).reduce((sum, bit) => sum + 2 ** bit, 0), out.keyUsage ?? 0],
-        purposes: [purposesOf(grant.usages).map((oid) => goPurposes[oid] ?? oid), out.extKeyUsages],
-      };
-    } catch (err) {
-      return { refused, error: [errorMessage(err), out.error] };
-    }
-  }),
+export const comparisons: Bench['comparisons'] = {
+  certificate: comparison(
+    ({ request, now, signingDuration, caNotAfter, ...requested }: Question, out: Answer): Parts => {
+      const none = { commonName: '', organizations: [], dnsNames: [], ipAddresses: [], emailAddresses: [], uris: [] };
+      const spec = { ...requested, request: '' } as CertificateSigningRequestSpec;
+      const refused = [validateForSigner(spec, { ...none, ...request }), out.refused] as const;
+      const times = { durationMs: parseDurationMs(signingDuration), caExpiryMs: Date.parse(caNotAfter) };
+      try {
+        const grant = grantFor(spec, { ...times, nowMs: Date.parse(now) });
+        return {
+          refused,
+          error: [undefined, out.error],
+          times: [
+            [grant.notBeforeMs, grant.notAfterMs],
+            [Date.parse(out.notBefore ?? ''), Date.parse(out.notAfter ?? '')],
+          ],
+          keyUsage: [keyUsageBits(grant.usages).reduce((sum, bit) => sum + 2 ** bit, 0), out.keyUsage ?? 0],
+          purposes: [purposesOf(grant.usages).map((oid) => goPurposes[oid] ?? oid), out.extKeyUsages],
+        };
+      } catch (err) {
+        return { refused, error: [errorMessage(err), out.error] };
+      }
+    },
+  ),
 };

@@ -6,7 +6,7 @@ import { nextTime, parseSchedule } from '../../../../pkg/controller/cronjob/sche
 import type { CronJob, Job } from '../../../../pkg/generated/types/batch-v1.ts';
 import { sorted } from '../compare.ts';
 import { ControllerHarness } from '../controller-harness.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface NextQuestion {
   readonly schedule: string;
@@ -70,9 +70,9 @@ function forbidden(name: string): ClientError {
   return new ClientError('forbidden', message, { status: 403, reason: 'Forbidden' });
 }
 
-export const judges: Bench['judges'] = {
-  'cron.next': judge((question: NextQuestion, out: object) => ({ times: [nextTimes(question), out] })),
-  'cron.recent': judge(({ cronJob, now, withDeadline }: RecentQuestion, out: RecentAnswer) => {
+export const comparisons: Bench['comparisons'] = {
+  'cron.next': comparison((question: NextQuestion, out: object) => ({ times: [nextTimes(question), out] })),
+  'cron.recent': comparison(({ cronJob, now, withDeadline }: RecentQuestion, out: RecentAnswer) => {
     const { metadata, spec, status } = cronJob;
     const schedule = parseSchedule(spec.schedule, spec.timeZone);
     const nowMs = Date.parse(now);
@@ -92,7 +92,7 @@ export const judges: Bench['judges'] = {
       return { error: [errorMessage(err), out.error] };
     }
   }),
-  'cron.turn': judge(async ({ cronJob, jobs, now, createIsForbidden }: TurnQuestion, out: TurnAnswer) => {
+  'cron.turn': comparison(async ({ cronJob, jobs, now, createIsForbidden }: TurnQuestion, out: TurnAnswer) => {
     // For two Jobs with the same name, which a real cluster cannot have, upstream's cache kept the later one.
     const known = new Map((jobs ?? []).map((job) => [job.metadata.name, job]));
     const play = await new ControllerHarness(

@@ -7,7 +7,7 @@ import { listTypeErrors } from '../../../../pkg/api/structural/list-types.ts';
 import { structuralOf } from '../../../../pkg/api/structural/schema.ts';
 import { valueErrors } from '../../../../pkg/api/structural/validate-value.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 /** Wraps a recorded schema in a CRD. */
 function definitionWith(schema: JsonObject): JsonObject {
@@ -36,13 +36,15 @@ function exactText(value: JsonValue): string {
   );
 }
 
-export const judges: Bench['judges'] = {
-  'custom.definition': judge(({ schema }: { schema: JsonObject }, out: { errors: readonly FieldError[] | null }) => {
-    const { defaults, prepareForCreate, validate } = customResourceDefinition();
-    const definition = defaults?.(definitionWith(schema)) ?? {};
-    return { errors: [texts(validate?.(prepareForCreate?.(definition) ?? definition)), texts(out.errors)] };
-  }),
-  'custom.object': judge(
+export const comparisons: Bench['comparisons'] = {
+  'custom.definition': comparison(
+    ({ schema }: { schema: JsonObject }, out: { errors: readonly FieldError[] | null }) => {
+      const { defaults, prepareForCreate, validate } = customResourceDefinition();
+      const definition = defaults?.(definitionWith(schema)) ?? {};
+      return { errors: [texts(validate?.(prepareForCreate?.(definition) ?? definition)), texts(out.errors)] };
+    },
+  ),
+  'custom.object': comparison(
     (
       { schema, object }: { schema: JsonObject; object: JsonObject },
       out: { object: JsonObject; unknown: readonly string[] | null; errors: readonly FieldError[] | null },

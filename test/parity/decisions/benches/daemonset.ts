@@ -15,7 +15,7 @@ import {
 import type { DaemonSet, DaemonSetStatus } from '../../../../pkg/generated/types/apps-v1.ts';
 import type { Node, Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 import { withoutZeros } from '../loosened.ts';
 
 type Question = Omit<DaemonView, 'nowMs'> & { readonly now: string };
@@ -49,11 +49,13 @@ function planned({ create, remove }: Pick<DaemonPlan, 'create' | 'remove'>, out:
   };
 }
 
-export const judges: Bench['judges'] = {
-  'daemon.node': judge(({ set, node }: { readonly set: DaemonSet; readonly node: Node }, out: DaemonPlacement) => ({
-    placement: [placement(set, node), out],
-  })),
-  'daemon.pod': judge(
+export const comparisons: Bench['comparisons'] = {
+  'daemon.node': comparison(
+    ({ set, node }: { readonly set: DaemonSet; readonly node: Node }, out: DaemonPlacement) => ({
+      placement: [placement(set, node), out],
+    }),
+  ),
+  'daemon.pod': comparison(
     ({ set, node, hash }: { readonly set: DaemonSet; readonly node: string; readonly hash: string }, out: Pod) => {
       const { metadata, spec } = daemonPod(set, node, hash);
       // The recorded template gets its owner and name when the pod is created.
@@ -64,7 +66,7 @@ export const judges: Bench['judges'] = {
       };
     },
   ),
-  'daemon.place': judge((question: Question, out: Answer) => {
+  'daemon.place': comparison((question: Question, out: Answer) => {
     const view = viewOf(question, out);
     const { create, remove, finished } = placementPlan(view);
     // The controller's back-off handles one failed pod per node at a time.
@@ -84,5 +86,5 @@ export const judges: Bench['judges'] = {
       ],
     };
   }),
-  'daemon.roll': judge((question: Question, out: Answer) => planned(rollingPlan(viewOf(question, out)), out)),
+  'daemon.roll': comparison((question: Question, out: Answer) => planned(rollingPlan(viewOf(question, out)), out)),
 };

@@ -11,7 +11,7 @@ import {
 } from '../../../../pkg/controller/deployment/rollout.ts';
 import type { Deployment, DeploymentStatus, ReplicaSet } from '../../../../pkg/generated/types/apps-v1.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench, type Judge } from '../judge.ts';
+import { comparison, type Bench, type Comparison } from '../comparison.ts';
 import { withoutTimes, withoutZeros } from '../loosened.ts';
 
 interface Question {
@@ -44,10 +44,10 @@ async function write(deployment: Deployment, steps: readonly Resize[]): Promise<
   return { scaled, events };
 }
 
-const judged = (
+const compared = (
   plan: (deployment: Deployment, newSet: ReplicaSet, old: readonly ReplicaSet[]) => readonly Resize[],
-): Judge =>
-  judge(async ({ deployment, replicaSets }: Question, out: Answer) => {
+): Comparison =>
+  comparison(async ({ deployment, replicaSets }: Question, out: Answer) => {
     const old = replicaSets.slice(0, -1);
     const newSet = replicaSets.at(-1) as ReplicaSet;
     const { scaled, events } = await write(deployment, plan(deployment, newSet, old));
@@ -64,7 +64,7 @@ const judged = (
     };
   });
 
-export const judges: Bench['judges'] = {
-  'deployment.roll': judged(rollingStep),
-  'deployment.scale': judged(scaleProportionally),
+export const comparisons: Bench['comparisons'] = {
+  'deployment.roll': compared(rollingStep),
+  'deployment.scale': compared(scaleProportionally),
 };

@@ -2,7 +2,7 @@ import { disruptionController } from '../../../../pkg/controller/disruption/disr
 import type { PodDisruptionBudget, PodDisruptionBudgetStatus } from '../../../../pkg/generated/types/policy-v1.ts';
 import { sorted } from '../compare.ts';
 import { ControllerHarness, notFound } from '../controller-harness.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 import { withoutTimes } from '../loosened.ts';
 
 interface Question {
@@ -39,22 +39,22 @@ function comparable(status: PodDisruptionBudgetStatus | undefined): object {
   return { ...status, conditions: withoutTimes(status?.conditions) };
 }
 
-export const judges: Bench['judges'] = {
-  'pdb.status': judge(async (asked: Question, out: Answer) => {
-    const { budget, now } = asked;
+export const comparisons: Bench['comparisons'] = {
+  'pdb.status': comparison(async (requested: Question, out: Answer) => {
+    const { budget, now } = requested;
     const play = await new ControllerHarness(
       {
         objects: {
           poddisruptionbudgets: typed('policy/v1', 'PodDisruptionBudget', [budget]),
-          pods: typed('v1', 'Pod', asked.pods),
-          replicasets: typed('apps/v1', 'ReplicaSet', asked.replicaSets),
-          deployments: typed('apps/v1', 'Deployment', asked.deployments),
-          statefulsets: typed('apps/v1', 'StatefulSet', asked.statefulSets),
-          replicationcontrollers: typed('v1', 'ReplicationController', asked.replicationControllers),
+          pods: typed('v1', 'Pod', requested.pods),
+          replicasets: typed('apps/v1', 'ReplicaSet', requested.replicaSets),
+          deployments: typed('apps/v1', 'Deployment', requested.deployments),
+          statefulsets: typed('apps/v1', 'StatefulSet', requested.statefulSets),
+          replicationcontrollers: typed('v1', 'ReplicationController', requested.replicationControllers),
         },
         raw: (_, path) => {
           const name = /\/rollouts\/(.*)\/scale$/.exec(path)?.[1] ?? '';
-          const found = path in served ? { resources: served[path] } : asked.scalesOfRollouts?.[name];
+          const found = path in served ? { resources: served[path] } : requested.scalesOfRollouts?.[name];
           if (found === undefined) throw notFound(path);
           return found;
         },

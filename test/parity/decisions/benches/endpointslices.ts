@@ -3,7 +3,7 @@ import type { Node, Pod, Service } from '../../../../pkg/generated/types/core-v1
 import type { Endpoint, EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
 import { sorted } from '../compare.ts';
 import { ControllerHarness } from '../controller-harness.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface Question {
   readonly service: Service;
@@ -41,13 +41,16 @@ const allEndpoints = (slices: readonly EndpointSlice[]): readonly string[] =>
 const allHints = (slices: readonly EndpointSlice[]): readonly string[] =>
   sorted(slices.flatMap((slice) => endpointsOf(slice).map(({ zone, hints }) => [slice.addressType, zone, hints])));
 
-export const judges: Bench['judges'] = {
-  endpointslices: judge(async (asked: Question, { slices, events, error }: Answer) => {
+export const comparisons: Bench['comparisons'] = {
+  endpointslices: comparison(async (requested: Question, { slices, events, error }: Answer) => {
     // Upstream's function takes the trigger time as an argument. Ours derives it from the Service's creation time.
-    const metadata = { ...asked.service.metadata, creationTimestamp: now };
-    const service = { ...asked.service, apiVersion: 'v1', kind: 'Service', metadata };
-    const play = new ControllerHarness({ objects: { services: [service], pods: asked.pods, nodes: asked.nodes } }, now);
-    await play.start(endpointSliceController(asked.maxEndpointsPerSlice));
+    const metadata = { ...requested.service.metadata, creationTimestamp: now };
+    const service = { ...requested.service, apiVersion: 'v1', kind: 'Service', metadata };
+    const play = new ControllerHarness(
+      { objects: { services: [service], pods: requested.pods, nodes: requested.nodes } },
+      now,
+    );
+    await play.start(endpointSliceController(requested.maxEndpointsPerSlice));
     await play.stop();
     const [ours, upstreams] = [play.created as unknown as readonly EndpointSlice[], slices ?? []];
     return {

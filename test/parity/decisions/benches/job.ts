@@ -7,7 +7,7 @@ import { failureEffect, successRule } from '../../../../pkg/controller/job/polic
 import type { Job, JobStatus, PodFailurePolicy, SuccessPolicy } from '../../../../pkg/generated/types/batch-v1.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 import { withoutZeros } from '../loosened.ts';
 
 interface BackoffStep {
@@ -57,7 +57,7 @@ function podsAfter(pods: readonly Pod[], plan: JobPlan, nowMs: number): readonly
   }));
 }
 
-function judgeLife({ steps }: { readonly steps: readonly LifeStep[] }, out: readonly LifeAnswer[]): Parts {
+function compareLife({ steps }: { readonly steps: readonly LifeStep[] }, out: readonly LifeAnswer[]): Parts {
   const parts: Record<string, [unknown[], unknown[]]> = {};
   const compare = (part: string, ours: unknown, upstream: unknown): void => {
     const [left, right] = (parts[part] ??= [[], []]);
@@ -99,12 +99,12 @@ function judgeLife({ steps }: { readonly steps: readonly LifeStep[] }, out: read
   return parts;
 }
 
-export const judges: Bench['judges'] = {
-  'job.life': judge(judgeLife),
-  'job.finishedTime': judge(({ pod }: { readonly pod: Pod }, out: string) => ({
+export const comparisons: Bench['comparisons'] = {
+  'job.life': comparison(compareLife),
+  'job.finishedTime': comparison(({ pod }: { readonly pod: Pod }, out: string) => ({
     time: [finishedMs(pod), Date.parse(out)],
   })),
-  'job.backoff': judge(
+  'job.backoff': comparison(
     (
       { steps }: { readonly steps: readonly BackoffStep[] },
       out: readonly { readonly failuresSinceSuccess: number; readonly waitMs: number }[],
@@ -117,7 +117,7 @@ export const judges: Bench['judges'] = {
       return { waits: [ours, out] };
     },
   ),
-  'job.failurePolicy': judge(
+  'job.failurePolicy': comparison(
     (
       { policy, pod }: { readonly policy: PodFailurePolicy; readonly pod: Pod },
       out: { readonly action: string | null; readonly counted: boolean; readonly failsJob: string | null },
@@ -130,7 +130,7 @@ export const judges: Bench['judges'] = {
       };
     },
   ),
-  'job.indexes': judge(
+  'job.indexes': comparison(
     (
       { text, completions, add, successPolicy }: IndexesQuestion,
       out: { readonly text: string; readonly total: number; readonly met: boolean; readonly message: string },

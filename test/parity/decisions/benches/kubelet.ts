@@ -18,7 +18,7 @@ import { type NodeFacts, podFieldValue, resourceValue } from '../../../../pkg/ku
 import { podPhase, type PodPhase } from '../../../../pkg/kubelet/pod/phase.ts';
 import { serviceEnvironment } from '../../../../pkg/kubelet/pod/service-env.ts';
 import { attempt } from '../attempt.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 
 interface PhaseIn {
   readonly pod: Pod;
@@ -79,8 +79,8 @@ async function readParts({
 
 const nodeFacts: NodeFacts = { nodeName: '', hostIps: [], podIps: [], allocatable: {} };
 
-export const judges: Bench['judges'] = {
-  'pod.phase': judge((input: PhaseIn, out: { phase: PodPhase; conditions: readonly PodCondition[] }) => {
+export const comparisons: Bench['comparisons'] = {
+  'pod.phase': comparison((input: PhaseIn, out: { phase: PodPhase; conditions: readonly PodCondition[] }) => {
     const { pod, containerStatuses: statuses, conditions: previous = [] } = input;
     const progress = { isTerminal: input.podIsTerminal === true, isInitialized: input.podHasInitialized === true };
     const ours = podConditions({
@@ -99,7 +99,7 @@ export const judges: Bench['judges'] = {
     const conditions = out.conditions.map((one) => [one.type, [told(ours, one), told(out.conditions, one)]] as const);
     return { phase: [podPhase(pod, statuses ?? [], progress), out.phase], ...Object.fromEntries(conditions) };
   }),
-  'pod.hosts': judge(
+  'pod.hosts': comparison(
     (
       { pod, clusterDomain, podIPs = [] }: { pod: Pod; clusterDomain: string; podIPs?: readonly string[] },
       out: { error?: string; hostname?: string; domain?: string; hosts?: string },
@@ -114,7 +114,7 @@ export const judges: Bench['judges'] = {
       };
     },
   ),
-  'services.env': judge(
+  'services.env': comparison(
     (
       { services = [] }: { services?: readonly Service[] },
       out: readonly { name: string; value?: string }[] | null,
@@ -125,7 +125,7 @@ export const judges: Bench['judges'] = {
       ],
     }),
   ),
-  downward: judge(({ pod, container, fieldPath = '', resource }: DownwardIn, out: DownwardOut): Parts => {
+  downward: comparison(({ pod, container, fieldPath = '', resource }: DownwardIn, out: DownwardOut): Parts => {
     const field = attempt(() => podFieldValue(pod, { fieldPath }, nodeFacts));
     const amount = attempt(() => resourceValue(pod, resource, container, nodeFacts));
     return {
@@ -141,10 +141,14 @@ export const judges: Bench['judges'] = {
     };
   }),
   // Only kubectl uses the `short` format.
-  duration: judge(({ ms = 0 }: { ms?: number }, out: { human: string }) => ({ human: [humanDuration(ms), out.human] })),
-  logs: judge(async (input: LogIn, out: { error: string | null; stdout: string; stderr: string }): Promise<Parts> => {
-    const text = await readParts(input).catch((error: unknown) => ({ error: (error as Error).message }));
-    if ('error' in text || out.error !== null) return { error: ['error' in text ? text.error : null, out.error] };
-    return { stdout: [text.stdout, out.stdout], stderr: [text.stderr, out.stderr] };
-  }),
+  duration: comparison(({ ms = 0 }: { ms?: number }, out: { human: string }) => ({
+    human: [humanDuration(ms), out.human],
+  })),
+  logs: comparison(
+    async (input: LogIn, out: { error: string | null; stdout: string; stderr: string }): Promise<Parts> => {
+      const text = await readParts(input).catch((error: unknown) => ({ error: (error as Error).message }));
+      if ('error' in text || out.error !== null) return { error: ['error' in text ? text.error : null, out.error] };
+      return { stdout: [text.stdout, out.stdout], stderr: [text.stderr, out.stderr] };
+    },
+  ),
 };

@@ -1,6 +1,6 @@
 import { type ImageUse, outdatedImages, removableImages } from '../../../../pkg/kubelet/images/image-gc.ts';
 import { CrashBackoff, crashBackoffFirstMs } from '../../../../pkg/kubelet/pod/crash-backoff.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface ImageRecord {
   readonly id: string;
@@ -28,8 +28,8 @@ function useOf({ id, size = 0, pinned = false, inUse = false, firstDetected, las
   };
 }
 
-export const judges: Bench['judges'] = {
-  'restart.backoff': judge(
+export const comparisons: Bench['comparisons'] = {
+  'restart.backoff': comparison(
     (
       {
         maxContainerRestartPeriodSeconds,
@@ -54,7 +54,7 @@ export const judges: Bench['judges'] = {
       return { waits: [waits, out.waitsSeconds] };
     },
   ),
-  'image.gc': judge((input: Collection, out: { tooOld?: readonly string[]; forSpace?: readonly string[] }) => {
+  'image.gc': comparison((input: Collection, out: { tooOld?: readonly string[]; forSpace?: readonly string[] }) => {
     const { images = [], now, bytesToFree = 0, minimumAgeSeconds = 0, maximumAgeSeconds = 0 } = input;
     const nowMs = Date.parse(now);
     const uses = images.map(useOf);

@@ -13,7 +13,7 @@ import type { Scale } from '../../../../pkg/generated/types/autoscaling-v1.ts';
 import type { HorizontalPodAutoscaler, MetricSpec } from '../../../../pkg/generated/types/autoscaling-v2.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { ControllerHarness } from '../controller-harness.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 
 /** The responses of the three metrics APIs. */
 interface Metrics {
@@ -98,8 +98,8 @@ function typed(autoscaler: HorizontalPodAutoscaler): HorizontalPodAutoscaler {
   return { ...autoscaler, apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler' };
 }
 
-async function judgeMetric(asked: MetricQuestion, out: MetricAnswer): Promise<Parts> {
-  const { autoscaler, metrics, specReplicas, statusReplicas, now } = asked;
+async function compareMetric(requested: MetricQuestion, out: MetricAnswer): Promise<Parts> {
+  const { autoscaler, metrics, specReplicas, statusReplicas, now } = requested;
   const client = { raw: async (_: string, path: string) => serve(metrics, path) } as unknown as ApiClient;
   const proposal = await proposalOf(
     client,
@@ -109,7 +109,7 @@ async function judgeMetric(asked: MetricQuestion, out: MetricAnswer): Promise<Pa
       current: specReplicas,
       present: statusReplicas,
       selector: 'app=web',
-      pods: inOrderOf(out, asked.pods),
+      pods: inOrderOf(out, requested.pods),
       tolerance: toleranceOf(autoscaler.spec),
       nowMs: Date.parse(now),
     },
@@ -132,7 +132,7 @@ async function judgeMetric(asked: MetricQuestion, out: MetricAnswer): Promise<Pa
   };
 }
 
-function judgeLimit(
+function compareLimit(
   { autoscaler, steps }: LimitQuestion,
   out: readonly { readonly replicas: number; readonly conditions: readonly object[] }[],
 ): Parts {
@@ -154,32 +154,32 @@ function judgeLimit(
   return { limits: [ours, out] };
 }
 
-async function judgeTurn(asked: TurnQuestion, out: TurnAnswer): Promise<Parts> {
+async function compareTurn(requested: TurnQuestion, out: TurnAnswer): Promise<Parts> {
   const scaled: number[] = [];
   const play = new ControllerHarness(
     {
-      objects: { pods: inOrderOf(out, asked.pods) },
+      objects: { pods: inOrderOf(out, requested.pods) },
       raw: (method, path, body) => {
-        if (!path.endsWith('/scale')) return serve(asked.metrics, path);
+        if (!path.endsWith('/scale')) return serve(requested.metrics, path);
         if (method === 'PUT') scaled.push((body as Scale).spec.replicas ?? 0);
-        return asked.scale;
+        return requested.scale;
       },
     },
-    asked.now,
+    requested.now,
   );
   const podAutoscaler = new PodAutoscaler(play.context());
-  for (const selector of asked.otherAutoscalers ?? []) podAutoscaler.selectors.set('x/other', selector);
-  await podAutoscaler.sync(typed(asked.autoscaler), signal);
+  for (const selector of requested.otherAutoscalers ?? []) podAutoscaler.selectors.set('x/other', selector);
+  await podAutoscaler.sync(typed(requested.autoscaler), signal);
   const [written] = play.updated as readonly HorizontalPodAutoscaler[];
   // The error is only logged, because the next sync runs anyway.
   return {
     scaledTo: [scaled[0], out.scaledTo],
     events: [play.events, sharersSorted(out.events)],
-    status: [written?.status ?? asked.autoscaler.status, sharersSorted(out.status ?? asked.autoscaler.status)],
+    status: [written?.status ?? requested.autoscaler.status, sharersSorted(out.status ?? requested.autoscaler.status)],
   };
 }
 
-async function judgeLoop({ autoscaler, steps }: LoopQuestion, out: readonly number[]): Promise<Parts> {
+async function compareLoop({ autoscaler, steps }: LoopQuestion, out: readonly number[]): Promise<Parts> {
   const [first] = steps;
   const startMs = Date.parse('2026-01-13T12:00:00Z');
   const readyPod = (at: number): object => ({
@@ -229,9 +229,9 @@ async function judgeLoop({ autoscaler, steps }: LoopQuestion, out: readonly numb
   return { replicas: [ours, out] };
 }
 
-export const judges: Bench['judges'] = {
-  'hpa.metric': judge(judgeMetric),
-  'hpa.limit': judge(judgeLimit),
-  'hpa.turn': judge(judgeTurn),
-  'hpa.loop': judge(judgeLoop),
+export const comparisons: Bench['comparisons'] = {
+  'hpa.metric': comparison(compareMetric),
+  'hpa.limit': comparison(compareLimit),
+  'hpa.turn': comparison(compareTurn),
+  'hpa.loop': comparison(compareLoop),
 };

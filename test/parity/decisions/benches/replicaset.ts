@@ -1,7 +1,7 @@
 import { leastWorkFirst, podsToDelete } from '../../../../pkg/controller/pod-ranking.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface Deletion {
   readonly pods: readonly Pod[];
@@ -18,15 +18,15 @@ function inOrderOf(names: readonly string[], pods: readonly Pod[]): readonly Pod
   return [...pods].sort((a, b) => place(a) - place(b));
 }
 
-export const judges: Bench['judges'] = {
-  'replicaset.delete': judge(
+export const comparisons: Bench['comparisons'] = {
+  'replicaset.delete': comparison(
     ({ pods, podsOfOtherReplicaSets = [], count, now }: Deletion, out: readonly string[] | null) => {
       const related = [...pods, ...podsOfOtherReplicaSets];
       const deleted = podsToDelete(inOrderOf(out ?? [], pods), related, count, Date.parse(now));
       return { deleted: [sorted(deleted.map(nameOf)), sorted(out ?? [])] };
     },
   ),
-  'pods.active': judge(({ pods }: { readonly pods: readonly Pod[] }, out: readonly string[]) => ({
+  'pods.active': comparison(({ pods }: { readonly pods: readonly Pod[] }, out: readonly string[]) => ({
     order: [[...inOrderOf(out, pods)].sort(leastWorkFirst).map(nameOf), out],
   })),
 };

@@ -23,7 +23,7 @@ import {
 import { oomScoreAdj } from '../../../../pkg/kubelet/pod/resources.ts';
 import { attempt } from '../attempt.ts';
 import { sorted } from '../compare.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface ParsedQuantity {
   readonly asWritten: string;
@@ -90,8 +90,8 @@ function settleTies(
 
 const starved: readonly StarvedResource[] = ['memory', 'ephemeral-storage', 'inodes', 'pids'];
 
-export const judges: Bench['judges'] = {
-  'quantity.parse': judge(({ text }: { text: string }, out: ParsedQuantity) => {
+export const comparisons: Bench['comparisons'] = {
+  'quantity.parse': comparison(({ text }: { text: string }, out: ParsedQuantity) => {
     const ours = attempt(() => ({
       asWritten: canonicalQuantity(text),
       text: formatQuantity(parseQuantity(text)),
@@ -111,14 +111,14 @@ export const judges: Bench['judges'] = {
       sign: [value.sign, out.sign ?? 0],
     };
   }),
-  'quantity.sum': judge(
+  'quantity.sum': comparison(
     ({ a, b }: { a: string; b: string }, out: { sum: string; difference: string; compared: number }) => ({
       sum: [addQuantities(a, b), out.sum],
       difference: [subtractQuantities(a, b), out.difference],
       compared: [Math.sign(compareQuantities(a, b)), out.compared ?? 0],
     }),
   ),
-  'pod.resources': judge(({ pod, nodeMemory }: { pod: Pod; nodeMemory: number }, out: PodAmounts) => ({
+  'pod.resources': comparison(({ pod, nodeMemory }: { pod: Pod; nodeMemory: number }, out: PodAmounts) => ({
     requests: [podRequests(pod), out.requests],
     limits: [podLimits(pod), out.limits],
     'requests without overhead': [podRequests(pod, { excludeOverhead: true }), out.requestsWithoutOverhead],
@@ -136,7 +136,7 @@ export const judges: Bench['judges'] = {
       out.oomScoreAdj,
     ],
   })),
-  'eviction.rank': judge(({ pods, usage }: PodsUsage, out: Readonly<Record<StarvedResource, readonly string[]>>) =>
+  'eviction.rank': comparison(({ pods, usage }: PodsUsage, out: Readonly<Record<StarvedResource, readonly string[]>>) =>
     Object.fromEntries(
       starved.map((resource) => {
         const ranked = rankPods(
@@ -149,7 +149,7 @@ export const judges: Bench['judges'] = {
       }),
     ),
   ),
-  'eviction.thresholds': judge(({ available, capacity, ...fields }: ThresholdsIn, out: ThresholdsOut) => {
+  'eviction.thresholds': comparison(({ available, capacity, ...fields }: ThresholdsIn, out: ThresholdsOut) => {
     const ours = attempt(() => parseThresholds(fields));
     if (ours.error !== undefined || out.error !== undefined) {
       // Upstream reports any one of several errors. Ours also names the field and the valid signals.

@@ -16,7 +16,7 @@ import { planPreemption, preemptionCandidates } from '../../../../pkg/scheduler/
 import { defaultPlugins, pluginsOf } from '../../../../pkg/scheduler/plugins/registry.ts';
 import type { ScoringStrategy } from '../../../../pkg/scheduler/plugins/resource-scoring.ts';
 import { volumesOf } from '../../../../pkg/scheduler/testing/volume-view.ts';
-import { judge, type Bench, type Parts } from '../judge.ts';
+import { comparison, type Bench, type Parts } from '../comparison.ts';
 
 interface Question {
   readonly pod: Pod;
@@ -128,8 +128,8 @@ function preemptionParts(question: Question, result: CycleResult, out: Answer): 
   };
 }
 
-export const judges: Bench['judges'] = {
-  'scheduler.*': judge((question: Question, out: Answer): Parts => {
+export const comparisons: Bench['comparisons'] = {
+  'scheduler.*': comparison((question: Question, out: Answer): Parts => {
     const snapshot = snapshotOf(question);
     const result = scheduleOne(question.pod, snapshot, pluginsFor(question), new SeededRandom(1));
     const everywhere = result.kind === 'none' ? result.everywhere : undefined;

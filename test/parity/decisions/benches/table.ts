@@ -1,6 +1,6 @@
 import { behaviorOf } from '../../../../pkg/api/kinds/behaviors.ts';
 import type { JsonObject } from '../../../../pkg/base/json.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface Question {
   readonly object: JsonObject & { readonly apiVersion: string; readonly kind: string };
@@ -12,8 +12,8 @@ interface Answer {
   readonly cells: readonly unknown[];
 }
 
-export const judges: Bench['judges'] = {
-  'table.*': judge(({ object, now }: Question, out: Answer) => {
+export const comparisons: Bench['comparisons'] = {
+  'table.*': comparison(({ object, now }: Question, out: Answer) => {
     const [group, version = ''] = object.apiVersion.includes('/')
       ? (object.apiVersion.split('/') as [string, string])
       : ['', object.apiVersion];

@@ -1,6 +1,6 @@
 import { evictionMs } from '../../../../pkg/controller/tainteviction/eviction-time.ts';
 import type { Pod, Taint, Toleration } from '../../../../pkg/generated/types/core-v1.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 interface Steps {
   readonly tolerations: readonly Toleration[];
@@ -14,8 +14,8 @@ interface Answer {
 
 const cancelling = 'Cancelling deletion of Pod x/p';
 
-export const judges: Bench['judges'] = {
-  'taint.eviction': judge(({ tolerations, steps }: Steps, out: readonly Answer[]) => {
+export const comparisons: Bench['comparisons'] = {
+  'taint.eviction': comparison(({ tolerations, steps }: Steps, out: readonly Answer[]) => {
     const pod = { metadata: { name: 'p', namespace: 'x' }, spec: { tolerations } } as Pod;
     const ours: (readonly [string | null, ...string[]])[] = [];
     const upstream: typeof ours = [];

@@ -1,6 +1,6 @@
 import { evictionRates, zoneState } from '../../../../pkg/controller/nodelifecycle/zones.ts';
 import type { Node } from '../../../../pkg/generated/types/core-v1.ts';
-import { judge, type Bench } from '../judge.ts';
+import { comparison, type Bench } from '../comparison.ts';
 
 const unhealthyShare = 0.55;
 const rates = { perSecond: 0.1, secondaryPerSecond: 0.01, largeClusterSize: 50, unhealthyShare };
@@ -16,8 +16,8 @@ function nodes(count: number, ready: 'True' | 'False', zone: string): readonly N
   }));
 }
 
-export const judges: Bench['judges'] = {
-  'zone.state': judge(
+export const comparisons: Bench['comparisons'] = {
+  'zone.state': comparison(
     ({ ready, notReady }: { ready: number; notReady: number }, out: { state: string; evictionsPerSecond: number }) => {
       const zone = [...nodes(ready, 'True', 'a'), ...nodes(notReady, 'False', 'a')];
       // Keeps another zone healthy, because nothing is evicted when all zones are down.

@@ -1,4 +1,4 @@
-import type { Recording } from '../judge.ts';
+import type { Recording } from '../comparison.ts';
 
 /** Reports whether the input has an empty list or map. */
 const hasEmpty = ({ in: input }: Recording): boolean => /:(?:\[\]|\{\})/.test(JSON.stringify(input));

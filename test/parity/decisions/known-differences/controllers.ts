@@ -2,7 +2,7 @@ import { isPodActive } from '../../../../pkg/api/pod.ts';
 import { quantityToMilli } from '../../../../pkg/api/quantity.ts';
 import type { DaemonView } from '../../../../pkg/controller/daemonset/plan.ts';
 import type { Pod } from '../../../../pkg/generated/types/core-v1.ts';
-import type { Recording } from '../judge.ts';
+import type { Recording } from '../comparison.ts';
 
 interface JobLife {
   readonly in: { readonly steps: readonly { readonly pods: readonly Pod[] | null }[] };

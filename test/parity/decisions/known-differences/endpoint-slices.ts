@@ -1,7 +1,7 @@
 import { zoneShares } from '../../../../pkg/controller/endpointslice/zone-capacity.ts';
 import type { Node } from '../../../../pkg/generated/types/core-v1.ts';
 import type { EndpointSlice } from '../../../../pkg/generated/types/discovery-v1.ts';
-import type { Recording } from '../judge.ts';
+import type { Recording } from '../comparison.ts';
 
 /** The share by which an endpoint's traffic may exceed its fair share. */
 const overloadMax = 0.2;

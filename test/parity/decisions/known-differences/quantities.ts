@@ -1,5 +1,5 @@
 import { parseQuantity } from '../../../../pkg/api/quantity.ts';
-import type { Recording } from '../judge.ts';
+import type { Recording } from '../comparison.ts';
 
 /** The first amount that upstream has no suffix for: 1000E. */
 const beyondSuffixes = 10n ** 30n;

@@ -12,19 +12,19 @@ export interface Recording {
 export type Parts = Readonly<Record<string, readonly [ours: unknown, upstream: unknown]>>;
 
 /** Calls Coxswain's function. `out` is one of the recorded results. */
-export type Judge = (input: unknown, out: unknown) => Parts | Promise<Parts>;
+export type Comparison = (input: unknown, out: unknown) => Parts | Promise<Parts>;
 
 /** The comparisons for one recording. A name that ends in ".*" matches all functions with that prefix. */
 export interface Bench {
-  readonly judges: Readonly<Record<string, Judge>>;
+  readonly comparisons: Readonly<Record<string, Comparison>>;
   close?(): Promise<void>;
 }
 
 /** Assigns types to the input and the result, which the README of the recordings describes. */
-export function judge<In, Out>(ask: (input: In, out: Out) => Parts | Promise<Parts>): Judge {
-  return (input, out) => ask(input as In, out as Out);
+export function comparison<In, Out>(compare: (input: In, out: Out) => Parts | Promise<Parts>): Comparison {
+  return (input, out) => compare(input as In, out as Out);
 }
 
-export function judgeOf(fn: string, judges: Bench['judges']): Judge | undefined {
-  return judges[fn] ?? judges[`${fn.slice(0, fn.indexOf('.'))}.*`];
+export function comparisonOf(fn: string, comparisons: Bench['comparisons']): Comparison | undefined {
+  return comparisons[fn] ?? comparisons[`${fn.slice(0, fn.indexOf('.'))}.*`];
 }

@@ -1,0 +1,2 @@
+export const formerStages: ReadonlyMap<string, string>;
+export function variable(name: string, env?: NodeJS.ProcessEnv): string | undefined;
