@@ -21,7 +21,7 @@ const definitionErrors = (object: JsonObject) => runSliced(definitionSteps(objec
 
 const texts = (errors: readonly { readonly field: string; readonly message: string }[]): readonly string[] =>
   errors.map((error) => formatFieldError(error as never));
-const schemaErrorsOf = (schema: JsonObject, hasStatus = false): readonly string[] =>
+const errorsOfSchema = (schema: JsonObject, hasStatus = false): readonly string[] =>
   texts(
     runSliced(
       schemaErrorsOf(schema, 's', {
@@ -371,7 +371,7 @@ describe('rules', () => {
 
   test('errors in rules are reported when the CRD is written', () => {
     const of = (rule: JsonObject, more: JsonObject = {}): readonly string[] =>
-      schemaErrorsOf({
+      errorsOfSchema({
         type: 'object',
         properties: { a: { type: 'string', maxLength: 5, ...more, 'x-kubernetes-validations': [rule] } },
       });
@@ -384,7 +384,7 @@ describe('rules', () => {
     ]);
     expect(of({ rule: 'self == oldSelf' })).toEqual([]);
     expect(
-      schemaErrorsOf({
+      errorsOfSchema({
         type: 'object',
         properties: {
           l: {
@@ -402,28 +402,28 @@ describe('rules', () => {
 
 test('schemas that are not structural', () => {
   const open = { type: 'object', anyOf: [{ properties: { b: { minLength: 1 } } }] };
-  expect(schemaErrorsOf(open)).toEqual([
+  expect(errorsOfSchema(open)).toEqual([
     's.properties[b]: Required value: because it is defined in s.anyOf[0].properties[b]',
   ]);
-  expect(schemaErrorsOf({ type: 'object', properties: { a: open } })).toEqual([]);
+  expect(errorsOfSchema({ type: 'object', properties: { a: open } })).toEqual([]);
   expect(
-    schemaErrorsOf({
+    errorsOfSchema({
       type: 'object',
       properties: { a: { 'x-kubernetes-int-or-string': true, anyOf: [{ type: 'integer' }, { type: 'string' }] } },
     }),
   ).toEqual([]);
   expect(
-    schemaErrorsOf({
+    errorsOfSchema({
       type: 'object',
       properties: {
         a: { type: 'object', 'x-kubernetes-embedded-resource': true, 'x-kubernetes-preserve-unknown-fields': true },
       },
     }),
   ).toEqual([]);
-  expect(schemaErrorsOf({ type: 'object', additionalProperties: { type: 'string' } })).toEqual([
+  expect(errorsOfSchema({ type: 'object', additionalProperties: { type: 'string' } })).toEqual([
     's.additionalProperties: Forbidden: must not be used at the root',
   ]);
-  expect(schemaErrorsOf({ type: 'object', 'x-kubernetes-map-type': 'atomic' }, true)[0]).toMatch(
+  expect(errorsOfSchema({ type: 'object', 'x-kubernetes-map-type': 'atomic' }, true)[0]).toMatch(
     /^s: Invalid value: .* fields are allowed at the root of the schema if the status subresource is enabled$/,
   );
 });
