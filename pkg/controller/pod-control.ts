@@ -70,7 +70,7 @@ export class PodControl {
     }
   }
 
-  /** Deletes a pod. Throws `notFound` or `conflict` when the pod is already gone, without recording an event. */
+  /** Deletes a pod. Throws `notFound` or `conflict` without an event, since the pod is probably gone. */
   async delete(owner: ApiObject, pod: Pod, signal: AbortSignal): Promise<void> {
     const name = pod.metadata.name ?? '';
     try {

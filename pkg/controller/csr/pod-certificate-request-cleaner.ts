@@ -23,7 +23,7 @@ export const podCertificateRequestCleaner: ControllerFactory = (context) => {
       await context.client
         .delete(resource, splitKey(key), { preconditions: { uid: metadata.uid } }, { signal })
         .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound', 'conflict')) throw err;
+          if (!hasCode(err, 'notFound')) throw err;
         });
       return {};
     },

@@ -7,6 +7,7 @@ import { isNamespaceTerminating } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { deployments, pods, replicaSets } from '../../client/resources.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { Deployment, DeploymentStatus, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ObjectMeta } from '../../generated/types/meta-v1.ts';
@@ -299,7 +300,7 @@ class DeploymentController implements Runnable {
   }
 
   async #cleanUp(deployment: Deployment, old: readonly ReplicaSet[], signal: AbortSignal): Promise<void> {
-    for (const set of expiredHistory(deployment, old, revisionOf)) await this.#writer.remove(set, signal);
+    await tryEach(expiredHistory(deployment, old, revisionOf), (set) => this.#writer.remove(set, signal));
   }
 
   async #finish(

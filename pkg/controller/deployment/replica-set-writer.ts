@@ -1,10 +1,11 @@
 import { templateHash } from '../../api/hash.ts';
 import { errorMessage } from '../../base/errors.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { NewObject } from '../../client/resource.ts';
 import { replicaSets } from '../../client/resources.ts';
+import { derivedName } from '../../client/derived-name.ts';
 import type { Deployment, ReplicaSet } from '../../generated/types/apps-v1.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
 import { hashLabel, replicaAnnotations, sameTemplate, type Annotations } from './revisions.ts';
@@ -26,7 +27,7 @@ export class ReplicaSetWriter {
   }
 
   nameFor(deployment: Deployment): string {
-    return `${deployment.metadata.name ?? ''}-${hashOf(deployment)}`;
+    return derivedName(deployment.metadata.name ?? '', `-${hashOf(deployment)}`);
   }
 
   /**
@@ -132,11 +133,9 @@ export class ReplicaSetWriter {
    */
   async remove(set: ReplicaSet, signal: AbortSignal): Promise<void> {
     const { namespace, name = '', uid } = set.metadata;
-    await this.#client
-      .delete(replicaSets, { namespace, name }, { preconditions: { uid } }, { signal })
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'notFound', 'conflict')) throw err;
-      });
+    await readOrUndefined(
+      this.#client.delete(replicaSets, { namespace, name }, { preconditions: { uid } }, { signal }),
+    );
   }
 
   #announce(deployment: Deployment, set: ReplicaSet, from: number, to: number): void {

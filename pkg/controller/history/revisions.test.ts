@@ -3,7 +3,7 @@ import { ApiClient } from '../../client/api-client.ts';
 import type { ControllerRevision } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import { isUnsorted, sameRevision, sortedText, templatePatch } from './revision-data.ts';
-import { ensureRevision } from './revisions.ts';
+import { ensureRevision, expiredRevisions } from './revisions.ts';
 
 const template = {
   spec: { containers: [{ name: 'c', image: 'i', env: [{ name: 'RULE', value: 'a<b && c>d' }] }] },
@@ -103,4 +103,9 @@ test('an absent field and a null field are equal in a template', () => {
     },
   } as unknown as ControllerRevision;
   expect(sameRevision(revision, templatePatch(template))).toBe(true);
+});
+
+test('a negative history limit keeps all revisions', () => {
+  const revisions = [1, 2].map((revision) => ({ metadata: { name: `r${revision}` }, revision }) as ControllerRevision);
+  expect([-1, 0, 1].map((limit) => expiredRevisions(revisions, new Set(), limit).length)).toEqual([0, 2, 1]);
 });

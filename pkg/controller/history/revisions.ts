@@ -1,8 +1,10 @@
 import { parseTime } from '../../api/meta/time.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { collectionPath, objectPath, type ApiObject, type NewObject } from '../../client/resource.ts';
 import { controllerRevisions } from '../../client/resources.ts';
+import { derivedName } from '../../client/derived-name.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { ControllerRevision } from '../../generated/types/apps-v1.ts';
 import type { PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
@@ -56,7 +58,7 @@ export async function ensureRevision(
   }
   const hash = revisionHash(data, collisionCount);
   const { namespace, annotations } = owner.metadata;
-  const name = `${(owner.metadata.name ?? '').slice(0, ownerNameMax)}-${hash}`;
+  const name = derivedName(owner.metadata.name ?? '', `-${hash}`, ownerNameMax + 1 + hash.length);
   const metadata = {
     namespace,
     name,
@@ -113,12 +115,14 @@ async function replace(
 
 /**
  * Returns the revisions beyond the history limit, oldest first, without those that a pod or the status still refers to.
+ * A negative limit, which a StatefulSet may have, keeps all revisions.
  */
 export function expiredRevisions(
   revisions: readonly ControllerRevision[],
   live: ReadonlySet<string>,
   limit: number,
 ): readonly ControllerRevision[] {
+  if (limit < 0) return [];
   const unused = [...revisions]
     .sort(byRevision)
     .filter((revision) => !live.has(hashLabelOf(revision)) && !live.has(revision.metadata.name ?? ''));
@@ -130,14 +134,8 @@ export async function removeRevisions(
   revisions: readonly ControllerRevision[],
   signal: AbortSignal,
 ): Promise<void> {
-  for (const {
-    metadata: { namespace, name = '', uid },
-  } of revisions) {
-    // Its name is derived from its content, so the same content may have been recreated.
-    await client
-      .delete(controllerRevisions, { namespace, name }, { preconditions: { uid } }, { signal })
-      .catch((err: unknown) => {
-        if (!hasCode(err, 'notFound', 'conflict')) throw err;
-      });
-  }
+  // A name is derived from the content, so the same content may have been recreated.
+  await tryEach(revisions, ({ metadata: { namespace, name = '', uid } }) =>
+    readOrUndefined(client.delete(controllerRevisions, { namespace, name }, { preconditions: { uid } }, { signal })),
+  );
 }

@@ -7,6 +7,8 @@ import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf, type NewObject, type Persisted } from '../../client/resource.ts';
 import { jobs, pods } from '../../client/resources.ts';
+import { derivedName } from '../../client/derived-name.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { Job } from '../../generated/types/batch-v1.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { claimObjects, controllerIndex, controllerIndexValues } from '../claim.ts';
@@ -117,7 +119,7 @@ class JobController implements Runnable {
     );
     if (isJobFinished(job) || job.metadata.deletionTimestamp !== undefined) {
       this.#streaks.delete(key);
-      for (const pod of owned.filter(isTracked)) await this.#release(pod, signal);
+      await tryEach(owned, (pod) => this.#release(pod, signal));
       return undefined;
     }
     const { clock } = this.#context;
@@ -143,21 +145,17 @@ class JobController implements Runnable {
     const create = acting.create.slice(0, burstMax);
     const leaving = [...acting.remove, ...acting.end].map(({ metadata }) => metadata.uid ?? '');
     if (create.length + leaving.length > 0) this.#expectations.expect(key, create.length, leaving);
-    try {
-      await this.#remove(key, job, acting.remove, true, signal);
-      await this.#remove(key, job, acting.end, false, signal);
-    } catch (err) {
-      this.#expectations.creationObserved(key, create.length);
-      throw err;
-    }
+    const kept = await this.#remove(key, job, acting.remove, true, signal);
+    // The plan counts these pods as finished, which is true only once they are deleted.
+    const running = await this.#remove(key, job, acting.end, false, signal);
+    if (running.length > 0) throw running[0];
     const { made, failure } = await this.#create(key, job, { ...acting, create }, signal);
-    await this.#writeStatus(
-      job,
-      { ...plan, status: { ...plan.status, active: (plan.status.active ?? 0) + made } },
-      signal,
-    );
+    const active = (plan.status.active ?? 0) + made + kept.length;
+    const terminating = (plan.status.terminating ?? 0) - kept.length;
+    await this.#writeStatus(job, { ...plan, status: { ...plan.status, active, terminating } }, signal);
     this.#streaks.set(key, plan.streak);
-    for (const pod of plan.release) await this.#release(pod, signal);
+    await tryEach(plan.release, (pod) => this.#release(pod, signal));
+    if (kept.length > 0) throw kept[0];
     if (failure !== undefined) throw failure as Error;
     return expectationsMet
       ? plan.requeueAfterMs === undefined
@@ -181,7 +179,7 @@ class JobController implements Runnable {
 
   /**
    * Deletes pods. With `uncounted` the finalizer is removed first, so that pods which a running job no longer needs do
-   * not count as failures.
+   * not count as failures. Returns the error of each pod that is still there.
    */
   async #remove(
     key: string,
@@ -189,7 +187,8 @@ class JobController implements Runnable {
     toDelete: readonly Pod[],
     uncounted: boolean,
     signal: AbortSignal,
-  ): Promise<void> {
+  ): Promise<readonly unknown[]> {
+    const failures: unknown[] = [];
     await Promise.all(
       toDelete.map(async (pod) => {
         try {
@@ -197,10 +196,11 @@ class JobController implements Runnable {
           await this.#control.delete(job, pod, signal);
         } catch (err) {
           this.#expectations.deletionObserved(key, pod.metadata.uid ?? '');
-          if (!hasCode(err, 'notFound', 'conflict')) throw err;
+          if (!hasCode(err, 'notFound')) failures.push(err);
         }
       }),
     );
+    return failures;
   }
 
   async #release(
@@ -287,7 +287,7 @@ function jobPod(job: Persisted<Job>, index: number | undefined, annotations: Job
     ...pod,
     metadata: {
       ...pod.metadata,
-      generateName: `${(job.metadata.name).slice(0, generatedPrefixMax - suffix.length)}${suffix}`,
+      generateName: derivedName(job.metadata.name, suffix, generatedPrefixMax),
       finalizers,
       labels: { ...pod.metadata.labels, [indexAnnotation]: String(index) },
       annotations: { ...pod.metadata.annotations, [indexAnnotation]: String(index), ...annotations.get(index) },

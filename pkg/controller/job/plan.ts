@@ -57,6 +57,9 @@ export function isJobFinished(job: Job): boolean {
   );
 }
 
+/** Keeps the list of UIDs in the status under 20 KB. */
+const uncountedMax = 500;
+
 interface Tally {
   readonly succeeded: number;
   readonly failed: number;
@@ -170,6 +173,7 @@ export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: F
     outcome?.type === 'Complete' && allCounted
       ? { completionTime: job.status?.completionTime ?? formatTime(nowMs) }
       : {};
+  const postponed = beyondUncountedLimit(job, counted);
   const deadlines = [
     ...(outcome === undefined ? [deadlineLeftMs(job, parseTime(started), nowMs) ?? 0] : []),
     ...(create.length === 0 ? waits : []),
@@ -189,10 +193,12 @@ export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: F
         : {}),
       ...(job.spec.backoffLimitPerIndex === undefined ? {} : { failedIndexes: formatIndexes(counted.lost) }),
       uncountedTerminatedPods: Object.fromEntries(
-        Object.entries(counted.uncounted).filter(([, uids]) => uids.length > 0),
+        Object.entries(counted.uncounted)
+          .map(([outcomeName, uids]) => [outcomeName, uids.filter((uid) => !postponed.has(uid))] as const)
+          .filter(([, uids]) => uids.length > 0),
       ),
     },
-    release: counted.release,
+    release: counted.release.filter(({ metadata }) => !postponed.has(metadata.uid ?? '')),
     remove: outcome === undefined ? surplus : [],
     end: outcome === undefined ? [] : surplus,
     create,
@@ -205,6 +211,15 @@ export function planJob(job: Job, pods: readonly Pod[], nowMs: number, before: F
     ),
     requeueAfterMs: deadlines.length === 0 ? undefined : Math.min(...deadlines),
   };
+}
+
+/** Returns the UIDs that do not fit in the status yet. Their pods keep the finalizer until a later sync. */
+function beyondUncountedLimit({ status }: Job, { uncounted }: Tally): ReadonlySet<string> {
+  const { succeeded = [], failed = [] } = status?.uncountedTerminatedPods ?? {};
+  const listed = new Set([...succeeded, ...failed]);
+  const all = [...uncounted.succeeded, ...uncounted.failed];
+  const fresh = all.filter((uid) => !listed.has(uid));
+  return new Set(fresh.slice(Math.max(0, uncountedMax - (all.length - fresh.length))));
 }
 
 function startOf(job: Job, nowMs: number): string | undefined {

@@ -3,6 +3,7 @@ import { formatTime } from '../../api/meta/time.ts';
 import { errorMessage } from '../../base/errors.ts';
 import { keyOf, type Resource } from '../../client/resource.ts';
 import { pods } from '../../client/resources.ts';
+import { hasCode } from '../../client/client-error.ts';
 import type { Scale } from '../../generated/types/autoscaling-v1.ts';
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerStatus } from '../../generated/types/autoscaling-v2.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
@@ -26,6 +27,7 @@ export const autoscalers: Resource<HorizontalPodAutoscaler> = {
   namespaced: true,
 };
 const periodMs = 15_000;
+const scaleAttemptsMax = 5;
 
 type Condition = NonNullable<HorizontalPodAutoscalerStatus['conditions']>[number];
 
@@ -305,7 +307,7 @@ export class PodAutoscaler {
   ): Promise<void> {
     const currentReplicas = scale.spec.replicas ?? 0;
     try {
-      await this.#context.client.raw('PUT', path, { ...scale, spec: { ...scale.spec, replicas: to } }, { signal });
+      await writeScale(this.#context.client, path, scale, to, signal);
     } catch (err) {
       if (signal.aborted) throw err;
       sync.recordEvent('Warning', 'FailedRescale', `New size: ${to}; reason: ${reason}; error: ${errorMessage(err)}`);
@@ -333,6 +335,25 @@ export class PodAutoscaler {
       { currentReplicas, desiredReplicas: to, currentMetrics: metrics, lastScaleTime: formatTime(nowMs) },
       signal,
     );
+  }
+}
+
+/** The Scale has the resourceVersion of its workload, which changes with every status update. */
+async function writeScale(
+  client: ControllerContext['client'],
+  path: string,
+  read: Scale,
+  replicas: number,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let attempt = 1, scale = read; ; attempt++) {
+    try {
+      await client.raw('PUT', path, { ...scale, spec: { ...scale.spec, replicas } }, { signal });
+      return;
+    } catch (err) {
+      if (!hasCode(err, 'conflict') || attempt === scaleAttemptsMax) throw err;
+    }
+    scale = await client.raw<Scale>('GET', path, undefined, { signal });
   }
 }
 

@@ -160,16 +160,20 @@ export class ReplicaController<T extends ApiObject> implements Runnable {
       toDelete.map((pod) => pod.metadata.uid ?? ''),
     );
     let failure: unknown;
+    let conflict: unknown;
     await Promise.all(
       toDelete.map(async (pod) => {
         try {
           await this.#control.delete(owner.object, pod, signal);
         } catch (err) {
           this.#expectations.deletionObserved(key, pod.metadata.uid ?? '');
-          if (!hasCode(err, 'notFound', 'conflict')) failure ??= err;
+          if (hasCode(err, 'conflict')) conflict ??= err;
+          else if (!hasCode(err, 'notFound')) failure ??= err;
         }
       }),
     );
+    // A conflict is retried, but not reported in the status: the pod has usually been replaced.
+    if (failure === undefined && conflict !== undefined) throw conflict as Error;
     return failure === undefined ? undefined : { reason: 'FailedDelete', message: errorMessage(failure) };
   }
 

@@ -2,6 +2,7 @@
 import { isPodTerminal } from '../../api/pod.ts';
 import { claimEntries, claimNameOf, owningPod, podClaimAnnotation } from '../../api/devices/resource-claims.ts';
 import type { NewObject } from '../../client/resource.ts';
+import { derivedName } from '../../client/derived-name.ts';
 import type { Pod, PodResourceClaim } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceClaimTemplate } from '../../generated/types/resource-v1.ts';
 import { controllerReferenceTo } from '../pod-control.ts';
@@ -31,8 +32,8 @@ export function isMadeFor(claim: ResourceClaim, pod: Pod, entry: PodResourceClai
 function baseName(pod: string, entry: string): string {
   const whole = `${pod}-${entry}-`;
   if (whole.length <= baseNameMax) return whole;
-  const part = (text: string): string => text.slice(0, Math.floor((text.length * baseNameMax) / whole.length));
-  return `${part(pod)}-${part(entry)}`;
+  const share = (text: string): number => Math.floor((text.length * baseNameMax) / whole.length);
+  return `${derivedName(pod, '', Math.max(1, share(pod)))}-${entry.slice(0, share(entry))}`;
 }
 
 export function claimFromTemplate(

@@ -1,6 +1,7 @@
 import { sha256 } from '../../base/digest.ts';
 import { certificatesApiVersion, clusterTrustBundles } from '../../client/certificate-resources.ts';
-import { hasCode } from '../../client/client-error.ts';
+import { readOrUndefined } from '../../client/client-error.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
 
@@ -31,12 +32,13 @@ export const trustBundlePublisher =
             { signal },
           );
         else if (current.spec.trustBundle !== caPem) await client.update(resource, { ...current, spec }, { signal });
-        for (const { metadata } of bundles.list().filter((bundle) => bundle.metadata.name !== name))
-          await client
-            .delete(resource, { name: metadata.name }, { preconditions: { uid: metadata.uid } }, { signal })
-            .catch((err: unknown) => {
-              if (!hasCode(err, 'notFound', 'conflict')) throw err;
-            });
+        await tryEach(
+          bundles.list().filter((bundle) => bundle.metadata.name !== name),
+          ({ metadata }) =>
+            readOrUndefined(
+              client.delete(resource, { name: metadata.name }, { preconditions: { uid: metadata.uid } }, { signal }),
+            ),
+        );
       },
     });
     enqueueChanges(bundles, loop.queue, () => name);

@@ -3,6 +3,7 @@ import { sha256 } from '../../base/digest.ts';
 import { hasCode, readOrUndefined } from '../../client/client-error.ts';
 import { keyOf, type ObjectKey } from '../../client/resource.ts';
 import { secrets, serviceAccounts } from '../../client/resources.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { Secret, ServiceAccount } from '../../generated/types/core-v1.ts';
 import type { ControllerFactory } from '../contracts.ts';
 import { ControllerLoop, enqueueChanges } from '../loop.ts';
@@ -88,16 +89,16 @@ export const tokenController =
       await client
         .delete(secrets, splitKey(keyOf(secret)), { preconditions: { uid: secret.metadata.uid } }, { signal })
         .catch((err: unknown) => {
-          if (!hasCode(err, 'notFound', 'conflict')) throw err;
+          if (!hasCode(err, 'notFound')) throw err;
         });
     };
     /** Removes a deleted Secret from the accounts that list it. */
     const forget = async ({ namespace, name }: ObjectKey, signal: AbortSignal): Promise<void> => {
-      for (const account of accounts.list(namespace)) {
+      await tryEach(accounts.list(namespace), async (account) => {
         const left = account.secrets?.filter((listed) => listed.name !== name);
         if (left?.length !== account.secrets?.length)
           await client.update(serviceAccounts, { ...account, secrets: left }, { signal });
-      }
+      });
     };
     const loop = new ControllerLoop(context, {
       name: 'serviceaccount-token-controller',
