@@ -19,6 +19,8 @@ import { type MissedTimes, missedTimes, nextSyncMs } from './missed-times.ts';
 import { parseSchedule, type Schedule } from './schedule.ts';
 import { ZoneClock } from './zone-clock.ts';
 
+const cleanupRetryMs = 60_000;
+
 /** Creates a Job at each time of a schedule and removes finished Jobs beyond the history limits. */
 export const cronJobController: ControllerFactory = (context) => {
   const cronInformer = context.informers.informer(cronJobs);
@@ -94,7 +96,8 @@ class CronJobSync {
     ];
     // Once a job is deleted, only the status records when it succeeded.
     if (superfluous.map((job) => this.#noteSuccess(job)).includes(true)) await this.#writeStatus(signal);
-    for (const job of superfluous) await this.#remove(job, signal);
+    let isClean = true;
+    for (const job of superfluous) if (!(await this.#remove(job, signal))) isClean = false;
     let failure: unknown;
     const requeueAfterMs = await this.#sync(signal).catch((err: unknown) => {
       failure = err;
@@ -102,6 +105,8 @@ class CronJobSync {
     });
     if (!equalStatus(this.#status, this.#cron.status)) await this.#writeStatus(signal);
     if (failure !== undefined) throw failure as Error;
+    // Throwing would replace the time of the next run with a back-off.
+    if (!isClean) return { requeueAfterMs: Math.min(requeueAfterMs ?? Infinity, cleanupRetryMs) };
     return requeueAfterMs === undefined ? undefined : { requeueAfterMs };
   }
 

@@ -158,7 +158,9 @@ class DaemonSetController implements Runnable {
       } catch (err) {
         failure = err;
       }
-      await this.#cleanHistory(set, revisions, current, owned, signal);
+      await this.#cleanHistory(set, revisions, current, owned, signal).catch((err: unknown) => {
+        failure ??= err;
+      });
     }
     await this.#status.write(set, daemonStatus(view), signal);
     if (failure !== undefined) throw failure as Error;
@@ -215,7 +217,7 @@ class DaemonSetController implements Runnable {
       remove.map((pod) =>
         this.#control.delete(view.set, pod, signal).catch((err: unknown) => {
           this.#expectations.deletionObserved(key, pod.metadata.uid ?? '');
-          if (!hasCode(err, 'notFound', 'conflict')) failure ??= err;
+          if (!hasCode(err, 'notFound')) failure ??= err;
         }),
       ),
     );

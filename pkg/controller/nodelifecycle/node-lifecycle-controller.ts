@@ -10,6 +10,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf, type Persisted } from '../../client/resource.ts';
 import { leases, nodes, pods } from '../../client/resources.ts';
+import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -154,8 +155,6 @@ class NodeLifecycleController implements Runnable {
   async #reconcile(name: string, signal: AbortSignal): Promise<ReconcileResult | void> {
     const node = this.#nodes.get(name);
     if (node === undefined) return undefined;
-    const ready = readiness(node);
-    const before = this.#lastReady.get(name);
     const nowMs = this.#context.clock.nowMs();
     let waitMs: number | undefined;
     let evict = isEvicting(node) && !isOutage(this.#nodes.list());
@@ -169,8 +168,20 @@ class NodeLifecycleController implements Runnable {
       if (turn !== 0) waitMs = turn ?? rateRecheckMs;
     }
     const taints = desiredTaints(node, evict, nowMs);
-    if (taints !== (node.spec?.taints ?? [])) await this.#writeTaints(node, taints, signal);
-    if (evict && !isEvicting(node)) nodeEvictions.add([zoneInMetrics(node)]);
+    await tryAll(
+      async () => {
+        if (taints !== (node.spec?.taints ?? [])) await this.#writeTaints(node, taints, signal);
+        if (evict && !isEvicting(node)) nodeEvictions.add([zoneInMetrics(node)]);
+      },
+      () => this.#reportReadiness(node, signal),
+    );
+    return waitMs === undefined ? undefined : { requeueAfterMs: waitMs };
+  }
+
+  async #reportReadiness(node: Persisted<Node>, signal: AbortSignal): Promise<void> {
+    const { name } = node.metadata;
+    const ready = readiness(node);
+    const before = this.#lastReady.get(name);
     // Update this before any step that may be retried, so that the event is recorded once.
     this.#lastReady.set(name, ready);
     if (ready !== 'True' && ready !== undefined) {
@@ -182,7 +193,6 @@ class NodeLifecycleController implements Runnable {
       }
     }
     this.#unmarked.delete(name);
-    return waitMs === undefined ? undefined : { requeueAfterMs: waitMs };
   }
 
   async #writeTaints(
@@ -199,15 +209,10 @@ class NodeLifecycleController implements Runnable {
     );
   }
 
-  /**
-   * Marks the pods of an unreachable node as not ready, so that services send them no traffic. One failure does not
-   * stop the others; the first is thrown at the end.
-   */
+  /** Marks the pods of an unreachable node as not ready, so that services send them no traffic. */
   async #markPods(node: string, signal: AbortSignal): Promise<void> {
     const now = formatTime(this.#context.clock.nowMs());
-    const failures: unknown[] = [];
-    for (const pod of this.#pods.byIndex(nodeIndex, node)) {
-      if (!isPodReady(pod)) continue;
+    await tryEach(this.#pods.byIndex(nodeIndex, node).filter(isPodReady), async (pod) => {
       const conditions =
         pod.status.conditions?.map((condition) =>
           condition.type === 'Ready' ? { ...condition, status: 'False' as const, lastTransitionTime: now } : condition,
@@ -220,10 +225,9 @@ class NodeLifecycleController implements Runnable {
         );
         this.#events.record(pod, { type: 'Warning', reason: 'NodeNotReady', message: 'Node is not ready' });
       } catch (err) {
-        if (!hasCode(err, 'notFound')) failures.push(err);
+        if (!hasCode(err, 'notFound')) throw err;
       }
-    }
-    if (failures.length > 0) throw failures[0];
+    });
   }
 
   #recordNodeEvent(node: Persisted<Node>, type: 'Normal' | 'Warning', reason: string, message: string): void {

@@ -6,6 +6,7 @@ import { formatTime, parseTime } from '../../api/meta/time.ts';
 import { hasCode } from '../../client/client-error.ts';
 import { keyOf } from '../../client/resource.ts';
 import { nodes, pods } from '../../client/resources.ts';
+import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Node, Pod } from '../../generated/types/core-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 import { splitKey } from '../../api/meta/accessors.ts';
@@ -84,18 +85,22 @@ export const podGcController =
       );
       for (const name of missingSinceMs.keys()) if (!missing.has(name)) missingSinceMs.delete(name);
       const lost = new Set<string>();
-      for (const name of missing) {
+      const findLost = async (name: string): Promise<void> => {
         const sinceMs = missingSinceMs.get(name) ?? nowMs;
         missingSinceMs.set(name, sinceMs);
         if (nowMs - sinceMs >= quarantineMs && (await isAbsent(context, name, signal))) lost.add(name);
-      }
-      for (const removal of podsToRemove(
-        podInformer.list(),
-        (name) => nodeInformer.get(name),
-        (name) => lost.has(name),
-        terminatedMax,
-      ))
-        await remove(context, removal, signal);
+      };
+      const removals = (): readonly PodRemoval[] =>
+        podsToRemove(
+          podInformer.list(),
+          (name) => nodeInformer.get(name),
+          (name) => lost.has(name),
+          terminatedMax,
+        );
+      await tryAll(
+        () => tryEach(missing, findLost),
+        () => tryEach(removals(), (removal) => remove(context, removal, signal)),
+      );
     };
     return {
       name: 'pod-garbage-collector-controller',

@@ -28,7 +28,7 @@ export class CountedCollections {
   }
 
   /**
-   * Returns the informer after its initial list; undefined when there is no such resource or too many
+   * Returns the informer, which may not have synced yet; undefined when there is no such resource or too many
    * informers are running.
    */
   async find(group: string, plural: string, signal: AbortSignal): Promise<Informer<ApiObject> | undefined> {
@@ -64,9 +64,7 @@ export class CountedCollections {
           signal,
         );
     }
-    const informer = this.#open.get(id)?.informer;
-    await informer?.waitForSync({ signal });
-    return informer;
+    return this.#open.get(id)?.informer;
   }
 
   #start(id: string, informer: Informer<ApiObject>, signal: AbortSignal): void {

@@ -1,5 +1,6 @@
 import { jsonText } from '../../base/json-text.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
+import { linkSignal } from '../../base/signals.ts';
 import type { ReconcileResult } from '../../base/workqueue.ts';
 import { hasCode } from '../../client/client-error.ts';
 import type { Informer, InformerEvent } from '../../client/informer.ts';
@@ -24,6 +25,7 @@ import { countedResource, deviceClaims, quotaStatus, sameQuantities, type Counte
  * A write may be charged to a quota and then fail, which leaves no event: only a periodic recount releases that usage.
  */
 const recountPeriodMs = 300_000;
+const listWaitMs = 5_000;
 
 const finished = (pod: Pod): boolean => pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
 
@@ -82,6 +84,8 @@ class ResourceQuotaController implements Runnable {
   readonly #loop: ControllerLoop;
   /** Shared informers that this controller has added its handler to. */
   readonly #followed = new Set<Informer<ApiObject>>();
+  /** Informers that a sync has already waited for. */
+  readonly #overdue = new WeakSet<Informer<ApiObject>>();
   constructor(context: ControllerContext) {
     const { informers, clock, random, logger } = context;
     this.#context = context;
@@ -129,15 +133,27 @@ class ResourceQuotaController implements Runnable {
   async #reconcile(key: string, signal: AbortSignal): Promise<ReconcileResult | undefined> {
     const quota = this.#quotas.get(key);
     if (quota === undefined) return undefined;
-    const collections = await this.#collections(quota, signal);
-    const hasClaims = collections.some(
-      ({ group, plural }) => group === deviceClaims.group && plural === deviceClaims.plural,
+    const extra = await this.#extraInformers(quota, signal);
+    const classes = extra.some((informer) => isOf(informer, deviceClaims))
+      ? await this.#extraCollections.find('resource.k8s.io', 'deviceclasses', signal)
+      : undefined;
+    await this.#awaitLists(classes === undefined ? extra : [...extra, classes], signal);
+    const unlisted = extra.filter(
+      (informer) => !informer.synced || (isOf(informer, deviceClaims) && classes?.synced === false),
     );
-    const status = quotaStatus(quota, collections, {
-      classes: hasClaims ? await this.#deviceClasses(signal) : [],
+    const collections = [...this.#alwaysCounted, ...extra]
+      .filter((informer) => !unlisted.includes(informer))
+      .map((informer): Counted => ({ ...informer.resource, objects: informer.list(quota.metadata.namespace) }));
+    const { hard, used } = quotaStatus(quota, collections, {
+      classes: (classes?.list() ?? []) as readonly DeviceClass[],
       nowMs: this.#context.clock.nowMs(),
       features: this.#context.features,
     });
+    // Without a usage, the API server rejects new objects of the resource instead of assuming that there are none.
+    const isUnknown = (name: string): boolean =>
+      quota.status?.used?.[name] === undefined &&
+      unlisted.some((informer) => isOf(informer, countedResource(name) ?? { group: '', plural: '' }));
+    const status = { hard, used: Object.fromEntries(Object.entries(used).filter(([name]) => !isUnknown(name))) };
     if (
       !sameQuantities(quota.status?.hard as never, status.hard) ||
       !sameQuantities(quota.status?.used as never, status.used)
@@ -150,7 +166,7 @@ class ResourceQuotaController implements Runnable {
           if (!hasCode(err, 'notFound')) throw err;
         });
     }
-    return { requeueAfterMs: recountPeriodMs };
+    return { requeueAfterMs: unlisted.length > 0 ? listWaitMs : recountPeriodMs };
   }
 
   /** Returns the shared informer of this resource, if another controller has one, and subscribes to its changes. */
@@ -163,33 +179,41 @@ class ResourceQuotaController implements Runnable {
     return informer;
   }
 
-  async #deviceClasses(signal: AbortSignal): Promise<readonly DeviceClass[]> {
-    const informer = await this.#extraCollections.find('resource.k8s.io', 'deviceclasses', signal);
-    return (informer?.list() ?? []) as readonly DeviceClass[];
-  }
-
-  async #collections(quota: Persisted<ResourceQuota>, signal: AbortSignal): Promise<readonly Counted[]> {
-    const namespace = quota.metadata.namespace ?? '';
-    const known = [...this.#informers, this.#quotas as unknown as Informer<ApiObject>];
-    const result: Counted[] = known.map((informer) => ({
-      group: informer.resource.group,
-      plural: informer.resource.plural,
-      objects: informer.list(namespace),
-    }));
+  /** Returns the informers of the resources that the quota names, apart from those that are always counted. */
+  async #extraInformers(quota: ResourceQuota, signal: AbortSignal): Promise<readonly Informer<ApiObject>[]> {
+    const found: Informer<ApiObject>[] = [];
     for (const name of Object.keys(quota.spec?.hard ?? {})) {
       const counted = countedResource(name);
-      if (
-        counted === undefined ||
-        result.some(({ group, plural }) => group === counted.group && plural === counted.plural)
-      )
-        continue;
+      if (counted === undefined || [...this.#alwaysCounted, ...found].some((known) => isOf(known, counted))) continue;
       const informer =
         this.#sharedInformer(counted) ?? (await this.#extraCollections.find(counted.group, counted.plural, signal));
-      await informer?.waitForSync({ signal });
-      if (informer !== undefined) result.push({ ...counted, objects: informer.list(namespace) });
+      if (informer !== undefined) found.push(informer);
     }
-    return result;
+    return found;
   }
+
+  get #alwaysCounted(): readonly Informer<ApiObject>[] {
+    return [...this.#informers, this.#quotas as unknown as Informer<ApiObject>];
+  }
+
+  /**
+   * Waits for new informers, but only briefly and once for each. A resource that cannot be listed, for example because
+   * its conversion webhook is down, would otherwise occupy a worker for every quota that names it.
+   */
+  async #awaitLists(informers: readonly Informer<ApiObject>[], signal: AbortSignal): Promise<void> {
+    const pending = informers.filter((informer) => !informer.synced && !this.#overdue.has(informer));
+    if (pending.length === 0) return;
+    const link = linkSignal(signal);
+    const timer = this.#context.clock.after(listWaitMs, () => link.abort());
+    await Promise.allSettled(pending.map((informer) => informer.waitForSync({ signal: link.signal })));
+    timer.cancel();
+    link.unlink();
+    for (const informer of pending) this.#overdue.add(informer);
+  }
+}
+
+function isOf({ resource }: Informer<ApiObject>, { group, plural }: Omit<Counted, 'objects'>): boolean {
+  return resource.group === group && resource.plural === plural;
 }
 
 function keyOf({ metadata }: Persisted<ResourceQuota>): string {

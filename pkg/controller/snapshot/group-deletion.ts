@@ -1,6 +1,7 @@
 import { readOrUndefined } from '../../client/client-error.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { PersistentVolumeClaim } from '../../generated/types/core-v1.ts';
 import type { ControllerContext } from '../contracts.ts';
 import {
@@ -51,13 +52,10 @@ export class GroupDeletion {
     }
     const content = await this.#contentOf(group, signal);
     if (content !== undefined) await this.#release(content, signal);
-    for (const { metadata } of members)
-      if (metadata.deletionTimestamp === undefined)
-        await context.client.delete(
-          volumeSnapshots,
-          { namespace: metadata.namespace, name: metadata.name },
-          { preconditions: { uid: metadata.uid } },
-        );
+    await tryEach(members, async ({ metadata: { namespace, name, uid, deletionTimestamp } }) => {
+      if (deletionTimestamp === undefined)
+        await context.client.delete(volumeSnapshots, { namespace, name }, { preconditions: { uid } });
+    });
     if (content?.spec.deletionPolicy !== 'Delete')
       await writer.dropFinalizers(volumeGroupSnapshots, group, [groupFinalizer], signal);
   }

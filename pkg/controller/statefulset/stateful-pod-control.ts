@@ -5,6 +5,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { Informer } from '../../client/informer.ts';
 import { keyOf } from '../../client/resource.ts';
 import { persistentVolumeClaims, pods } from '../../client/resources.ts';
+import { tryEach } from '../../client/try-each.ts';
 import type { StatefulSet } from '../../generated/types/apps-v1.ts';
 import type { PersistentVolumeClaim, Pod, PodTemplateSpec } from '../../generated/types/core-v1.ts';
 import { withRetentionOwner } from './claim-retention.ts';
@@ -85,7 +86,7 @@ export class StatefulPodControl {
    * be owned by it by then. Also recreates a deleted claim that a pending pod needs.
    */
   async updateClaims(set: StatefulSet, owned: readonly Pod[], signal: AbortSignal): Promise<void> {
-    for (const pod of owned) {
+    await tryEach(owned, async (pod) => {
       const ordinal = ordinalOf(set, pod) ?? 0;
       if (pod.status?.phase === 'Pending' && pod.metadata.deletionTimestamp === undefined)
         await this.#createClaims(set, ordinal, pod.metadata.name ?? '', signal);
@@ -94,7 +95,7 @@ export class StatefulPodControl {
         const next = claim === undefined ? undefined : withRetentionOwner(claim, set, pod, ordinal);
         if (next !== undefined) await this.#client.update(persistentVolumeClaims, next, { signal });
       }
-    }
+    });
   }
 
   #hasStaleClaim(set: StatefulSet, ordinal: number, podName: string): boolean {
@@ -108,11 +109,11 @@ export class StatefulPodControl {
   }
 
   async #createClaims(set: StatefulSet, ordinal: number, podName: string, signal: AbortSignal): Promise<void> {
-    for (const claim of volumeClaimsOf(set, ordinal)) {
+    await tryEach(volumeClaimsOf(set, ordinal), async (claim) => {
       const { name = '' } = claim.metadata;
       const known = this.#claims.get(keyOf(claim));
       if (known?.metadata.deletionTimestamp !== undefined) throw new ClaimBeingDeleted(`pvc ${name} is being deleted`);
-      if (known !== undefined) continue;
+      if (known !== undefined) return;
       try {
         await this.#client.create(persistentVolumeClaims, claim, { signal });
         this.#events.record(set, {
@@ -121,12 +122,12 @@ export class StatefulPodControl {
           message: `create Claim ${name} Pod ${podName} in StatefulSet ${set.metadata.name ?? ''} success`,
         });
       } catch (err) {
-        if (hasCode(err, 'alreadyExists')) continue;
+        if (hasCode(err, 'alreadyExists')) return;
         if (!isNamespaceTerminating(err) && !signal.aborted)
           this.#recordEvent(set, 'create', `Claim ${name} for Pod ${podName}`, err);
         throw err;
       }
-    }
+    });
   }
 
   #recordEvent(set: StatefulSet, verb: 'create' | 'delete' | 'update', what: string, err?: unknown): void {

@@ -153,7 +153,9 @@ class StatefulSetController implements Runnable {
         this.#context.client,
         expiredRevisions(revisions, live, set.spec.revisionHistoryLimit ?? defaultHistoryLimit),
         signal,
-      );
+      ).catch((err: unknown) => {
+        failure ??= err;
+      });
     }
     await this.#status.write(set, statefulStatus(view, steps), signal);
     if (failure !== undefined) throw failure as Error;

@@ -6,6 +6,7 @@ import type { EventRecorder } from '../../client/event-recorder.ts';
 import type { AnyInformer, Informer } from '../../client/informer.ts';
 import { csiDrivers, nodes, persistentVolumes, pods, volumeAttachments } from '../../client/resources.ts';
 import type { Persisted } from '../../client/resource.ts';
+import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Node, PersistentVolume, Pod } from '../../generated/types/core-v1.ts';
 import type { CSIDriver, VolumeAttachment } from '../../generated/types/storage-v1.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
@@ -97,7 +98,7 @@ class AttachDetach {
     const volumeFor = (node: string): Persisted<PersistentVolume> =>
       used.find((each) => this.#users(each).some(({ spec }) => spec.nodeName === node)) ?? volume;
     if (this.#drivers.get(driver)?.spec.attachRequired === false) {
-      for (const attachment of superfluousAttachments(users, attachments)) await this.#detach(attachment, signal);
+      await tryEach(superfluousAttachments(users, attachments), (attachment) => this.#detach(attachment, signal));
       return undefined;
     }
     const nowMs = this.#context.clock.monotonicMs();
@@ -116,10 +117,12 @@ class AttachDetach {
     for (const { spec } of attachments)
       if (!plan.waiting.some((each) => each.spec.nodeName === spec.nodeName))
         this.#unneededAtMs.delete(`${name} ${spec.nodeName}`);
-    for (const attachment of plan.detach) await this.#detach(attachment, signal);
-    for (const node of plan.attach) await this.#attach(volumeFor(node), driver, node, signal);
     for (const node of plan.blocked)
       this.#notify(users, node, 'Warning', 'FailedAttachVolume', multiAttachError(volumeFor(node), node, users));
+    await tryAll(
+      () => tryEach(plan.detach, (attachment) => this.#detach(attachment, signal)),
+      () => tryEach(plan.attach, (node) => this.#attach(volumeFor(node), driver, node, signal)),
+    );
     return plan.waiting.length > 0 ? unmountWaitMs : undefined;
   }
 
@@ -236,6 +239,8 @@ class AttachDetach {
       if (kind !== 'deleted') this.#report(object, previous);
     });
     this.#nodes.onChange(({ object, previous, kind }) => {
+      // An earlier leader may have stopped between deleting an attachment and updating the status.
+      if (kind === 'added' && (object.status.volumesAttached ?? []).length > 0) nodeQueue(object.metadata.name);
       if (
         kind !== 'deleted' &&
         sameJson(
