@@ -362,7 +362,9 @@ export class Scheduler implements Runnable {
     }
     if (preemption?.kind === 'plan') victims.observe(preemption.plan.victims.length);
     const released = this.#deps.claims.release(pod, refusals);
-    if (released.write !== undefined) this.#enqueueWrite(key, released.write);
+    const { write: release } = released;
+    // After a failure, no event would retry the pod.
+    if (release !== undefined) this.#enqueueWrite(key, () => release().catch(() => this.#queue.retry(key)));
     if (preemption !== undefined && preemption.message !== '')
       message += ` ${released.message}, preemption: ${preemption.message}`;
     if (preemption?.kind === 'plan' && this.#features.atLeast('1.37')) {
@@ -435,10 +437,11 @@ export class Scheduler implements Runnable {
     const { clock, client } = this.#deps;
     const body = { metadata: { uid: pod.metadata.uid }, status };
     // Cluster autoscalers read this condition, and the pod may not be tried again for minutes.
-    await withRetries(clock, async () => {
+    const patch = async (): Promise<void> => {
       if (this.#cache.isAssumed(keyOf(pod))) return;
       await client.patch(podResource, splitKey(keyOf(pod)), { type: 'strategic', body, subresource: 'status' });
-    });
+    };
+    await withRetries(clock, patch, { onConflict: true });
   }
 }
 

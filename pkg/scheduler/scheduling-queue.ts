@@ -145,7 +145,7 @@ export class SchedulingQueue {
     this.#release(entry.key, failure);
   }
 
-  /** Call when preemption for an unschedulable pod has failed: it is retried after its back-off, without an event. */
+  /** Call when making room for an unschedulable pod has failed: it is retried after its back-off, without an event. */
   retry(key: string): void {
     const held = this.#unschedulable.get(key);
     if (held === undefined) return;

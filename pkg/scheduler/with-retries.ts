@@ -11,13 +11,13 @@ const pauseMs = 100;
 export async function withRetries<T>(
   clock: Clock,
   send: () => Promise<T>,
-  { signal }: { readonly signal?: AbortSignal } = {},
+  { signal, onConflict = false }: { readonly signal?: AbortSignal; readonly onConflict?: boolean } = {},
 ): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await send();
     } catch (err) {
-      const isFinal = hasCode(err, 'notFound', 'conflict', 'forbidden', 'invalid');
+      const isFinal = hasCode(err, 'notFound', 'forbidden', 'invalid') || (!onConflict && hasCode(err, 'conflict'));
       if (isFinal || attempt >= attemptsMax || signal?.aborted === true) throw err;
       await sleep(clock, pauseMs * attempt, signal === undefined ? {} : { signal });
     }
