@@ -2,6 +2,7 @@ import type { Runnable as LifecycleService } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
 import type { EventRecorder } from '../../client/event-recorder.ts';
+import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Ingress } from '../../generated/types/networking-v1.ts';
 import type { ClusterState } from './cluster/cluster-state.ts';
 import { yieldDefaultClass } from './cluster/default-class.ts';
@@ -79,14 +80,12 @@ export class IngressController implements LifecycleService {
     const result = await proxy.apply(model, (key) => state.serversOf(key), signal);
     if (result !== 'unchanged') logger.info({ result, frontends: model.frontends.length }, 'the proxy is up to date');
     this.#report(ingress.faults);
-    await writeIngresses(
-      client,
-      ingress.served,
-      state.services(namespace).find(({ metadata }) => metadata.name === service),
-      signal,
+    const own = state.services(namespace).find(({ metadata }) => metadata.name === service);
+    await tryAll(
+      () => writeIngresses(client, ingress.served, own, signal),
+      () => tryEach(plans, (plan) => plan.publish(signal)),
+      () => yieldDefaultClass(client, state.classes(), signal),
     );
-    for (const plan of plans) await plan.publish(signal);
-    await yieldDefaultClass(client, state.classes(), signal);
   }
 
   /** Records an event for each problem once, and again if it recurs. */

@@ -3,6 +3,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { ingresses } from '../../../client/resources.ts';
+import { tryEach } from '../../../client/try-each.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import type { Ingress, IngressLoadBalancerIngress } from '../../../generated/types/networking-v1.ts';
 
@@ -41,12 +42,9 @@ export function addressesOf({ spec, status }: Service): readonly { readonly type
 
 /** Writes sequentially. One failure does not stop the others. */
 export async function writeStatuses(client: ApiClient, rows: readonly StatusRow[], signal: AbortSignal): Promise<void> {
-  const failures: unknown[] = [];
-  for (const { resource, object, status } of rows)
-    await changeObject(client, resource, object, { status }, signal, 'status')
-      .catch(ignoreMissing)
-      .catch((err: unknown) => failures.push(err));
-  if (failures.length > 0) throw failures[0];
+  await tryEach(rows, ({ resource, object, status }) =>
+    changeObject(client, resource, object, { status }, signal, 'status').catch(ignoreMissing),
+  );
 }
 
 /** Fails if the object has changed since it was read, in which case the plan is recomputed. */

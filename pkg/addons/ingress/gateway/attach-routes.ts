@@ -5,12 +5,20 @@ import type { TlsPolicies } from './backend-tls.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import { admits, type CheckedListener } from './listeners.ts';
 import { routesOf, type AnyRoute } from './route-rules.ts';
-import { gatewayGroup, type Gateway, type ParentReference, type ParentStatus, type ReferenceGrant } from './types.ts';
+import {
+  gatewayGroup,
+  type Gateway,
+  type GatewayClass,
+  type ParentReference,
+  type ParentStatus,
+  type ReferenceGrant,
+} from './types.ts';
 
 export const gatewayControllerName = 'coxswain.io/gateway-controller';
 
 export interface CheckedGateway {
   readonly gateway: Gateway;
+  readonly gatewayClass?: GatewayClass | undefined;
   readonly listeners: readonly CheckedListener[];
 }
 

@@ -3,12 +3,12 @@ import { addressesOf } from '../cluster/write-status.ts';
 import type { CheckedGateway } from './attach-routes.ts';
 import { conditionsOf, type Finding } from './conditions.ts';
 import type { PlannedService } from './gateway-services.ts';
-import type { CheckedListener } from './listeners.ts';
+import { type CheckedListener, rejectionOf } from './listeners.ts';
 import type { Gateway, GatewayAddress } from './types.ts';
 
 /** Computes a Gateway's status from the existing Services. */
 export function gatewayStatus(
-  { gateway, listeners }: CheckedGateway,
+  { gateway, gatewayClass, listeners }: CheckedGateway,
   planned: readonly PlannedService[],
   present: readonly Service[],
   routesAt: ReadonlyMap<CheckedListener, readonly unknown[]>,
@@ -18,10 +18,13 @@ export function gatewayStatus(
   const wanted = planned.find((row) => row.gateway.gateway === gateway)?.service.metadata.name;
   const service = present.find(({ metadata }) => metadata.name === wanted);
   const addresses = service === undefined ? [] : addressesOf(service);
+  const rejection = rejectionOf(gateway, gatewayClass);
   return {
     addresses,
     conditions: conditionsOf(
-      [acceptedFinding(gateway.spec, listeners), programmedFinding(gateway.spec, listeners, addresses)],
+      rejection === undefined
+        ? [acceptedFinding(listeners), programmedFinding(gateway.spec, listeners, addresses)]
+        : [rejection, { ...rejection, type: 'Programmed', reason: 'Invalid' }],
       gateway.status?.conditions,
       generation,
       now,
@@ -38,21 +41,13 @@ export function gatewayStatus(
   };
 }
 
-function acceptedFinding(
-  { addresses = [], infrastructure }: Gateway['spec'],
-  listeners: readonly CheckedListener[],
-): Finding {
+function acceptedFinding(listeners: readonly CheckedListener[]): Finding {
   const accepted = (status: boolean, reason: string, message?: string): Finding => ({
     type: 'Accepted',
     status,
     reason,
     ...(message !== undefined && { message }),
   });
-  const strange = addresses.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
-  if (strange !== undefined)
-    return accepted(false, 'UnsupportedAddress', `addresses of type ${strange.type ?? ''} are not supported`);
-  if (infrastructure?.parametersRef !== undefined)
-    return accepted(false, 'InvalidParameters', 'infrastructure.parametersRef is not supported');
   const rejected = listeners.filter(({ findings }) => !findings.some((row) => row.type === 'Accepted' && row.status));
   if (rejected.length === 0) return accepted(true, 'Accepted');
   const names = rejected.map(({ listener }) => listener.name).join(', ');

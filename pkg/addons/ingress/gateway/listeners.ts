@@ -5,7 +5,14 @@ import { coversHost } from '../haproxy/route-table.ts';
 import type { Certificate } from '../model.ts';
 import type { Finding } from './conditions.ts';
 import { isPermitted } from './reference-grants.ts';
-import { gatewayGroup, type Gateway, type Listener, type ReferenceGrant, type RouteKind } from './types.ts';
+import {
+  gatewayGroup,
+  type Gateway,
+  type GatewayClass,
+  type Listener,
+  type ReferenceGrant,
+  type RouteKind,
+} from './types.ts';
 
 /** A listener with the validation results that do not depend on its routes. */
 export interface CheckedListener {
@@ -20,11 +27,26 @@ export interface CheckedListener {
 const protocols = new Set(['HTTP', 'HTTPS']);
 const routeKinds = ['HTTPRoute', 'GRPCRoute'];
 
+/** Returns why the whole Gateway is not accepted, in which case none of its listeners is served. */
+export function rejectionOf({ spec }: Gateway, gatewayClass?: GatewayClass): Finding | undefined {
+  const reject = (reason: string, message: string): Finding => ({ type: 'Accepted', status: false, reason, message });
+  if (gatewayClass?.spec.parametersRef !== undefined)
+    return reject('InvalidParameters', `GatewayClass ${spec.gatewayClassName} is not accepted: it has a parametersRef`);
+  const strange = spec.addresses?.find(({ type = 'IPAddress' }) => type !== 'IPAddress');
+  if (strange !== undefined)
+    return reject('UnsupportedAddress', `addresses of type ${strange.type ?? ''} are not supported`);
+  if (spec.infrastructure?.parametersRef !== undefined)
+    return reject('InvalidParameters', 'infrastructure.parametersRef is not supported');
+  return undefined;
+}
+
 export function checkListeners(
   gateway: Gateway,
   view: ClusterView,
   grants: readonly ReferenceGrant[],
+  gatewayClass?: GatewayClass,
 ): readonly CheckedListener[] {
+  const isAccepted = rejectionOf(gateway, gatewayClass) === undefined;
   return gateway.spec.listeners.map((listener) => {
     const supported = protocols.has(listener.protocol);
     const conflict = conflictOf(listener, gateway.spec.listeners);
@@ -32,7 +54,8 @@ export function checkListeners(
     const { certificates, fault: certificateFault } = readCertificates(gateway, listener, view, grants);
     const fault = certificateFault ?? kindFault;
     const overlap = overlapOf(listener, gateway.spec.listeners);
-    const usable = supported && conflict === undefined && certificateFault === undefined && kinds.length > 0;
+    const usable =
+      isAccepted && supported && conflict === undefined && certificateFault === undefined && kinds.length > 0;
     return {
       listener,
       supportedKinds: supported ? kinds : [],

@@ -54,10 +54,12 @@ export function planGateways(
 ): GatewayPlan {
   const { now } = options;
   const classes = objects.classes.filter(({ spec }) => spec.controllerName === gatewayControllerName);
-  const names = new Set(classes.map(({ metadata }) => metadata.name));
-  const checked = objects.gateways
-    .filter(({ spec, metadata }) => names.has(spec.gatewayClassName) && metadata.deletionTimestamp === undefined)
-    .map((gateway) => ({ gateway, listeners: checkListeners(gateway, view, objects.grants) }));
+  const classesByName = new Map(classes.map((row) => [row.metadata.name, row]));
+  const checked = objects.gateways.flatMap((gateway) => {
+    const gatewayClass = classesByName.get(gateway.spec.gatewayClassName);
+    if (gatewayClass === undefined || gateway.metadata.deletionTimestamp !== undefined) return [];
+    return [{ gateway, gatewayClass, listeners: checkListeners(gateway, view, objects.grants, gatewayClass) }];
+  });
   const byKey = new Map(checked.map((row) => [`${row.gateway.metadata.namespace}/${row.gateway.metadata.name}`, row]));
   const policies = checkTlsPolicies(objects.tlsPolicies, view);
   const context = {
@@ -81,7 +83,8 @@ export function planGateways(
     gateway,
     services: servicesOf(listeners.flatMap((row) => routesAt.get(row) ?? []).flat()),
   }));
-  const services = planServices(checked, existing, options);
+  const ofAcceptedClasses = checked.filter(({ gatewayClass }) => gatewayClass.spec.parametersRef === undefined);
+  const services = planServices(ofAcceptedClasses, existing, options);
   return {
     services,
     routes,
@@ -94,15 +97,17 @@ export function planGateways(
 }
 
 function frontendsOf(
-  { gateway: { gateway, listeners }, proxyPorts }: PlannedService,
+  { gateway: { gateway, listeners }, service, proxyPorts }: PlannedService,
   routesAt: ReadonlyMap<CheckedListener, readonly (readonly Route[])[]>,
 ): readonly Frontend[] {
   const { namespace = '', name = '' } = gateway.metadata;
+  // The name becomes part of file names, which have at most 255 bytes.
+  const prefix = name.length <= 63 ? `${namespace}_${name}` : (service.metadata.name ?? '');
   return [...proxyPorts].map(([port, proxyPort]) => {
     const own = listeners.filter((row) => row.usable && row.listener.port === port);
     const certificates = own.flatMap((row) => row.certificates);
     return {
-      name: `${namespace}_${name}_${port}`,
+      name: `${prefix}_${port}`,
       ports: [{ port: proxyPort, ...(certificates.length > 0 && { certificates }) }],
       wildcardLabels: 'many',
       forwarded: 'append',

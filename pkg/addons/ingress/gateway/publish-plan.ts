@@ -3,6 +3,7 @@ import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import type { Resource } from '../../../client/resource.ts';
 import { services } from '../../../client/resources.ts';
+import { tryAll, tryEach } from '../../../client/try-each.ts';
 import type { Service } from '../../../generated/types/core-v1.ts';
 import { changeObject, ignoreMissing, writeStatuses } from '../cluster/write-status.ts';
 import { isGatewayService, type PlannedService } from './gateway-services.ts';
@@ -16,7 +17,17 @@ export async function publishPlan(
   existing: readonly Service[],
   signal: AbortSignal,
 ): Promise<void> {
-  const present = await ensureServices(client, plan.services, existing, signal);
+  const { present, failure } = await syncServices(client, plan.services, existing, signal);
+  await publishStatuses(client, plan, present, signal);
+  if (failure !== undefined) throw failure as Error;
+}
+
+async function publishStatuses(
+  client: ApiClient,
+  plan: GatewayPlan,
+  present: readonly Service[],
+  signal: AbortSignal,
+): Promise<void> {
   const rows = [
     ...plan.classes.map((row) => ({ ...row, resource: gatewayClasses as Resource })),
     ...plan.gateways(present).map((row) => ({ ...row, resource: gateways as Resource })),
@@ -40,24 +51,40 @@ export async function ensureServices(
   existing: readonly Service[],
   signal: AbortSignal,
 ): Promise<readonly Service[]> {
-  const own = new Map(existing.filter(isGatewayService).map((service) => [service.metadata.name, service]));
-  const present: Service[] = [];
-  for (const { service } of planned) {
-    const former = own.get(service.metadata.name);
-    own.delete(service.metadata.name);
-    if (former === undefined) present.push(await createService(client, service, signal));
-    else if (isSameService(former, service)) present.push(former);
-    else {
+  const { present, failure } = await syncServices(client, planned, existing, signal);
+  if (failure !== undefined) throw failure as Error;
+  return present;
+}
+
+/** Tries every Service. Returns those that exist afterwards, and the first failure. */
+async function syncServices(
+  client: ApiClient,
+  planned: readonly PlannedService[],
+  existing: readonly Service[],
+  signal: AbortSignal,
+): Promise<{ readonly present: readonly Service[]; readonly failure: unknown }> {
+  const present = new Map(existing.filter(isGatewayService).map((service) => [service.metadata.name, service]));
+  const wanted = new Set(planned.map(({ service }) => service.metadata.name));
+  const ensure = async ({ service }: PlannedService): Promise<void> => {
+    const { name } = service.metadata;
+    const former = present.get(name);
+    if (former === undefined) present.set(name, await createService(client, service, signal));
+    else if (!isSameService(former, service)) {
       // Use null, because a merge patch keeps omitted fields.
       const spec = { ...service.spec, loadBalancerIP: service.spec.loadBalancerIP ?? null };
-      present.push(await changeObject(client, services, former, { metadata: service.metadata, spec }, signal));
+      present.set(name, await changeObject(client, services, former, { metadata: service.metadata, spec }, signal));
     }
-  }
-  for (const { metadata } of own.values()) {
-    const { name = '', namespace } = metadata;
-    await client.delete(services, { name, namespace }, undefined, { signal }).catch(ignoreMissing);
-  }
-  return present;
+  };
+  const prune = async ({ metadata: { name = '', namespace, uid } }: Service): Promise<void> => {
+    if (wanted.has(name)) return;
+    await client.delete(services, { name, namespace }, { preconditions: { uid } }, { signal }).catch(ignoreMissing);
+    present.delete(name);
+  };
+  const failure = await tryAll(
+    () => tryEach(planned, ensure),
+    () => tryEach(present.values(), prune),
+  ).catch((err: unknown) => err);
+  return { present: [...present.values()], failure };
 }
 
 async function createService(
@@ -71,7 +98,10 @@ async function createService(
   } catch (err) {
     // The Service was just created and is not in the informer cache yet.
     if (!hasCode(err, 'alreadyExists')) throw err;
-    return client.get(services, { name, namespace }, { signal });
+    const found = await client.get(services, { name, namespace }, { signal });
+    // The address of a user's Service with this name does not lead to the Gateway.
+    if (!isGatewayService(found)) throw err;
+    return found;
   }
 }
 
