@@ -126,3 +126,15 @@ test('network programming latency covers only new changes with a valid trigger t
   await advanceSeconds(rig.clock, 5);
   expect(await seen()).toEqual(after);
 });
+
+test('a UDP Service does not fail the sync of a node without conntrack', async () => {
+  const { run } = rig.kernel;
+  const failing: typeof run = (command, ...rest) =>
+    command === 'conntrack' ? Promise.reject(new Error('cannot run conntrack')) : run(command, ...rest);
+  Object.assign(rig.kernel, { run: failing });
+  const spec = { clusterIP: '10.96.0.10', ports: [{ port: 53, protocol: 'UDP' }] };
+  rig.server.seed(services, { metadata: { namespace: 'x', name: 'dns' }, spec, status: {} });
+  rig.start('IPv4');
+  await rig.advanceSeconds(5);
+  expect(rig.problem).toBeUndefined();
+});

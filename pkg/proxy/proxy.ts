@@ -289,7 +289,9 @@ export class Proxy implements Runnable {
 
   async #conntrack(command: readonly string[]): Promise<string> {
     const args = [...command, '-f', this.#config.family.toLowerCase()];
-    const { code, stdout, stderr } = await this.#deps.run('conntrack', args, '');
+    const { code, stdout, stderr } = await this.#deps
+      .run('conntrack', args, '')
+      .catch((err: unknown) => ({ code: 127, stdout: '', stderr: errorMessage(err) }));
     if (code !== 0 && !stderr.includes('0 flow entries'))
       this.#deps.logger.warn(
         { args, stderr: stderr.trim() },

@@ -3,6 +3,7 @@ import type { Runnable } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import { nodes } from '../../client/resources.ts';
 import type { Persisted } from '../../client/resource.ts';
+import { tryAll, tryEach } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import type { CloudContext } from './contracts.ts';
 import type { Route, Routes } from './provider.ts';
@@ -51,9 +52,16 @@ export class RouteController implements Runnable {
     const present = await this.#routes.list();
     const has = (rows: readonly Route[], route: Route): boolean =>
       rows.some(({ nodeName, destination }) => nodeName === route.nodeName && destination === route.destination);
-    for (const route of present) if (!has(wanted, route)) await this.#routes.delete(route);
-    for (const route of wanted) if (!has(present, route)) await this.#routes.create(route);
-    for (const node of all) if (ranges(node).length > 0) await this.#report(node);
+    const stale = present.filter((route) => !has(wanted, route));
+    const connect = async (node: Persisted<Node>): Promise<void> => {
+      const missing = wanted.filter((route) => route.nodeName === node.metadata.name && !has(present, route));
+      await tryEach(missing, (route) => this.#routes.create(route));
+      if (ranges(node).length > 0) await this.#report(node);
+    };
+    await tryAll(
+      () => tryEach(stale, (route) => this.#routes.delete(route)),
+      () => tryEach(all, connect),
+    );
   }
 
   async #report(node: Persisted<Node>): Promise<void> {

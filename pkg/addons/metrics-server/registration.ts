@@ -1,7 +1,6 @@
 import { type Runnable, runServices } from '../../base/lifecycle.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient, ClientDependencies } from '../../client/api-client.ts';
-import { hasCode } from '../../client/client-error.ts';
 import { Informer } from '../../client/informer.ts';
 import { metricsApiName, metricsApiService } from '../../client/metrics-api-service.ts';
 import { releaseFields } from '../../client/release-fields.ts';
@@ -26,20 +25,20 @@ export function apiRegistration(
   informer.onChange(({ kind }) => {
     if (kind === 'deleted') queue.addAfter(metricsApiName, graceMs);
   });
+  /** Stays set if a release fails, because the retry finds the APIService present. */
+  let ownsFields = false;
   const register = async (signal: AbortSignal): Promise<void> => {
     await informer.waitForSync({ signal });
-    if (informer.list().length > 0) return;
-    try {
-      // Unlike a create, an apply can be authorized for a single name.
+    if (informer.list().length === 0) {
+      ownsFields = true;
+      // Unlike a create, an apply can be authorized for a single name. It conflicts with another server's APIService.
       const body = metricsApiService(service.namespace, service.name);
       const options = { signal, contentType: 'application/apply-patch+yaml' };
       await client.raw('PATCH', `${path}?fieldManager=${client.config.userAgent}`, body, options);
-    } catch (err) {
-      if (hasCode(err, 'conflict')) return;
-      throw err;
+      deps.logger.info({ apiService: metricsApiName }, 'registered the metrics API');
     }
-    deps.logger.info({ apiService: metricsApiName }, 'registered the metrics API');
-    await releaseFields(client, path, signal);
+    if (ownsFields) await releaseFields(client, path, signal);
+    ownsFields = false;
   };
   queue.addAfter(metricsApiName, graceMs);
   const worker: Runnable = { name, run: (signal) => queue.run((_, stop) => register(stop), signal) };

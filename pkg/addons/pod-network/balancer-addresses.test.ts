@@ -1,4 +1,5 @@
 import type { Node } from '../../generated/types/core-v1.ts';
+import type { CommandRunner } from '../../iptables/iptables.ts';
 import { syncBalancerAddresses } from './balancer-addresses.ts';
 
 const self = (addresses: string): Node => ({
@@ -35,4 +36,14 @@ test('adds assigned addresses, removes only its own, and notifies neighbors', as
     'addr add fd00::200/128 dev eth0 nodad metric 158',
   ]);
   expect(calls.filter((call) => call.startsWith('arping'))).toEqual(['arping -U -c 2 -w 2 -I eth0 192.168.1.201']);
+});
+
+test('neighbors are notified although one address is rejected', async () => {
+  const announced: unknown[] = [];
+  const run: CommandRunner = (command, args) => {
+    if (command === 'arping') announced.push(args.at(-1));
+    return Promise.resolve({ code: args.includes('-batch') ? 1 : 0, stdout: shown, stderr: 'IPv6 is disabled' });
+  };
+  await expect(syncBalancerAddresses(self('192.168.1.201,fd00::200'), run, { isFirst: false })).rejects.toThrow('IPv6');
+  expect(announced).toEqual(['192.168.1.201']);
 });

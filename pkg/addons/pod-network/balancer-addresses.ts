@@ -54,13 +54,14 @@ export async function syncBalancerAddresses(
         `addr add ${address}/${hostLength(address)} dev ${device}${address.includes(':') ? ' nodad' : ''} metric ${metric}`,
     ),
   ];
-  if (changes.length > 0) {
-    const { code, stderr } = await run('ip', ['-force', '-batch', '-'], `${changes.join('\n')}\n`);
-    if (code !== 0) throw new Error(`ip rejected a load-balancer address: ${stderr.trim()}`);
-  }
+  const result =
+    changes.length === 0 ? undefined : await run('ip', ['-force', '-batch', '-'], `${changes.join('\n')}\n`);
+  // If one address was rejected, the others were still added, and the retry would not see them as new.
   for (const address of isFirst && device !== undefined ? wanted : fresh)
     if (!address.includes(':'))
       await run('arping', ['-U', '-c', '2', '-w', '2', '-I', device ?? '', address], '').catch(() => undefined);
+  if (result !== undefined && result.code !== 0)
+    throw new Error(`ip rejected a load-balancer address: ${result.stderr.trim()}`);
   return changes;
 }
 

@@ -11,6 +11,7 @@ import { WorkQueue } from '../../base/workqueue.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import type { Informer, InformerEvent } from '../../client/informer.ts';
 import { nodes as nodeResource } from '../../client/resources.ts';
+import { tryAll } from '../../client/try-each.ts';
 import type { Node } from '../../generated/types/core-v1.ts';
 import { type Iptables, Rounds, type CommandRunner } from '../../iptables/iptables.ts';
 import { assignedAddresses, BalancerAddresses } from './balancer-addresses.ts';
@@ -114,19 +115,23 @@ export class NodeNetwork implements Runnable {
   async #sync(): Promise<void> {
     const all = this.#deps.nodes.list();
     const self = all.find((node) => node.metadata.name === this.#options.nodeName);
-    const problems: unknown[] = [];
     // One node with an unreachable address must not prevent pods on this one.
-    await this.#syncRoutes(all).catch((err: unknown) => problems.push(err));
-    if (self !== undefined && podRanges(self).length > 0) await this.#syncPods(self);
-    if (problems.length > 0) throw problems[0];
+    await tryAll(
+      () => this.#syncRoutes(all),
+      async () => {
+        if (self !== undefined && podRanges(self).length > 0) await this.#syncPods(self);
+      },
+    );
   }
 
   async #syncPods(self: Node): Promise<void> {
     for (const range of this.#options.clusterCidrs) await this.#syncRules(range);
     await this.#removeStaleBridge(podRanges(self));
     await this.#writeCni(podRanges(self));
-    await this.#reportAvailable(self);
-    await this.#balancerAddresses.sync(self);
+    await tryAll(
+      () => this.#reportAvailable(self),
+      () => this.#balancerAddresses.sync(self),
+    );
   }
 
   async #syncRoutes(all: readonly Node[]): Promise<void> {

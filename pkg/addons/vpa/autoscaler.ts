@@ -1,4 +1,5 @@
 import type { Clock } from '../../base/clock.ts';
+import { errorMessage } from '../../base/errors.ts';
 import type { Runnable } from '../../base/lifecycle.ts';
 import type { Logger } from '../../base/log.ts';
 import { WorkQueue } from '../../base/workqueue.ts';
@@ -54,13 +55,16 @@ export class Autoscaler implements Runnable {
   }
 
   async #round(namespace: string, signal: AbortSignal): Promise<{ readonly requeueAfterMs: number } | void> {
-    const { view, updater, recommender, intervalMs } = this.#deps;
+    const { view, updater, recommender, intervalMs, logger } = this.#deps;
     const autoscalers = view.autoscalers.list(namespace);
     if (autoscalers.length === 0) return;
     const rows = await this.#assign(namespace, autoscalers, signal);
     // Replacement pods get the recommendation that the webhook has, which is from an earlier round.
-    for (const { autoscaler, pods, isFirst } of rows)
-      if (isFirst) await updater.update(autoscaler, pods, view.boundsIn(namespace), signal);
+    for (const { autoscaler, pods } of rows.filter(({ isFirst }) => isFirst))
+      await updater.update(autoscaler, pods, view.boundsIn(namespace), signal).catch((err: unknown) => {
+        signal.throwIfAborted();
+        logger.warn({ autoscaler: keyOf(autoscaler), cause: errorMessage(err) }, 'failed to update pods');
+      });
     const isComplete = await recommender.recommend(namespace, rows, signal);
     return { requeueAfterMs: isComplete ? intervalMs : Math.min(intervalMs, firstMs) };
   }

@@ -1,7 +1,9 @@
 import { compareUtf8 } from '../../../base/bytes.ts';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { WorkQueue } from '../../../base/workqueue.ts';
+import type { Persisted } from '../../../client/resource.ts';
 import { nodes, services } from '../../../client/resources.ts';
+import { tryEach } from '../../../client/try-each.ts';
 import type { Node, Service } from '../../../generated/types/core-v1.ts';
 import type { CloudContext } from '../contracts.ts';
 import { assignAddresses } from './assignment.ts';
@@ -71,8 +73,12 @@ export class AddressAnnouncer implements Runnable {
     await this.#queue.run(async () => {
       this.#isIdle = false;
       this.#isIdle = !(await this.#assign());
-      return this.#isIdle ? {} : { requeueAfterMs: this.#hasFailed ? suspicionPeriodMs : probePeriodMs };
+      return this.#isIdle ? {} : { requeueAfterMs: this.#periodMs };
     }, signal);
+  }
+
+  get #periodMs(): number {
+    return this.#hasFailed ? suspicionPeriodMs : probePeriodMs;
   }
 
   /** Returns whether there is any address to monitor. */
@@ -93,12 +99,12 @@ export class AddressAnnouncer implements Runnable {
       ),
     );
     const assigned = assignAddresses(needs);
-    for (const node of instances) {
+    const announce = async (node: Persisted<Node>): Promise<void> => {
       const wanted = [...assigned]
         .filter(([, name]) => name === node.metadata.name)
         .map(([address]) => address)
         .sort(compareUtf8);
-      if (wanted.join() === announced(node).join()) continue;
+      if (wanted.join() === announced(node).join()) return;
       await this.#context.client.patch(
         nodes,
         { name: node.metadata.name },
@@ -108,7 +114,12 @@ export class AddressAnnouncer implements Runnable {
         { node: node.metadata.name, addresses: wanted, had: announced(node) },
         'assigned load-balancer addresses',
       );
-    }
+    };
+    await tryEach(instances, announce).catch((err: unknown) => {
+      // The back-off of the retries must not delay the failover of other addresses.
+      this.#queue.addAfter('assign', this.#periodMs);
+      throw err;
+    });
     return needs.length > 0;
   }
 

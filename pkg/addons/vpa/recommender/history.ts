@@ -1,9 +1,12 @@
+import { createHash } from 'node:crypto';
 import { ownerReference } from '../../../api/meta/accessors.ts';
 import { errorMessage } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/clock.ts';
 import type { Logger } from '../../../base/log.ts';
 import type { ApiClient, RequestOptions } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
+import { derivedName } from '../../../client/derived-name.ts';
+import { tryEach } from '../../../client/try-each.ts';
 import { checkpoints, type VerticalPodAutoscaler } from '../types.ts';
 import { ContainerUsage } from './container-usage.ts';
 
@@ -63,10 +66,10 @@ export class History {
     const { client, clock } = this.#deps;
     const { apiVersion, kind, metadata } = autoscaler;
     const { name: vpaObjectName = '', namespace = '' } = metadata;
-    for (const [containerName, usage] of this.containers) {
-      if (usage.samples === (this.#saved.get(containerName) ?? 0)) continue;
+    await tryEach(this.containers, async ([containerName, usage]) => {
+      if (usage.samples === (this.#saved.get(containerName) ?? 0)) return;
       const status = usage.save(clock.nowMs());
-      const name = `${vpaObjectName}-${containerName}`;
+      const name = checkpointName(vpaObjectName, containerName);
       const body = [{ op: 'replace', path: '/status', value: status }];
       try {
         await client.patch(checkpoints, { namespace, name }, { type: 'json', body }, options);
@@ -85,6 +88,13 @@ export class History {
         );
       }
       this.#saved.set(containerName, usage.samples);
-    }
+    });
   }
+}
+
+/** A name that would be too long is truncated, and made unique by a hash. */
+function checkpointName(autoscaler: string, container: string): string {
+  const whole = `${autoscaler}-${container}`;
+  if (derivedName(whole, '') === whole) return whole;
+  return derivedName(autoscaler, `-${createHash('sha256').update(whole).digest('hex').slice(0, 10)}`);
 }

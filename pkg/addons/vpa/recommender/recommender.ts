@@ -8,6 +8,7 @@ import { sameJson } from '../../../base/same-json.ts';
 import type { ApiClient } from '../../../client/api-client.ts';
 import { hasCode } from '../../../client/client-error.ts';
 import { keyOf } from '../../../client/resource.ts';
+import { tryAll } from '../../../client/try-each.ts';
 import type { ContainerStatus, Pod } from '../../../generated/types/core-v1.ts';
 import type { PodMetrics } from '../../../generated/types/metrics-v1beta1.ts';
 import { amountsOf, quantitiesOf, type Amounts } from '../amounts.ts';
@@ -69,12 +70,21 @@ export class Recommender {
     for (const { autoscaler, pods } of autoscalers) {
       const { recommenders = [] } = autoscaler.spec;
       if (recommenders.some(({ name }) => name !== 'default')) continue;
-      const history = await this.#historyOf(autoscaler, signal);
       const active = pods.filter(isPodActive);
-      this.#learn(autoscaler, history, active, measured);
-      await this.#writeStatus(autoscaler, history, { pods: active, measured }, signal);
-      await history.save(autoscaler, { signal });
-      isComplete &&= active.length === 0 || history.isMeasured;
+      try {
+        const history = await this.#historyOf(autoscaler, signal);
+        this.#learn(autoscaler, history, active, measured);
+        await tryAll(
+          () => this.#writeStatus(autoscaler, history, { pods: active, measured }, signal),
+          () => history.save(autoscaler, { signal }),
+        );
+        isComplete &&= active.length === 0 || history.isMeasured;
+      } catch (err) {
+        // A retry of the whole round would sample and evict the pods of the other autoscalers too often.
+        signal.throwIfAborted();
+        this.#deps.logger.warn({ autoscaler: keyOf(autoscaler), cause: errorMessage(err) }, 'failed to recommend');
+        isComplete = false;
+      }
     }
     return isComplete;
   }
