@@ -1,12 +1,17 @@
+import { Readable } from 'node:stream';
 import type { JsonObject } from '../../../base/json.ts';
 import type { FaultyRun } from '../../../base/testing/faulty-run.ts';
 import { connectionError } from '../../client-error.ts';
 import { FaultyTransport } from '../faulty-transport.ts';
 import type { Transport, TransportRequest, TransportResponse } from '../../transport.ts';
 
-/** A single write that fails, either before it is applied or afterwards, so that only the response is lost. */
+/**
+ * A single write that fails. `refused`: before it is applied. `unanswered`: afterwards, so that only the response is
+ * lost. `conflicting`: with a 409, although no watch reports a change. `overtaken`: another client changes every object
+ * just before, so that the write conflicts if it has a resourceVersion.
+ */
 export interface FailedWrite {
-  readonly kind: 'refused' | 'unanswered';
+  readonly kind: 'refused' | 'unanswered' | 'conflicting' | 'overtaken';
   /** Zero-based. */
   readonly atWrite: number;
 }
@@ -24,6 +29,8 @@ export interface Interference {
   readonly failedWrite?: FailedWrite | undefined;
   /** Resolves when watch events for this resource may be delivered. */
   readonly released: (plural: string) => Promise<void>;
+  /** Changes the resourceVersion of every object. */
+  readonly touchAll: () => void;
   readonly traffic: Traffic;
 }
 
@@ -69,8 +76,11 @@ export class ComponentTransport implements Transport {
     const fails = this.#writes++ === failedWrite?.atWrite;
     if (fails) traffic.failed.add(write);
     if (fails && failedWrite?.kind === 'refused') throw connectionError('connection refused');
+    if (fails && failedWrite?.kind === 'conflicting') return conflict();
+    if (fails && failedWrite?.kind === 'overtaken') this.#interference.touchAll();
     const response = await this.#living.send(request);
-    if (fails) throw connectionError('connection lost while waiting for the response');
+    if (fails && failedWrite?.kind === 'unanswered')
+      throw connectionError('connection lost while waiting for the response');
     return response;
   }
 
@@ -84,6 +94,11 @@ export class ComponentTransport implements Transport {
       yield event;
     }
   }
+}
+
+function conflict(): TransportResponse {
+  const status = { kind: 'Status', reason: 'Conflict', message: 'the object has been modified', code: 409 };
+  return { status: 409, header: () => undefined, headers: () => [], body: Readable.from([JSON.stringify(status)]) };
 }
 
 function pluralOf(pathname: string): string {

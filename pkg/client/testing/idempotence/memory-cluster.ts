@@ -42,10 +42,9 @@ export class MemoryCluster {
     this.server = new FakeApiServer({ clock: this.clock, random: this.#random }, customKinds);
   }
 
-  /** Returns an independent copy with the same objects and the same time. */
-  copy(): MemoryCluster {
-    // Use another seed, so that generated names do not repeat.
-    const copy = new MemoryCluster(this.#customKinds, { nowMs: this.clock.nowMs(), seed: 8 });
+  /** Returns an independent copy with the same objects and the same time. A new seed avoids repeated names. */
+  copy(seed = 8): MemoryCluster {
+    const copy = new MemoryCluster(this.#customKinds, { nowMs: this.clock.nowMs(), seed });
     copy.server.store.copy(this.server.store);
     for (const [path, document] of this.server.documents) copy.server.documents.set(path, document);
     return copy;
@@ -65,6 +64,7 @@ export class MemoryCluster {
     const transport = new ComponentTransport(new MemoryTransport(this.server), faultyRun, {
       failedWrite,
       released: (plural) => this.#released(plural),
+      touchAll: () => this.touchAll(),
       traffic: this.traffic,
     });
     const client = new ApiClient({ server: 'http://memory' }, transport, { token: () => undefined }, deps);

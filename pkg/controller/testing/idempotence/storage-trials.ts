@@ -161,7 +161,7 @@ export const storageTrials: Readonly<Record<string, ControllerTrial>> = {
   },
   'persistentvolume-attach-detach-controller': {
     start: inOrder(
-      create(nodes, 'node-1', { status: {} }),
+      create(nodes, 'node-1', { spec: {}, status: {} }),
       create(persistentVolumes, 'one', {
         spec: { ...volumeSpec, claimRef: { namespace: 'default', name: 'data' } },
         status: { phase: 'Bound' },

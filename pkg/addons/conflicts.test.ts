@@ -1,0 +1,343 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { formatTime } from '../api/meta/time.ts';
+import { checkDns1123Subdomain } from '../api/names.ts';
+import { runServices } from '../base/lifecycle.ts';
+import { aborted } from '../base/signals.ts';
+import { recordersOf } from '../client/event-recorder.ts';
+import { InformerSet } from '../client/informer-set.ts';
+import { Informer } from '../client/informer.ts';
+import { metricsApiName } from '../client/metrics-api-service.ts';
+import type { ApiObject, Resource } from '../client/resource.ts';
+import {
+  apiServices,
+  configMaps,
+  customResourceDefinitions,
+  deployments,
+  ingressClasses,
+  ingresses,
+  nodes,
+  pods,
+  services,
+} from '../client/resources.ts';
+import type { Trial } from '../client/testing/idempotence/component-idempotence.ts';
+import { runTrial, testConflicts } from '../client/testing/idempotence/conflicts.ts';
+import { type Component, MemoryCluster } from '../client/testing/idempotence/memory-cluster.ts';
+import { change, changeAll, create, inOrder, remove, type Step } from '../client/testing/idempotence/steps.ts';
+import { uncoveredWrites } from '../client/testing/idempotence/uncovered-writes.ts';
+import { kindRow } from '../client/testing/kind-row.ts';
+import { Iptables } from '../iptables/iptables.ts';
+import type { CloudController } from './cloud/controllers.ts';
+import { localControllers } from './cloud/controllers.ts';
+import { AddressAnnouncer, addressesAnnotation } from './cloud/local/address-announcer.ts';
+import { poolName } from './cloud/local/local-provider.ts';
+import { NodeController } from './cloud/node-controller.ts';
+import type { Route } from './cloud/provider.ts';
+import { RouteController } from './cloud/route-controller.ts';
+import { ClusterState } from './ingress/cluster/cluster-state.ts';
+import { gatewayControllerName } from './ingress/gateway/attach-routes.ts';
+import { GatewayApi } from './ingress/gateway/gateway-api.ts';
+import { installGatewayApi } from './ingress/gateway/install.ts';
+import {
+  backendTlsPolicies,
+  gatewayClasses,
+  gateways,
+  grpcRoutes,
+  httpRoutes,
+  referenceGrants,
+} from './ingress/gateway/types.ts';
+import type { Proxy } from './ingress/haproxy/proxy.ts';
+import { IngressController } from './ingress/ingress-controller.ts';
+import { defaultAnnotation, ingressControllerName } from './ingress/ingress/ingress-classes.ts';
+import type { ProxyModel } from './ingress/model.ts';
+import { apiRegistration } from './metrics-server/registration.ts';
+import { NodeNetwork } from './pod-network/node-network.ts';
+import { Kernel } from './pod-network/testing/kernel.ts';
+import { configurationName, webhookConfigurations } from './vpa/admission/registration.ts';
+import { vpaRoles } from './vpa/roles.ts';
+import { checkpoints, verticalPodAutoscalers } from './vpa/types.ts';
+
+const directory = mkdtempSync(path.join(tmpdir(), 'addons-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const cloud =
+  (...makers: readonly CloudController['make'][]): Component =>
+  (client, deps, signal) => {
+    const informers = new InformerSet(client, deps);
+    const made = makers.map((make) => make({ ...deps, client, informers, recorder: recordersOf(client, deps) }));
+    return runServices([informers, ...made], signal);
+  };
+const local = (name: string): CloudController['make'] =>
+  (localControllers.find((row) => row.name === name) as CloudController).make;
+const node = (index: number, spec: object = {}, ready = 'True'): Step =>
+  create(nodes, `w${index}`, {
+    spec: { podCIDRs: [`172.16.${index}.0/24`], podCIDR: `172.16.${index}.0/24`, ...spec },
+    status: {
+      addresses: [{ type: 'InternalIP', address: `192.168.1.10${index}` }],
+      conditions: [{ type: 'Ready', status: ready }],
+    },
+  });
+const balancer = (name: string): Step =>
+  create(services, name, { spec: { type: 'LoadBalancer', ipFamilies: ['IPv4'], ports: [{ port: 80 }] }, status: {} });
+const pool = create(configMaps, poolName, {
+  metadata: { namespace: 'kube-system' },
+  data: { addresses: '192.0.2.0/28' },
+});
+const routing = (isRefused: (route: Route) => boolean = () => false): Component =>
+  cloud((context) => {
+    const routes = new Set<Route>();
+    return new RouteController(context, {
+      list: () => Promise.resolve([...routes]),
+      create: (route) =>
+        isRefused(route) ? Promise.reject(new Error('quota')) : Promise.resolve(void routes.add(route)),
+      delete: (route) => Promise.resolve(void routes.delete(route)),
+    });
+  });
+
+/** The last configuration of the proxy. */
+let model: ProxyModel | undefined;
+const ingressController: Component = (client, deps, signal) => {
+  const source = new GatewayApi(client, { namespace: 'default', selector: {}, firstPort: 10_000 }, deps);
+  const state = new ClusterState(client, source.watches, deps);
+  const apply: Proxy['apply'] = (given) => {
+    model = given;
+    return Promise.resolve('unchanged');
+  };
+  const controller = new IngressController(
+    { namespace: 'default', service: 'ingress', ports: { http: 80, https: 443 } },
+    {
+      ...deps,
+      client,
+      state,
+      others: [source],
+      proxy: { apply } as Proxy,
+      events: recordersOf(client, deps)('ingress-controller'),
+      makeCertificate: () => Promise.resolve({ pem: '', hosts: [] }),
+    },
+  );
+  return runServices([state, controller], signal);
+};
+const gatewayKinds = [gatewayClasses, gateways, httpRoutes, grpcRoutes, referenceGrants, backendTlsPolicies].map(
+  (row) => kindRow(row as Resource),
+);
+const olderRelease = {
+  'gateway.networking.k8s.io/bundle-version': 'v1.0.0',
+  'gateway.networking.k8s.io/channel': 'standard',
+};
+const listeners = (port: number): object => ({ listeners: [{ name: 'http', port, protocol: 'HTTP' }] });
+const gateway = (name: string): Step =>
+  create(gateways, name, { spec: { gatewayClassName: 'coxswain', ...listeners(80) } });
+
+const vpa: Component = (client, deps, signal) =>
+  runServices(vpaRoles(client, { ca: 'ca', intervalMs: 60_000 }, deps).services, signal);
+/** A Deployment with one pod that uses far more than it requests. */
+const autoscaled = (name: string, updateMode: string, autoscaler = name): Step =>
+  inOrder(
+    create(deployments, name, { metadata: { uid: name }, spec: { replicas: 1 } }),
+    create(pods, name, {
+      metadata: { ownerReferences: [{ apiVersion: 'apps/v1', kind: 'Deployment', name, uid: name, controller: true }] },
+      spec: { nodeName: 'w1', containers: [{ name: 'app', resources: { requests: { cpu: '1m', memory: '1Mi' } } }] },
+      status: { phase: 'Running', startTime: '2030-01-01T00:00:00Z' },
+    }),
+    create(verticalPodAutoscalers, autoscaler, {
+      spec: {
+        targetRef: { apiVersion: 'apps/v1', kind: 'Deployment', name },
+        updatePolicy: { updateMode, minReplicas: 1 },
+      },
+    }),
+    ({ clock, server }) => {
+      const items = server.all(pods).map(({ metadata }) => ({
+        metadata: { name: metadata.name ?? '' },
+        timestamp: formatTime(clock.nowMs()),
+        containers: [{ name: 'app', usage: { cpu: '500m', memory: '500Mi' } }],
+      }));
+      server.documents.set('/apis/metrics.k8s.io/v1beta1/namespaces/default/pods', { items });
+    },
+  );
+const vpaKinds = [kindRow(verticalPodAutoscalers as Resource), kindRow(checkpoints as Resource)];
+
+/** The fake server cannot create an object by an apply, so this creates it when the apply arrives. */
+const createOnApply: Step = (cluster) => {
+  const isApplied = cluster.server.requests.some((request) => request.startsWith('PATCH'));
+  if (isApplied && cluster.server.all(apiServices).length === 0) create(apiServices, metricsApiName)(cluster);
+};
+
+const trials = {
+  'service-lb-controller': [
+    cloud(local('service-lb-controller')),
+    { start: inOrder(pool, balancer('web')), then: { 'is deleted': remove(services, 'web') } },
+  ],
+  'load-balancer-address-controller': [
+    cloud(local('service-lb-controller'), (context) => new AddressAnnouncer(context, () => Promise.resolve(true))),
+    {
+      start: inOrder(pool, node(1), node(2), balancer('web')),
+      then: { 'the node fails': change(nodes, 'w1', { status: { conditions: [] } }) },
+    },
+  ],
+  'cloud-node-controller': [
+    cloud(local('cloud-node-controller')),
+    { start: node(1, { taints: [{ key: 'node.cloudprovider.kubernetes.io/uninitialized', effect: 'NoSchedule' }] }) },
+  ],
+  'cloud node lifecycle': [
+    cloud((context) => new NodeController(context, { find: () => Promise.resolve(undefined) })),
+    { start: node(1, {}, 'Unknown') },
+  ],
+  'node-route-controller': [routing(), { start: inOrder(node(1), node(2)) }],
+  'ingress controller': [
+    ingressController,
+    {
+      customKinds: gatewayKinds,
+      start: inOrder(
+        create(services, 'ingress', { spec: { clusterIPs: ['10.96.0.9'] } }),
+        create(ingressClasses, 'coxswain', {
+          metadata: { annotations: { [defaultAnnotation]: 'true' } },
+          spec: { controller: ingressControllerName },
+        }),
+        create(ingressClasses, 'other', { spec: { controller: 'example.com/other' } }),
+        create(ingresses, 'web', { spec: { ingressClassName: 'coxswain' }, status: {} }),
+        create(gatewayClasses, 'coxswain', { spec: { controllerName: gatewayControllerName } }),
+        gateway('a'),
+        gateway('b'),
+        create(httpRoutes, 'web', { spec: { parentRefs: [{ name: 'b' }] } }),
+      ),
+      then: {
+        'a listener changes': change(gateways, 'a', { spec: listeners(81) }),
+        'a Gateway is deleted': remove(gateways, 'a'),
+      },
+    },
+  ],
+  'Gateway API installer': [
+    async (client, deps, signal) => {
+      await installGatewayApi(client, { ...deps, signal });
+      await aborted(signal);
+    },
+    {
+      customKinds: gatewayKinds,
+      start: () => undefined,
+      then: { 'the CRDs are older': changeAll(customResourceDefinitions, { metadata: { annotations: olderRelease } }) },
+    },
+  ],
+  'metrics API registration': [
+    (client, deps, signal) => apiRegistration(client, { namespace: 'kube-system', name: 'metrics' }, deps).run(signal),
+    { start: () => undefined, others: createOnApply },
+  ],
+  'node network': [
+    (client, deps, signal) => {
+      const { run } = new Kernel();
+      const informer = new Informer(client, nodes, {}, deps);
+      const network = new NodeNetwork(
+        {
+          nodeName: 'w1',
+          clusterCidrs: ['172.16.0.0/16'],
+          tunnel: 'never',
+          cniConfDir: directory,
+          bootDir: directory,
+          mtu: 1500,
+        },
+        { ...deps, client, nodes: informer, iptables: () => new Iptables('nft', run), run, hasPolicies: () => false },
+      );
+      return runServices([informer, network], signal);
+    },
+    { start: node(1) },
+  ],
+  'vertical pod autoscaler': [
+    vpa,
+    {
+      customKinds: vpaKinds,
+      start: inOrder(
+        create(webhookConfigurations, configurationName, { webhooks: [{ name: 'vpa.k8s.io', clientConfig: {} }] }),
+        autoscaled('resized', 'InPlaceOrRecreate'),
+        autoscaled('evicted', 'Recreate'),
+      ),
+      seconds: 300,
+    },
+  ],
+} satisfies Readonly<Record<string, readonly [Component, Trial]>>;
+
+for (const [name, [component, trial]] of Object.entries(trials)) testConflicts(name, component, trial);
+
+test('every cloud controller, and every write, is covered', async () => {
+  expect(Object.keys(trials)).toEqual(expect.arrayContaining(localControllers.map(({ name }) => name)));
+  expect(await uncoveredWrites(__dirname, Object.values(trials))).toEqual([]);
+});
+
+test.each(['x', 'e.', '.o'])(
+  'VerticalPodAutoscalers with the longest names get their own checkpoints',
+  async (filler) => {
+    const cluster = new MemoryCluster(vpaKinds);
+    for (const name of ['a', 'b']) autoscaled(name, 'Off', `${'v'.padEnd(252, filler)}${name}`)(cluster);
+    await runTrial(cluster, vpa, { start: () => undefined });
+    const errors = cluster.server.all(checkpoints).map(({ metadata }) => checkDns1123Subdomain(metadata.name ?? ''));
+    expect(errors).toEqual([[], []]);
+  },
+);
+
+describe('an object that always fails does not stop the others', () => {
+  const deny =
+    (request: RegExp): Step =>
+    ({ server }) =>
+      server.failNext(Infinity, 403, 'Forbidden', (method, url) => request.test(`${method} ${url}`));
+  async function run([component, trial]: readonly [Component, Trial], ...steps: readonly Step[]) {
+    const cluster = new MemoryCluster(trial.customKinds);
+    await trial.start(cluster);
+    for (const step of steps) {
+      step(cluster);
+      await runTrial(cluster, component, trial);
+    }
+    return cluster.server;
+  }
+  const ingress = trials['ingress controller'];
+  const namesOf = (all: readonly ApiObject[]): unknown => all.map(({ metadata }) => metadata.name);
+
+  test.each([
+    ['the status of an Ingress', deny(/^PATCH .*\/ingresses\//), ['gateway-default-a', 'gateway-default-b']],
+    ['the status of a Gateway', deny(/^PATCH .*\/gateways\/a/), ['gateway-default-a', 'gateway-default-b']],
+    [
+      'the Service of a Gateway',
+      create(services, 'gateway-default-a', { spec: { clusterIPs: ['10.96.0.1'] } }),
+      ['gateway-default-a', 'gateway-default-b'],
+    ],
+    ['all Services', deny(/^POST .*\/services$/), []],
+  ])('%s', async (_, step, made) => {
+    const server = await run(ingress, step);
+    expect(namesOf(server.all(services))).toEqual(['ingress', ...made]);
+    expect(server.get(gateways, 'default/a')?.status?.addresses ?? []).toEqual([]);
+    expect(server.get(gateways, 'default/b')?.status?.listeners).toMatchObject([{ attachedRoutes: 1 }]);
+    expect(server.get(httpRoutes, 'default/web')?.status?.parents).toHaveLength(1);
+    expect(server.get(ingressClasses, 'coxswain')?.metadata.annotations?.[defaultAnnotation]).toBe('false');
+  });
+
+  const parametersRef = { group: '', kind: 'ConfigMap', name: 'c' };
+  test.each([
+    ['its class has parameters', change(gatewayClasses, 'coxswain', { spec: { parametersRef } }), []],
+    ['it has parameters', change(gateways, 'a', { spec: { infrastructure: { parametersRef } } }), ['default_b_80']],
+    ['its address is a name', change(gateways, 'a', { spec: { addresses: [{ type: 'Hostname' }] } }), ['default_b_80']],
+  ])('a Gateway is no longer served when %s', async (_, step, served) => {
+    const server = await run(ingress, () => undefined, step);
+    expect(model?.frontends.map(({ name }) => name)).toEqual(['ingress', ...served]);
+    expect(server.get(gateways, 'default/a')?.status?.conditions).toMatchObject([
+      { type: 'Accepted', status: 'False' },
+      { type: 'Programmed', status: 'False', reason: 'Invalid' },
+    ]);
+  });
+
+  test('a node that cannot be annotated', async () => {
+    const fail = change(nodes, 'w1', { status: { conditions: [] } });
+    const trial = trials['load-balancer-address-controller'];
+    const server = await run(trial, () => undefined, inOrder(deny(/^PATCH .*\/nodes\/w1/), fail));
+    expect(server.get(nodes, 'w2')?.metadata.annotations?.[addressesAnnotation]).toMatch(/^192\.0\.2\.\d$/);
+  });
+
+  test('a route that the provider rejects', async () => {
+    const [, trial] = trials['node-route-controller'];
+    const server = await run([routing(({ nodeName }) => nodeName === 'w1'), trial], () => undefined);
+    expect(server.all(nodes).map(({ status }) => status.conditions?.length)).toEqual([1, 2]);
+  });
+
+  test('the status of a VerticalPodAutoscaler', async () => {
+    const server = await run(trials['vertical pod autoscaler'], deny(/^PATCH .*autoscalers\/resized/));
+    expect(server.get(verticalPodAutoscalers, 'default/evicted')?.status?.recommendation).toBeDefined();
+    expect(server.all(checkpoints)).toHaveLength(2);
+  });
+});

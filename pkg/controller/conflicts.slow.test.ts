@@ -1,0 +1,21 @@
+import { testConflicts } from '../client/testing/idempotence/conflicts.ts';
+import { uncoveredWrites } from '../client/testing/idempotence/uncovered-writes.ts';
+import { conflictTrials } from './testing/idempotence/conflict-trials.ts';
+import { type ControllerTrial, managerOf } from './testing/idempotence/controller-trial.ts';
+import { usualOptions } from './testing/idempotence/options.ts';
+import { usualTrials } from './testing/idempotence/usual-trials.ts';
+
+const options = usualOptions();
+
+function withManager([name, trial]: readonly [string, ControllerTrial]) {
+  const own = options.then((usual) => ({ ...usual, features: trial.features ?? usual.features }));
+  return { name, trial, component: managerOf([name, ...(trial.beside ?? [])], own) };
+}
+const cases = [...Object.entries<ControllerTrial>(usualTrials), ...conflictTrials].map(withManager);
+
+test('every write is covered', async () => {
+  const all = cases.map(({ component, trial }) => [component, trial] as const);
+  expect(await uncoveredWrites(__dirname, all)).toEqual([]);
+});
+
+for (const { name, component, trial } of cases) testConflicts(name, component, trial, ['conflicting', 'overtaken']);
