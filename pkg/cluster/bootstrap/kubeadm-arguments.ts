@@ -15,6 +15,8 @@ export interface KubeadmSettings extends ComponentSettings {
    * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.
    */
   readonly allInOne?: boolean | undefined;
+  /** The members on a single control-plane node. Default: 3. */
+  readonly etcdMembers?: number | undefined;
   /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
   readonly skipPhases?: readonly string[];
   readonly podNetworkCidr?: string | undefined;
@@ -72,6 +74,7 @@ export async function initArguments(
   const kubernetesVersion = version === defaultKubernetesVersion ? undefined : gitVersionOf(version);
   const podSubnet = settings.podNetworkCidr ?? podNetworkCidr;
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
+  const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;
   const config = await configFlag(control, [
     {
       kind: 'InitConfiguration',
@@ -85,7 +88,7 @@ export async function initArguments(
       controlPlaneEndpoint,
       // The API server's certificate and the address of the DNS Service depend on the Service range.
       networking: { podSubnet, serviceSubnet: serviceRangeOf(settings) },
-      featureGates: allInOne ? { AllInOne: true } : undefined,
+      featureGates: allInOne ? { AllInOne: true } : hasOneMember ? { SingleEtcdMember: true } : undefined,
       apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
       controllerManager: staticPod(settings, 'kube-controller-manager'),
       scheduler: staticPod(settings, 'kube-scheduler'),

@@ -159,6 +159,16 @@ test('a cluster whose containers were removed is started with its own driver and
   expect(state.boots[1]).toEqual({ ...state.boots[0], kubernetesVersion: '1.36' });
 });
 
+test('a new cluster has one etcd member, and a cluster that recorded none keeps three', async () => {
+  const { clusters, state } = rig();
+  await clusters.create('a', docker);
+  await clusters.create('b', { ...docker, etcdMembers: 3 });
+  const file = path.join(clusters.directoryOf('a'), 'coxswain-cluster.json');
+  writeFileSync(file, readFileSync(file, 'utf8').replace('"etcdMembers"', '"unused"'));
+  await clusters.start('a');
+  expect(state.boots.map(({ etcdMembers }) => etcdMembers)).toEqual([1, 3, undefined]);
+});
+
 test('a context in a separate kubeconfig is removed from that file', async () => {
   const { clusters } = rig();
   const kubeconfig = path.join(home, 'ci.yaml');

@@ -171,7 +171,10 @@ export class NamedClusters {
       const reserved = this.names().flatMap((other) => this.#readableRecord(other)?.spec.apiPort ?? []);
       const apiPort = spec.apiPort ?? (await freePort(reserved));
       const start = { ...options, hasAnyPort: spec.apiPort === undefined, cleansUp: options.retain !== true };
-      return withContextUpdate(cluster.start(start, { ...spec, apiPort }), addContext);
+      // A record without the setting stands for three members, so the default of a new cluster is stored.
+      const isNew = options.from === undefined && options.source === undefined && spec.quick !== true;
+      const etcdMembers = spec.etcdMembers ?? (isNew ? 1 : undefined);
+      return withContextUpdate(cluster.start(start, { ...spec, apiPort, etcdMembers }), addContext);
     });
     return creation.finally(() => removeEmpty(cluster.stateDirectory));
   }

@@ -28,6 +28,15 @@ export const controlPlaneCount: SettingType<number> = {
   },
 };
 
+export const etcdMemberCount: SettingType<number> = {
+  ...integer('N', 1, 3),
+  syntax: { value: 'N', completes: ['1', '3'] },
+  shape: '1 or 3',
+  check: (count) => {
+    if (count !== 1 && count !== 3) throw new OptionError(`must be 1 or 3, not ${count}`);
+  },
+};
+
 export const podRange: SettingType<string> = {
   ...scalar({ value: 'CIDR' }, 'CIDR', (text) => text),
   check: (cidr) => {

@@ -51,6 +51,16 @@ export const settings = {
     withQuick: false,
     isForked: false,
   }),
+  etcdMembers: setting({
+    ...ofCluster,
+    flag: 'etcd-members',
+    field: 'etcdMembers',
+    type: types.etcdMemberCount,
+    default: { computed: '1, or 3 for an unnamed cluster' },
+    description: 'Run 1 or 3 etcd members on the only control-plane node. Three show Raft replication.',
+    drivers: driverNames,
+    withQuick: false,
+  }),
   quick: setting({
     ...ofCluster,
     flag: 'quick',

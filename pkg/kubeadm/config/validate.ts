@@ -27,13 +27,14 @@ export function throwFieldErrors(errors: Errors): void {
   if (errors.length > 0) throw new KubeadmError('bad-input', formatFieldErrors(errors));
 }
 
-/** AllInOne is specific to Coxswain. */
+/** AllInOne and SingleEtcdMember are specific to Coxswain. */
 const gates: readonly string[] = [
   'AllInOne',
   'ControlPlaneKubeletLocalMode',
   'NodeLocalCRISocket',
   'PublicKeysECDSA',
   'RootlessControlPlane',
+  'SingleEtcdMember',
   'WaitForAllControlPlaneComponents',
 ];
 /** The version from which a gate no longer exists. */

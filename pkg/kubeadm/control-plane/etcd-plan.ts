@@ -44,8 +44,9 @@ export function singleMember({ cluster, nodeName }: ControlPlaneNode): PlannedMe
  */
 export function newEtcdPlan(node: ControlPlaneNode): EtcdPlan {
   const single = singleMember(node);
+  const isSmall = isAllInOne(node.cluster) || node.cluster.featureGates?.['SingleEtcdMember'] === true;
   const members =
-    node.cluster.controlPlaneEndpoint !== undefined || isAllInOne(node.cluster)
+    node.cluster.controlPlaneEndpoint !== undefined || isSmall
       ? [single]
       : [0, 1, 2].map((index) => ({
           name: `etcd-${index}`,

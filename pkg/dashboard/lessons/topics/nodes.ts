@@ -107,13 +107,14 @@ rm old.key old.csr old.crt`,
     },
     docs: 'tasks/administer-cluster/configure-upgrade-etcd',
     task: {
-      en: 'Two of the three etcd members are not responding. Try to create the ConfigMap `decided`, observe the result, and restore the cluster so that it is stored.',
-      ko: 'etcd 멤버 셋 중 둘이 응답하지 않습니다. `decided` 컨피그맵을 만들어 보고 결과를 확인한 다음, 컨피그맵이 저장되도록 클러스터를 복구하세요.',
+      en: 'Two of the three etcd members are not responding. Try to create the ConfigMap `decided`, observe the result, and restore the cluster so that it is stored. This lesson needs a cluster from `make up` or `coxswain create --etcd-members 3`.',
+      ko: 'etcd 멤버 셋 중 둘이 응답하지 않습니다. `decided` 컨피그맵을 만들어 보고 결과를 확인한 다음, 컨피그맵이 저장되도록 클러스터를 복구하세요. 이 레슨에는 `make up` 또는 `coxswain create --etcd-members 3`으로 만든 클러스터가 필요합니다.',
     },
     onNode: {
       name: 'm-k8s',
       script: `${members}
-systemctl stop kubelet; members STOP`,
+if grep -q name=etcd-2 /etc/kubernetes/manifests/etcd.yaml; then systemctl stop kubelet; members STOP
+else echo 'This cluster has one etcd member. Create one with --etcd-members 3.'; fi`,
     },
     queries: ['kubectl get configmap decided --ignore-not-found -o name'],
     hints: [
