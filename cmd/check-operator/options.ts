@@ -1,10 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { version as coxswainVersion } from '../../package.json';
-import { type CommandOptions, OptionError, type Options } from '../../pkg/base/options.ts';
+import { type OptionTable, OptionError, type Options } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion, supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import { allFaults, type CheckOptions, defaultFaults } from '../../pkg/check-operator/check-options.ts';
 
-export const checkOperatorOptions: CommandOptions = {
+export const checkOperatorOptions: OptionTable = {
   name: 'coxswain check-operator',
   version: coxswainVersion,
   usage: '--steps DIRECTORY [options] -- COMMAND [ARG...]',

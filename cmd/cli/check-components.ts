@@ -18,6 +18,7 @@ import { optionRows as schedulerOptions } from '../kube-scheduler/options.ts';
 import { kubeletOptions } from '../kubelet/options.ts';
 import { checkQuickArgs } from '../single-node/component-args.ts';
 import { optionsOfArgs } from './component-options.ts';
+import { checkKubeadmPatches } from './check-patches.ts';
 
 interface FlagTable {
   readonly rows: readonly OptionRow[];
@@ -77,6 +78,7 @@ export function checkComponents(spec: ClusterSpec): readonly string[] {
     ...componentNames.flatMap((component) =>
       withSource(component, () => checkArgs(spec, component)).map((warning) => `${component}: ${warning}`),
     ),
+    ...checkKubeadmPatches(spec),
   ];
   if (spec.quick === true) checkQuickArgs(spec.extraArgs ?? []);
   return warnings;

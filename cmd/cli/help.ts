@@ -10,7 +10,7 @@ export function wrapped(text: string, indent: number, columns = width): string {
   return lines.join(`\n${' '.repeat(indent)}`);
 }
 
-function twoColumns(rows: readonly (readonly [string, string])[], left = 0): string {
+export function twoColumns(rows: readonly (readonly [string, string])[], left = 0): string {
   const indent = Math.max(left, ...rows.map(([first]) => first.length)) + 4;
   return rows.map(([first, second]) => `${`  ${first}`.padEnd(indent)}${wrapped(second, indent)}\n`).join('');
 }

@@ -8,18 +8,18 @@ import { createInterface } from 'node:readline';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { builtInCommand, builtInKubectl } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { exportLogs } from '../../pkg/cluster/operations/export-logs.ts';
-import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
 import { loadClusterImages } from '../../pkg/cluster/operations/load-images.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { isNodeName, runningNode, setNodeLink } from '../../pkg/cluster/operations/running-node.ts';
 import { withSource, hostPathOf, choiceOf } from '../../pkg/cluster/settings/spec-values.ts';
 import { describeLoaded } from '../../pkg/cluster/images/load-images.ts';
-import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
+import type { ClusterNode, NodeDriver } from '../../pkg/cluster/contracts/node.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { printStatus } from '../../pkg/cluster/operations/print-status.ts';
 import type { CommandLine } from './command-line.ts';
 import { selectCluster } from './select-cluster.ts';
 import type { Action, Session } from './session.ts';
+import { kindNameOf } from '../../pkg/cluster/contracts/topology.ts';
 
 export function outputFormat<T extends string>(line: CommandLine, formats: readonly T[]): T | undefined {
   const text = line.text('output');
@@ -61,7 +61,7 @@ export async function kubeconfig(line: CommandLine, session: Session): Promise<v
   const file = line.text('kubeconfig');
   if (line.boolean('merge') !== true && file === undefined) return session.write(clusters.kubeconfig(name));
   const files = await clusters.mergeKubeconfig(name, file === undefined ? undefined : hostPathOf(file, process.cwd()));
-  session.print(`The current context of ${files.join(' and ')} is ${entryNames(name).context}.`);
+  session.print(`The current context of ${files.join(' and ')} is ${clusters.entryNames(name).context}.`);
 }
 
 export async function load(line: CommandLine, session: Session): Promise<void> {
@@ -71,13 +71,19 @@ export async function load(line: CommandLine, session: Session): Promise<void> {
   session.write(describeLoaded(await loadClusterImages(selectCluster(line, session).cluster, sources)));
 }
 
+/** As for "docker exec", the name of a node of a kind cluster selects that cluster. */
+function driverOfNode(line: CommandLine, session: Session, node: string): NodeDriver {
+  const name = (line.text('name') ?? line.text('state-dir')) === undefined ? kindNameOf(node) : undefined;
+  return selectCluster(line, session, name).cluster.open().driver;
+}
+
 export async function shell(line: CommandLine, session: Session): Promise<void> {
   const [name = 'm-k8s'] = line.args;
   if (!isNodeName(name))
     throw new OptionError(
       `"${name}" is not a node name such as w1-k8s; use --name to select a cluster, and -- before a command`,
     );
-  const node = await runningNode(selectCluster(line, session).cluster.open().driver, name);
+  const node = await runningNode(driverOfNode(line, session, name), name);
   if (node.shell !== undefined) process.exitCode = await node.shell(line.passed);
   else if (line.passed.length > 0) await runWithoutInput(node, line.passed, session);
   else throw new OptionError('this driver has no interactive shell; specify a command');
@@ -116,7 +122,7 @@ export function setLink(isUp: boolean): Action {
   return async (line, session) => {
     const [node] = line.args;
     if (node === undefined) throw new OptionError('specify a node, such as w1-k8s');
-    session.print(await setNodeLink(selectCluster(line, session).cluster.open().driver, node, isUp));
+    session.print(await setNodeLink(driverOfNode(line, session, node), node, isUp));
   };
 }
 

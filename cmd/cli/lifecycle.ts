@@ -11,7 +11,6 @@ import { chooseDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
 import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
-import { entryNames } from '../../pkg/cluster/named/kubeconfig-text.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import {
   checkRestorable,
@@ -28,6 +27,7 @@ import { giveToUser, reportDriver } from './reports.ts';
 import { environmentName, givenName, selectCluster } from './select-cluster.ts';
 import type { Session } from './session.ts';
 import { specOfFlags } from './spec-of-flags.ts';
+import { withMountedDirectories } from '../../pkg/cluster/lifecycle/host-paths.ts';
 
 const pathFlag = (line: CommandLine, flag: string): string | undefined => {
   const text = line.text(flag);
@@ -35,6 +35,11 @@ const pathFlag = (line: CommandLine, flag: string): string | undefined => {
 };
 
 const forceOf = (line: CommandLine): { readonly force: boolean } => ({ force: line.boolean('force') === true });
+
+/** "coxswain delete cluster" means the default cluster, as it does for kind. */
+function rejectReserved(name: string): void {
+  if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
+}
 
 /** Starts a cluster with `start`, which Ctrl+C interrupts, and reports it. */
 async function starting(
@@ -66,29 +71,39 @@ async function creating(
   const file = kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(kubeconfig)}`;
   const kubectl =
     (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
-  session.print(`The current context is ${entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
+  session.print(`The current context is ${new NamedClusters(session.host()).entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
 }
 
 /** Merges the flags into the config file, and checks the result. */
-export async function readRequest(line: CommandLine, session: Session): Promise<ClusterConfig> {
+export function readRequest(line: CommandLine, session: Session): Promise<ClusterConfig> {
   const [file, from] = [line.text('config'), pathFlag(line, 'from')];
   const config = file === undefined ? undefined : readConfigFile(file, { hasSnapshot: from !== undefined });
-  for (const warning of config?.warnings ?? []) session.warn(warning);
   const spec = specOfFlags(line, process.cwd(), config?.spec);
-  checkSpec(spec);
-  if (spec.featureGates !== undefined || spec.extraArgs !== undefined) {
-    // Loaded on demand: it imports the option tables of all components.
-    const { checkComponents } = await import('./check-components.ts');
-    for (const warning of checkComponents(spec)) session.warn(warning);
-  }
   const kubeconfig = pathFlag(line, 'kubeconfig') ?? config?.kubeconfig;
-  return { name: config?.name, spec, from: from ?? config?.from, kubeconfig, warnings: [] };
+  return checkRequest({ warnings: [], ...config, spec, from: from ?? config?.from, kubeconfig }, session);
+}
+
+/** Prints the warnings about a request, and throws for settings that cannot work. */
+export async function checkRequest(request: ClusterConfig, session: Session): Promise<ClusterConfig> {
+  const { spec } = request;
+  for (const warning of request.warnings) session.warn(warning);
+  checkSpec(spec);
+  if ((spec.featureGates ?? spec.extraArgs ?? spec.kubeadmPatches) === undefined) return request;
+  // Loaded on demand: it imports the option tables of all components.
+  const { checkComponents } = await import('./check-components.ts');
+  for (const warning of checkComponents(spec)) session.warn(warning);
+  return request;
 }
 
 export async function create(line: CommandLine, session: Session): Promise<void> {
   const request = await readRequest(line, session);
-  const { spec, from } = request;
   const name = givenName(line, line.args[0]) ?? request.name ?? environmentName() ?? defaultName;
+  rejectReserved(name);
+  await createNamed(line, session, name, request);
+}
+
+export async function createNamed(line: CommandLine, session: Session, name: string, request: ClusterConfig): Promise<void> {
+  const { spec, from } = request;
   if (from !== undefined) checkRestorable(spec);
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
@@ -97,7 +112,7 @@ export async function create(line: CommandLine, session: Session): Promise<void>
   session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice);
   await creating(line, session, { ...request, name }, (options) =>
-    clusters.create(name, { ...spec, driver: choice.driver }, options),
+    withMountedDirectories(request, () => clusters.create(name, { ...spec, driver: choice.driver }, options)),
   );
 }
 
@@ -112,12 +127,13 @@ export async function createOrStart(
   const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from });
   if (choice !== undefined) reportDriver(session, choice);
   const options = { from, hasImages: line.boolean('has-images') };
-  await starting(session, undefined, () => cluster.start(options, { driver: choice?.driver }), whenRunning);
+  await starting(session, undefined, () => withMountedDirectories(request, () => cluster.start(options, { driver: choice?.driver })), whenRunning);
 }
 
 export async function fork(line: CommandLine, session: Session): Promise<void> {
   const name = line.args.at(-1);
   if (name === undefined) throw new OptionError('specify a name for the copy, for example "coxswain fork second"');
+  rejectReserved(name);
   const { cluster, clusters } = selectCluster(line, session, line.args.at(-2));
   const { spec, kubeconfig } = await readRequest(line, session);
   await creating(line, session, { name, kubeconfig }, (options) => clusters.fork(cluster, name, spec.apiPort, options));

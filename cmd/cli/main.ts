@@ -43,8 +43,9 @@ function withoutNoun(name: string, words: readonly string[]): readonly string[] 
 }
 
 export async function main(argv: readonly string[]): Promise<void> {
-  const session = new Session(namedReports);
   const [first, ...words] = argv;
+  if (first === 'kind') return (await import('./kind/main.ts')).runKind(words);
+  const session = new Session(namedReports);
   if (first === '__complete') return printCompletions(words, session);
   const name = first === '--version' ? 'version' : first === '--help' || first === '-h' ? 'help' : (first ?? '');
   if (!isCommand(name)) {

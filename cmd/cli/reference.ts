@@ -1,4 +1,4 @@
-import type { CommandOptions } from '../../pkg/base/options.ts';
+import type { OptionTable } from '../../pkg/base/options.ts';
 import { checkOperatorOptions } from '../check-operator/options.ts';
 import { settingRows } from '../../pkg/cluster/settings/cluster-spec.ts';
 import { components, tools } from '../coxswain/subcommands.ts';
@@ -39,7 +39,7 @@ function section(name: string, command: CommandRow): readonly string[] {
 }
 
 /** The section of a command that is described by an option table. */
-function optionsSection({ name, description, usage = '[options]', rows }: CommandOptions): readonly string[] {
+function optionsSection({ name, description, usage = '[options]', rows }: OptionTable): readonly string[] {
   return [
     `## ${name}`,
     paragraph(description),

@@ -36,20 +36,22 @@ export class Session {
   readonly reports: Reports;
   readonly #interruption = new AbortController();
   readonly #progress: Progress;
+  readonly #output: NodeJS.WriteStream | undefined;
 
-  constructor(reports: Reports) {
+  constructor(reports: Reports, output: 'stdout' | 'stderr' | 'none' = 'stdout') {
     this.reports = reports;
-    this.#progress = new Progress(this.write, () => performance.now(), process.stdout.isTTY === true);
+    this.#output = output === 'none' ? undefined : process[output];
+    this.#progress = new Progress(this.write, () => performance.now(), this.#output?.isTTY === true);
   }
 
   readonly write = (text: string): void => {
-    process.stdout.write(text);
+    this.#output?.write(text);
   };
 
   readonly print = (line: string): void => this.write(`${withClusterSelector(this.selector, line)}\n`);
 
   readonly warn = (line: string): void => {
-    process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
+    if (this.#output !== undefined) process.stderr.write(`Warning: ${withClusterSelector(this.selector, line)}\n`);
   };
 
   host(): ClusterHost {

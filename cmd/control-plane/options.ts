@@ -1,8 +1,8 @@
 import { version as coxswainVersion } from '../../package.json';
-import type { CommandOptions } from '../../pkg/base/options.ts';
+import type { OptionTable } from '../../pkg/base/options.ts';
 import { supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 
-export const controlPlaneOptions: CommandOptions = {
+export const controlPlaneOptions: OptionTable = {
   name: 'coxswain control-plane',
   version: coxswainVersion,
   description:

@@ -1,6 +1,7 @@
 /** The user-facing subcommands that are not part of cmd/cli. */
 export const tools = {
   kubectl: 'Run the built-in kubectl',
+  kind: "Run kind's commands, for projects that use kind",
   diagnose: 'Explain why workloads do not work, in any cluster',
   'what-if': 'Predict the effect of a drain, a resize or an upgrade',
   'check-operator': 'Find bugs in an operator by injecting faults',

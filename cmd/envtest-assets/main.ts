@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { version as coxswainVersion } from '../../package.json';
-import { parseOptions, type CommandOptions } from '../../pkg/base/options.ts';
+import { parseOptions, type OptionTable } from '../../pkg/base/options.ts';
 import { parseKubernetesVersion, supportedVersionsText } from '../../pkg/base/parse-kubernetes-version.ts';
 import { cacheDirectory, writeScripts } from '../../pkg/embedded/envtest/asset-directory.ts';
 import { assetScripts, controllersVariable } from '../../pkg/embedded/envtest/asset-scripts.ts';
 
-const table: CommandOptions = {
+const table: OptionTable = {
   name: 'coxswain envtest-assets',
   version: coxswainVersion,
   description:

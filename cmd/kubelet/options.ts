@@ -1,12 +1,12 @@
 import { defaultGitVersion, defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
 import { loggingRows } from '../../pkg/base/flags/logging-flags.ts';
-import type { CommandOptions } from '../../pkg/base/options.ts';
+import type { OptionTable } from '../../pkg/base/options.ts';
 
 /**
  * The flags are upstream's unless their description says otherwise. Settings that KubeletConfiguration supports should
  * be made there.
  */
-export const kubeletOptions: CommandOptions = {
+export const kubeletOptions: OptionTable = {
   name: 'kubelet',
   version: `Kubernetes ${defaultGitVersion}`,
   description: 'Run the pods of one node: those assigned by the API server, and static pods from a local directory.',

@@ -1,11 +1,11 @@
 import { version as coxswainVersion } from '../../package.json';
 import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
-import type { Options, CommandOptions } from '../../pkg/base/options.ts';
+import type { Options, OptionTable } from '../../pkg/base/options.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
 export const apiPort = 6443;
 
-export const singleNodeOptions: CommandOptions = {
+export const singleNodeOptions: OptionTable = {
   name: 'coxswain single-node',
   version: coxswainVersion,
   description: 'Run a single-node cluster for tests in one process, with its objects in memory. Requires containerd.',

@@ -13,7 +13,7 @@ new_root=/run/disk
 . "${0%/*}/cgroups.sh"
 
 # The node's directory is out of reach after pivot_root, so everything is read first.
-directories=() cgroup_links=() spec_edits=() share_sources=() share_targets=() share_options=()
+host_name=$name directories=() cgroup_links=() spec_edits=() share_sources=() share_targets=() share_options=()
 # shellcheck source=/dev/null
 . "$node/boot.env"
 hosts=$(< "$root/hosts")
@@ -64,8 +64,8 @@ mount_shares() {
 configure_system() {
   local id line
   mkdir -p /run/lock /run/netns /etc/kubernetes/manifests /etc/cni/net.d
-  hostname "$name"
-  echo "$name" > /etc/hostname
+  hostname "$host_name"
+  echo "$host_name" > /etc/hostname
   if [ ! -s /etc/machine-id ]; then
     read -r id < /proc/sys/kernel/random/uuid
     echo "${id//-/}" > /etc/machine-id

@@ -102,7 +102,7 @@ export class Options {
   }
 }
 
-export interface CommandOptions {
+export interface OptionTable {
   readonly name: string;
   readonly version: string;
   readonly description: string;
@@ -114,7 +114,7 @@ export interface CommandOptions {
  * Parses `argv` (without node and script). Exits with 0 after printing the help or the version, with 2 after printing
  * an error. Booleans may be bare (--secure) or have a value (--secure=false), as Go's flags do.
  */
-export function parseOptions(table: CommandOptions, argv: readonly string[]): Options {
+export function parseOptions(table: OptionTable, argv: readonly string[]): Options {
   const command = new Command(table.name)
     .description(table.description)
     .version(table.version, '--version', 'Print the version and exit.')

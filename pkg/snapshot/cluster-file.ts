@@ -18,6 +18,8 @@ export type Compression = 'zstd' | 'gzip';
 
 interface SavedNode {
   readonly name: string;
+  /** The name of the Node object, if it is not `name`. */
+  readonly hostname?: string | undefined;
   readonly ip: string;
   readonly role: 'control-plane' | 'worker';
 }
@@ -48,7 +50,7 @@ export interface ClusterFile {
 }
 
 const isNode = (node: Partial<SavedNode> | null): boolean =>
-  node !== null && /^[mw]\d*-k8s$/.test(node.name ?? '') && /^192\.168\.1\.\d+$/.test(node.ip ?? '');
+  node !== null && /^[a-z0-9.-]+$/.test(node.hostname ?? 'none') && /^[mw]\d*-k8s$/.test(node.name ?? '') && /^192\.168\.1\.\d+$/.test(node.ip ?? '');
 
 export const clusterSchema: ManifestSchema<ClusterManifest> = {
   format: 'coxswain-cluster',

@@ -154,7 +154,7 @@ case ${1:-} in
     exec coxswain single-node "$@" ;;
   machine)
     if [ -n "$has_docker_dns" ]; then forward_dns; fi
-    if [ "$HOSTNAME" = m-k8s ]; then serve_images; fi
+    if [[ $HOSTNAME = m-k8s || $HOSTNAME = *-control-plane ]]; then serve_images; fi
     setsid -f $here/supervise.sh /var/log/containerd.log - containerd
     setsid -f $here/supervise.sh /var/log/kubelet.log /var/lib/kubelet/kubeadm-flags.env $here/kubelet.sh
     printf %s "$warnings" > /run/booting; mv /run/booting /run/booted

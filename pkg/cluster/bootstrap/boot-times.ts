@@ -1,5 +1,6 @@
 import type { Clock } from '../../base/clock.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 /**
  * Maps a node name to a time just before the node booted, on the node's clock. Any status from before that time is
@@ -27,6 +28,6 @@ export async function trackBoots(
   };
   return async (nodes) => {
     const booted = nodes.filter(({ name }) => !running.has(name));
-    return new Map(await Promise.all(booted.map(async (node) => [node.name, await bootMsOf(node)] as const)));
+    return new Map(await Promise.all(booted.map(async (node) => [hostnameOfNode(node), await bootMsOf(node)] as const)));
   };
 }

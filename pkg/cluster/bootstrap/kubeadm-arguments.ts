@@ -1,13 +1,14 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
-import type { JsonValue } from '../../base/json.ts';
+import type { JsonObject } from '../../base/json.ts';
 import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
 import { serviceRangeOf } from '../config/address-ranges.ts';
-import { isAtOrBelow, type HostMount } from '../config/cluster-settings.ts';
+import { isAtOrBelow, mountsOfNode, type HostMount } from '../config/cluster-settings.ts';
 import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
-import { apiPort, podNetworkCidr } from '../contracts/topology.ts';
+import { apiPort, hostnameOfNode, podNetworkCidr } from '../contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
+import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
 
 /** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */
 export interface KubeadmSettings extends ComponentSettings {
@@ -17,6 +18,8 @@ export interface KubeadmSettings extends ComponentSettings {
   readonly allInOne?: boolean | undefined;
   /** The members on a single control-plane node. Default: 3. */
   readonly etcdMembers?: number | undefined;
+  /** The name of a cluster from `coxswain kind`. */
+  readonly kindName?: string | undefined;
   /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
   readonly skipPhases?: readonly string[];
   readonly podNetworkCidr?: string | undefined;
@@ -28,12 +31,13 @@ const apiVersion = 'kubeadm.k8s.io/v1beta4';
 const extraSans = ['127.0.0.1', 'localhost'];
 
 /** A file keeps tokens and keys off the command line, which every user of the host can read. */
-async function configFlag(node: ClusterNode, documents: readonly object[]): Promise<string> {
+async function configFlag(node: ClusterNode, settings: KubeadmSettings, documents: readonly object[]): Promise<string> {
   // The round trip through JSON drops undefined fields and empty lists.
   const used = (_: string, value: unknown): unknown => (Array.isArray(value) && value.length === 0 ? undefined : value);
-  const plain = (document: object): JsonValue =>
-    JSON.parse(JSON.stringify({ apiVersion, ...document }, used)) as JsonValue;
-  const text = documents.map((document) => yamlText(plain(document))).join('---\n');
+  const plain = (document: object): JsonObject =>
+    JSON.parse(JSON.stringify({ apiVersion, ...document }, used)) as JsonObject;
+  const patched = withKubeadmPatches(documents.map(plain), node.name, settings.kubeadmPatches);
+  const text = patched.map((document) => yamlText(document)).join('---\n');
   await node.writeFile(kubeadmConfigFile, text, 0o600);
   return `--config=${kubeadmConfigFile}`;
 }
@@ -41,7 +45,7 @@ async function configFlag(node: ClusterNode, documents: readonly object[]): Prom
 /** The flags that kubeadm accepts beside --config. */
 async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
   return [
-    `--node-name=${node.name}`,
+    `--node-name=${hostnameOfNode(node)}`,
     ...(node.criSocket === undefined ? [] : [`--cri-socket=${node.criSocket}`]),
     ...(await sharedDiskFlags(node)),
   ];
@@ -53,7 +57,7 @@ function staticPod(settings: KubeadmSettings, component: ComponentName): object 
     owner === component ? [volume] : [],
   );
   const uncovered = extraArgs.filter(({ value }) => !given.some(({ mountPath }) => isAtOrBelow(value, mountPath)));
-  const automatic = mountsNamedBy(uncovered, settings.mounts ?? []).map(({ nodePath, readOnly }, index) => ({
+  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts ?? [], 'm-k8s')).map(({ nodePath, readOnly }, index) => ({
     name: `${component}-mount-${index}`,
     hostPath: nodePath,
     mountPath: nodePath,
@@ -75,7 +79,7 @@ export async function initArguments(
   const podSubnet = settings.podNetworkCidr ?? podNetworkCidr;
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
   const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;
-  const config = await configFlag(control, [
+  const config = await configFlag(control, settings, [
     {
       kind: 'InitConfiguration',
       localAPIEndpoint: { advertiseAddress: control.ip },
@@ -84,6 +88,7 @@ export async function initArguments(
     },
     {
       kind: 'ClusterConfiguration',
+      clusterName: settings.kindName,
       kubernetesVersion,
       controlPlaneEndpoint,
       // The API server's certificate and the address of the DNS Service depend on the Service range.
@@ -114,7 +119,7 @@ export async function joinArguments(
   { endpoint, token, certificateKey }: JoinCredentials,
   settings: KubeadmSettings,
 ): Promise<readonly string[]> {
-  const config = await configFlag(node, [
+  const config = await configFlag(node, settings, [
     {
       kind: 'JoinConfiguration',
       // Workers start to join before the CA exists. The token's signature of cluster-info authenticates the CA.

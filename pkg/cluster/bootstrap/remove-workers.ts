@@ -4,6 +4,7 @@ import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { untaintControlPlanes } from './control-planes.ts';
 import { listObjects, mustExec } from './node-commands.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 export interface WorkerRemoval {
   readonly control: ClusterNode;
@@ -32,8 +33,8 @@ function claimsOnNode(volumes: readonly PersistentVolume[], node: string): reado
 export async function removeWorkers({ control, workers, left, remove, progress }: WorkerRemoval): Promise<void> {
   if (workers.length > 0 && left === 0) await untaintControlPlanes(control);
   for (const worker of workers.toReversed())
-    await progress.phase(`${worker.name} drained and removed`, async (detail) => {
-      const { name } = worker;
+    await progress.phase(`${hostnameOfNode(worker)} drained and removed`, async (detail) => {
+      const name = hostnameOfNode(worker);
       const claims = claimsOnNode(await listObjects(control, ['pv'], 'run the command again'), name);
       if (claims.length > 0)
         throw new ClusterError(

@@ -3,6 +3,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { hasFile, mustExec, readFileIfExists } from './node-commands.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 /** kubeadm's certificates are valid for a year, and an upgrade renews them. */
 const renewBeforeDays = 30;
@@ -85,7 +86,7 @@ export async function renewKubelets(nodes: readonly ClusterNode[], control: Clus
         throw new ClusterError(
           'command-failed',
           `the kubelet's certificate on ${node.name} has expired and could not be renewed: ${errorMessage(cause)}`,
-          `create a new /etc/kubernetes/kubelet.conf on the node with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${node.name}"`,
+          `create a new /etc/kubernetes/kubelet.conf on the node with "kubeadm kubeconfig user --org system:nodes --client-name system:node:${hostnameOfNode(node)}"`,
           { cause },
         );
       });
@@ -102,7 +103,7 @@ async function renewKubelet(node: ClusterNode, control: ClusterNode, nowMs: numb
     throw new Error(`the cluster's CA, ${pkiDirectory}/ca.crt, has expired too`);
   const { createCertificate } = await import('../../pki/certificates.ts');
   const { certPem, keyPem } = await createCertificate(authority, {
-    commonName: `system:node:${node.name}`,
+    commonName: `system:node:${hostnameOfNode(node)}`,
     organizations: ['system:nodes'],
     usages: ['client auth'],
     // The node's clock may be behind.

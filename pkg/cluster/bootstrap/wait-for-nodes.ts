@@ -2,6 +2,7 @@ import { type Clock, sleep } from '../../base/clock.ts';
 import { type BootTimes, isBefore } from './boot-times.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 /** Sends a GET request to the API server. Resolves with undefined if the request fails. */
 export type ApiPoller = <T>(path: string) => Promise<T | undefined>;
@@ -51,11 +52,11 @@ export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait
   const deadline = clock.monotonicMs() + Math.max(...nodes.map(({ readyTimeoutMs }) => readyTimeoutMs));
   for (;;) {
     const rows = (await poll<{ readonly items: readonly NodeRow[] }>('/api/v1/nodes'))?.items;
-    const problem = ({ name }: ClusterNode): string | undefined =>
+    const problem = (node: ClusterNode): string | undefined =>
       rows === undefined
         ? 'the API server does not respond'
         : problemOf(
-            rows.find(({ metadata }) => metadata.name === name),
+            rows.find(({ metadata }) => metadata.name === hostnameOfNode(node)),
             wait,
           );
     const late = nodes.filter((node) => problem(node) !== undefined);
@@ -65,7 +66,7 @@ export async function waitForNodes(nodes: readonly ClusterNode[], wait: NodeWait
     if (clock.monotonicMs() > deadline)
       throw new ClusterError(
         'timeout',
-        `not Ready: ${late.map(({ name }) => name).join(', ')}: ${problem(first)}`,
+        `not Ready: ${late.map(hostnameOfNode).join(', ')}: ${problem(first)}`,
         first.kubeletLog,
       );
     await sleep(clock, 150);

@@ -1,4 +1,4 @@
-/** A host directory that every node sees. Changes are visible in both directions while the cluster runs. */
+/** A host directory that nodes see. Changes are visible in both directions while the cluster runs. */
 export interface HostMount {
   /** An absolute path on the host. */
   readonly hostPath: string;
@@ -7,6 +7,17 @@ export interface HostMount {
   readonly readOnly: boolean;
   /** Set if `hostPath` was a regular file when the mount was added. */
   readonly isFile?: boolean;
+  /** Limits the mount to one node. */
+  readonly node?: string;
+}
+
+export function mountsOfNode(mounts: readonly HostMount[], name: string): readonly HostMount[] {
+  return mounts.filter(({ node = name }) => node === name);
+}
+
+/** Reports whether any node has both mounts. */
+export function shareNode(a: HostMount, b: HostMount): boolean {
+  return a.node === undefined || b.node === undefined || a.node === b.node;
 }
 
 /** Reports whether a normalized path on a node is `directory`, or is inside it. */

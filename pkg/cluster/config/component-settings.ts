@@ -1,3 +1,4 @@
+import type { JsonObject } from '../../base/json.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { isAtOrBelow, type HostMount } from './cluster-settings.ts';
 
@@ -31,12 +32,21 @@ export interface ComponentVolume {
   readonly pathType?: string | undefined;
 }
 
+/** Fields to merge into a document of kubeadm's configuration on one node. */
+export interface KubeadmPatch {
+  /** The document's kind, such as KubeletConfiguration. */
+  readonly kind: string;
+  readonly node: string;
+  readonly fields: JsonObject;
+}
+
 /** How the Kubernetes components of a new cluster differ from their defaults. */
 export interface ComponentSettings {
   readonly kubernetesVersion?: KubernetesVersion | undefined;
   readonly featureGates?: Readonly<Record<string, boolean>> | undefined;
   readonly extraArgs?: readonly ComponentArg[] | undefined;
   readonly extraVolumes?: readonly ComponentVolume[] | undefined;
+  readonly kubeadmPatches?: readonly KubeadmPatch[] | undefined;
 }
 
 /** Returns the value of an extra flag. The last one wins, as on a command line. */

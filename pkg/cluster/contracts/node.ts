@@ -22,6 +22,8 @@ export interface CommandOptions {
 /** A node of a cluster: a set of Linux namespaces, a container or a virtual machine. */
 export interface ClusterNode {
   readonly name: string;
+  /** The name of the Node object, if it is not `name`. Only clusters from `coxswain kind` have one. */
+  readonly hostname?: string | undefined;
   readonly ip: string;
   readonly isUp: boolean;
   /** Instructions for reading the kubelet's log, for use in error messages. */

@@ -3,6 +3,8 @@ import { imageTag } from '../../base/kubernetes-version.ts';
 /** The name, address and role of a node. */
 export interface NodeSpec {
   readonly name: string;
+  /** The host name, which is also the name of the Node object, if it is not `name`. */
+  readonly hostname?: string | undefined;
   readonly ip: string;
   readonly role: 'control-plane' | 'worker';
 }
@@ -24,6 +26,21 @@ export const defaultNodeSpecs: readonly NodeSpec[] = [
 /** Control-plane nodes are named m-k8s, m2-k8s, m3-k8s and so on. */
 export function isControlPlane({ name }: { readonly name: string }): boolean {
   return /^m\d*-/.test(name);
+}
+
+export function hostnameOfNode({ name, hostname }: Pick<NodeSpec, 'name' | 'hostname'>): string {
+  return hostname ?? name;
+}
+
+/** Returns kind's name for a node: dev-control-plane for m-k8s, and dev-worker2 for w2-k8s. */
+export function kindHostname(cluster: string, name: string): string {
+  const number = /\d+(?=-)/.exec(name)?.[0] ?? '1';
+  return `${cluster}-${isControlPlane({ name }) ? 'control-plane' : 'worker'}${number === '1' ? '' : number}`;
+}
+
+/** Returns the cluster in a name from `kindHostname`. */
+export function kindNameOf(hostname: string): string | undefined {
+  return /^([a-z0-9][a-z0-9.-]*)-(control-plane|worker)\d*$/.exec(hostname)?.[1];
 }
 
 /** Returns the nodes of a cluster. Addresses from .11 to .19 are left free for load balancers. */

@@ -5,10 +5,12 @@ import path from 'node:path';
 import { OptionError } from '../../base/option-error.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { isAtOrBelow, type HostMount } from '../config/cluster-settings.ts';
+import { isAtOrBelow, mountsOfNode, shareNode, type HostMount } from '../config/cluster-settings.ts';
 import type { ComponentArg } from '../config/component-settings.ts';
 import { flagFilesDirectory } from '../host/owned-files.ts';
-import type { ClusterSpec } from '../settings/cluster-spec.ts';
+import type { ClusterConfig, ClusterSpec } from '../settings/cluster-spec.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { removeEmpty } from '../host/removal.ts';
 
 /** A file that a component reads when it starts, such as an audit policy. */
 interface FlagFile {
@@ -38,7 +40,7 @@ function flagFiles({ extraArgs = [], extraVolumes = [], mounts = [] }: ClusterSp
       const volumes = extraVolumes.filter(({ component }) => component === arg.component);
       const volume = innermost(volumes, ({ mountPath }) => mountPath, file);
       const nodePath = volume === undefined ? file : volume.hostPath + file.slice(volume.mountPath.length);
-      const mount = innermost(mounts, (each) => each.nodePath, nodePath);
+      const mount = innermost(mountsOfNode(mounts, arg.node ?? 'm-k8s'), (each) => each.nodePath, nodePath);
       return {
         arg,
         nodePath,
@@ -78,7 +80,7 @@ export function checkMountPoints(mounts: readonly HostMount[]): void {
     if (!isDirectory(hostPath) && emptyDirectories.includes(nodePath))
       fail(`that is a directory; use ${nodePath}/${path.basename(hostPath)}`);
     const outer = innermost(
-      mounts.filter((other) => other !== mount),
+      mounts.filter((other) => other !== mount && shareNode(other, mount)),
       (other) => other.nodePath,
       nodePath,
     );
@@ -178,4 +180,19 @@ export async function recreateMountSources(spec: ClusterSpec): Promise<readonly 
   return gone.map(
     ({ hostPath }) => `${hostPath} had gone and was created again, empty: the mounts of Docker nodes cannot change`,
   );
+}
+
+/** Creates the missing directories that a kind file mounts. If `start` fails, it removes those that are still empty. */
+export async function withMountedDirectories<T>({ directories = [] }: ClusterConfig, start: () => Promise<T>): Promise<T> {
+  try {
+    for (const directory of directories)
+      await mkdir(directory, { recursive: true }).catch((cause: unknown) => {
+        const fix = 'create it, or change its hostPath in extraMounts';
+        throw new ClusterError('bad-file', `cannot create ${directory}: ${errorMessage(cause)}`, fix, { cause });
+      });
+    return await start();
+  } catch (err) {
+    for (const directory of directories) await removeEmpty(directory);
+    throw err;
+  }
 }

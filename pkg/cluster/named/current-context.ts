@@ -2,7 +2,6 @@ import { readYaml } from '../../api/yaml/read-yaml.ts';
 import { isJsonObject } from '../../base/json.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
 import type { Environment } from '../host/host-user.ts';
-import { entryNames } from './kubeconfig-text.ts';
 import { kubeconfigFiles } from './user-kubeconfig.ts';
 
 function currentContextOf(file: string): unknown {
@@ -15,10 +14,9 @@ function currentContextOf(file: string): unknown {
   }
 }
 
-/** Returns the cluster among `names` that the current context selects. As in kubectl, the first file with one wins. */
-export function clusterOfCurrentContext(names: readonly string[], env: Environment): string | undefined {
-  const current = kubeconfigFiles(env)
+/** As in kubectl, the first file that has a current context wins. */
+export function currentContext(env: Environment): unknown {
+  return kubeconfigFiles(env)
     .map(currentContextOf)
     .find((context) => typeof context === 'string' && context !== '');
-  return names.find((name) => entryNames(name).context === current);
 }

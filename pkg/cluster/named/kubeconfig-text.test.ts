@@ -52,7 +52,7 @@ test.each(['', '# nothing yet\n', '---\n', 'clusters: null\nusers: []\ncontexts:
   'a context can be added to %j',
   (text) => {
     const added = withContext(text, entries, true);
-    expect(entriesOf(added, 'dev')).toEqual(entries);
+    expect(entriesOf(added, entries.names)).toEqual(entries);
     expect(added).toContain('current-context: coxswain-dev\n');
     expect(added.includes('# nothing yet')).toBe(text.includes('# nothing yet'));
   },

@@ -25,13 +25,14 @@ export class KubeconfigTextError extends Error {
  * Tilt refuses to deploy to a cluster unless the name of its `clusters` entry starts like that of a local product that
  * it knows. For k3d's prefix it assumes nothing else, and pushes images to the registry that the cluster announces.
  */
-export function entryNames(clusterName: string): EntryNames {
+export function entryNames(clusterName: string, isKind = false): EntryNames {
+  if (isKind) return { context: `kind-${clusterName}`, cluster: `kind-${clusterName}`, user: `kind-${clusterName}` };
   const context = `coxswain-${clusterName}`;
   return { context, cluster: `k3d-${context}`, user: context };
 }
 
-/** The server and the credentials of a kubeconfig's current context, under the names of a Coxswain cluster. */
-export function entriesOf(kubeconfig: string, clusterName: string): ContextEntries {
+/** The server and the credentials of a kubeconfig's current context, under other names. */
+export function entriesOf(kubeconfig: string, names: EntryNames, server?: string): ContextEntries {
   const config = readYaml(kubeconfig);
   const entry = (kind: string, name: unknown): JsonObject => {
     const rows = isJsonObject(config) ? jsonObjects(config[`${kind}s`]) : [];
@@ -41,7 +42,7 @@ export function entriesOf(kubeconfig: string, clusterName: string): ContextEntri
   };
   const context = entry('context', isJsonObject(config) ? config['current-context'] : undefined);
   const [cluster, user] = [entry('cluster', context['cluster']), entry('user', context['user'])];
-  return { names: entryNames(clusterName), cluster, user };
+  return { names, cluster: server === undefined ? cluster : { ...cluster, server }, user };
 }
 
 const lists = ['cluster', 'user', 'context'] as const;

@@ -9,10 +9,10 @@ import { namesIn } from '../host/state-directory.ts';
 import { lockHolder } from '../lifecycle/cluster-lock.ts';
 import { hasRecord, readRecord, removeRecord, writeRecord, type ClusterRecord } from '../lifecycle/cluster-record.ts';
 import { checkSpec, type ClusterSpec } from '../settings/cluster-spec.ts';
-import { clusterOfCurrentContext } from './current-context.ts';
+import { currentContext } from './current-context.ts';
 import { freePort } from '../host/free-port.ts';
 import { clustersDirectory } from './home-directories.ts';
-import { entriesOf, entryNames, withContext, withoutContext } from './kubeconfig-text.ts';
+import { entriesOf, entryNames, withContext, withoutContext, type EntryNames } from './kubeconfig-text.ts';
 import type { ClusterHost } from '../lifecycle/cluster-host.ts';
 import { LocalCluster, type RunningCluster, type StartOptions } from '../lifecycle/local-cluster.ts';
 import { checkUpdatable, kubeconfigFiles, kubeconfigTargets, updateKubeconfig } from './user-kubeconfig.ts';
@@ -81,9 +81,19 @@ export class NamedClusters {
   /** Returns the cluster for a command without a name: the only one, that of the current context, or "default". */
   impliedName(): string {
     const [only, ...others] = this.names();
-    return only !== undefined && others.length === 0
-      ? only
-      : (clusterOfCurrentContext(this.names(), this.#host.env) ?? defaultName);
+    if (only !== undefined && others.length === 0) return only;
+    const context = currentContext(this.#host.env);
+    const isCurrent = (name: string): boolean => context === `coxswain-${name}` || (context === `kind-${name}` && this.isKindCluster(name));
+    return this.names().find(isCurrent) ?? defaultName;
+  }
+
+  /** Whether `coxswain kind` created this cluster. A fork has the nodes of its source, but is an ordinary cluster. */
+  isKindCluster(name: string): boolean {
+    return this.#readableRecord(name)?.spec.kindName === name;
+  }
+
+  entryNames(name: string): EntryNames {
+    return entryNames(name, this.isKindCluster(name));
   }
 
   /** Throws when there is no such cluster. */
@@ -141,8 +151,6 @@ export class NamedClusters {
 
   /** Throws if a cluster has this name. An incomplete cluster does not count. */
   checkFree(name: string): void {
-    // "coxswain delete cluster" means the default cluster, as it does for kind.
-    if (/^clusters?$/.test(name)) throw new OptionError(`"${name}" is reserved; choose another cluster name`);
     if (readRecord(this.directoryOf(name))?.isComplete === true)
       throw new ClusterError(
         'boot-failed',
@@ -226,19 +234,19 @@ export class NamedClusters {
   }
 
   /** Returns a kubeconfig that contains only this cluster. */
-  kubeconfig(name: string): string {
-    return withContext('', entriesOf(readOwnKubeconfig(this.get(name)), name), true);
+  kubeconfig(name: string, server?: string): string {
+    return withContext('', entriesOf(readOwnKubeconfig(this.get(name)), this.entryNames(name), server), true);
   }
 
   /** Adds the cluster's context to a file, or to the user's kubeconfig, and selects it. Returns the files. */
-  mergeKubeconfig(name: string, file?: string): Promise<readonly string[]> {
+  mergeKubeconfig(name: string, file?: string, server?: string): Promise<readonly string[]> {
     const cluster = this.get(name);
     const files = file === undefined ? kubeconfigTargets(this.#host.env) : [file];
-    return cluster.locked(() => this.#addContext(name, cluster, files, true).then(() => files));
+    return cluster.locked(() => this.#addContext(name, cluster, files, true, server).then(() => files));
   }
 
-  async #addContext(name: string, cluster: LocalCluster, files: readonly string[], select: boolean): Promise<void> {
-    const entries = entriesOf(readOwnKubeconfig(cluster), name);
+  async #addContext(name: string, cluster: LocalCluster, files: readonly string[], select: boolean, server?: string): Promise<void> {
+    const entries = entriesOf(readOwnKubeconfig(cluster), this.entryNames(name), server);
     const { record } = cluster;
     // Record the files first, so that a deletion never misses a context.
     if (record !== undefined)
@@ -284,7 +292,8 @@ export class NamedClusters {
   async #removeContext(name: string, record: ClusterRecord | undefined, extra: readonly string[]): Promise<void> {
     const { env, print } = this.#host;
     const files = new Set([...(record?.kubeconfigs ?? []), ...kubeconfigFiles(env), ...extra]);
-    const without = (text: string): string => withoutContext(text, entryNames(name), serverOf(record));
+    const names = entryNames(name, record?.spec.kindName === name);
+    const without = (text: string): string => withoutContext(text, names, serverOf(record));
     for (const file of files)
       if (existsSync(file))
         await updateKubeconfig(file, without, env).catch((err: unknown) => print(`Warning: ${errorMessage(err)}`));

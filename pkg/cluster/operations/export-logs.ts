@@ -3,6 +3,7 @@ import { cp, mkdir, readdir, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
 import type { CommandResult, ClusterNode } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 /** Longer logs are truncated at the start. Only one file is in memory at a time. */
 const logBytesMax = 32 * 2 ** 20;
@@ -45,10 +46,10 @@ export async function exportLogs(
     const files = listed.stdout.split('\n');
     for (const file of files.filter((name) => logFile.test(name) && path.posix.normalize(name) === name))
       await save(
-        path.join(node.name, file.slice('/var/log/'.length)),
+        path.join(hostnameOfNode(node), file.slice('/var/log/'.length)),
         await node.exec(['tail', '-c', String(logBytesMax), file]),
       );
-    await save(path.join(node.name, 'containers.txt'), await node.exec(['crictl', 'ps', '--all']));
+    await save(path.join(hostnameOfNode(node), 'containers.txt'), await node.exec(['crictl', 'ps', '--all']));
   };
   await mkdir(directory, { recursive: true, mode: 0o700 });
   // The logs of the namespaces driver's own processes: the port forwarder, the registry and outbound networking.

@@ -3,6 +3,7 @@ import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { builtInKubectl } from '../host/built-in-kubectl.ts';
 import { quorumWarning } from '../bootstrap/control-planes.ts';
 import type { ForwardedPort, ClusterNode } from '../contracts/node.ts';
+import { hostnameOfNode } from '../contracts/topology.ts';
 
 function portLine({ service, servicePort, protocol, kind, port, wanted, address }: ForwardedPort): string {
   const taken = port === wanted || wanted === 0 ? '' : `  (${wanted} is not available on this host)`;
@@ -34,9 +35,10 @@ export async function printStatus(
   }
   const ports = driver.hostPorts?.() ?? [];
   const addresses = new Set(ports.map(({ address = '127.0.0.1' }) => address));
+  const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
     [
-      ...nodes.map(({ name, ip, isUp }) => `${name.padEnd(8)} ${ip.padEnd(15)} ${isUp ? 'on' : 'off'}\n`),
+      ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${node.isUp ? 'on' : 'off'}\n`),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
       driver.pageAddress === undefined ? '' : `Dashboard: ${driver.pageAddress}\n`,

@@ -2,21 +2,22 @@ import { ClusterError } from '../contracts/cluster-error.ts';
 import type { ClusterNode, NodeDriver } from '../contracts/node.ts';
 import { assert } from '../../base/assert.ts';
 import { requireFeatures } from '../contracts/driver-features.ts';
+import { hostnameOfNode, kindNameOf } from '../contracts/topology.ts';
 
 export function isNodeName(word: string): boolean {
-  return /^[mw]\d*-k8s$/.test(word);
+  return /^[mw]\d*-k8s$/.test(word) || kindNameOf(word) !== undefined;
 }
 
 /** Returns the named node, or any node if no name is given. Throws unless it is running. */
 export async function runningNode(driver: NodeDriver, name?: string): Promise<ClusterNode> {
   const nodes = await driver.nodes();
-  const found = nodes.find((node) => (name === undefined ? node.isUp : node.name === name));
+  const found = nodes.find((node) => (name === undefined ? node.isUp : node.name === name || node.hostname === name));
   if (found?.isUp === true) return found;
   if (name !== undefined && found === undefined && nodes.length > 0)
     throw new ClusterError(
       'not-up',
       `the cluster has no node ${name}`,
-      `choose one of ${nodes.map((node) => node.name).join(', ')}`,
+      `choose one of ${nodes.map(hostnameOfNode).join(', ')}`,
     );
   throw new ClusterError(
     'not-up',

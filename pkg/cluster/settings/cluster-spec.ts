@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { OptionError } from '../../base/option-error.ts';
 import { defaultSettings, type ClusterSettings } from '../config/cluster-settings.ts';
 import { unsupportedError, type DriverName } from '../contracts/driver-features.ts';
-import { nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
+import { kindHostname, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
 import type { Environment } from '../host/host-user.ts';
 import type { Setting } from './setting.ts';
 import { settings } from './settings.ts';
@@ -28,6 +28,8 @@ export interface ClusterConfig {
   /** A snapshot to restore. */
   readonly from?: string | undefined;
   readonly kubeconfig?: string | undefined;
+  /** Directories that `spec` mounts and that do not exist yet. */
+  readonly directories?: readonly string[] | undefined;
   /** One warning for each field that is ignored or behaves differently than the user may expect. */
   readonly warnings: readonly string[];
 }
@@ -78,8 +80,10 @@ export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings
 }
 
 /** Returns undefined if the driver decides: an existing cluster keeps its nodes, and a new one gets the default. */
-export function nodesOf({ controlPlanes = 1, workers }: ClusterSpec): readonly NodeSpec[] | undefined {
-  return controlPlanes === 1 && workers === undefined ? undefined : nodeSpecsOf(controlPlanes, workers ?? 0);
+export function nodesOf({ controlPlanes = 1, workers, kindName }: ClusterSpec): readonly NodeSpec[] | undefined {
+  if (controlPlanes === 1 && workers === undefined) return undefined;
+  const nodes = nodeSpecsOf(controlPlanes, workers ?? 0);
+  return kindName === undefined ? nodes : nodes.map((node) => ({ ...node, hostname: kindHostname(kindName, node.name) }));
 }
 
 export function supportsSettings(driver: DriverName, spec: ClusterSpec): boolean {

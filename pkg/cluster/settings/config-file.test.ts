@@ -131,28 +131,6 @@ nodes:
   });
 });
 
-test('each kind field that has no effect produces a warning', () => {
-  const { warnings } = kind(`
-networking: {ipFamily: dual, apiServerAddress: 0.0.0.0, serviceSubnet: 10.0.0.0/16, dnsSearch: [a]}
-containerdConfigPatches: [a]
-containerdConfigPatchesJSON6902: [a]
-kubeadmConfigPatchesJSON6902: [{kind: a}]
-kubeadmConfigPatches: ["kind: KubeletConfiguration", "{kind: ClusterConfiguration, dns: {a: 1}, scheduler: {extraEnvs: [a]}}"]
-nodes:
-- image: kindest/node:v1.30.0
-  extraPortMappings: [{containerPort: 80, hostPort: 8080, protocol: SCTP}]
-  extraMounts: [{hostPath: ., containerPath: /a, selinuxRelabel: true, propagation: Bidirectional}]
-- role: worker
-`);
-  expect(warnings.map((line) => line.split(' ')[0])).toEqual([
-    ...['ipFamily', 'apiServerAddress', 'serviceSubnet', 'dnsSearch'].map((name) => `networking.${name}`),
-    ...['containerdConfigPatches', 'containerdConfigPatchesJSON6902', 'kubeadmConfigPatchesJSON6902'],
-    ...['[0]', '[1].scheduler.extraEnvs', '[1].dns'].map((name) => `kubeadmConfigPatches${name}`),
-    ...['image', 'extraPortMappings[0]'].map((name) => `nodes[0].${name}`),
-    ...['.selinuxRelabel', '.propagation', ''].map((name) => `nodes[0].extraMounts[0]${name}`),
-  ]);
-});
-
 test.each([
   ['nodes: [{rol: worker}]', 'nodes[0].rol: unknown field'],
   ['nodes: [{role: worker}]', 'must have 1, 3 or 5 control-plane nodes, not 0'],

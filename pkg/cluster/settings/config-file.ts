@@ -6,12 +6,17 @@ import { errorMessage } from '../../base/errors.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
-import { kindApiVersion, kindConfig } from './kind-config.ts';
+import { kindApiVersion, kindConfig, type KindOptions } from './kind-config.ts';
 import { choiceOf, hostPathOf, withSource } from './spec-values.ts';
 
 const apiVersion = 'coxswain.io/v1alpha1';
 
 const specFields = settingRows.flatMap(({ field }) => field || []);
+
+interface ConfigOptions extends KindOptions {
+  /** Rejects Coxswain's own format. */
+  readonly needsKind?: boolean;
+}
 
 /** Reads the fields that a config file and the options of `startCluster()` share. */
 export function specOfFields(fields: Fields, directory: string): ClusterSpec {
@@ -28,7 +33,7 @@ export function parseConfig(
   content: Uint8Array | string,
   directory: string,
   workingDirectory: string,
-  { hasSnapshot = false } = {},
+  options: ConfigOptions = {},
 ): ClusterConfig {
   const [document, ...others] = [...readYamlDocuments(content, rejectRepeatedKeys)].filter((row) => row !== null);
   // A failed command that writes to a pipe must not create the default cluster.
@@ -38,8 +43,9 @@ export function parseConfig(
   const version = heading.string('apiVersion') ?? apiVersion;
   if (version !== apiVersion && version !== kindApiVersion)
     throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
+  if (options.needsKind === true && version !== kindApiVersion) throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
   heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
-  if (version === kindApiVersion) return kindConfig(document, workingDirectory, hasSnapshot);
+  if (version === kindApiVersion) return kindConfig(document, workingDirectory, options);
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);
   return {
     name: fields.string('name'),
@@ -50,8 +56,8 @@ export function parseConfig(
   };
 }
 
-/** "-" is the standard input. Set `hasSnapshot` if the command has --from. */
-export function readConfigFile(file: string, options: { readonly hasSnapshot?: boolean } = {}): ClusterConfig {
+/** "-" is the standard input. */
+export function readConfigFile(file: string, options: ConfigOptions = {}): ClusterConfig {
   return withSource(file === '-' ? 'standard input' : file, () => {
     let content: Buffer;
     try {

@@ -1,19 +1,17 @@
 /** Translates kind's v1alpha4 configuration. An unknown field is an error, as in kind; an unsupported one is a warning. */
+import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { checkDns1123Label } from '../../api/names.ts';
-import { YamlError } from '../../api/yaml/errors.ts';
-import { readYaml } from '../../api/yaml/read-yaml.ts';
 import type { JsonValue } from '../../base/json.ts';
-import { findKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
+import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { supportedVersionsText } from '../../base/parse-kubernetes-version.ts';
 import type { HostMount } from '../config/cluster-settings.ts';
-import type { ComponentArg, ComponentName, ComponentVolume } from '../config/component-settings.ts';
-import type { PortMapping } from '../config/port-mappings.ts';
-import { nodeSpecsOf } from '../contracts/topology.ts';
+import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
-import { withSource, hostMount, choiceOf, portMapping } from './spec-values.ts';
+import { applyKubeadmPatches } from './kind-patches.ts';
+import { applyContainerdPatches } from './kind-registries.ts';
+import { Translation, type KindNode } from './kind-translation.ts';
+import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
 
 export const kindApiVersion = 'kind.x-k8s.io/v1alpha4';
 
@@ -31,143 +29,33 @@ const known = {
     ...['kubeProxyMode', 'dnsSearch'],
   ],
   mount: ['containerPath', 'hostPath', 'readOnly', 'selinuxRelabel', 'propagation'],
-  volume: ['name', 'hostPath', 'mountPath', 'readOnly', 'pathType'],
   port: ['containerPort', 'hostPort', 'listenAddress', 'protocol'],
 };
 
-const controlPlaneParts: Readonly<Record<string, ComponentName>> = {
-  apiServer: 'kube-apiserver',
-  controllerManager: 'kube-controller-manager',
-  scheduler: 'kube-scheduler',
-};
+/** Like Docker, Coxswain creates a missing directory. It does not create what looks like a file, or is the system's. */
+const isNewDirectory = (file: string): boolean =>
+  !existsSync(file) && path.extname(file) === '' && !/^\/(dev|proc|sys|run|var\/run|lib|usr|etc|boot)(\/|$)/.test(file);
 
-interface KindNode {
-  readonly name: string;
-  readonly fields: Fields;
-}
-
-/** Collects the settings that several parts of the file add to. */
-class Translation {
-  readonly warnings: string[] = [];
-  readonly extraArgs: ComponentArg[] = [];
-  readonly extraVolumes: ComponentVolume[] = [];
-  readonly ports: PortMapping[] = [];
-  readonly mounts = new Map<string, HostMount>();
-
-  /** Warns about a field unless it is unset or has one of the `honored` values. */
-  ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
-    const value = fields.value(name);
-    if (value === undefined || honored.includes(value) || (Array.isArray(value) && value.length === 0)) return;
-    this.warnings.push(`${fields.pathOf(name)} is ignored: ${reason}`);
-  }
-
-  ignoreOthers(fields: Fields, used: readonly string[], reason: string): void {
-    for (const name of fields.names) if (!used.includes(name)) this.ignore(fields, name, reason);
-  }
-
-  /** kubeadm's v1beta3 has a mapping, and v1beta4 a list of names and values. */
-  addArgs(parent: Fields, field: string, component: ComponentName, nodes?: readonly KindNode[]): void {
-    const listed = (item: JsonValue, source: string): readonly [string, string] => {
-      const arg = new Fields(item, ['name', 'value'], source);
-      return [arg.required('name'), arg.scalar('value')];
-    };
-    const mapped = (flags: Fields) => flags.names.map((name) => [name, flags.scalar(name)] as const);
-    const pairs = Array.isArray(parent.value(field))
-      ? (parent.list(field, listed) ?? [])
-      : mapped(parent.mapping(field));
-    for (const [name, value] of pairs)
-      this.extraArgs.push(
-        ...(nodes?.map((node) => ({ component, name, value, node: node.name })) ?? [{ component, name, value }]),
-      );
-  }
-}
-
-const onlyFlags = 'only extraArgs, extraVolumes and kubeletExtraArgs of a kubeadm patch are supported';
-
-const pathTypes = ['', 'DirectoryOrCreate', 'Directory', 'FileOrCreate', 'File', 'Socket', 'CharDevice', 'BlockDevice'];
-
-function volumeOf(component: ComponentName, item: JsonValue, source: string): ComponentVolume {
-  const volume = new Fields(item, known.volume, source);
-  const absolute = (field: string): string => {
-    const text = path.posix.normalize(volume.required(field)).replace(/\/$/, '');
-    if (!text.startsWith('/')) throw new OptionError(`${volume.pathOf(field)}: must be absolute and other than /`);
-    return text;
-  };
-  const name = volume.required('name');
-  const [problem] = checkDns1123Label(name);
-  if (problem !== undefined) throw new OptionError(`${volume.pathOf('name')}: ${problem}`);
-  return {
-    component,
-    name,
-    hostPath: absolute('hostPath'),
-    mountPath: absolute('mountPath'),
-    readOnly: volume.boolean('readOnly') ?? false,
-    pathType: volume.parsed('pathType', (type) => choiceOf(type, pathTypes)),
-  };
-}
-
-function clusterPatch(patch: Fields, result: Translation): void {
-  for (const [field, component] of Object.entries(controlPlaneParts)) {
-    const part = patch.mapping(field);
-    result.addArgs(part, 'extraArgs', component);
-    result.extraVolumes.push(...(part.list('extraVolumes', (item, source) => volumeOf(component, item, source)) ?? []));
-    result.ignoreOthers(part, ['extraArgs', 'extraVolumes'], onlyFlags);
-  }
-  const etcd = patch.mapping('etcd');
-  result.addArgs(etcd.mapping('local'), 'extraArgs', 'etcd');
-  result.ignoreOthers(etcd.mapping('local'), ['extraArgs'], onlyFlags);
-  result.ignoreOthers(etcd, ['local'], onlyFlags);
-  result.ignoreOthers(patch, ['apiVersion', 'kind', 'metadata', 'etcd', ...Object.keys(controlPlaneParts)], onlyFlags);
-}
-
-/** `nodes` are those that the patches are for. As in kind, only the first control-plane node runs `kubeadm init`. */
-function applyPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
-  result.ignore(parent, 'kubeadmConfigPatchesJSON6902', 'set flags in kubeadmConfigPatches, or with --arg');
-  const isFirst = ({ name }: KindNode): boolean => name === 'm-k8s';
-  for (const [text, source] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? []) {
-    const patch = new Fields(readPatch(text, source), 'any', source);
-    const kind = patch.required('kind');
-    const targets = nodes.filter((node) => isFirst(node) === (kind !== 'JoinConfiguration'));
-    if (!/^(Cluster|Init|Join)Configuration$/.test(kind))
-      result.warnings.push(`${source} is ignored: a ${kind} cannot be patched; set the component's flags with --arg`);
-    else if (targets.length === 0) result.warnings.push(`${source} is ignored: none of its nodes uses a ${kind}`);
-    else if (kind === 'ClusterConfiguration') clusterPatch(patch, result);
-    else {
-      result.addArgs(patch.mapping('nodeRegistration'), 'kubeletExtraArgs', 'kubelet', targets);
-      result.ignoreOthers(patch.mapping('nodeRegistration'), ['kubeletExtraArgs'], onlyFlags);
-      result.ignoreOthers(patch, ['apiVersion', 'kind', 'metadata', 'nodeRegistration'], onlyFlags);
-    }
-  }
-}
-
-function readPatch(text: string, source: string): JsonValue {
-  try {
-    return readYaml(text);
-  } catch (cause) {
-    throw cause instanceof YamlError ? new OptionError(`${source}: ${cause.message}`, { cause }) : cause;
-  }
+function mountOf(mount: Fields, directory: string, result: Translation): HostMount {
+  result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels', false);
+  result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
+  const [given, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
+  const [hostPath, readOnly] = [hostPathOf(given, directory), mount.boolean('readOnly') ?? false];
+  if (!isNewDirectory(hostPath)) return hostMount({ hostPath: given, nodePath, readOnly }, directory);
+  result.directories.push(hostPath);
+  return { hostPath, nodePath: nodePathOf(nodePath), readOnly };
 }
 
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
-  const ofNodes = nodes.flatMap(
-    ({ fields }) =>
-      fields.list('extraMounts', (item, source) => {
-        const mount = new Fields(item, known.mount, source);
-        result.ignore(mount, 'selinuxRelabel', 'mounts keep their SELinux labels', false);
-        result.ignore(mount, 'propagation', 'mount propagation cannot be chosen', 'None');
-        const [hostPath, nodePath] = [mount.required('hostPath'), mount.required('containerPath')];
-        const readOnly = mount.boolean('readOnly') ?? false;
-        return { source, mount: withSource(source, () => hostMount({ hostPath, nodePath, readOnly }, directory)) };
-      }) ?? [],
-  );
-  for (const { source, mount } of ofNodes) {
-    const first = result.mounts.get(mount.nodePath);
-    if (first === undefined) {
-      result.mounts.set(mount.nodePath, mount);
-      if (ofNodes.filter((row) => row.mount.nodePath === mount.nodePath).length < nodes.length)
-        result.warnings.push(`${source} applies to all nodes: mounts cannot be limited to one node`);
-    } else if (first.hostPath !== mount.hostPath || first.readOnly !== mount.readOnly)
-      result.warnings.push(`${source} is ignored: all nodes have the same mounts, and get ${first.hostPath} there`);
+  const ofNodes = nodes.flatMap(({ name, fields }) => {
+    const listed = fields.list('extraMounts', (item, source) => [new Fields(item, known.mount, source), source] as const);
+    return (listed ?? []).map(([mount, source]) => ({ node: name, mount: withSource(source, () => mountOf(mount, directory, result)) }));
+  });
+  for (const row of ofNodes) {
+    const same = ofNodes.filter(({ mount }) => JSON.stringify(mount) === JSON.stringify(row.mount));
+    // Workers that are added later also get a mount that every node has.
+    if (new Set(same.map(({ node }) => node)).size < nodes.length) result.mounts.push({ ...row.mount, node: row.node });
+    else if (row === same[0]) result.mounts.push(row.mount);
   }
 }
 
@@ -192,12 +80,11 @@ function applyNode(node: KindNode, result: Translation): void {
   const labels = fields.mapping('labels');
   const value = labels.names.map((key) => `${key}=${labels.scalar(key)}`).join(',');
   if (value !== '') result.extraArgs.push({ component: 'kubelet', name: 'node-labels', value, node: name });
-  applyPatches(fields, [node], result);
+  applyKubeadmPatches(fields, [node], result);
 }
 
 function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   result.ignore(fields, 'ipFamily', 'clusters have IPv4 only', 'ipv4');
-  result.ignore(fields, 'apiServerAddress', 'the API server is published at 127.0.0.1 only', '127.0.0.1');
   result.ignore(fields, 'serviceSubnet', 'Services get their addresses from 10.96.0.0/12', '10.96.0.0/12');
   result.ignore(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
   const subnets = fields.string('podSubnet')?.split(',') ?? [];
@@ -206,17 +93,21 @@ function networkingOf(fields: Fields, result: Translation): ClusterSpec {
   const mode = fields.parsed('kubeProxyMode', (text) => choiceOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
   if (mode === 'ipvs' || mode === 'nftables')
     result.extraArgs.push({ component: 'kube-proxy', name: 'proxy-mode', value: mode });
-  const disable = [
-    ...(fields.boolean('disableDefaultCNI') === true ? ['node-network'] : []),
-    ...(mode === 'none' ? ['kube-proxy'] : []),
-  ];
+  if (fields.boolean('disableDefaultCNI') === true) result.disable.push('node-network');
+  if (mode === 'none') result.disable.push('kube-proxy');
+  return { apiPort: apiPortOf(fields, result), podNetworkCidr: subnets.find((subnet) => !subnet.includes(':')) };
+}
+
+/** The kubeconfig always uses 127.0.0.1. Another address gets a port mapping, and a place in the certificate. */
+function apiPortOf(networking: Fields, result: Translation): number | undefined {
   // For kind, 0 and -1 mean any free port.
-  const port = fields.number('apiServerPort') ?? 0;
-  return {
-    apiPort: port > 0 ? port : undefined,
-    podNetworkCidr: subnets.find((subnet) => !subnet.includes(':')),
-    disable: disable.length === 0 ? undefined : disable,
-  };
+  const hostPort = Math.max(networking.number('apiServerPort') ?? 0, 0);
+  const listenAddress = networking.string('apiServerAddress') || '127.0.0.1';
+  if (listenAddress === '127.0.0.1' || listenAddress === 'localhost') return hostPort || undefined;
+  const source = networking.pathOf('apiServerAddress');
+  result.ports.push(withSource(source, () => portMapping({ listenAddress, hostPort, containerPort: apiPort })));
+  result.kubeadmPatches.push({ kind: 'ClusterConfiguration', node: 'm-k8s', fields: { apiServer: { certSANs: [listenAddress] } } });
+  return undefined;
 }
 
 /** Returns the file's nodes with their Coxswain names, control plane first. Like kind, it defaults to one node. */
@@ -232,15 +123,26 @@ function nodesOf(cluster: Fields): readonly KindNode[] {
   return [...controls, ...workers].map((fields, index) => ({ name: specs[index]?.name ?? '', fields }));
 }
 
-/** Returns the Kubernetes version in the tag of the first node's image, such as kindest/node:v1.37.0. */
-function versionOfImages(nodes: readonly KindNode[], result: Translation): KubernetesVersion | undefined {
-  const versionOf = ({ fields }: KindNode): KubernetesVersion | undefined =>
-    findKubernetesVersion(/:(v[\d.]+)(@|$)/.exec(fields.string('image') ?? '')?.[1] ?? '');
-  const version = nodes[0] && versionOf(nodes[0]);
-  for (const node of nodes)
-    if (version === undefined || versionOf(node) !== version)
-      result.ignore(node.fields, 'image', `all nodes run one Kubernetes version, ${supportedVersionsText}`);
-  return version;
+/** Returns the supported version that is closest to the tag of a node image, such as kindest/node:v1.37.0. */
+function versionOfImage(image: string, source: string, result: Translation): KubernetesVersion | undefined {
+  const minor = /:v?1\.(\d+)[^/:@]*(@|$)/.exec(image)?.[1];
+  const distance = (version: string): number => Math.abs(Number(version.split('.')[1]) - Number(minor));
+  const [closest] = minor === undefined ? [] : kubernetesVersions.toSorted((a, b) => distance(a) - distance(b));
+  if (closest === undefined)
+    result.warnings.push(`${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version`);
+  else if (distance(closest) > 0)
+    result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);
+  else if (!/(^|\/)kindest\/node:/.test(image))
+    result.warnings.push(`${source} only selects Kubernetes ${closest}: nodes do not run from that image`);
+  return closest;
+}
+
+function versionOfNodes(nodes: readonly KindNode[], result: Translation): KubernetesVersion | undefined {
+  const first = nodes.map(({ fields }) => fields).find((fields) => fields.string('image'));
+  const image = first?.string('image');
+  if (first === undefined || image === undefined) return undefined;
+  for (const { fields } of nodes) result.ignore(fields, 'image', 'all nodes run one Kubernetes version', image, '');
+  return versionOfImage(image, first.pathOf('image'), result);
 }
 
 /** Keeps the settings that a restored cluster can have. A kind file always implies nodes, so it cannot omit them. */
@@ -254,17 +156,26 @@ function besideSnapshot(spec: ClusterSpec, result: Translation): ClusterSpec {
   return specOf(({ name, isSaved }) => (isSaved || name === 'workers' ? undefined : spec[name]));
 }
 
-export function kindConfig(document: JsonValue | undefined, directory: string, hasSnapshot: boolean): ClusterConfig {
+export interface KindOptions {
+  /** Whether the command has --from. */
+  readonly hasSnapshot?: boolean;
+  /** kind's --image, which replaces the images of the nodes. */
+  readonly image?: string | undefined;
+}
+
+const unlessEmpty = <T>(list: readonly T[]): readonly T[] | undefined => (list.length === 0 ? undefined : list);
+
+export function kindConfig(document: JsonValue | undefined, directory: string, options: KindOptions): ClusterConfig {
   const cluster = new Fields(document, known.cluster);
   const [nodes, result] = [nodesOf(cluster), new Translation()];
   const networking = networkingOf(cluster.mapping('networking', known.networking), result);
   const apis = cluster.mapping('runtimeConfig');
   const value = apis.names.map((name) => `${name}=${apis.scalar(name)}`).join(',');
   if (value !== '') result.extraArgs.push({ component: 'kube-apiserver', name: 'runtime-config', value });
-  for (const field of containerdFields)
-    result.ignore(cluster, field, 'for registries, use --mirror, --ca or --registry');
-  applyPatches(cluster, nodes, result);
-  const kubernetesVersion = versionOfImages(nodes, result);
+  applyContainerdPatches(cluster, result);
+  applyKubeadmPatches(cluster, nodes, result);
+  const { image, hasSnapshot = false } = options;
+  const kubernetesVersion = image ? versionOfImage(image, '--image', result) : versionOfNodes(nodes, result);
   for (const node of nodes) applyNode(node, result);
   applyMounts(nodes, directory, result);
   const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
@@ -274,14 +185,18 @@ export function kindConfig(document: JsonValue | undefined, directory: string, h
     controlPlanes: nodes.length - workers,
     workers,
     featureGates: cluster.switches('featureGates'),
-    extraArgs: result.extraArgs.length === 0 ? undefined : result.extraArgs,
-    extraVolumes: result.extraVolumes.length === 0 ? undefined : result.extraVolumes,
-    ports: result.ports.length === 0 ? undefined : result.ports,
-    mounts: result.mounts.size === 0 ? undefined : [...result.mounts.values()],
+    disable: unlessEmpty([...new Set(result.disable)]),
+    extraArgs: unlessEmpty(result.extraArgs),
+    extraVolumes: unlessEmpty(result.extraVolumes),
+    kubeadmPatches: unlessEmpty(result.kubeadmPatches),
+    ports: unlessEmpty(result.ports),
+    mounts: unlessEmpty(result.mounts),
+    mirrors: unlessEmpty(result.mirrors),
   };
   return {
-    name: cluster.string('name'),
+    name: cluster.string('name') || undefined,
     spec: hasSnapshot ? besideSnapshot(spec, result) : spec,
-    warnings: result.warnings,
+    directories: unlessEmpty(result.directories),
+    warnings: [...new Set(result.warnings)],
   };
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseCidr } from '../../api/addresses.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { podRangeOf, rangesOverlap, serviceRangeOf, specialRanges, type NamedRange } from '../config/address-ranges.ts';
-import { isAtOrBelow } from '../config/cluster-settings.ts';
+import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
 import { apiPort, nodeNetworkCidr, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
@@ -152,12 +152,13 @@ const closedDirectories = ['/proc', '/var/lib/containerd', '/var/lib/etcd'];
 function mountConflict(spec: ClusterSpec): string | undefined {
   const { mounts = [] } = spec;
   const isShared = plannedNodes(spec).length > 1;
-  for (const [index, { hostPath, nodePath, readOnly }] of mounts.entries()) {
-    const first = mounts.slice(0, index).find((other) => other.nodePath === nodePath);
+  for (const [index, mount] of mounts.entries()) {
+    const { hostPath, nodePath, readOnly } = mount;
+    const first = mounts.slice(0, index).find((other) => other.nodePath === nodePath && shareNode(other, mount));
     if (first !== undefined)
       return `--mount: two mounts use ${nodePath}; give ${first.hostPath} and ${hostPath} their own paths on the nodes`;
     // A single node can keep its CA on the host.
-    const written = [...writtenByNodes, ...(isShared || readOnly ? ['/etc/kubernetes/pki'] : [])];
+    const written = [...writtenByNodes, ...((isShared && mount.node === undefined) || readOnly ? ['/etc/kubernetes/pki'] : [])];
     const needed =
       written.find((own) => isAtOrBelow(own, nodePath)) ?? closedDirectories.find((own) => isAtOrBelow(nodePath, own));
     if (needed !== undefined)

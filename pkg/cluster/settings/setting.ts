@@ -134,7 +134,7 @@ export function listOf<Item, Field = readonly string[]>(
   };
 }
 
-/** The type of a setting that has neither a flag nor a field, because only a kind file sets it. */
+/** The type of a setting that has neither a flag nor a field, because only a kind file or command sets it. */
 export function ofKindFile<Value>(): SettingType<Value> {
   const unreachable = (): never => {
     throw new Error('only a kind file sets this setting');

@@ -3,7 +3,7 @@
  * reference pages derive from this table. The keys are stored in cluster records, so they cannot change.
  */
 import { defaultKubernetesVersion, kubernetesVersions } from '../../base/kubernetes-version.ts';
-import type { ComponentVolume } from '../config/component-settings.ts';
+import type { ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
 import { driverNames, parseDriver } from '../contracts/driver-features.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
 import * as types from './setting-types.ts';
@@ -166,6 +166,26 @@ export const settings = {
     description: 'Mount a path of the node in a control-plane pod.',
     drivers: containerDrivers,
     withQuick: true,
+  }),
+  kubeadmPatches: setting({
+    ...ofCluster,
+    flag: false,
+    field: false,
+    type: ofKindFile<readonly KubeadmPatch[]>(),
+    default: [],
+    description: "Merge fields into kubeadm's configuration. A quick cluster ignores them, with a warning.",
+    drivers: containerDrivers,
+    withQuick: true,
+  }),
+  kindName: setting({
+    ...ofCluster,
+    flag: false,
+    field: false,
+    type: ofKindFile<string>(),
+    default: { computed: 'none' },
+    description: 'Name the nodes and the context as kind does for a cluster of this name.',
+    drivers: containerDrivers,
+    withQuick: false,
   }),
   driver: setting({
     ...ofHost,

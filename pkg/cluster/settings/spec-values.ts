@@ -29,13 +29,17 @@ export function hostPathOf(text: string, directory: string): string {
   return path.resolve(directory, text.replace(/^~(?=$|[/\\])/, homedir()));
 }
 
+export function nodePathOf(text: string): string {
+  const target = path.posix.normalize(text).replace(/\/$/, '');
+  if (target.startsWith('/')) return target;
+  throw new OptionError(`the path on the nodes must be absolute and other than /, not "${text}"`);
+}
+
 export function hostMount({ hostPath, nodePath, readOnly }: HostMount, directory: string): HostMount {
   const absolute = hostPathOf(hostPath, directory);
   if (hostPath === '' || !existsSync(absolute)) throw new OptionError(`"${absolute}" does not exist on this host`);
-  const target = path.posix.normalize(nodePath).replace(/\/$/, '');
-  if (!target.startsWith('/'))
-    throw new OptionError(`the path on the nodes must be absolute and other than /, not "${nodePath}"`);
-  return { hostPath: absolute, nodePath: target, readOnly, ...(statSync(absolute).isFile() && { isFile: true }) };
+  const isFile = statSync(absolute).isFile();
+  return { hostPath: absolute, nodePath: nodePathOf(nodePath), readOnly, ...(isFile && { isFile }) };
 }
 
 /** Parses HOST[:NODE][:ro|rw]. NODE defaults to the host path. */

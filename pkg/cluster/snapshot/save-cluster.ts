@@ -96,6 +96,7 @@ export async function copyCluster(
       machines: nodes.map(
         (node): NodeSpec => ({
           name: node.name,
+          ...(node.hostname !== undefined && { hostname: node.hostname }),
           ip: node.ip,
           role: isControlPlane(node) ? 'control-plane' : 'worker',
         }),

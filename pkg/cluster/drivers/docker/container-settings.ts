@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
 import { defaultServiceCidr, rangesOverlap } from '../../config/address-ranges.ts';
-import type { ClusterSettings } from '../../config/cluster-settings.ts';
+import { mountsOfNode, type ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { apiPort, podNetworkCidr } from '../../contracts/topology.ts';
 import { pushPort } from './node-files.ts';
@@ -51,8 +51,8 @@ export function checkSubnet(subnet: string, { network }: ClusterSettings, pods =
     );
 }
 
-export function mountsOf({ mounts }: ClusterSettings): Docker.MountConfig {
-  return mounts.map(({ hostPath, nodePath, readOnly }) => ({
+export function mountsOf({ mounts }: ClusterSettings, node: string): Docker.MountConfig {
+  return mountsOfNode(mounts, node).map(({ hostPath, nodePath, readOnly }) => ({
     Type: 'bind',
     Source: hostPath,
     Target: nodePath,

@@ -9,6 +9,7 @@ import {
   apiPort,
   isControlPlane,
   defaultNodeSpecs,
+  hostnameOfNode,
   nodeSpecsOf,
   nodeImage,
   type NodeSpec,
@@ -136,7 +137,7 @@ export class DockerDriver implements NodeDriver {
     const found = rows.map(({ Id, State, Labels }) => {
       const name = Labels['io.coxswain.machine'] ?? '';
       const ip = Labels['io.coxswain.ip'] ?? '';
-      return new DockerNode(name, ip, State === 'running', docker.getContainer(Id));
+      return new DockerNode(name, ip, State === 'running', docker.getContainer(Id), Labels['io.coxswain.hostname']);
     });
     return found.sort((a, b) => a.name.localeCompare(b.name));
   }
@@ -217,10 +218,11 @@ export class DockerDriver implements NodeDriver {
         name: `${this.#prefix}-${spec.name}`,
         Image: nodeImage,
         Cmd: ['machine'],
-        Hostname: spec.name,
+        Hostname: hostnameOfNode(spec),
         Labels: {
           ...this.#labels,
           'io.coxswain.machine': spec.name,
+          ...(spec.hostname !== undefined && { 'io.coxswain.hostname': spec.hostname }),
           'io.coxswain.ip': ip,
           [portLabel]: String(this.#hostPort),
           [workersLabel]: String(this.wanted.filter(({ role }) => role === 'worker').length),
@@ -233,10 +235,10 @@ export class DockerDriver implements NodeDriver {
           NetworkMode: this.#prefix,
           RestartPolicy: { Name: 'no' },
           PortBindings: ports,
-          Mounts: mountsOf(settings),
+          Mounts: mountsOf(settings, spec.name),
         },
         NetworkingConfig: {
-          EndpointsConfig: { [this.#prefix]: { Aliases: [spec.name], IPAMConfig: { IPv4Address: ip } } },
+          EndpointsConfig: { [this.#prefix]: { Aliases: [...new Set([spec.name, hostnameOfNode(spec)])], IPAMConfig: { IPv4Address: ip } } },
         },
       });
     } catch (cause) {

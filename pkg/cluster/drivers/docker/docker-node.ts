@@ -19,14 +19,16 @@ type ExecOptions = Omit<CommandOptions, 'input'> & { readonly input?: string | R
 /** A node that is a container. Its disk is kept while it is stopped. */
 export class DockerNode implements ClusterNode {
   readonly name: string;
+  readonly hostname: string | undefined;
   readonly ip: string;
   readonly readyTimeoutMs = 120_000;
   readonly sharesDisk = true;
   readonly #container: Container;
   #isUp: boolean;
   #warnings: readonly string[] = [];
-  constructor(name: string, ip: string, isUp: boolean, container: Container) {
+  constructor(name: string, ip: string, isUp: boolean, container: Container, hostname?: string) {
     this.name = name;
+    this.hostname = hostname;
     this.ip = ip;
     this.#isUp = isUp;
     this.#container = container;

@@ -40,6 +40,7 @@ import {
 import { Toolbox } from '../../host/toolbox.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
+import { mountsOfNode } from '../../config/cluster-settings.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 
@@ -150,6 +151,7 @@ export async function cleanUpSandbox(root: string): Promise<void> {
 export interface NodeBoot {
   readonly paths: SandboxPaths;
   readonly name: string;
+  readonly hostname: string;
   readonly ip: string;
   /** The sandbox's PID 1. */
   readonly sandbox: number;
@@ -158,16 +160,17 @@ export interface NodeBoot {
 }
 
 /** Writes the files that init-node.sh reads: the fstab, and its other settings as Bash arrays. */
-async function writeBootFiles({ paths, name, sandbox }: NodeBoot, cgroups: CgroupLayout): Promise<void> {
+async function writeBootFiles({ paths, name, hostname, sandbox }: NodeBoot, cgroups: CgroupLayout): Promise<void> {
   const [directory, cache] = [path.join(paths.root, 'nodes', name), path.join(paths.root, '../cache')];
   const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
   const shared = [
     ...legacyDiskPaths(directory),
-    ...hostMountPaths(savedMounts(paths.root)),
+    ...hostMountPaths(mountsOfNode(savedMounts(paths.root), name)),
     // Coxswain's own files come last, so that no other mount hides them.
     ...readOnlyPaths([path.join(paths.scripts, '../..'), paths.bin, path.join(cache, 'node-docker')]),
   ];
   const arrays = {
+    host_name: [hostname],
     directories: diskDirectories,
     cgroup_links: cgroupLinks(cgroups),
     spec_edits: atimeSpecEdits(),

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
-import type { HostMount } from '../../config/cluster-settings.ts';
+import { shareNode, type HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 
 /** Stored in the sandbox's directory, and read whenever a node boots. */
@@ -19,7 +19,7 @@ export function checkedMounts(
   mounts: readonly HostMount[],
   own: { readonly bin: string; readonly scripts: string },
 ): readonly HostMount[] {
-  const checked = mounts.map(({ hostPath, nodePath, readOnly }): HostMount => {
+  const checked = mounts.map(({ hostPath, nodePath, readOnly, node }): HostMount => {
     if (!existsSync(hostPath))
       throw new ClusterError('bad-file', `cannot mount ${hostPath}: it does not exist`, 'create it first');
     const target = path.resolve('/', nodePath);
@@ -32,9 +32,9 @@ export function checkedMounts(
         `cannot mount ${hostPath} at ${target}: it would hide ${hidden}, which nodes need`,
         'choose another path on the nodes, such as /src',
       );
-    return { hostPath: realpathSync(hostPath), nodePath: target, readOnly };
+    return { hostPath: realpathSync(hostPath), nodePath: target, readOnly, ...(node !== undefined && { node }) };
   });
-  const repeated = checked.find((mount, index) => checked.findIndex((m) => m.nodePath === mount.nodePath) < index);
+  const repeated = checked.find((mount, index) => checked.findIndex((other) => other.nodePath === mount.nodePath && shareNode(other, mount)) < index);
   if (repeated !== undefined)
     throw new ClusterError('bad-file', `two mounts use ${repeated.nodePath}`, 'give each its own path on the nodes');
   return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);

@@ -11,7 +11,7 @@ import { claimDirectories } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
-import { apiPort, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../contracts/topology.ts';
+import { apiPort, hostnameOfNode, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../contracts/topology.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
@@ -265,7 +265,7 @@ export class NamespaceDriver implements NodeDriver {
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
-    const hosts = this.#specs.map(({ ip, name }) => `${ip} ${name}\n`).join('');
+    const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('');
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
     const restored = new RestoredImages(path.join(this.#paths.root, savedDirectory), this.#images.template, images);
     const boot = async (node: NamespaceNode): Promise<void> => {

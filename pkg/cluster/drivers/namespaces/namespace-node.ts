@@ -75,6 +75,7 @@ function environment(bin: string): Readonly<Record<string, string | undefined>> 
  */
 export class NamespaceNode implements ClusterNode {
   readonly name: string;
+  readonly hostname: string | undefined;
   readonly ip: string;
   readonly readyTimeoutMs = 120_000;
   readonly sharesDisk = true;
@@ -88,6 +89,7 @@ export class NamespaceNode implements ClusterNode {
     prepareBoot: (disk: string) => Promise<void>,
   ) {
     this.name = spec.name;
+    this.hostname = spec.hostname;
     this.ip = spec.ip;
     if (spec.criSocket !== undefined) this.criSocket = spec.criSocket;
     this.#paths = paths;
@@ -247,7 +249,7 @@ export class NamespaceNode implements ClusterNode {
     const sandbox = this.#sandboxPid;
     await this.#prepareBoot(this.#disk);
     const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
-    await bootNode({ paths: this.#paths, name, ip, sandbox, runInSandbox });
+    await bootNode({ paths: this.#paths, name, hostname: this.hostname ?? name, ip, sandbox, runInSandbox });
   }
 
   get #sandboxPid(): number {

@@ -1,0 +1,142 @@
+/** Translates each of kind's commands to the CLI's. As in kind, the standard output has only what scripts parse. */
+import { mkdtempSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { version as coxswainVersion } from '../../../package.json';
+import { readDuration } from '../../../pkg/base/duration.ts';
+import { OptionError } from '../../../pkg/base/option-error.ts';
+import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
+import { apiPort, kindHostname } from '../../../pkg/cluster/contracts/topology.ts';
+import { NamedClusters } from '../../../pkg/cluster/named/named-clusters.ts';
+import { withChanges } from '../../../pkg/cluster/settings/cluster-spec.ts';
+import { readConfigFile } from '../../../pkg/cluster/settings/config-file.ts';
+import { kindConfig } from '../../../pkg/cluster/settings/kind-config.ts';
+import { plannedNodes } from '../../../pkg/cluster/settings/setting-conflicts.ts';
+import { CommandLine } from '../command-line.ts';
+import { load, logs } from '../inspection.ts';
+import { checkRequest, createNamed } from '../lifecycle.ts';
+import type { Action, Session } from '../session.ts';
+import type { KindCommand } from './commands.ts';
+
+/** The release of kind whose command line and config file are accepted. */
+export const kindVersion = '0.32.0';
+
+/** kind's address ranges, and the add-ons that it lacks. */
+const likeKind = { podNetworkCidr: '10.244.0.0/16' };
+const extraAddOns = ['address-announcer', 'metrics-server', 'volume-snapshots', 'ingress'];
+
+const output = (line: string): void => void process.stdout.write(`${line}\n`);
+const givenName = (line: CommandLine): string | undefined =>
+  line.text('name') ?? (process.env['KIND_CLUSTER_NAME'] || undefined);
+const nameOf = (line: CommandLine): string => givenName(line) ?? 'kind';
+const fileOf = (line: CommandLine): string | undefined => line.all('kubeconfig')?.map((file) => path.resolve(file)).at(-1);
+
+/** The command sees only the clusters that it has created, so that "delete clusters --all" spares the others. */
+function kindClusters(session: Session): { readonly clusters: NamedClusters; readonly names: readonly string[] } {
+  const clusters = new NamedClusters(session.host());
+  return { clusters, names: clusters.names().filter((name) => clusters.isKindCluster(name)) };
+}
+
+function existing(line: CommandLine, session: Session): { readonly clusters: NamedClusters; readonly name: string } {
+  const [{ clusters, names }, name] = [kindClusters(session), nameOf(line)];
+  session.selector = { name, isAmbiguous: true };
+  if (names.includes(name)) return { clusters, name };
+  const fix = names.length === 0 ? 'run "kind create cluster"' : `select a cluster with --name: ${names.join(', ')}`;
+  throw new ClusterError('not-up', `no nodes found for cluster "${name}"`, fix);
+}
+
+/** Includes stopped nodes, as kind does. */
+function nodesOf(clusters: NamedClusters, name: string): readonly string[] {
+  return plannedNodes(clusters.get(name).record?.spec ?? {}).map((node) => kindHostname(name, node.name));
+}
+
+async function createCluster(line: CommandLine, session: Session): Promise<void> {
+  const [file, options, wait] = [line.text('config'), { image: line.text('image') }, line.text('wait')];
+  if (wait !== undefined && typeof readDuration(wait) !== 'bigint')
+    throw new OptionError(`--wait: "${wait}" is not a duration such as 60s`);
+  const config = file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
+  const name = givenName(line) ?? config.name ?? 'kind';
+  const disable = [...(config.spec.disable ?? []), ...extraAddOns];
+  const spec = withChanges(likeKind, { ...config.spec, disable, kindName: name });
+  const { clusters } = kindClusters(session);
+  if (clusters.isKindCluster(name) && clusters.get(name).record?.isComplete === true)
+    throw new ClusterError(
+      'boot-failed',
+      `node(s) already exist for a cluster with the name "${name}"`,
+      `run "kind delete cluster --name ${name}", or "coxswain start ${name}" if it is stopped`,
+    );
+  await createNamed(line, session, name, await checkRequest({ ...config, spec, kubeconfig: fileOf(line) }, session));
+}
+
+async function deleteNamed(wanted: readonly string[], line: CommandLine, session: Session): Promise<void> {
+  const { clusters, names } = kindClusters(session);
+  for (const name of wanted) {
+    session.selector = { name, isAmbiguous: true };
+    session.print(`Deleting cluster "${name}" ...`);
+    if (names.includes(name)) await clusters.delete(name, fileOf(line));
+    else if (clusters.names().includes(name))
+      session.warn(`keeping the cluster "${name}", which kind did not create; "coxswain delete" deletes it`);
+  }
+}
+
+const internalServer = (line: CommandLine, name: string): string | undefined =>
+  line.boolean('internal') === true ? `https://${kindHostname(name, 'm-k8s')}:${apiPort}` : undefined;
+
+/** The command line of one of the CLI's commands, for this cluster. */
+const forCluster = (name: string, args: readonly string[]): CommandLine =>
+  new CommandLine(args, [], new Map([['name', [name]]]));
+
+async function loadImages(line: CommandLine, session: Session): Promise<void> {
+  if (line.args.length === 0) throw new OptionError('a list of images is required');
+  const { clusters, name } = existing(line, session);
+  const wanted = (line.all('nodes') ?? []).flatMap((text) => text.split(','));
+  const unknown = wanted.find((node) => !nodesOf(clusters, name).includes(node));
+  if (unknown !== undefined) throw new OptionError(`unknown node: "${unknown}"`);
+  await load(forCluster(name, ['docker-image', ...new Set(line.args)]), session);
+}
+
+export const kindActions: Readonly<Record<KindCommand, Action>> = {
+  'create cluster': createCluster,
+  'delete cluster': (line, session) => deleteNamed([nameOf(line)], line, session),
+  'delete clusters': (line, session) => {
+    const isAll = line.boolean('all') === true;
+    if (!isAll && line.args.length === 0) throw new OptionError('no cluster names provided');
+    return deleteNamed(isAll ? kindClusters(session).names : line.args, line, session);
+  },
+  'get clusters': (_, session) => {
+    const { names } = kindClusters(session);
+    if (names.length === 0) session.print('No kind clusters found.');
+    names.forEach(output);
+  },
+  'get nodes': (line, session) => {
+    const { clusters, names } = kindClusters(session);
+    const selected = names.filter((name) => line.boolean('all-clusters') === true || name === nameOf(line));
+    if (selected.length === 0) session.print(`No kind nodes found for cluster "${nameOf(line)}".`);
+    selected.flatMap((name) => nodesOf(clusters, name)).forEach(output);
+  },
+  'get kubeconfig': (line, session) => {
+    const { clusters, name } = existing(line, session);
+    output(clusters.kubeconfig(name, internalServer(line, name)));
+  },
+  'export kubeconfig': async (line, session) => {
+    const { clusters, name } = existing(line, session);
+    await clusters.mergeKubeconfig(name, fileOf(line), internalServer(line, name));
+    session.print(`Set kubectl context to "kind-${name}"`);
+  },
+  'export logs': (line, session) => {
+    const { name } = existing(line, session);
+    const [directory = mkdtempSync(path.join(tmpdir(), 'coxswain-logs-'))] = line.args;
+    output(directory);
+    return logs(forCluster(name, [name, directory]), session);
+  },
+  'load docker-image': loadImages,
+  'load image-archive': (line, session) => {
+    // A missing file must not be taken for the name of an image.
+    for (const file of line.args) statSync(file);
+    return loadImages(line.withArgs(line.args.map((file) => path.resolve(file))), session);
+  },
+  version: (line) => {
+    const platform = `${process.platform.replace('win32', 'windows')}/${process.arch.replace('x64', 'amd64')}`;
+    output(line.boolean('quiet') === true ? kindVersion : `kind v${kindVersion} coxswain${coxswainVersion} ${platform}`);
+  },
+};

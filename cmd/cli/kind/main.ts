@@ -1,0 +1,61 @@
+/** `coxswain kind`, which accepts kind's command line. */
+import { errorMessage } from '../../../pkg/base/errors.ts';
+import { OptionError } from '../../../pkg/base/option-error.ts';
+import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
+import { withClusterSelector } from '../../../pkg/cluster/named/fix-commands.ts';
+import { parseCommandLine } from '../command-line.ts';
+import { commandHelp, twoColumns } from '../help.ts';
+import { namedReports } from '../reports.ts';
+import { Session } from '../session.ts';
+import { kindActions, kindVersion } from './actions.ts';
+import { kindCommands, type KindCommand } from './commands.ts';
+import { installKind } from './install.ts';
+
+const names = Object.keys(kindCommands) as readonly KindCommand[];
+const allFlags = { group: '', summary: '', flags: Object.values(kindCommands).flatMap(({ flags }) => flags) };
+
+const overview = (): string =>
+  `Runs kind's commands with Coxswain.\n\nUsage: coxswain kind COMMAND [flags]\n       coxswain kind --install DIR\n\nCommands:\n${twoColumns(names.map((name) => [name, kindCommands[name].summary]))}\n--install writes a "kind" executable to DIR, for scripts that call kind.\n`;
+
+/** Scripts pass unset variables as empty values, which kind treats as defaults. */
+function withoutEmptyValues(argv: readonly string[]): readonly string[] {
+  const isEmptyPair = (at: number): boolean => argv[at]?.startsWith('--') === true && argv[at + 1] === '';
+  return argv.filter((word, at) => !/^--[a-z-]+=$/.test(word) && !isEmptyPair(at) && !isEmptyPair(at - 1));
+}
+
+async function install(words: readonly string[]): Promise<void> {
+  const flags = [{ name: 'install', value: 'DIR', description: '' }];
+  const line = parseCommandLine({ ...allFlags, flags, argumentsMax: 0 }, words);
+  const text = line === 'help' ? overview() : `Wrote ${await installKind(line.text('install') ?? '')}\n`;
+  process.stdout.write(text);
+}
+
+async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Session): Promise<void> {
+  if (/^--install(=|$)/.test(argv[0] ?? '')) return install(argv);
+  if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
+  const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));
+  // Flags can precede the command, so the command is found with the flags of all of them.
+  const any = parseCommandLine(allFlags, words.filter((word) => word !== '--help' && word !== '-h'));
+  const given = any === 'help' ? [] : any.args;
+  const name = names.find((each) => `${given.join(' ')} `.startsWith(`${each} `));
+  if (name === undefined && (given.length === 0 || words.some((word) => word === '--help' || word === '-h')))
+    return void process.stdout.write(overview());
+  if (name === undefined)
+    throw new OptionError(`unknown command "${given.join(' ')}"; Coxswain's kind has ${names.join(', ')}`);
+  const [command, length] = [kindCommands[name], name.split(' ').length];
+  const line = parseCommandLine({ ...command, argumentsMax: (command.argumentsMax ?? 0) + length }, words);
+  if (line === 'help') return void process.stdout.write(commandHelp(`kind ${name}`, command));
+  await kindActions[name](line.withArgs(line.args.slice(length)), sessionFor(line.boolean('quiet') === true));
+}
+
+/** Like kind, it prints its progress on the standard error, and exits with 1 after any error. */
+export async function runKind(argv: readonly string[]): Promise<void> {
+  let session: Session | undefined;
+  try {
+    await run(argv, (isQuiet) => (session = new Session(namedReports, isQuiet ? 'none' : 'stderr')));
+  } catch (err) {
+    const fix = err instanceof ClusterError ? `fix: ${err.fix}\n` : '';
+    process.stderr.write(withClusterSelector(session?.selector, `ERROR: ${errorMessage(err)}\n${fix}`));
+    process.exitCode = 1;
+  }
+}

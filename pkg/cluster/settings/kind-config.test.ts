@@ -1,0 +1,113 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { kubernetesVersions } from '../../base/kubernetes-version.ts';
+import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
+import { parseConfig } from './config-file.ts';
+import { checkConflicts } from './setting-conflicts.ts';
+
+const directory = mkdtempSync(path.join(tmpdir(), 'kind-config-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const kind = (text: string, image?: string) =>
+  parseConfig(`kind: Cluster\napiVersion: kind.x-k8s.io/v1alpha4\n${text}`, '/', directory, { image });
+const patches = (...texts: string[]): string => `kubeadmConfigPatches: ${JSON.stringify(texts)}`;
+const registry = (text: string, plugin = 'io.containerd.grpc.v1.cri'): string =>
+  `containerdConfigPatches: ${JSON.stringify([`[plugins."${plugin}".registry]\n${text}`])}`;
+
+test.each([
+  ['networking: {dnsSearch: [a]}', 'networking.dnsSearch is ignored'],
+  ['containerdConfigPatchesJSON6902: [a]', 'containerdConfigPatchesJSON6902 is ignored'],
+  ['containerdConfigPatches: ["[debug]\\nlevel = \'info\'"]', '[0].debug is ignored: only the registry settings'],
+  [registry('config_path = "/other"'), 'config_path is ignored'],
+  [registry('mirrors."docker.io".endpoint = ["http://proxy:5000"]'), 'cannot resolve the names of containers'],
+  [registry('configs."a.example".tls.insecure_skip_verify = true'), 'with --ca'],
+  [registry('configs."a.example".auth.password = "secret"'), 'docker login a.example'],
+  [patches('{kind: ClusterConfiguration, imageRepository: a}'), '[0].imageRepository is ignored'],
+  [patches('{kind: ClusterConfiguration, etcd: {local: {dataDir: /tmp/etcd}}}'), 'etcd.local.dataDir is ignored'],
+  [patches('{kind: KubeletConfiguration, cgroupDriver: systemd}'), '[0].cgroupDriver is ignored'],
+  [patches('{kind: InitConfiguration, skipPhases: [certs]}'), 'only add-ons can be skipped'],
+  [patches('{kind: KubeSchedulerConfiguration}'), 'kubeadm has no KubeSchedulerConfiguration'],
+  [`nodes: [{}, {role: worker, ${patches('{kind: KubeletConfiguration, maxPods: 9}')}}]`, 'this node does not use'],
+  ['kubeadmConfigPatchesJSON6902: [{kind: ClusterConfiguration, patch: "[{op: remove, path: /a}]"}]', 'only additions'],
+  ['nodes: [{extraPortMappings: [{containerPort: 80, protocol: SCTP}]}]', 'SCTP is not forwarded'],
+  ['nodes: [{extraMounts: [{hostPath: ., containerPath: /a, selinuxRelabel: true}]}]', 'selinuxRelabel is ignored'],
+  ['nodes: [{extraMounts: [{hostPath: ., containerPath: /a, propagation: Bidirectional}]}]', 'propagation is ignored'],
+  ['nodes: [{image: "kindest/node:v1.36.0"}, {role: worker, image: "kindest/node:v1.37.0"}]', 'one Kubernetes version'],
+])('%s has one warning', (text, warning) => {
+  expect(kind(text).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+test.each([
+  ['kindest/node:v1.36.9@sha256:00', '1.36', 0],
+  ['docker.io/kindest/node:v1.37.0', '1.37', 0],
+  ['kindest/node:v1.9.1', kubernetesVersions[0], 1],
+  ['kindest/node:v1.99.0', kubernetesVersions.at(-1), 1],
+  ['localhost:5001/my-node:v1.37.0-gpu', '1.37', 1],
+  ['kindest/node:latest', undefined, 1],
+])('the image %s selects Kubernetes %s, in a file or with --image', (image, version, warningCount) => {
+  for (const { spec, warnings } of [kind(`nodes: [{image: "${image}"}]`), kind('nodes: [{image: other}]', image)])
+    expect([spec.kubernetesVersion, warnings.length]).toEqual([version, warningCount]);
+});
+
+test.each(['io.containerd.grpc.v1.cri', 'io.containerd.cri.v1.images'])('the mirrors of %s carry over', (plugin) => {
+  const text = `config_path = "/etc/containerd/certs.d"
+mirrors."localhost:5001".endpoint = ["http://kind-registry:5000"]
+mirrors."docker.io".endpoint = ["https://a.example", "http://localhost:5002"]
+configs."localhost:5001".tls.insecure_skip_verify = true`;
+  const mirrors = ['https://a.example', 'http://localhost:5002'].map((url) => ({ registry: 'docker.io', url }));
+  expect(kind(registry(text, plugin))).toMatchObject({ spec: { mirrors }, warnings: [] });
+});
+
+test('an error in a containerd patch does not quote it', () => {
+  expect(() => kind(registry('password = secret'))).toThrow(/^containerdConfigPatches\[0\]: line 2 is not valid TOML$/);
+});
+
+test("patches are merged into kubeadm's documents on the nodes that they are for", () => {
+  const { spec, warnings } = kind(`
+${patches(
+  '{kind: ClusterConfiguration, apiServer: {certSANs: [a.test]}, networking: {dnsDomain: test}, proxy: {disabled: true}}',
+  '{kind: KubeletConfiguration, maxPods: 9, evictionHard: {nodefs.available: 1%}}',
+  '{kind: KubeletConfiguration, maxPods: 10}',
+  '{kind: InitConfiguration, nodeRegistration: {taints: []}}',
+)}
+kubeadmConfigPatchesJSON6902:
+- group: kubeadm.k8s.io
+  version: v1beta3
+  kind: ClusterConfiguration
+  patch: "[{op: add, path: /apiServer/certSANs/-, value: b.test}, {op: add, path: /scheduler/extraArgs/v, value: '4'}]"
+nodes:
+- {}
+- {role: worker, ${patches('{kind: JoinConfiguration, nodeRegistration: {taints: [{key: a, effect: NoSchedule}]}}')}}
+- role: worker`);
+  const documents = [{ kind: 'InitConfiguration' }, { kind: 'ClusterConfiguration', apiServer: { certSANs: ['localhost'] } }];
+  expect([warnings, spec.disable, spec.extraArgs]).toEqual([[], ['kube-proxy'], [{ component: 'kube-scheduler', name: 'v', value: '4' }]]);
+  expect(withKubeadmPatches(documents, 'm-k8s', spec.kubeadmPatches)).toEqual([
+    { kind: 'InitConfiguration', nodeRegistration: { taints: [] } },
+    { kind: 'ClusterConfiguration', apiServer: { certSANs: ['localhost', 'a.test', 'b.test'] }, networking: { dnsDomain: 'test' } },
+    { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods: 10, evictionHard: { 'nodefs.available': '1%' } },
+  ]);
+  const joins = ['w1-k8s', 'w2-k8s'].flatMap((node) => withKubeadmPatches([{ kind: 'JoinConfiguration' }], node, spec.kubeadmPatches));
+  expect(joins.map((join) => 'nodeRegistration' in join)).toEqual([true, false]);
+});
+
+test('each node has its own mounts, and missing directories are to be created', () => {
+  const mounts = (own: string): string => `extraMounts: [{hostPath: ., containerPath: /all}, {hostPath: ${own}, containerPath: /data}]`;
+  const { spec, directories, warnings } = kind(`nodes: [{${mounts('a')}}, {role: worker, ${mounts('b')}}]`);
+  expect(spec.mounts?.map(({ nodePath, node }) => `${nodePath} ${node}`)).toEqual(['/all undefined', '/data m-k8s', '/data w1-k8s']);
+  expect([directories, warnings]).toEqual([['a', 'b'].map((name) => path.join(directory, name)), []]);
+  expect(() => checkConflicts(spec)).not.toThrow();
+});
+
+test.each(['policy.yaml', '/dev/no-such-device'])('the missing mount %s is not created', (hostPath) => {
+  expect(() => kind(`nodes: [{extraMounts: [{hostPath: ${hostPath}, containerPath: /a}]}]`)).toThrow('does not exist');
+});
+
+test('another address of the API server gets a port mapping and a place in the certificate', () => {
+  const { spec, warnings } = kind('networking: {apiServerAddress: 0.0.0.0, apiServerPort: 7443}');
+  expect([spec.apiPort, warnings]).toEqual([undefined, []]);
+  expect(spec).toMatchObject({
+    ports: [{ listenAddress: '0.0.0.0', hostPort: 7443, containerPort: 6443 }],
+    kubeadmPatches: [{ fields: { apiServer: { certSANs: ['0.0.0.0'] } } }],
+  });
+});

@@ -1,0 +1,179 @@
+/**
+ * Translates the kubeadm patches of a kind file. Flags and volumes become settings, so that they are checked like those
+ * of the command line. The other fields that can work are merged into kubeadm's configuration.
+ */
+import path from 'node:path';
+import { checkDns1123Label } from '../../api/names.ts';
+import { applyJsonPatch } from '../../api/patch/json-patch.ts';
+import { readYaml } from '../../api/yaml/read-yaml.ts';
+import { errorMessage } from '../../base/errors.ts';
+import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { OptionError } from '../../base/option-error.ts';
+import type { ComponentName, ComponentVolume } from '../config/component-settings.ts';
+import { Fields } from './config-fields.ts';
+import type { KindNode, Translation } from './kind-translation.ts';
+import { choiceOf } from './spec-values.ts';
+
+/** Says what to do with each field: merge it, translate it with a function, or look at the fields inside it. */
+interface Rules {
+  readonly [field: string]: 'merge' | ((parent: Fields, field: string) => void) | Rules;
+}
+
+const setByCoxswain = 'Coxswain determines this field';
+
+/** Applies the rules, and returns the fields to merge. */
+function applyRules(patch: Fields, rules: Rules, result: Translation): JsonObject {
+  result.ignoreOthers(patch, Object.keys(rules), setByCoxswain);
+  const entries = patch.names.flatMap((field): (readonly [string, JsonValue])[] => {
+    const rule = Object.hasOwn(rules, field) ? rules[field] : undefined;
+    if (typeof rule === 'function') rule(patch, field);
+    if (rule === 'merge') return [[field, patch.value(field) ?? null]];
+    const inner = typeof rule === 'object' ? applyRules(patch.mapping(field), rule, result) : {};
+    return Object.keys(inner).length === 0 ? [] : [[field, inner]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** kubeadm's v1beta3 has a mapping, and v1beta4 a list of names and values. */
+function argsOfField(parent: Fields, field: string): readonly { readonly name: string; readonly value: string }[] {
+  if (!Array.isArray(parent.value(field))) {
+    const flags = parent.mapping(field);
+    return flags.names.map((name) => ({ name, value: flags.scalar(name) }));
+  }
+  const listed = parent.list(field, (item, source) => new Fields(item, ['name', 'value'], source)) ?? [];
+  return listed.map((arg) => ({ name: arg.required('name'), value: arg.scalar('value') }));
+}
+
+const pathTypes = ['', 'DirectoryOrCreate', 'Directory', 'FileOrCreate', 'File', 'Socket', 'CharDevice', 'BlockDevice'];
+
+function volumeOf(component: ComponentName, item: JsonValue, source: string): ComponentVolume {
+  const volume = new Fields(item, ['name', 'hostPath', 'mountPath', 'readOnly', 'pathType'], source);
+  const absolute = (field: string): string => {
+    const text = path.posix.normalize(volume.required(field)).replace(/\/$/, '');
+    if (!text.startsWith('/')) throw new OptionError(`${volume.pathOf(field)}: must be absolute and other than /`);
+    return text;
+  };
+  const name = volume.required('name');
+  const [problem] = checkDns1123Label(name);
+  if (problem !== undefined) throw new OptionError(`${volume.pathOf('name')}: ${problem}`);
+  return {
+    component,
+    name,
+    hostPath: absolute('hostPath'),
+    mountPath: absolute('mountPath'),
+    readOnly: volume.boolean('readOnly') ?? false,
+    pathType: volume.parsed('pathType', (type) => choiceOf(type, pathTypes)),
+  };
+}
+
+const skip = (): void => undefined;
+const heading: Rules = { apiVersion: skip, kind: skip, metadata: skip };
+
+function clusterRules(result: Translation): Rules {
+  const args = (component: ComponentName): Rules => ({
+    extraArgs: (parent, field) => result.extraArgs.push(...argsOfField(parent, field).map((arg) => ({ component, ...arg }))),
+    extraEnvs: 'merge',
+  });
+  const pod = (component: ComponentName): Rules => ({
+    ...args(component),
+    extraVolumes: (parent, field) =>
+      result.extraVolumes.push(...(parent.list(field, (item, source) => volumeOf(component, item, source)) ?? [])),
+  });
+  const addOn = (name: string): Rules => ({
+    disabled: (parent, field) => parent.boolean(field) === true && result.disable.push(name),
+  });
+  const useNetworking = (parent: Fields, field: string): void =>
+    result.ignore(parent, field, `set networking.${field} of the kind file instead`);
+  return {
+    apiServer: { ...pod('kube-apiserver'), certSANs: 'merge' },
+    controllerManager: pod('kube-controller-manager'),
+    scheduler: pod('kube-scheduler'),
+    etcd: { local: { ...args('etcd'), serverCertSANs: 'merge', peerCertSANs: 'merge' } },
+    networking: { dnsDomain: 'merge', podSubnet: useNetworking, serviceSubnet: useNetworking },
+    dns: addOn('coredns'),
+    proxy: addOn('kube-proxy'),
+    clusterName: 'merge',
+    encryptionAlgorithm: 'merge',
+    certificateValidityPeriod: 'merge',
+    caCertificateValidityPeriod: 'merge',
+  };
+}
+
+function nodeRules({ name: node }: KindNode, result: Translation): Rules {
+  const skipPhases = (parent: Fields, field: string): void =>
+    void parent.strings(field, (phase, source) =>
+      /^addon\/(coredns|kube-proxy)$/.test(phase)
+        ? result.disable.push(phase.replace('addon/', ''))
+        : phase === 'preflight' || result.warnings.push(`${source} is ignored: only add-ons can be skipped`),
+    );
+  const kubeletExtraArgs = (parent: Fields, field: string): void =>
+    void result.extraArgs.push(...argsOfField(parent, field).map((arg) => ({ component: 'kubelet' as const, node, ...arg })));
+  return { nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge' }, skipPhases, timeouts: 'merge' };
+}
+
+/** The fields of the kubelet and of kube-proxy that depend on how the nodes are built. */
+const nodeFields = [
+  ...['cgroupDriver', 'cgroupRoot', 'containerRuntimeEndpoint', 'resolvConf', 'staticPodPath'],
+  ...['clientConnection', 'clusterCIDR'],
+];
+
+function componentRules(patch: Fields): Rules {
+  return Object.fromEntries(patch.names.filter((name) => !nodeFields.includes(name)).map((name) => [name, 'merge']));
+}
+
+/** `nodes` are those that the patch is for. As in kind, the first control-plane node has the cluster's configuration. */
+function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], result: Translation): void {
+  const kind = patch.required('kind');
+  const targets = nodes.filter(({ name }) => (name === 'm-k8s') === (kind !== 'JoinConfiguration'));
+  if (!/^(Cluster|Init|Join|Kubelet|KubeProxy)Configuration$/.test(kind))
+    return void result.warnings.push(`${source} is ignored, as in kind: kubeadm has no ${kind}`);
+  // A cluster without workers has no use for a JoinConfiguration, which is no fault of the file.
+  if (targets.length === 0 && !source.startsWith('kubeadm'))
+    result.warnings.push(`${source} is ignored, as in kind: this node does not use a ${kind}`);
+  for (const node of targets) {
+    const isOfNode = kind === 'InitConfiguration' || kind === 'JoinConfiguration';
+    const own = isOfNode ? nodeRules(node, result) : kind === 'ClusterConfiguration' ? clusterRules(result) : componentRules(patch);
+    const fields = applyRules(patch, { ...own, ...heading }, result);
+    if (Object.keys(fields).length > 0) result.kubeadmPatches.push({ kind, node: node.name, fields });
+  }
+}
+
+function readPatch(text: string, source: string): JsonValue {
+  try {
+    return readYaml(text);
+  } catch (cause) {
+    throw new OptionError(`${source}: ${errorMessage(cause)}`, { cause });
+  }
+}
+
+/** Returns the merge patch that has the effect of a JSON patch on the lists and mappings that kind's documents have. */
+function mergePatchOf(entry: Fields, source: string, result: Translation): JsonObject | undefined {
+  const [kind, operations] = [entry.required('kind'), readPatch(entry.required('patch'), source)];
+  const extraArgs = (): JsonValue => (entry.string('version') === 'v1beta4' ? [] : {});
+  const pod = (): JsonObject => ({ extraArgs: extraArgs(), extraVolumes: [] });
+  const documents: Readonly<Record<string, JsonObject>> = {
+    ClusterConfiguration: { apiServer: { ...pod(), certSANs: [] }, controllerManager: pod(), scheduler: pod(), networking: {} },
+    InitConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
+    JoinConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
+  };
+  try {
+    const patched = applyJsonPatch({ kind, ...documents[kind] }, operations);
+    const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0;
+    const text = JSON.stringify(patched, (name, value: unknown) => (name === 'certSANs' && isEmptyList(value) ? undefined : value));
+    return [JSON.parse(text) as JsonValue].find(isJsonObject);
+  } catch (err) {
+    result.warnings.push(`${source} is ignored, because only additions can be translated: ${errorMessage(err)}`);
+    return undefined;
+  }
+}
+
+/** Applies the patches of the whole cluster, or those of one node. */
+export function applyKubeadmPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
+  for (const [text, source] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? [])
+    applyPatch(new Fields(readPatch(text, source), 'any', source), source, nodes, result);
+  parent.list('kubeadmConfigPatchesJSON6902', (item, source) => {
+    const entry = new Fields(item, ['group', 'version', 'kind', 'name', 'namespace', 'patch'], source);
+    const patch = mergePatchOf(entry, source, result);
+    if (patch !== undefined) applyPatch(new Fields(patch, 'any', source), source, nodes, result);
+  });
+}

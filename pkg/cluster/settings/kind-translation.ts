@@ -1,0 +1,38 @@
+import type { JsonValue } from '../../base/json.ts';
+import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
+import type { ComponentArg, ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
+import type { PortMapping } from '../config/port-mappings.ts';
+import type { Fields } from './config-fields.ts';
+
+export interface KindNode {
+  /** The name that Coxswain uses, such as w1-k8s. */
+  readonly name: string;
+  readonly fields: Fields;
+}
+
+const isEmpty = (value: JsonValue): boolean => typeof value === 'object' && Object.keys(value ?? {}).length === 0;
+
+/** Collects the settings that several parts of a kind file add to. */
+export class Translation {
+  readonly warnings: string[] = [];
+  readonly extraArgs: ComponentArg[] = [];
+  readonly extraVolumes: ComponentVolume[] = [];
+  readonly kubeadmPatches: KubeadmPatch[] = [];
+  readonly disable: string[] = [];
+  readonly ports: PortMapping[] = [];
+  readonly mounts: HostMount[] = [];
+  readonly mirrors: RegistryMirror[] = [];
+  /** Mounted directories that do not exist yet. */
+  readonly directories: string[] = [];
+
+  /** Warns about a field unless it is unset, is empty or has one of the `honored` values. */
+  ignore(fields: Fields, name: string, reason: string, ...honored: readonly JsonValue[]): void {
+    const value = fields.value(name);
+    if (value === undefined || honored.includes(value) || isEmpty(value)) return;
+    this.warnings.push(`${fields.pathOf(name)} is ignored: ${reason}`);
+  }
+
+  ignoreOthers(fields: Fields, used: readonly string[], reason: string): void {
+    for (const name of fields.names) if (!used.includes(name)) this.ignore(fields, name, reason);
+  }
+}
