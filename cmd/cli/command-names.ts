@@ -22,7 +22,8 @@ const directoryCommands = [
 export function withEntryPoint(argv: readonly string[]): readonly string[] {
   const [first = '', second = '', ...rest] = argv;
   if (first === 'playground') return ['play', ...argv.slice(1)];
-  if (first === '' || first.startsWith('-') || first === '__complete' || first === 'kind' || isCommand(first)) return ['cli', ...argv];
+  if (first === '' || first.startsWith('-') || first === '__complete' || first === 'kind' || isCommand(first))
+    return ['cli', ...argv];
   if (first !== 'cluster') return argv;
   // Accept k3d's syntax: "cluster list", "cluster create dev".
   const flags = second === 'exec' ? rest.slice(0, 1) : rest;

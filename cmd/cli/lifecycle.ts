@@ -71,7 +71,9 @@ async function creating(
   const file = kubeconfig === undefined ? '' : ` --kubeconfig=${shellArgument(kubeconfig)}`;
   const kubectl =
     (findExecutable('kubectl') ?? findExecutable('kubectl.exe')) === undefined ? 'coxswain kubectl' : 'kubectl';
-  session.print(`The current context is ${new NamedClusters(session.host()).entryNames(name).context}. Try: ${kubectl}${file} get nodes`);
+  session.print(
+    `The current context is ${new NamedClusters(session.host()).entryNames(name).context}. Try: ${kubectl}${file} get nodes`,
+  );
 }
 
 /** Merges the flags into the config file, and checks the result. */
@@ -102,7 +104,12 @@ export async function create(line: CommandLine, session: Session): Promise<void>
   await createNamed(line, session, name, request);
 }
 
-export async function createNamed(line: CommandLine, session: Session, name: string, request: ClusterConfig): Promise<void> {
+export async function createNamed(
+  line: CommandLine,
+  session: Session,
+  name: string,
+  request: ClusterConfig,
+): Promise<void> {
   const { spec, from } = request;
   if (from !== undefined) checkRestorable(spec);
   const clusters = new NamedClusters(session.host());
@@ -127,7 +134,12 @@ export async function createOrStart(
   const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from });
   if (choice !== undefined) reportDriver(session, choice);
   const options = { from, hasImages: line.boolean('has-images') };
-  await starting(session, undefined, () => withMountedDirectories(request, () => cluster.start(options, { driver: choice?.driver })), whenRunning);
+  await starting(
+    session,
+    undefined,
+    () => withMountedDirectories(request, () => cluster.start(options, { driver: choice?.driver })),
+    whenRunning,
+  );
 }
 
 export async function fork(line: CommandLine, session: Session): Promise<void> {

@@ -50,7 +50,10 @@ export interface ClusterFile {
 }
 
 const isNode = (node: Partial<SavedNode> | null): boolean =>
-  node !== null && /^[a-z0-9.-]+$/.test(node.hostname ?? 'none') && /^[mw]\d*-k8s$/.test(node.name ?? '') && /^192\.168\.1\.\d+$/.test(node.ip ?? '');
+  node !== null &&
+  /^[a-z0-9.-]+$/.test(node.hostname ?? 'none') &&
+  /^[mw]\d*-k8s$/.test(node.name ?? '') &&
+  /^192\.168\.1\.\d+$/.test(node.ip ?? '');
 
 export const clusterSchema: ManifestSchema<ClusterManifest> = {
   format: 'coxswain-cluster',

@@ -66,6 +66,16 @@ test(
 );
 
 test(
+  'the setting guide works',
+  async () => {
+    expect(await follow('docs/development/setting.md')).toMatch(
+      /--max-pods N +Limit the number of pods on each node. Default: 110[^]*--max-pods: must be 10 to 250, not 5/,
+    );
+  },
+  timeoutMs,
+);
+
+test(
   'the lesson guide works',
   async () => {
     expect(await follow('docs/development/lesson.md')).toMatch(/Tests: +\d+ skipped, 4 passed/);

@@ -177,11 +177,14 @@ describe('the source tree', () => {
     );
   });
 
-  test('each function in docs/development/tour.md exists', () => {
-    const tour = readFileSync(path.join(root, 'docs/development/tour.md'), 'utf8')
+  test.each([
+    ['tour.md', 30],
+    ['cluster-tour.md', 20],
+  ])('each function in docs/development/%s exists', (page, steps) => {
+    const tour = readFileSync(path.join(root, 'docs/development', page), 'utf8')
       .split('\n')
       .filter((line) => line.startsWith('- '));
-    expect(tour.length).toBeGreaterThan(30);
+    expect(tour.length).toBeGreaterThan(steps);
     expectNone(
       tour.flatMap((line) => {
         const [, file = '', name = ''] = /^- `([^`]+)`: `([^`]+)`: \S/.exec(line) ?? [];
@@ -190,7 +193,7 @@ describe('the source tree', () => {
         if (text === undefined) return [`no such file: ${line}`];
         // Matches a definition: after "function" or "class", or a method at the start of a line.
         const defined = new RegExp(`(function|class) ${name}\\b|^  (async )?${name}(<[^>]*>)?\\(`, 'm').test(text);
-        return defined ? [] : [`${file} defines no ${name}: update docs/development/tour.md`];
+        return defined ? [] : [`${file} defines no ${name}: update docs/development/${page}`];
       }),
     );
   });

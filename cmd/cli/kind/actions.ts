@@ -29,7 +29,11 @@ const output = (line: string): void => void process.stdout.write(`${line}\n`);
 const givenName = (line: CommandLine): string | undefined =>
   line.text('name') ?? (process.env['KIND_CLUSTER_NAME'] || undefined);
 const nameOf = (line: CommandLine): string => givenName(line) ?? 'kind';
-const fileOf = (line: CommandLine): string | undefined => line.all('kubeconfig')?.map((file) => path.resolve(file)).at(-1);
+const fileOf = (line: CommandLine): string | undefined =>
+  line
+    .all('kubeconfig')
+    ?.map((file) => path.resolve(file))
+    .at(-1);
 
 /** The command sees only the clusters that it has created, so that "delete clusters --all" spares the others. */
 function kindClusters(session: Session): { readonly clusters: NamedClusters; readonly names: readonly string[] } {
@@ -54,7 +58,8 @@ async function createCluster(line: CommandLine, session: Session): Promise<void>
   const [file, options, wait] = [line.text('config'), { image: line.text('image') }, line.text('wait')];
   if (wait !== undefined && typeof readDuration(wait) !== 'bigint')
     throw new OptionError(`--wait: "${wait}" is not a duration such as 60s`);
-  const config = file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
+  const config =
+    file === undefined ? kindConfig({}, '.', options) : readConfigFile(file, { ...options, needsKind: true });
   const name = givenName(line) ?? config.name ?? 'kind';
   const disable = [...(config.spec.disable ?? []), ...extraAddOns];
   const spec = withChanges(likeKind, { ...config.spec, disable, kindName: name });
@@ -137,6 +142,8 @@ export const kindActions: Readonly<Record<KindCommand, Action>> = {
   },
   version: (line) => {
     const platform = `${process.platform.replace('win32', 'windows')}/${process.arch.replace('x64', 'amd64')}`;
-    output(line.boolean('quiet') === true ? kindVersion : `kind v${kindVersion} coxswain${coxswainVersion} ${platform}`);
+    output(
+      line.boolean('quiet') === true ? kindVersion : `kind v${kindVersion} coxswain${coxswainVersion} ${platform}`,
+    );
   },
 };

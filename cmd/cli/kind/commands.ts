@@ -40,7 +40,11 @@ export const kindCommands = {
     { name: 'config', value: 'FILE', description: 'Read a kind config file, or "-" for stdin.' },
     { name: 'image', value: 'IMAGE', description: "Run the Kubernetes version in this node image's tag." },
     { name: 'retain', description: 'Keep the nodes for debugging if the creation fails.' },
-    { name: 'wait', value: 'DURATION', description: 'Accepted without effect: the command always waits for the nodes.' },
+    {
+      name: 'wait',
+      value: 'DURATION',
+      description: 'Accepted without effect: the command always waits for the nodes.',
+    },
     kubeconfig,
   ]),
   'delete cluster': command('Delete a cluster, if it exists', [name, kubeconfig]),

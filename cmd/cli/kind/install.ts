@@ -13,7 +13,13 @@ const marker = 'Written by coxswain kind --install.';
 export function kindScript(platform: string, node: string, command: string): readonly [name: string, text: string] {
   if (platform === 'win32') {
     const [program, script] = [node, command].map((file) => `"${file.replaceAll('%', '%%')}"`);
-    const lines = ['@echo off', `rem ${marker}`, 'setlocal', `set node=${program}`, 'if not exist %node% set node=node'];
+    const lines = [
+      '@echo off',
+      `rem ${marker}`,
+      'setlocal',
+      `set node=${program}`,
+      'if not exist %node% set node=node',
+    ];
     return ['kind.cmd', [...lines, `%node% ${script} kind %*`, ''].join('\r\n')];
   }
   const lines = ['#!/bin/sh', `# ${marker}`, `node=${shellArgument(node)}`, '[ -x "$node" ] || node=node'];

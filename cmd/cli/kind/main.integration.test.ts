@@ -10,7 +10,12 @@ const clusters = path.join(root, 'state/coxswain/clusters');
 const start = path.join(__dirname, '../../../dist/coxswain/start.cjs');
 
 function bash(script: string) {
-  const env = { HOME: root, XDG_STATE_HOME: path.join(root, 'state'), COXSWAIN_OFFLINE: '1', PATH: `${root}/bin:${process.env['PATH']}` };
+  const env = {
+    HOME: root,
+    XDG_STATE_HOME: path.join(root, 'state'),
+    COXSWAIN_OFFLINE: '1',
+    PATH: `${root}/bin:${process.env['PATH']}`,
+  };
   const { status, stdout, stderr } = spawnSync('bash', ['-c', script], { env, cwd: root, encoding: 'utf8' });
   return { status, stdout, stderr };
 }
@@ -41,12 +46,16 @@ test.each([
   ['KIND_CLUSTER_NAME=dev kind get nodes -n own', ''],
   ['kind get nodes -A | wc -l', '4\n'],
   ['kind version | cut -d " " -f 1,2; kind version -q', 'kind v0.32.0\n0.32.0\n'],
-  ['kind get kubeconfig --internal | grep -Eo "(server|current-context): .*" | sort', 'current-context: kind-kind\nserver: https://kind-control-plane:6443\n'],
+  [
+    'kind get kubeconfig --internal | grep -Eo "(server|current-context): .*" | sort',
+    'current-context: kind-kind\nserver: https://kind-control-plane:6443\n',
+  ],
 ])('"%s" prints what kind prints', (script, stdout) => {
   expect(bash(script)).toMatchObject({ status: 0, stdout });
 });
 
-const config = (text: string): string => `echo '{kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, ${text}}' | kind create cluster --name new --config=-`;
+const config = (text: string): string =>
+  `echo '{kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, ${text}}' | kind create cluster --name new --config=-`;
 
 test.each([
   ['kind create cluster', 'node(s) already exist for a cluster with the name "kind"'],
@@ -76,7 +85,10 @@ test('Windows gets a batch file', () => {
 
 test('deletion removes contexts, and spares the clusters that kind did not create', () => {
   const script = 'kind export kubeconfig -n dev && grep -c kind-dev .kube/config && kind delete cluster -n own';
-  expect(bash(`${script} && kind -q delete clusters -A && kind delete cluster`)).toMatchObject({ status: 0, stdout: '6\n' });
+  expect(bash(`${script} && kind -q delete clusters -A && kind delete cluster`)).toMatchObject({
+    status: 0,
+    stdout: '6\n',
+  });
   expect(readFileSync(path.join(root, '.kube/config'), 'utf8')).not.toContain('kind-dev');
   expect(readdirSync(clusters)).toEqual(['fork', 'own']);
 });

@@ -35,7 +35,10 @@ async function run(argv: readonly string[], sessionFor: (isQuiet: boolean) => Se
   if (argv[0] === '--version') return void process.stdout.write(`kind version ${kindVersion}\n`);
   const words = withoutEmptyValues(argv).map((word, at) => (at === 0 && word === 'help' ? '--help' : word));
   // Flags can precede the command, so the command is found with the flags of all of them.
-  const any = parseCommandLine(allFlags, words.filter((word) => word !== '--help' && word !== '-h'));
+  const any = parseCommandLine(
+    allFlags,
+    words.filter((word) => word !== '--help' && word !== '-h'),
+  );
   const given = any === 'help' ? [] : any.args;
   const name = names.find((each) => `${given.join(' ')} `.startsWith(`${each} `));
   if (name === undefined && (given.length === 0 || words.some((word) => word === '--help' || word === '-h')))

@@ -28,6 +28,8 @@ export async function trackBoots(
   };
   return async (nodes) => {
     const booted = nodes.filter(({ name }) => !running.has(name));
-    return new Map(await Promise.all(booted.map(async (node) => [hostnameOfNode(node), await bootMsOf(node)] as const)));
+    return new Map(
+      await Promise.all(booted.map(async (node) => [hostnameOfNode(node), await bootMsOf(node)] as const)),
+    );
   };
 }

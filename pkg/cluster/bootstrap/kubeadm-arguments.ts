@@ -57,12 +57,14 @@ function staticPod(settings: KubeadmSettings, component: ComponentName): object 
     owner === component ? [volume] : [],
   );
   const uncovered = extraArgs.filter(({ value }) => !given.some(({ mountPath }) => isAtOrBelow(value, mountPath)));
-  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts ?? [], 'm-k8s')).map(({ nodePath, readOnly }, index) => ({
-    name: `${component}-mount-${index}`,
-    hostPath: nodePath,
-    mountPath: nodePath,
-    readOnly,
-  }));
+  const automatic = mountsNamedBy(uncovered, mountsOfNode(settings.mounts ?? [], 'm-k8s')).map(
+    ({ nodePath, readOnly }, index) => ({
+      name: `${component}-mount-${index}`,
+      hostPath: nodePath,
+      mountPath: nodePath,
+      readOnly,
+    }),
+  );
   return { extraArgs, extraVolumes: [...automatic, ...given] };
 }
 

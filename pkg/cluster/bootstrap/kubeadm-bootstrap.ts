@@ -130,9 +130,9 @@ export class KubeadmBootstrap extends Bootstrap {
     const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
     // kind has no load balancer, and projects install their own.
     if (this.options.kindName === undefined)
-    await this.#client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
-      if (!hasCode(err, 'alreadyExists')) throw err;
-    });
+      await this.#client.raw('POST', '/api/v1/namespaces/kube-system/configmaps', pool).catch((err: unknown) => {
+        if (!hasCode(err, 'alreadyExists')) throw err;
+      });
     await this.control.writeFile(setupMarker, `${addresses}\n`);
   }
 }

@@ -74,10 +74,11 @@ const versionsOfGates: Readonly<Record<string, string>> = {
 
 /** All extra flags of a component, including its feature gates. */
 export function argsOf(
-  { featureGates = {}, extraArgs = [] }: ComponentSettings,
+  settings: ComponentSettings,
   component: ComponentName,
   node?: string,
 ): readonly Pick<ComponentArg, 'name' | 'value'>[] {
+  const { featureGates = {}, extraArgs = [] } = settings;
   const gates = Object.entries(featureGates);
   const versions = [...new Set(gates.flatMap(([name, isOn]) => (isOn ? (versionsOfGates[name] ?? []) : [])))];
   const own = gates.filter(

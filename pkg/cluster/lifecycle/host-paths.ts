@@ -183,7 +183,10 @@ export async function recreateMountSources(spec: ClusterSpec): Promise<readonly 
 }
 
 /** Creates the missing directories that a kind file mounts. If `start` fails, it removes those that are still empty. */
-export async function withMountedDirectories<T>({ directories = [] }: ClusterConfig, start: () => Promise<T>): Promise<T> {
+export async function withMountedDirectories<T>(
+  { directories = [] }: ClusterConfig,
+  start: () => Promise<T>,
+): Promise<T> {
   try {
     for (const directory of directories)
       await mkdir(directory, { recursive: true }).catch((cause: unknown) => {

@@ -83,7 +83,8 @@ export class NamedClusters {
     const [only, ...others] = this.names();
     if (only !== undefined && others.length === 0) return only;
     const context = currentContext(this.#host.env);
-    const isCurrent = (name: string): boolean => context === `coxswain-${name}` || (context === `kind-${name}` && this.isKindCluster(name));
+    const isCurrent = (name: string): boolean =>
+      context === `coxswain-${name}` || (context === `kind-${name}` && this.isKindCluster(name));
     return this.names().find(isCurrent) ?? defaultName;
   }
 
@@ -245,7 +246,13 @@ export class NamedClusters {
     return cluster.locked(() => this.#addContext(name, cluster, files, true, server).then(() => files));
   }
 
-  async #addContext(name: string, cluster: LocalCluster, files: readonly string[], select: boolean, server?: string): Promise<void> {
+  async #addContext(
+    name: string,
+    cluster: LocalCluster,
+    files: readonly string[],
+    select: boolean,
+    server?: string,
+  ): Promise<void> {
     const entries = entriesOf(readOwnKubeconfig(cluster), this.entryNames(name), server);
     const { record } = cluster;
     // Record the files first, so that a deletion never misses a context.

@@ -38,7 +38,9 @@ export async function printStatus(
   const width = Math.max(8, ...nodes.map((node) => hostnameOfNode(node).length));
   write(
     [
-      ...nodes.map((node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${node.isUp ? 'on' : 'off'}\n`),
+      ...nodes.map(
+        (node) => `${hostnameOfNode(node).padEnd(width)} ${node.ip.padEnd(15)} ${node.isUp ? 'on' : 'off'}\n`,
+      ),
       notices(nodes),
       `\nKubernetes: ${gitVersionOf(cluster.kubernetesVersion ?? unrecordedVersion)}\n`,
       driver.pageAddress === undefined ? '' : `Dashboard: ${driver.pageAddress}\n`,

@@ -83,7 +83,9 @@ export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings
 export function nodesOf({ controlPlanes = 1, workers, kindName }: ClusterSpec): readonly NodeSpec[] | undefined {
   if (controlPlanes === 1 && workers === undefined) return undefined;
   const nodes = nodeSpecsOf(controlPlanes, workers ?? 0);
-  return kindName === undefined ? nodes : nodes.map((node) => ({ ...node, hostname: kindHostname(kindName, node.name) }));
+  return kindName === undefined
+    ? nodes
+    : nodes.map((node) => ({ ...node, hostname: kindHostname(kindName, node.name) }));
 }
 
 export function supportsSettings(driver: DriverName, spec: ClusterSpec): boolean {

@@ -43,7 +43,8 @@ export function parseConfig(
   const version = heading.string('apiVersion') ?? apiVersion;
   if (version !== apiVersion && version !== kindApiVersion)
     throw new OptionError(`apiVersion: must be ${apiVersion} or ${kindApiVersion}, not "${version}"`);
-  if (options.needsKind === true && version !== kindApiVersion) throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
+  if (options.needsKind === true && version !== kindApiVersion)
+    throw new OptionError(`apiVersion: must be ${kindApiVersion}`);
   heading.parsed('kind', (kind) => choiceOf(kind, ['Cluster']));
   if (version === kindApiVersion) return kindConfig(document, workingDirectory, options);
   const fields = new Fields(document, ['apiVersion', 'kind', 'name', 'from', 'kubeconfig', ...specFields]);

@@ -80,21 +80,44 @@ nodes:
 - {}
 - {role: worker, ${patches('{kind: JoinConfiguration, nodeRegistration: {taints: [{key: a, effect: NoSchedule}]}}')}}
 - role: worker`);
-  const documents = [{ kind: 'InitConfiguration' }, { kind: 'ClusterConfiguration', apiServer: { certSANs: ['localhost'] } }];
-  expect([warnings, spec.disable, spec.extraArgs]).toEqual([[], ['kube-proxy'], [{ component: 'kube-scheduler', name: 'v', value: '4' }]]);
+  const documents = [
+    { kind: 'InitConfiguration' },
+    { kind: 'ClusterConfiguration', apiServer: { certSANs: ['localhost'] } },
+  ];
+  expect([warnings, spec.disable, spec.extraArgs]).toEqual([
+    [],
+    ['kube-proxy'],
+    [{ component: 'kube-scheduler', name: 'v', value: '4' }],
+  ]);
   expect(withKubeadmPatches(documents, 'm-k8s', spec.kubeadmPatches)).toEqual([
     { kind: 'InitConfiguration', nodeRegistration: { taints: [] } },
-    { kind: 'ClusterConfiguration', apiServer: { certSANs: ['localhost', 'a.test', 'b.test'] }, networking: { dnsDomain: 'test' } },
-    { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration', maxPods: 10, evictionHard: { 'nodefs.available': '1%' } },
+    {
+      kind: 'ClusterConfiguration',
+      apiServer: { certSANs: ['localhost', 'a.test', 'b.test'] },
+      networking: { dnsDomain: 'test' },
+    },
+    {
+      apiVersion: 'kubelet.config.k8s.io/v1beta1',
+      kind: 'KubeletConfiguration',
+      maxPods: 10,
+      evictionHard: { 'nodefs.available': '1%' },
+    },
   ]);
-  const joins = ['w1-k8s', 'w2-k8s'].flatMap((node) => withKubeadmPatches([{ kind: 'JoinConfiguration' }], node, spec.kubeadmPatches));
+  const joins = ['w1-k8s', 'w2-k8s'].flatMap((node) =>
+    withKubeadmPatches([{ kind: 'JoinConfiguration' }], node, spec.kubeadmPatches),
+  );
   expect(joins.map((join) => 'nodeRegistration' in join)).toEqual([true, false]);
 });
 
 test('each node has its own mounts, and missing directories are to be created', () => {
-  const mounts = (own: string): string => `extraMounts: [{hostPath: ., containerPath: /all}, {hostPath: ${own}, containerPath: /data}]`;
+  const mounts = (own: string): string =>
+    `extraMounts: [{hostPath: ., containerPath: /all}, {hostPath: ${own}, containerPath: /data}]`;
   const { spec, directories, warnings } = kind(`nodes: [{${mounts('a')}}, {role: worker, ${mounts('b')}}]`);
-  expect(spec.mounts?.map(({ nodePath, node }) => `${nodePath} ${node}`)).toEqual(['/all undefined', '/data m-k8s', '/data w1-k8s']);
+  expect(spec.mounts?.map(({ nodePath, node }) => `${nodePath} ${node}`)).toEqual([
+    '/all undefined',
+    '/data m-k8s',
+    '/data w1-k8s',
+  ]);
   expect([directories, warnings]).toEqual([['a', 'b'].map((name) => path.join(directory, name)), []]);
   expect(() => checkConflicts(spec)).not.toThrow();
 });

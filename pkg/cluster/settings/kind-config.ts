@@ -48,8 +48,14 @@ function mountOf(mount: Fields, directory: string, result: Translation): HostMou
 
 function applyMounts(nodes: readonly KindNode[], directory: string, result: Translation): void {
   const ofNodes = nodes.flatMap(({ name, fields }) => {
-    const listed = fields.list('extraMounts', (item, source) => [new Fields(item, known.mount, source), source] as const);
-    return (listed ?? []).map(([mount, source]) => ({ node: name, mount: withSource(source, () => mountOf(mount, directory, result)) }));
+    const listed = fields.list(
+      'extraMounts',
+      (item, source) => [new Fields(item, known.mount, source), source] as const,
+    );
+    return (listed ?? []).map(([mount, source]) => ({
+      node: name,
+      mount: withSource(source, () => mountOf(mount, directory, result)),
+    }));
   });
   for (const row of ofNodes) {
     const same = ofNodes.filter(({ mount }) => JSON.stringify(mount) === JSON.stringify(row.mount));
@@ -106,7 +112,11 @@ function apiPortOf(networking: Fields, result: Translation): number | undefined 
   if (listenAddress === '127.0.0.1' || listenAddress === 'localhost') return hostPort || undefined;
   const source = networking.pathOf('apiServerAddress');
   result.ports.push(withSource(source, () => portMapping({ listenAddress, hostPort, containerPort: apiPort })));
-  result.kubeadmPatches.push({ kind: 'ClusterConfiguration', node: 'm-k8s', fields: { apiServer: { certSANs: [listenAddress] } } });
+  result.kubeadmPatches.push({
+    kind: 'ClusterConfiguration',
+    node: 'm-k8s',
+    fields: { apiServer: { certSANs: [listenAddress] } },
+  });
   return undefined;
 }
 
@@ -129,7 +139,9 @@ function versionOfImage(image: string, source: string, result: Translation): Kub
   const distance = (version: string): number => Math.abs(Number(version.split('.')[1]) - Number(minor));
   const [closest] = minor === undefined ? [] : kubernetesVersions.toSorted((a, b) => distance(a) - distance(b));
   if (closest === undefined)
-    result.warnings.push(`${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version`);
+    result.warnings.push(
+      `${source} is ignored: nodes do not run from that image, and its tag names no Kubernetes version`,
+    );
   else if (distance(closest) > 0)
     result.warnings.push(`${source}: Kubernetes 1.${minor} is not supported, so the cluster runs ${closest}`);
   else if (!/(^|\/)kindest\/node:/.test(image))

@@ -71,7 +71,8 @@ const heading: Rules = { apiVersion: skip, kind: skip, metadata: skip };
 
 function clusterRules(result: Translation): Rules {
   const args = (component: ComponentName): Rules => ({
-    extraArgs: (parent, field) => result.extraArgs.push(...argsOfField(parent, field).map((arg) => ({ component, ...arg }))),
+    extraArgs: (parent, field) =>
+      result.extraArgs.push(...argsOfField(parent, field).map((arg) => ({ component, ...arg }))),
     extraEnvs: 'merge',
   });
   const pod = (component: ComponentName): Rules => ({
@@ -107,8 +108,14 @@ function nodeRules({ name: node }: KindNode, result: Translation): Rules {
         : phase === 'preflight' || result.warnings.push(`${source} is ignored: only add-ons can be skipped`),
     );
   const kubeletExtraArgs = (parent: Fields, field: string): void =>
-    void result.extraArgs.push(...argsOfField(parent, field).map((arg) => ({ component: 'kubelet' as const, node, ...arg })));
-  return { nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge' }, skipPhases, timeouts: 'merge' };
+    void result.extraArgs.push(
+      ...argsOfField(parent, field).map((arg) => ({ component: 'kubelet' as const, node, ...arg })),
+    );
+  return {
+    nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge' },
+    skipPhases,
+    timeouts: 'merge',
+  };
 }
 
 /** The fields of the kubelet and of kube-proxy that depend on how the nodes are built. */
@@ -132,7 +139,11 @@ function applyPatch(patch: Fields, source: string, nodes: readonly KindNode[], r
     result.warnings.push(`${source} is ignored, as in kind: this node does not use a ${kind}`);
   for (const node of targets) {
     const isOfNode = kind === 'InitConfiguration' || kind === 'JoinConfiguration';
-    const own = isOfNode ? nodeRules(node, result) : kind === 'ClusterConfiguration' ? clusterRules(result) : componentRules(patch);
+    const own = isOfNode
+      ? nodeRules(node, result)
+      : kind === 'ClusterConfiguration'
+        ? clusterRules(result)
+        : componentRules(patch);
     const fields = applyRules(patch, { ...own, ...heading }, result);
     if (Object.keys(fields).length > 0) result.kubeadmPatches.push({ kind, node: node.name, fields });
   }
@@ -152,14 +163,21 @@ function mergePatchOf(entry: Fields, source: string, result: Translation): JsonO
   const extraArgs = (): JsonValue => (entry.string('version') === 'v1beta4' ? [] : {});
   const pod = (): JsonObject => ({ extraArgs: extraArgs(), extraVolumes: [] });
   const documents: Readonly<Record<string, JsonObject>> = {
-    ClusterConfiguration: { apiServer: { ...pod(), certSANs: [] }, controllerManager: pod(), scheduler: pod(), networking: {} },
+    ClusterConfiguration: {
+      apiServer: { ...pod(), certSANs: [] },
+      controllerManager: pod(),
+      scheduler: pod(),
+      networking: {},
+    },
     InitConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
     JoinConfiguration: { nodeRegistration: { kubeletExtraArgs: extraArgs() } },
   };
   try {
     const patched = applyJsonPatch({ kind, ...documents[kind] }, operations);
     const isEmptyList = (value: unknown): boolean => Array.isArray(value) && value.length === 0;
-    const text = JSON.stringify(patched, (name, value: unknown) => (name === 'certSANs' && isEmptyList(value) ? undefined : value));
+    const text = JSON.stringify(patched, (name, value: unknown) =>
+      name === 'certSANs' && isEmptyList(value) ? undefined : value,
+    );
     return [JSON.parse(text) as JsonValue].find(isJsonObject);
   } catch (err) {
     result.warnings.push(`${source} is ignored, because only additions can be translated: ${errorMessage(err)}`);

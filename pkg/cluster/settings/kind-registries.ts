@@ -29,7 +29,9 @@ function addMirror(registry: string, url: string, source: string, result: Transl
   if (isLocal && isContainerName(url)) return;
   if (registry === '*') result.warnings.push(`${source} is ignored: a mirror needs the name of its registry`);
   else if (isContainerName(url))
-    result.warnings.push(`${source} is ignored: nodes cannot resolve the names of containers; use the registry's published port, as in http://localhost:5001`);
+    result.warnings.push(
+      `${source} is ignored: nodes cannot resolve the names of containers; use the registry's published port, as in http://localhost:5001`,
+    );
   else result.mirrors.push(registryMirror(registry, /^\w+:\/\//.test(url) ? url : `https://${url}`));
 }
 
@@ -43,7 +45,8 @@ function applyRegistry(registry: Fields, result: Translation): void {
     const config = configs.mapping(name);
     result.ignore(config, 'auth', `run "docker login ${name}", whose credentials the nodes use`);
     // Certificates do not matter for plain HTTP.
-    const isPlain = /^(localhost|127\.0\.0\.1):/.test(name) || result.mirrors.some(({ url }) => url === `http://${name}`);
+    const isPlain =
+      /^(localhost|127\.0\.0\.1):/.test(name) || result.mirrors.some(({ url }) => url === `http://${name}`);
     if (!isPlain) result.ignore(config, 'tls', "certificates are always verified; trust the registry's CA with --ca");
     result.ignoreOthers(config, ['auth', 'tls'], onlyRegistries);
   }

@@ -158,7 +158,10 @@ function mountConflict(spec: ClusterSpec): string | undefined {
     if (first !== undefined)
       return `--mount: two mounts use ${nodePath}; give ${first.hostPath} and ${hostPath} their own paths on the nodes`;
     // A single node can keep its CA on the host.
-    const written = [...writtenByNodes, ...((isShared && mount.node === undefined) || readOnly ? ['/etc/kubernetes/pki'] : [])];
+    const written = [
+      ...writtenByNodes,
+      ...((isShared && mount.node === undefined) || readOnly ? ['/etc/kubernetes/pki'] : []),
+    ];
     const needed =
       written.find((own) => isAtOrBelow(own, nodePath)) ?? closedDirectories.find((own) => isAtOrBelow(nodePath, own));
     if (needed !== undefined)

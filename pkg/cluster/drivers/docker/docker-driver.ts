@@ -238,7 +238,12 @@ export class DockerDriver implements NodeDriver {
           Mounts: mountsOf(settings, spec.name),
         },
         NetworkingConfig: {
-          EndpointsConfig: { [this.#prefix]: { Aliases: [...new Set([spec.name, hostnameOfNode(spec)])], IPAMConfig: { IPv4Address: ip } } },
+          EndpointsConfig: {
+            [this.#prefix]: {
+              Aliases: [...new Set([spec.name, hostnameOfNode(spec)])],
+              IPAMConfig: { IPv4Address: ip },
+            },
+          },
         },
       });
     } catch (cause) {

@@ -34,7 +34,10 @@ export function checkedMounts(
       );
     return { hostPath: realpathSync(hostPath), nodePath: target, readOnly, ...(node !== undefined && { node }) };
   });
-  const repeated = checked.find((mount, index) => checked.findIndex((other) => other.nodePath === mount.nodePath && shareNode(other, mount)) < index);
+  const repeated = checked.find(
+    (mount, index) =>
+      checked.findIndex((other) => other.nodePath === mount.nodePath && shareNode(other, mount)) < index,
+  );
   if (repeated !== undefined)
     throw new ClusterError('bad-file', `two mounts use ${repeated.nodePath}`, 'give each its own path on the nodes');
   return checked.sort((a, b) => a.nodePath.length - b.nodePath.length);

@@ -11,7 +11,14 @@ import { claimDirectories } from '../../host/state-directory.ts';
 import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
-import { apiPort, hostnameOfNode, isControlPlane, defaultNodeSpecs, sharedAddress, type NodeSpec } from '../../contracts/topology.ts';
+import {
+  apiPort,
+  hostnameOfNode,
+  isControlPlane,
+  defaultNodeSpecs,
+  sharedAddress,
+  type NodeSpec,
+} from '../../contracts/topology.ts';
 import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
