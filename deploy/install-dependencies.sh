@@ -29,7 +29,7 @@ optional=(
   slirp4netns=slirp4netns procps=ps unzip=unzip
 )
 tests=(
-  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck
+  etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap
   python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py
 )
 # Only "make test-all" and the benchmarks need these.

@@ -2,6 +2,7 @@
 import { version as coxswainVersion } from '../../package.json';
 import { defaultGitVersion } from '../../pkg/base/kubernetes-version.ts';
 import { automaticDrivers, checkDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
+import { clustersDirectory } from '../../pkg/cluster/named/home-directories.ts';
 import { NamedClusters } from '../../pkg/cluster/named/named-clusters.ts';
 import { pruneCache } from '../../pkg/cluster/host/removal.ts';
 import { withSource } from '../../pkg/cluster/settings/spec-values.ts';
@@ -30,7 +31,9 @@ function checkLines({ name, status, detail, fix }: HostCheck): string {
 export async function doctor(line: CommandLine, session: Session): Promise<void> {
   const [requested, format] = [line.text('driver'), outputFormat(line, ['json'])];
   const names = requested === undefined ? automaticDrivers : [withSource('--driver', () => parseDriver(requested))];
-  const drivers = await Promise.all(names.map(async (name) => ({ name, checks: await checkDriver(name) })));
+  const drivers = await Promise.all(
+    names.map(async (name) => ({ name, checks: await checkDriver(name, clustersDirectory(process.env)) })),
+  );
   const chosen = drivers.find(({ checks }) => isUsable(checks))?.name;
   if (chosen === undefined) process.exitCode = 1;
   if (format === 'json') return session.print(JSON.stringify({ driver: chosen ?? null, drivers }, undefined, 2));

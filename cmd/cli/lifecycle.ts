@@ -115,7 +115,7 @@ export async function createNamed(
   const clusters = new NamedClusters(session.host());
   clusters.checkFree(name);
   if (from !== undefined) await readManifest(from);
-  const choice = await chooseDriver({ ...spec, from });
+  const choice = await chooseDriver({ ...spec, from }, clusters.directoryOf(name));
   session.print(`Creating the cluster "${name}"`);
   reportDriver(session, choice);
   await creating(line, session, { ...request, name }, (options) =>
@@ -131,7 +131,8 @@ export async function createOrStart(
 ): Promise<void> {
   const { cluster, request } = must(session.directory, 'an alias selects its directory');
   const { spec, from } = request;
-  const choice = cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from });
+  const choice =
+    cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from }, cluster.stateDirectory);
   if (choice !== undefined) reportDriver(session, choice);
   const options = { from, hasImages: line.boolean('has-images') };
   await starting(

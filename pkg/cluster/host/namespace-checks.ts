@@ -1,22 +1,19 @@
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
-import { release } from 'node:os';
+import { release, userInfo } from 'node:os';
 import type { HostCheck } from './host-check.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { requireControllers, delegationProblem } from './cgroup-support.ts';
+import { packageDirectory } from './package-directory.ts';
+import { explainFailure, type FailureFacts } from './probe/explain-failure.ts';
+import { probeHost, probeSteps, type ProbeResult, type ProbeStep } from './probe/probe-host.ts';
 import { hasIdMapTools, isRoot, subordinateRanges, userName } from './user-namespace.ts';
 
 /** The properties of the host that the checks use. */
-export interface HostFacts {
+export interface HostFacts extends FailureFacts {
   readonly platform: string;
   readonly architecture: string;
   readonly kernel: string;
-  readonly isRoot: boolean;
   readonly user: string;
-  readonly nodePath: string;
-  /** Returns a value below /proc/sys, or undefined if the kernel has no such setting. */
-  readonly sysctl: (name: string) => string | undefined;
-  /** Whether an AppArmor profile confines this process. Ubuntu restricts only those without one. */
-  readonly hasAppArmorProfile: boolean;
   readonly hasSubordinateIds: boolean;
   readonly hasIdMapTools: boolean;
   /** Undefined when nodes can have cgroups. */
@@ -58,6 +55,15 @@ function cgroupProblem(): HostFacts['cgroupProblem'] {
   }
 }
 
+function hasOtherGroup(): boolean {
+  try {
+    return userInfo().gid !== process.getgid?.();
+  } catch {
+    // The user is not in the password database.
+    return false;
+  }
+}
+
 function hostFacts(): HostFacts {
   const isLinux = process.platform === 'linux';
   return {
@@ -66,9 +72,12 @@ function hostFacts(): HostFacts {
     kernel: release(),
     isRoot: isRoot(),
     user: userName(),
-    nodePath: process.execPath,
+    packageDirectory: packageDirectory(),
     sysctl: (name) => readIfThere(`/proc/sys/${name}`),
-    hasAppArmorProfile: (readIfThere('/proc/self/attr/apparmor/current') ?? 'unconfined') !== 'unconfined',
+    isConfined:
+      ['/.dockerenv', '/run/.containerenv'].some((file) => existsSync(file)) ||
+      /^Seccomp:\s*2$/m.test(readIfThere('/proc/self/status') ?? ''),
+    hasOtherGroup: hasOtherGroup(),
     hasSubordinateIds: subordinateRanges() !== undefined,
     hasIdMapTools: hasIdMapTools(),
     cgroupProblem: isLinux ? cgroupProblem() : undefined,
@@ -94,31 +103,36 @@ function kernel({ platform, architecture, kernel: version }: HostFacts): HostChe
   return { name, status: 'failed', detail: `Linux ${version} is older than 5.12`, fix };
 }
 
-/** Processes that Node.js starts inherit its profile. */
-function appArmorProfile(nodePath: string): string {
-  return `abi <abi/4.0>, profile coxswain "${nodePath}" flags=(unconfined) { userns, }`;
+const passed: Readonly<Record<ProbeStep, string>> = {
+  'state directory': 'executables can run there',
+  'user namespaces': 'this user may create them',
+  'ID maps': 'this user is root in its namespace',
+  namespaces: 'mount, cgroup, UTS, IPC, PID and network namespaces work',
+  overlay: 'the state directory can hold the disks of nodes',
+  '/proc and /sys': 'nodes can mount their own, and set sysctls',
+  'network devices': 'bridges and veth pairs work',
+  'packet rules': 'nftables and the iptables extensions work',
+};
+
+function missingRules(missing: NonNullable<ProbeResult['missing']>): HostCheck {
+  return {
+    name: 'packet rules',
+    status: 'warning',
+    detail: `the kernel lacks modules for ${missing.map(({ feature }) => feature).join(', ')}`,
+    fix: `as root, run "modprobe -a ${missing.map(({ module }) => module).join(' ')}"`,
+  };
 }
 
-function userNamespaces({ sysctl, hasAppArmorProfile, nodePath }: HostFacts): HostCheck {
-  const name = 'user namespaces';
-  const blocked = (detail: string, setting: string): HostCheck => ({
-    name,
-    status: 'failed',
-    detail,
-    fix: `as root, run "echo ${setting} > /etc/sysctl.d/99-coxswain.conf; sysctl --system"`,
-  });
-  if ((sysctl('user/max_user_namespaces') ?? '0') === '0')
-    return blocked('the kernel allows no user namespaces', 'user.max_user_namespaces=28633');
-  if (sysctl('kernel/unprivileged_userns_clone') === '0')
-    return blocked('only root may create user namespaces', 'kernel.unprivileged_userns_clone=1');
-  if (sysctl('kernel/apparmor_restrict_unprivileged_userns') === '1' && !hasAppArmorProfile)
-    return {
-      name,
-      status: 'failed',
-      detail: 'AppArmor restricts user namespaces',
-      fix: `as root, run: echo '${appArmorProfile(nodePath)}' > /etc/apparmor.d/coxswain; apparmor_parser -r /etc/apparmor.d/coxswain. Or set the sysctl kernel.apparmor_restrict_unprivileged_userns=0, for all programs`,
-    };
-  return { name, status: 'ok', detail: 'this user may create them' };
+function probeChecks({ directory, failure, missing = [] }: ProbeResult, facts: HostFacts): readonly HostCheck[] {
+  const tried = probeSteps.slice(0, failure && probeSteps.indexOf(failure.step) + 1);
+  return tried
+    .filter((name) => !facts.isRoot || (name !== 'user namespaces' && name !== 'ID maps'))
+    .map((name) => {
+      if (name === failure?.step) return { name, status: 'failed', ...explainFailure(failure, directory, facts) };
+      return name === 'packet rules' && missing.length > 0
+        ? missingRules(missing)
+        : { name, status: 'ok', detail: passed[name] };
+    });
 }
 
 function subordinateIds({ user, hasSubordinateIds, hasIdMapTools: hasTools }: HostFacts): HostCheck {
@@ -168,16 +182,48 @@ function tun({ tunProblem: problem }: HostFacts): HostCheck {
 }
 
 /** Checks whether this user can run nodes in namespaces of this host, and with which limitations. */
-export function namespaceHostChecks(facts = hostFacts()): readonly HostCheck[] {
-  if (facts.platform !== 'linux') return [kernel(facts)];
-  const checks = [kernel, ...(facts.isRoot ? [] : [userNamespaces, subordinateIds]), cgroups, bridgeFilter, tun];
-  return checks.map((check) => check(facts));
+export async function namespaceHostChecks(
+  stateDirectory: string,
+  facts = hostFacts(),
+  probe = probeHost,
+): Promise<readonly HostCheck[]> {
+  const system = kernel(facts);
+  if (system.status === 'failed') return [system];
+  const others = [...(facts.isRoot ? [] : [subordinateIds]), cgroups, bridgeFilter, tun];
+  return [system, ...probeChecks(await probe(stateDirectory), facts), ...others.map((check) => check(facts))];
 }
 
-/** Throws for the first requirement that the host does not meet, of those named or else of all. */
-export function requireUsableHost(names?: readonly string[]): void {
-  const failed = namespaceHostChecks().find(
-    ({ name, status }) => status === 'failed' && names?.includes(name) !== false,
-  );
-  if (failed !== undefined) throw new ClusterError('boot-failed', failed.detail, failed.fix ?? 'run "coxswain doctor"');
+function errorOf(checks: readonly HostCheck[]): ClusterError | undefined {
+  const failed = checks.find(({ status }) => status === 'failed');
+  return failed && new ClusterError('boot-failed', failed.detail, failed.fix ?? '');
+}
+
+/** Throws if the kernel or the cgroups rule out nodes. It does not run the probe, because a boot tries the same. */
+export function requireUsableHost(): void {
+  const facts = hostFacts();
+  const error = errorOf([kernel(facts), cgroups(facts)]);
+  if (error !== undefined) throw error;
+}
+
+/** Throws unless the toolbox works in the state directory. Building images needs no more than that. */
+export async function requireBuildHost(stateDirectory: string): Promise<void> {
+  const needed = new Set(['kernel', ...probeSteps.slice(0, probeSteps.indexOf('overlay'))]);
+  const error = errorOf((await namespaceHostChecks(stateDirectory)).filter(({ name }) => needed.has(name)));
+  if (error !== undefined) throw error;
+}
+
+/** Returns the error for a failure that the host may have caused. The probe supplies the cause and the fix. */
+export async function hostFailure(
+  code: ClusterError['code'],
+  message: string,
+  stateDirectory: string,
+): Promise<ClusterError> {
+  const cause = errorOf(await namespaceHostChecks(stateDirectory));
+  return cause === undefined
+    ? new ClusterError(
+        code,
+        message,
+        'this host passes all checks, so run the command again, and report a bug if it fails',
+      )
+    : new ClusterError(code, `${cause.message}; ${message}`, cause.fix);
 }

@@ -38,12 +38,7 @@ export function runCommand(
     if (options.onLine !== undefined) createInterface({ input: child.stdout }).on('line', options.onLine);
     child.on('error', (cause) => {
       reject(
-        new ClusterError(
-          'missing-program',
-          `cannot run ${program}: ${cause.message}`,
-          `install ${program}; "coxswain doctor" checks this host`,
-          { cause },
-        ),
+        new ClusterError('missing-program', `cannot run ${program}: ${cause.message}`, `install ${program}`, { cause }),
       );
     });
     child.on('close', (code, signal) => {

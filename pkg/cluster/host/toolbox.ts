@@ -1,7 +1,7 @@
 import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import path from 'node:path';
-import { ClusterError } from '../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult } from '../contracts/node.ts';
+import { hostFailure } from './namespace-checks.ts';
 import { packageDirectory } from './package-directory.ts';
 import { currentRootfs, withOwnLibraries } from './rootfs.ts';
 import { checkResult, runCommand } from './run-command.ts';
@@ -67,13 +67,13 @@ export class Toolbox {
     };
     const result = await start(command, options);
     // If even `true` fails, the toolbox itself does not work.
-    if (result.code !== 0 && (await start(['true'])).code !== 0)
-      throw new ClusterError(
-        'not-root',
-        `cannot create the cluster's namespaces: ${result.stderr.trim()}`,
-        'run "coxswain doctor", which explains what an administrator must allow',
-      );
+    if (result.code !== 0 && (await start(['true'])).code !== 0) throw await this.failure(result.stderr);
     return result;
+  }
+
+  /** Returns the error for a command that could not create its namespaces. */
+  failure(output: string): Promise<Error> {
+    return hostFailure('not-root', `cannot create the cluster's namespaces: ${output.trim()}`, this.#stateDirectory);
   }
 
   /** Returns the command's output, and throws when it fails. */

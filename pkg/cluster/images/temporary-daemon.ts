@@ -58,7 +58,7 @@ async function createNamespaces(toolbox: Toolbox): Promise<{ readonly holder: Ch
   const [pid] = hasExited(holder) ? [] : childPids(holder.pid ?? 0);
   if (pid !== undefined) return { holder, pid };
   holder.stdin.end();
-  throw new ClusterError('not-root', `cannot create namespaces: ${(await errors).trim()}`, 'run "coxswain doctor"');
+  throw await toolbox.failure(await errors);
 }
 
 /**

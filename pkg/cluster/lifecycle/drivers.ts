@@ -7,6 +7,7 @@ import { namespaceHostChecks } from '../host/namespace-checks.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { apiPort } from '../contracts/topology.ts';
+import { vagrantChecks } from '../drivers/vagrant/host-checks.ts';
 import { VagrantDriver } from '../drivers/vagrant/vagrant-driver.ts';
 import { checkSpec, nodesOf, settingsOf, supportsSettings, type ClusterSpec } from '../settings/cluster-spec.ts';
 import { namespaceDriverOf, type ClusterPaths } from './namespaces-options.ts';
@@ -43,11 +44,12 @@ export const platformDriver: DriverName = process.platform === 'linux' ? 'namesp
 /** The drivers that `coxswain create` tries, in order. Vagrant is slow, so it is used only on request. */
 export const automaticDrivers = ['namespaces', 'docker'] as const;
 
-export type DriverChecks = (driver: DriverName) => Promise<readonly HostCheck[]>;
-
-/** Checks whether this host and this user meet the requirements of a driver. */
-export const checkDriver: DriverChecks = async (driver) =>
-  ({ namespaces: namespaceHostChecks, docker: dockerChecks, vagrant: () => [] })[driver]();
+/** Checks whether this host and this user meet the requirements of a driver, for a cluster in `stateDirectory`. */
+export async function checkDriver(driver: DriverName, stateDirectory: string): Promise<readonly HostCheck[]> {
+  return { namespaces: () => namespaceHostChecks(stateDirectory), docker: dockerChecks, vagrant: vagrantChecks }[
+    driver
+  ]();
+}
 
 export interface DriverChoice {
   readonly driver: DriverName;
@@ -60,7 +62,8 @@ export interface DriverChoice {
 /** Returns the driver that `spec` names, or else the best one that supports it. Throws when that one cannot work. */
 export async function chooseDriver(
   spec: ClusterSpec & { readonly from?: string | undefined },
-  check: DriverChecks = checkDriver,
+  stateDirectory: string,
+  check = checkDriver,
 ): Promise<DriverChoice> {
   checkSpec(spec);
   if (spec.driver !== undefined && spec.from !== undefined) requireFeatures(spec.driver, '--from');
@@ -69,7 +72,7 @@ export async function chooseDriver(
   const candidates = spec.driver === undefined ? automaticDrivers.filter(fits) : [spec.driver];
   const [skipped, fixes]: [string[], string[]] = [[], []];
   for (const driver of candidates) {
-    const checks = await check(driver);
+    const checks = await check(driver, stateDirectory);
     if (isUsable(checks)) return { driver, checks, skipped };
     for (const { name, detail, fix } of checks.filter(({ status }) => status === 'failed')) {
       skipped.push(`${driver}: ${name}: ${detail}`);
@@ -79,6 +82,6 @@ export async function chooseDriver(
   throw new ClusterError(
     'missing-program',
     [`no driver can create this cluster on this host`, ...skipped].join('\n        '),
-    [...fixes, 'run "coxswain doctor" to see all checks'].join('\n        '),
+    fixes.join('\n        '),
   );
 }

@@ -132,7 +132,7 @@ test('a command that the driver lacks is rejected before it changes anything', a
     await expect(command()).rejects.toThrow(
       'not supported by the docker driver; create the cluster with --driver=namespaces',
     );
-  await expect(chooseDriver({ ...docker, from: 'a.tar' })).rejects.toThrow(
+  await expect(chooseDriver({ ...docker, from: 'a.tar' }, '/state')).rejects.toThrow(
     '--from: not supported by the docker driver',
   );
 });
@@ -201,13 +201,16 @@ test.each(['', '..', 'a/b', 'Dev', '-a', 'a'.repeat(51)])('%j is not a cluster n
 test('the best driver that works and supports the settings is chosen', async () => {
   const failed = { name: 'user namespaces', status: 'failed', detail: 'disabled', fix: 'enable them' } as const;
   const noNamespaces = (driver: string) => Promise.resolve(driver === 'namespaces' ? [failed] : []);
-  expect(await chooseDriver({}, () => Promise.resolve([]))).toMatchObject({ driver: 'namespaces', skipped: [] });
-  expect(await chooseDriver({}, noNamespaces)).toMatchObject({
+  expect(await chooseDriver({}, '/state', () => Promise.resolve([]))).toMatchObject({
+    driver: 'namespaces',
+    skipped: [],
+  });
+  expect(await chooseDriver({}, '/state', noNamespaces)).toMatchObject({
     driver: 'docker',
     skipped: ['namespaces: user namespaces: disabled'],
   });
   for (const spec of [{ quick: true }, { driver: 'namespaces' }] as const)
-    await expect(chooseDriver(spec, noNamespaces)).rejects.toMatchObject({
+    await expect(chooseDriver(spec, '/state', noNamespaces)).rejects.toMatchObject({
       fix: expect.stringContaining('enable them') as string,
     });
 });

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { errorCode } from '../../base/errors.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { requireUsableHost } from '../host/namespace-checks.ts';
+import { requireBuildHost } from '../host/namespace-checks.ts';
 import { claimDirectories } from '../host/state-directory.ts';
 import { OciLayout } from '../images/oci-layout.ts';
 import type { Progress } from '../contracts/progress.ts';
@@ -84,13 +84,13 @@ function explainFullDisk(cache: string, cause: unknown): never {
  */
 export async function buildImages(build: ImageBuild): Promise<string> {
   const { stateDirectory, deployDirectory, bundle, progress } = build;
-  // Checked before anything is downloaded.
-  requireUsableHost(['kernel', 'user namespaces']);
   const cache = path.join(stateDirectory, 'cache');
   const [debs, layout] = [path.join(cache, 'debs'), path.join(cache, 'layout')];
   await claimDirectories(stateDirectory, 'cache');
   await mkdir(stateDirectory, { recursive: true });
   await takeSharedCache(cache);
+  // Checked before anything is downloaded.
+  if (!existsSync(currentRootfs(cache))) await requireBuildHost(stateDirectory);
   await mkdir(debs, { recursive: true });
   const nodePackage = await findNodePackage(deployDirectory, bundle);
   if (nodePackage !== undefined) {

@@ -171,7 +171,7 @@ function sourcesOf({ deployDirectory, bundle }: ContainerBuildParts): readonly R
   const programs = path.basename(bundle, '.cjs');
   const built = [path.basename(bundle), ...(existsSync(path.join(path.dirname(bundle), programs)) ? [programs] : [])];
   return [
-    create({ cwd: deployDirectory, prefix: 'deploy', portable: true }, ['images', 'node']),
+    create({ cwd: deployDirectory, prefix: 'deploy', portable: true }, ['images', 'node', 'probe']),
     create({ cwd: path.dirname(bundle), prefix: 'dist', portable: true }, built),
   ].map((pack) => Readable.from(pack, { objectMode: false }));
 }

@@ -18,7 +18,7 @@ import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
 import { checkSettings, checkSubnet, mountsOf, publishedPorts } from './container-settings.ts';
 import { DockerNode } from './docker-node.ts';
-import { isConflict, engineFacts, type EngineFacts } from './engine.ts';
+import { engineRefusalFix, isConflict, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
 import { engineSettings, nodeContainer } from './node-container.ts';
 import { nodeSetup } from './node-files.ts';
@@ -252,7 +252,7 @@ export class DockerDriver implements NodeDriver {
         `${engine.product} cannot create the container of ${spec.name}: ${errorMessage(cause)}`,
         isConflict(cause, 'name')
           ? 'another cluster uses this API port; choose a different one with --api-port'
-          : 'run "coxswain doctor" to check the container engine',
+          : engineRefusalFix,
         { cause },
       );
     }

@@ -6,7 +6,7 @@ import type { Container } from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { isConflict } from './engine.ts';
+import { engineRefusalFix, isConflict } from './engine.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { archiveOf, bootSettingsFile, type NodeFile } from './node-files.ts';
 import { attachCommand, exitCodeOf } from './node-shell.ts';
@@ -174,7 +174,7 @@ export class DockerNode implements ClusterNode {
     const message = `cannot start the container of ${this.name}: ${errorMessage(cause)}`;
     return isConflict(cause, 'port')
       ? new ClusterError('port-taken', message, 'free that port, or create the cluster with another one', { cause })
-      : new ClusterError('boot-failed', message, 'run "coxswain doctor" to check the container engine', { cause });
+      : new ClusterError('boot-failed', message, engineRefusalFix, { cause });
   }
 
   /** Parses the "failed: CAUSE" and "fix: ADVICE" lines that boot.sh prints. */

@@ -112,3 +112,7 @@ const conflictPatterns = {
 export function isConflict(err: unknown, resource: keyof typeof conflictPatterns): boolean {
   return conflictPatterns[resource].test(errorMessage(err));
 }
+
+/** The fix for a request that a reachable engine rejects. */
+export const engineRefusalFix =
+  'check that the engine has free disk space and allows containers with added capabilities, or restart it';

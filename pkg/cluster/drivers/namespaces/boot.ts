@@ -28,6 +28,7 @@ import {
   systemMounts,
   type CgroupLayout,
 } from './mount-table.ts';
+import { hostFailure } from '../../host/namespace-checks.ts';
 import { poll } from '../../host/poll.ts';
 import { childPids, isRunning, listDirectory, readValue, signalProcess } from '../../host/proc.ts';
 import {
@@ -71,8 +72,8 @@ interface Boot {
 }
 
 async function waitDuringBoot<T>({ subject, launcher, proc, log }: Boot, check: () => T | undefined): Promise<T> {
-  const fail = (code: 'boot-failed' | 'timeout', problem: string): never => {
-    throw new ClusterError(code, `${subject} ${problem}: ${readValue(log)}`, 'run "coxswain doctor"');
+  const fail = async (code: 'boot-failed' | 'timeout', problem: string): Promise<never> => {
+    throw await hostFailure(code, `${subject} ${problem}: ${readValue(log)}`, path.dirname(log));
   };
   const result = await poll(
     () => check() || (isRunning(launcher, proc) ? undefined : fail('boot-failed', 'failed to boot')),
@@ -114,7 +115,7 @@ export async function bootSandbox({ root, scripts }: Pick<SandboxPaths, 'root' |
     ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), file('lab.log'), cgroup, `${weight}`],
     ...[path.join(scripts, 'init-sandbox.sh'), root, ...cgroupLinks(cgroups)],
   ];
-  const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'run "coxswain doctor"' };
+  const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'check that /sys/fs/cgroup is writable' };
   const launcher = Number(await toolbox.mustRun(command, options));
   const boot = { subject: "the cluster's sandbox", launcher, proc: '/proc', log: file('lab.log') };
   const pid = await waitForInit(boot);

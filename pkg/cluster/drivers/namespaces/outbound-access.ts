@@ -70,7 +70,7 @@ export async function startOutboundAccess(
       throw new ClusterError(
         'boot-failed',
         `slirp4netns did not start: ${readValue(logFile)}`,
-        'run "coxswain doctor"',
+        'to run the cluster without outbound access, use --offline',
       );
     child.unref();
     if (child.pid !== undefined) await releaseHostMounts(root, child.pid, []);

@@ -11,6 +11,7 @@ import { VagrantNode } from './vagrant-node.ts';
 import { sshConfigFile, vmsFile } from '../../host/owned-files.ts';
 import { removeKubeconfig, removePath } from '../../host/removal.ts';
 import { apiPort, nodeSpecsOf } from '../../contracts/topology.ts';
+import { vagrantInstallFix } from './host-checks.ts';
 import { OwnedVms } from './owned-vms.ts';
 
 export interface VagrantDriverOptions {
@@ -173,12 +174,7 @@ function workerNumber(name: string): number | undefined {
 }
 
 function missing(cause: unknown): ClusterError {
-  return new ClusterError(
-    'missing-program',
-    'vagrant is not installed',
-    'install Vagrant with VirtualBox or libvirt; see "Vagrant" in docs/servers.md',
-    { cause },
-  );
+  return new ClusterError('missing-program', 'vagrant is not installed', vagrantInstallFix, { cause });
 }
 
 /**

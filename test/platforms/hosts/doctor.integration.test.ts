@@ -1,0 +1,58 @@
+import { chmodSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import path from 'node:path';
+import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
+import type { HostCheck } from '../../../pkg/cluster/host/host-check.ts';
+import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
+
+const testAsRoot = process.getuid?.() === 0 ? test : test.skip;
+
+let home = '';
+beforeEach(() => {
+  home = mkdtempSync('/var/tmp/coxswain-host-');
+  chmodSync(home, 0o755);
+});
+afterEach(() => rmSync(home, { recursive: true }));
+
+function coxswain(traits: string, ...args: readonly string[]): Promise<CommandResult> {
+  return runCommand(path.join(__dirname, 'simulate.sh'), [home, traits, 'coxswain', ...args]);
+}
+
+async function doctor(traits: string): Promise<readonly HostCheck[]> {
+  const { stdout, stderr } = await coxswain(traits, 'doctor', '--driver=namespaces', '--output=json');
+  expect(stderr).toBe('');
+  expect(readdirSync(path.join(home, 'state'))).toEqual([]);
+  return (JSON.parse(stdout) as { drivers: [{ checks: HostCheck[] }] }).drivers[0].checks;
+}
+
+testAsRoot.each([
+  ['root without ip_tables', 'no-ip-tables', 'ok'],
+  ['a user with the mount flags of WSL 2', 'user noatime', 'ok'],
+  ['a user with subordinate IDs', 'user subordinate-ids', 'ok'],
+  ['a user without nftables', 'user no-nftables', 'warning'],
+])('the probe passes for %s', async (_, traits, status) => {
+  const checks = await doctor(traits);
+  expect(checks.filter((check) => check.status === 'failed')).toEqual([]);
+  expect(checks).toContainEqual(expect.objectContaining({ name: 'packet rules', status }));
+});
+
+testAsRoot.each([
+  ['no-unshare', 'namespaces', '--privileged'],
+  ['no-pivot-root', '/proc and /sys', '--privileged'],
+  ['user masked-proc', '/proc and /sys', ''],
+  ['user subordinate-ids newgrp', 'ID maps', 'newgrp'],
+  ['user noexec-state', 'state directory', 'noexec'],
+  ['user overlay-state', 'overlay', 'XDG_STATE_HOME'],
+  ['user no-nftables no-ip-tables', 'packet rules', 'modprobe -a nf_tables'],
+])('on the host "%s", the check "%s" fails', async (traits, name, fix) => {
+  expect((await doctor(traits)).filter(({ status }) => status === 'failed')).toEqual([
+    expect.objectContaining({ name, fix: expect.stringContaining(fix) }),
+  ]);
+});
+
+testAsRoot('in a dev container, create prints the fix and downloads nothing', async () => {
+  const { code, stderr } = await coxswain('user no-unshare', 'create');
+  expect(code).toBe(1);
+  expect(stderr).toMatch(/cannot create a user namespace.*\nfix: +namespaces: start the container with --privileged/s);
+  expect(stderr).not.toContain('doctor');
+  expect([readdirSync(path.join(home, 'state')), readdirSync(home).includes('cache')]).toEqual([[], false]);
+});

@@ -1,0 +1,48 @@
+#!/bin/bash
+# Usage: simulate.sh HOME TRAITS COMMAND...
+#
+# Runs a command on a simulated host, in new mount and network namespaces. HOME is an empty directory that every user
+# can reach. In the command, "coxswain" is this checkout's build. TRAITS is a list of the words in the case statement
+# below, separated by spaces. KEEP_NETWORK=1 stays in the caller's network namespace. Requires root.
+set -euo pipefail
+[ -n "${KEEP_NETWORK:-}" ] || network=--net
+[ "${IN_NAMESPACE:-}" = yes ] || IN_NAMESPACE=yes exec unshare --mount ${network:+"$network"} -- "$0" "$@"
+home=$1 traits=$2 here=$(dirname "$(readlink -f "$0")") filters=() user=() variables=()
+engine=unix://$home/none.sock
+shift 2
+ip link set lo up
+# The checkout and Node.js may be in root's home directory.
+mkdir -p "$home"/{package,bin,state}; : > "$home/bin/node"
+mount --bind -o ro "$here/../../.." "$home/package"
+mount --bind -o ro "$(readlink -f "$(command -v node)")" "$home/bin/node"
+printf '#!/bin/sh\nexec node "%s/package/dist/coxswain/start.cjs" "$@"\n' "$home" > "$home/bin/coxswain"
+chmod 755 "$home/bin" "$home/bin/coxswain"
+replace() { printf '%s\n' "$2" > "$home/${1##*/}"; chmod 644 "$home/${1##*/}"; mount --bind "$home/${1##*/}" "$1"; }
+
+for trait in $traits; do
+  case $trait in
+    user)
+      replace /etc/passwd "$(printf 'root:x:0:0::/root:/bin/sh\ndev:x:4321:4321::%s:/bin/sh' "$home")"
+      chown 4321:4321 "$home" "$home/state"
+      user=(setpriv --reuid=4321 --regid=4321 --clear-groups) ;;
+    subordinate-ids) replace /etc/subuid dev:700000:65536; replace /etc/subgid dev:700000:65536 ;;
+    newgrp) user[2]=--regid=4322 ;;
+    # As in WSL 2.
+    noatime) for target in /proc /sys; do mount -o remount,bind,noatime $target; done ;;
+    # As in an unprivileged container.
+    masked-proc) mount --bind -o ro /proc/sys /proc/sys ;;
+    noexec-state) mount -t tmpfs -o noexec,mode=777 state "$home/state" ;;
+    # Like NFS, an overlay cannot hold the changes of another one.
+    overlay-state) mkdir "$home"/{upper,work}; chmod 777 "$home/upper"
+      mount -t overlay -o "lowerdir=$home/state,upperdir=$home/upper,workdir=$home/work" state "$home/state" ;;
+    macos) engine=$DOCKER_HOST; mount -t tmpfs state "$home/state"
+      echo "Object.defineProperty(process, 'platform', { value: 'darwin' });" > "$home/state/macos.cjs"
+      variables+=("NODE_OPTIONS=--require=$home/state/macos.cjs") ;;
+    no-*) filters+=(python3 "$here/deny-calls.py" "$trait") ;;
+    *) echo "simulate.sh: unknown trait $trait" >&2; exit 2 ;;
+  esac
+done
+cd "$home"
+exec "${filters[@]}" "${user[@]}" env -i "HOME=$home" "PATH=$home/bin:/usr/sbin:/usr/bin:/sbin:/bin" COXSWAIN_OFFLINE=1 \
+  "XDG_STATE_HOME=$home/state" "XDG_CACHE_HOME=$home/cache" "DOCKER_HOST=$engine" \
+  "${variables[@]}" "$@"
