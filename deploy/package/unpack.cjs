@@ -44,7 +44,10 @@ function unpack(packed, root) {
 exports.installation = () => {
   if (isWhole(own)) return own;
   const file = path.join(own, 'dist/programs.br');
-  if (!existsSync(file)) throw new Error(`${file} is missing: install the package again`);
+  if (!existsSync(file))
+    throw new Error(
+      `${file} is missing: in a clone, run "npm ci" and "npm run build"; otherwise install the package again`,
+    );
   const packed = readFileSync(file);
   try {
     unpack(packed, own);

@@ -54,7 +54,7 @@ test('the first command unpacks the bundles, and later commands reuse them', () 
 
 test('a package without its bundles reports the missing file', () => {
   rmSync(path.join(folder, 'dist/programs.br'));
-  expect(() => run('command.cjs', { stdio: 'pipe' })).toThrow('programs.br is missing: install the package again');
+  expect(() => run('command.cjs', { stdio: 'pipe' })).toThrow('programs.br is missing: in a clone, run');
 });
 
 const asRoot = process.getuid?.() === 0 ? test : test.skip;

@@ -31,6 +31,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
     'sudo install -m 644 deploy/': { reason: 'changes the host; the workflow runs it on Ubuntu' },
     'enable-linger': { reason: 'needs GitHub Actions; the workflow has the same steps' },
   },
+  'docs/docker.md': { 'npm run build': { reason: 'needs macOS or Windows; the workflow installs Coxswain there' } },
   'docs/clusters.md': {
     'coxswain list': clusters,
     'name: shop': clusters,
