@@ -161,7 +161,7 @@ size: node_modules ## Print the lines of code of each component
 ##@ Contributors: test
 
 .PHONY: unit test test-all test-rest test-replay test-parity test-cluster test-dashboard contract clients \
-  examples containers runtimes hosts cgroup2 ipvs vagrant-test sim fuzz soak conformance api-coverage line-coverage
+  examples containers runtimes hosts simulated-hosts cgroup2 ipvs vagrant-test sim fuzz soak conformance api-coverage line-coverage
 
 unit: node_modules ## Run the unit tests
 	@npm test
@@ -202,8 +202,12 @@ containers: build ## Test the Docker driver and the Testcontainers module
 runtimes: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)
 	@test/e2e/cri/run.sh
 
-hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; needs root)
+hosts: $(if $(HOSTS),,simulated-hosts) ## Run the quick start on Debian and Ubuntu root filesystems, and simulated-hosts (HOSTS; needs root)
 	@test/platforms/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
+
+simulated-hosts: node_modules dist/coxswain.cjs ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
+	@$(COXSWAIN) cluster images
+	@test/platforms/hosts/simulated.sh $(SIMULATE)
 
 cgroup2: dist/coxswain.cjs ## Start a cluster on a cgroup v2 kernel in User-Mode Linux (needs root)
 	@$(COXSWAIN) cluster images

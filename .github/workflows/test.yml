@@ -48,7 +48,36 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      - run: node dist/coxswain.cjs --help
+      - run: npm install --global --ignore-scripts .
+      - run: coxswain version
+
+  create:
+    name: coxswain create, ${{ matrix.driver }}, ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-24.04, ubuntu-24.04-arm]
+        driver: [namespaces, docker]
+    env:
+      XDG_STATE_HOME: /home/runner/state
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          cache: npm
+      - run: npm ci
+      - run: npm install --global --ignore-scripts .
+      - run: sudo modprobe br_netfilter
+      - if: matrix.driver == 'namespaces'
+        run: |
+          sudo install -m 644 deploy/apparmor/coxswain /etc/apparmor.d/
+          sudo apparmor_parser -r /etc/apparmor.d/coxswain
+          sudo loginctl enable-linger "$USER"
+      - run: coxswain doctor --driver=${{ matrix.driver }}
+      - run: test/platforms/hosts/lifecycle.sh --driver=${{ matrix.driver }}
 
   # The tests use Debian's builds of etcd, HAProxy and the browsers.
   test:

@@ -1,0 +1,51 @@
+#!/bin/bash
+# Usage: simulated.sh [HOST...]
+#
+# Runs lifecycle.sh on simulated hosts, by default on all of those in the case statement below. Requires root, dist/,
+# and the cache of "coxswain cluster images". No host has an external network.
+set -euo pipefail
+cd "$(dirname "$(readlink -f "$0")")/../../.."
+here=$PWD/test/platforms/hosts cache=$PWD/.coxswain/cache engine=$PWD/test/support/docker/engine.sh
+work=$(mktemp -d /var/tmp/coxswain-host.XXXXXX); chmod 755 "$work"
+home=$work/home lifecycle=$work/home/package/test/platforms/hosts/lifecycle.sh
+trap '[ ! -e "$work/engine" ] || "$engine" stop "$work/engine"; rm -rf --one-file-system "$work"' EXIT
+trap 'exit 143' TERM INT
+
+on_linux() { # on_linux TRAITS [VARIABLE=VALUE]
+  mkdir -m 700 "$home"/cache{,/coxswain,/coxswain/images}
+  # A user unpacks the images again, because their owners depend on the user's ID maps.
+  cp -a "$cache"/{rootfs*,debs,layout,busybox-*,*.inputs,coxswain-base.tar.gz} "$home/cache/coxswain/images/"
+  [[ $1 != user* ]] || chown -hR 4321:4321 "$home/cache"
+  "$here/simulate.sh" "$home" "$1" env "${@:2}" "$lifecycle" --quick
+}
+
+# The stand-in for the builder's base image has the libraries of the nodes' root filesystem, but few of its commands.
+import_builder_image() {
+  local commands=(bash sh find chmod basename dirname rm tar dpkg-deb)
+  tar -C "$cache/rootfs/" -c bin lib lib64 etc tmp var usr/{lib,lib64,local} "${commands[@]/#/usr/bin/}" |
+    "$engine" in "$work/engine" docker import --change 'ENV PATH=/usr/local/bin:/usr/bin' - node:24-trixie-slim
+}
+
+# The CLI believes that it runs on macOS. Its files are in a mount namespace that the engine cannot see.
+on_macos() {
+  "$engine" start "$work/engine" > /dev/null
+  import_builder_image
+  "$engine" in "$work/engine" setsid -f node "$here/flaky-mirror.cjs" "$cache/debs" 172.17.0.1 8099 &> /dev/null
+  "$engine" in "$work/engine" env KEEP_NETWORK=1 "$here/simulate.sh" "$home" macos \
+    env DEBIAN_{MIRROR,ARCHIVE}=http://172.17.0.1:8099/debian "$lifecycle" --workers=1
+  [ -z "$("$engine" in "$work/engine" docker ps --all --quiet)" ] || { echo 'error: delete left containers'; exit 1; }
+  "$engine" stop "$work/engine"
+}
+
+[ $# -gt 0 ] || set -- fedora wsl subordinate-ids macos
+for host in "$@"; do
+  echo "== $host"; mkdir -m 755 "$home"
+  case $host in
+    fedora) on_linux no-ip-tables ;;
+    wsl) on_linux 'user noatime' ;;
+    subordinate-ids) on_linux 'user subordinate-ids' USER_ID=1234 ;;
+    macos) on_macos ;;
+    *) echo "simulated.sh: unknown host $host" >&2; exit 2 ;;
+  esac
+  rm -rf --one-file-system "$home"; echo "$host: ok"
+done
