@@ -109,6 +109,14 @@ nodes:
   expect(joins.map((join) => 'nodeRegistration' in join)).toEqual([true, false]);
 });
 
+test("of a patch for each of kubeadm's API versions, only the current one applies", () => {
+  const patch = (version: string, args: string): string =>
+    `{apiVersion: kubeadm.k8s.io/${version}, kind: ClusterConfiguration, scheduler: {extraArgs: ${args}}}`;
+  const [former, current] = [patch('v1beta3', '{v: 3}'), patch('v1beta4', '[{name: v, value: "4"}]')];
+  const values = (...texts: string[]) => kind(patches(...texts)).spec.extraArgs?.map(({ value }) => value);
+  expect([values(former), values(current, former)]).toEqual([['3'], ['4']]);
+});
+
 test('each node has its own mounts, and missing directories are to be created', () => {
   const mounts = (own: string): string =>
     `extraMounts: [{hostPath: ., containerPath: /all}, {hostPath: ${own}, containerPath: /data}]`;

@@ -115,6 +115,7 @@ function nodeRules({ name: node }: KindNode, result: Translation): Rules {
     nodeRegistration: { kubeletExtraArgs, taints: 'merge', ignorePreflightErrors: 'merge' },
     skipPhases,
     timeouts: 'merge',
+    patches: 'merge',
   };
 }
 
@@ -187,8 +188,15 @@ function mergePatchOf(entry: Fields, source: string, result: Translation): JsonO
 
 /** Applies the patches of the whole cluster, or those of one node. */
 export function applyKubeadmPatches(parent: Fields, nodes: readonly KindNode[], result: Translation): void {
-  for (const [text, source] of parent.strings('kubeadmConfigPatches', (...row) => row) ?? [])
-    applyPatch(new Fields(readPatch(text, source), 'any', source), source, nodes, result);
+  const texts = parent.strings('kubeadmConfigPatches', (...row) => row) ?? [];
+  const patches = texts.map(([text, source]) => [new Fields(readPatch(text, source), 'any', source), source] as const);
+  // kind applies only the patches of the API version that it uses, so some files have each patch twice.
+  const hasVersion = (patch: Fields, version: string): boolean =>
+    patch.string('apiVersion') === `kubeadm.k8s.io/${version}`;
+  const current = patches.filter(([patch]) => hasVersion(patch, 'v1beta4')).map(([patch]) => patch.string('kind'));
+  for (const [patch, source] of patches)
+    if (!hasVersion(patch, 'v1beta3') || !current.includes(patch.string('kind')))
+      applyPatch(patch, source, nodes, result);
   parent.list('kubeadmConfigPatchesJSON6902', (item, source) => {
     const entry = new Fields(item, ['group', 'version', 'kind', 'name', 'namespace', 'patch'], source);
     const patch = mergePatchOf(entry, source, result);
