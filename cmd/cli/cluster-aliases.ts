@@ -35,7 +35,7 @@ const demo: Action = (line, session) =>
   createOrStart(line, session, ({ options }) => runDemo({ ...options, write: session.write }));
 const node = ['a node', 'm-k8s'] as const;
 
-const aliases: Readonly<Record<string, Alias>> = {
+export const aliases: Readonly<Record<string, Alias>> = {
   up: { summary: 'Create the cluster, start it, or repair it', run: createOrStart },
   upgrade: { summary: commands.upgrade.summary, run: upgrade },
   demo: { summary: 'Run "up", deploy nginx, and request it through a Service', run: demo },

@@ -45,8 +45,12 @@ export function commandHelp(name: string, command: CommandRow): string {
   return `${about}\n\nUsage: ${usageLine(name, command)}\n${flags === '' ? '' : `\nFlags:\n${flags}`}`;
 }
 
-export const nameRule =
-  'Without a NAME, a command uses $COXSWAIN_CLUSTER, or "default". Commands other than create, delete and reset prefer your only cluster, or that of the current kubeconfig context, to "default"; if you have none, they use the cluster in .coxswain.';
+/** How a command without a NAME selects its cluster. The first rule that applies wins. */
+export const nameRules = [
+  'It uses $COXSWAIN_CLUSTER, if that is set.',
+  'Except for create, delete and reset, it uses your only cluster, or that of the current context, or the cluster in .coxswain if you have no other.',
+  'It uses the cluster "default".',
+];
 
 export function overview(): string {
   const rows: readonly (readonly [string, CommandRow])[] = Object.entries(commands);
@@ -59,7 +63,8 @@ export function overview(): string {
     ...groups,
     `Tools:\n${twoColumns(Object.entries(tools), 14)}`,
     `Components:\n  ${wrapped(Object.keys(components).join(', '), 2)}\n`,
-    `${wrapped(`Run "coxswain COMMAND --help" for the flags of a command. ${nameRule}`, 0)}\n`,
+    `Without a NAME, a command follows the first rule that applies:\n${twoColumns(nameRules.map((rule, index) => [`${index + 1}.`, rule]))}`,
+    'Run "coxswain COMMAND --help" for the flags of a command.\n',
   ].join('\n');
 }
 

@@ -6,7 +6,9 @@ import { diagnoseDescription, diagnoseFlags } from '../diagnose/help.ts';
 import { clusterFlags } from './cluster-flags.ts';
 import type { CommandRow } from './command-line.ts';
 import { commands } from './commands.ts';
-import { flagDescription, flagSyntax, nameRule, usageLine, visibleFlags, wrapped } from './help.ts';
+import { flagDescription, flagSyntax, nameRules, usageLine, visibleFlags, wrapped } from './help.ts';
+import { controlPlaneOptions } from '../control-plane/options.ts';
+import { aliases } from './cluster-aliases.ts';
 
 const variables = {
   COXSWAIN_CLUSTER: 'Selects the cluster when a command has no NAME.',
@@ -60,7 +62,10 @@ export function cliReference(): string {
   const parts = [
     '# CLI reference',
     '<!-- Generated from cmd/cli/commands.ts. To update it, run: UPDATE=1 npx jest cmd/cli/reference.test.ts -->',
-    paragraph(`[Clusters](../clusters.md) explains the tasks behind these commands. ${nameRule}`),
+    paragraph(
+      '[Clusters](../clusters.md) explains the tasks behind these commands. Without a NAME, a command follows the first rule that applies:',
+    ),
+    nameRules.map((rule, index) => `${index + 1}. ${wrapped(markdown(rule), 3, 120)}`).join('\n'),
     'The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line or config file.',
     ...Object.entries(commands).flatMap(([name, command]) => section(name, command)),
     '## coxswain diagnose',
@@ -68,14 +73,19 @@ export function cliReference(): string {
     'Usage: `coxswain diagnose [flags]`',
     ...table('Flag', diagnoseFlags),
     ...optionsSection(checkOperatorOptions),
+    ...optionsSection(controlPlaneOptions),
     '## Environment variables',
     ...table('Variable', Object.entries(variables)),
     '## Tools and components',
     'Each of these subcommands prints its own flags with `--help`.',
     ...table('Subcommand', Object.entries({ ...tools, ...components })),
-    '## Flags of coxswain cluster',
+    '## coxswain cluster',
     paragraph(
       'The commands of "coxswain cluster" are aliases that the Make targets call. They take the settings of "coxswain create", and these flags.',
+    ),
+    ...table(
+      'Command',
+      Object.entries(aliases).map(([name, { summary }]) => [name, summary]),
     ),
     ...table(
       'Flag',

@@ -6,7 +6,7 @@ export const tools = {
   'what-if': 'Predict the effect of a drain, a resize or an upgrade',
   'check-operator': 'Find bugs in an operator by injecting faults',
   playground: 'Serve a simulated cluster that runs in your browser',
-  'control-plane': 'Run a control plane without nodes, for tests in any language',
+  'control-plane': 'Run a control plane, with optional simulated nodes, for tests',
   'envtest-assets': 'Provide the binaries for envtest, to test Go operators (KUBEBUILDER_ASSETS)',
   cluster: 'Manage an unnamed cluster in ./.coxswain',
 } as const;

@@ -88,7 +88,7 @@ export const examples: Readonly<Record<string, string | Readonly<Record<string, 
   'docs/development/controller.md': guides,
   'docs/development/flag.md': guides,
   'docs/development/setting.md': guides,
-  'docs/development/kind.md': guides,
+  'docs/development/resource.md': guides,
   'docs/development/lesson.md': guides,
   'test/README.md': { 'engine.sh start': running },
   'test/parity/README.md': {

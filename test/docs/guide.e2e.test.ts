@@ -44,7 +44,7 @@ test(
 test(
   'the built-in resource guide works',
   async () => {
-    expect(await follow('docs/development/kind.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
+    expect(await follow('docs/development/resource.md')).toMatch(/Tests: +\d+ passed, \d+ total/);
   },
   timeoutMs,
 );
