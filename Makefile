@@ -202,7 +202,7 @@ containers: build ## Test the Docker driver and the Testcontainers module
 runtimes: node_modules dist/coxswain.cjs ## Run the CRI tests against containerd and cri-docker (needs root)
 	@test/e2e/cri/run.sh
 
-hosts: $(if $(HOSTS),,simulated-hosts) ## Run the quick start on Debian and Ubuntu root filesystems, and simulated-hosts (HOSTS; needs root)
+hosts: ## Run the quick start on Debian and Ubuntu root filesystems (HOSTS; needs root)
 	@test/platforms/hosts/run.sh $(or $(HOSTS),trixie trixie-24 bookworm-22 ubuntu-24 testing)
 
 simulated-hosts: node_modules dist/coxswain.cjs ## Run a cluster on simulations of Fedora, WSL 2 and macOS (SIMULATE; needs root)
