@@ -303,7 +303,8 @@ bench-dashboard: node_modules dist/coxswain.cjs ## Measure the dashboard with 5,
 
 # npm writes .package-lock.json last. A build installs only the runtime dependencies, which do not include Jest.
 node_modules:
-	@if [ package-lock.json -nt node_modules/.package-lock.json ] || [ ! -e node_modules/jest ]; then \
+	@if [ ! -e node_modules/jest ] || \
+	  { [ package-lock.json -nt node_modules/.package-lock.json ] && ! node deploy/build/has-locked-packages.mjs; }; then \
 	  deploy/build/step.sh 'Installing npm packages' npm ci --include=dev --ignore-scripts --loglevel=error; fi
 
 dist/coxswain.cjs: package-lock.json $(SOURCES)

@@ -10,7 +10,7 @@ if [ -e dist/coxswain.cjs ] && [ "$release $node_version" = "$(node deploy/build
   exit
 fi
 # npm writes this file last. -nt is also true if it is missing.
-if [ package-lock.json -nt node_modules/.package-lock.json ]; then
+if [ package-lock.json -nt node_modules/.package-lock.json ] && ! node deploy/build/has-locked-packages.mjs; then
   if [ -e node_modules/jest ]; then scope=--include=dev; else scope=--omit=dev; fi
   deploy/build/step.sh 'Installing npm packages' sh -c "npm ci $scope --ignore-scripts --loglevel=error > /dev/null"
 fi
