@@ -11,7 +11,7 @@ import { driver, eventually, kubeconfig } from '../e2e/cluster/cluster.ts';
 import { churnOnce, recoveryMs } from './churn.ts';
 import { expendableNode, randomFaults, waitForRecovery } from './faults.ts';
 import { Ledger } from './ledger.ts';
-import { type Sample, sampleNode, trendFailures, trendsOf } from './samples.ts';
+import { followsWorkloads, type Sample, sampleNode, trendFailures, trendsOf } from './samples.ts';
 import { ledgerNames, verify, writeContinuously } from './writes.ts';
 
 export interface SoakOptions {
@@ -76,6 +76,7 @@ export class Soak {
     while (!this.#stop.signal.aborted) {
       await churnOnce(this.#counts.rounds);
       this.#counts.rounds++;
+      await this.#takeSamples(followsWorkloads);
     }
   }
 
@@ -95,16 +96,17 @@ export class Soak {
 
   async #sample(): Promise<void> {
     const intervalMs = Math.min(20_000, this.#durationMs / 60);
-    while (!this.#stop.signal.aborted) {
-      const seconds = Math.round(this.#elapsedMs) / 1000;
-      const [, ...taken] = await Promise.all([
-        this.#pause(intervalMs),
-        ...driver.nodes().map((node) => sampleNode(node, seconds)),
-      ]);
-      this.#samples.push(...taken.flat());
-      const lines = taken.flat().map((sample) => `${JSON.stringify(sample)}\n`);
-      appendFileSync(path.join(this.#options.outputDirectory, 'samples.jsonl'), lines.join(''));
-    }
+    while (!this.#stop.signal.aborted)
+      await Promise.all([this.#pause(intervalMs), this.#takeSamples((sample) => !followsWorkloads(sample))]);
+  }
+
+  async #takeSamples(isWanted: (sample: Sample) => boolean): Promise<void> {
+    const seconds = Math.round(this.#elapsedMs) / 1000;
+    const taken = await Promise.all(driver.nodes().map((node) => sampleNode(node, seconds)));
+    const wanted = taken.flat().filter(isWanted);
+    this.#samples.push(...wanted);
+    const lines = wanted.map((sample) => `${JSON.stringify(sample)}\n`);
+    appendFileSync(path.join(this.#options.outputDirectory, 'samples.jsonl'), lines.join(''));
   }
 
   #report(errors: readonly string[]): readonly string[] {

@@ -1,19 +1,19 @@
 import type { ClusterNode } from '../../pkg/cluster/contracts/node.ts';
 import { type Point, type Tolerance, type Trend, trendOf } from './trend.ts';
 
-/** Mounts and rules follow the pods and Services that exist, so their tolerances cover one churn round. */
 const tolerances = {
   memoryMb: { absolute: 24, relative: 0.15 },
   descriptors: { absolute: 20, relative: 0.1 },
-  mounts: { absolute: 30, relative: 0.1 },
-  rules: { absolute: 150, relative: 0.1 },
+  mounts: { absolute: 20, relative: 0.1 },
+  rules: { absolute: 30, relative: 0.1 },
   diskMb: { absolute: 64, relative: 0.05 },
 } as const satisfies Readonly<Record<string, Tolerance>>;
 
-/** containerd holds twelve descriptors for each pod, and a churn round has up to five pods. */
-const runtimeDescriptors: Tolerance = { absolute: 60, relative: 0.1 };
-
 type Measure = keyof typeof tolerances;
+
+/** These follow the pods and Services that exist, so only samples between two churn rounds are comparable. */
+export const followsWorkloads = ({ measure, component }: Sample): boolean =>
+  measure === 'mounts' || measure === 'rules' || (measure === 'descriptors' && component === 'containerd');
 
 export interface Sample extends Point {
   readonly node: string;
@@ -75,11 +75,8 @@ export function trendsOf(samples: readonly Sample[]): readonly SeriesTrend[] {
   }
   return [...series.keys()].sort().flatMap((name) => {
     const [points = []] = [...(series.get(name)?.values() ?? [])].sort((a, b) => b.length - a.length);
-    if (points[0] === undefined) return [];
-    const { measure, component } = points[0];
-    const tolerance =
-      measure === 'descriptors' && component === 'containerd' ? runtimeDescriptors : tolerances[measure];
-    return [{ name, measure, ...trendOf(points, tolerance) }];
+    const measure = points[0]?.measure;
+    return measure === undefined ? [] : [{ name, measure, ...trendOf(points, tolerances[measure]) }];
   });
 }
 
