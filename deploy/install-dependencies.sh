@@ -30,7 +30,7 @@ optional=(
 )
 tests=(
   etcd-client=etcdctl etcd-server=/usr/bin/etcd shellcheck=shellcheck uidmap=newuidmap
-  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py
+  python3-kubernetes=/usr/lib/python3/dist-packages/kubernetes/__init__.py python3-pytest=pytest
 )
 # Only "make test-all" and the benchmarks need these.
 [ "${1:-}" = --test ] || tests+=(
@@ -108,6 +108,8 @@ if [ "$(uname -s)" = Linux ]; then install_packages "${needed[@]}" "${optional[@
 if [ "${1:-}" != --test ]; then make --no-print-directory node_modules; fi
 if [ "$(uname -s)" = Linux ]; then
   deploy/fetch-clients.sh
+  # If this fails, the tests that compare with etcd 3.5 report it.
+  node test/support/fetch-etcd.mjs > /dev/null || true
   # Ubuntu does not package kubectl.
   command -v kubectl >/dev/null || [ ! -x .cache/clients/kubectl ] || {
     [ "$(id -u)" = 0 ] || fail 'kubectl is not installed' 'run "sudo make deps", or install kubectl yourself'

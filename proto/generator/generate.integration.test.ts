@@ -128,7 +128,7 @@ describe.each([
   test('hold every message, field number, enum value and method of the reference facts', () => {
     const facts = recordedFacts<ProtoFacts>(`${name}-facts`);
     for (const [title, { messages, enums, services }] of Object.entries(facts.packages)) {
-      // Contracts between an API server and its helpers, which this system does not have.
+      // kms-messages.test.ts checks the KMS messages, which are not generated. External JWT signing is not supported.
       if (/^(kms|externaljwt)/.test(title)) continue;
       const packageName = /\(package (.*)\)/.exec(title)?.[1] ?? title;
       for (const [message, fields] of Object.entries(messages)) {

@@ -6,10 +6,11 @@ import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
+import { canRunAllTests } from './expected-skips.ts';
 import { isolate } from './isolate.cjs';
 import { stageLine, summary, totalOf, type FileResult, type StageResult } from './results.ts';
 import { schedule } from './schedule.ts';
-import { selectStages, UnknownStageError, type Stage } from './stages.ts';
+import { selectStages, UnknownStageError, withoutSkips, type Stage } from './stages.ts';
 
 const resultsDirectory = '.cache/results';
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -56,7 +57,8 @@ async function main(): Promise<number> {
   isolate();
   mkdirSync(resultsDirectory, { recursive: true });
   const startMs = performance.now();
-  const results = await schedule(selected, availableParallelism(), runStage);
+  const isStrict = values.install === true && canRunAllTests;
+  const results = await schedule(isStrict ? selected.map(withoutSkips) : selected, availableParallelism(), runStage);
   print(summary(results, (performance.now() - startMs) / 1000));
   const { passed, failed } = totalOf(results);
   return failed === 0 && passed > 0 ? 0 : 1;

@@ -1,5 +1,6 @@
+import { existsSync } from 'node:fs';
 import { skippedCode, summary, totalOf, type FileResult, type StageResult } from './results.ts';
-import { selectStages, stages } from './stages.ts';
+import { selectStages, stages, withoutSkips } from './stages.ts';
 
 function file(name: string, status: string, ...tests: string[]): FileResult {
   return { name, status, startTime: 0, endTime: 2000, assertionResults: tests.map((each) => ({ status: each })) };
@@ -27,7 +28,25 @@ test.each([
 test('a skipped test fails a stage that forbids skips, and the summary names its file', () => {
   const stage = { name: 'unit', forbidsSkips: true } as const;
   const lines = summary([{ ...result(0, file('a', 'focused', 'passed', 'pending')), stage }], 3).split('\n');
-  expect(lines.slice(-3)).toEqual(['  unit: a skips tests', '', '1 passed, 1 failed, 0 skipped']);
+  expect(lines.slice(-3)).toEqual([
+    '  unit: a skips tests that test/runner/expected-skips.ts does not list',
+    '',
+    '1 passed, 1 failed, 0 skipped',
+  ]);
+});
+
+test('with the tools installed, only an expected skip passes', () => {
+  const [shellcheck, integration, clients] = selectStages(['shellcheck', 'integration', 'clients']).map(withoutSkips);
+  const skipping = (name: string): StageResult => result(0, file(name, 'passed', 'pending'));
+  const listed = 'pkg/proxy/ipvs/ipvs.integration.test.ts';
+  expect(existsSync(listed)).toBe(true);
+  const runs = [
+    { ...result(skippedCode), stage: shellcheck },
+    { ...skipping('a'), stage: integration },
+    { ...skipping(listed), stage: integration },
+    { ...skipping('a'), stage: clients },
+  ] as readonly StageResult[];
+  expect(runs.map((run) => totalOf([run]).failed)).toEqual([1, 1, 0, 0]);
 });
 
 test('"test" and "rest" run each stage once', () => {

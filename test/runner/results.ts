@@ -1,3 +1,4 @@
+import { isSkipExpected } from './expected-skips.ts';
 import type { Stage } from './stages.ts';
 
 /** The exit code of a stage that cannot run on this host. */
@@ -31,17 +32,17 @@ function sum(counts: readonly Counts[]): Counts {
   return { passed: total('passed'), failed: total('failed'), skipped: total('skipped') };
 }
 
-function countFile({ status, assertionResults }: FileResult, forbidsSkips = false): Counts {
+function countFile({ name, status, assertionResults }: FileResult, forbidsSkips = false): Counts {
   const count = (wanted: string): number => assertionResults.filter((test) => test.status === wanted).length;
   const passed = count('passed');
-  const skipped = forbidsSkips ? 0 : assertionResults.length - passed - count('failed');
+  const skipped = forbidsSkips && !isSkipExpected(name) ? 0 : assertionResults.length - passed - count('failed');
   // A file that fails to load has no failed test.
   return { passed, skipped, failed: Math.max(assertionResults.length - passed - skipped, Number(status === 'failed')) };
 }
 
 function countStage({ stage, exitCode, files }: StageResult): Counts {
   if (files.length === 0) {
-    const [passed, skipped] = [Number(exitCode === 0), Number(exitCode === skippedCode)];
+    const [passed, skipped] = [Number(exitCode === 0), Number(exitCode === skippedCode && stage.forbidsSkips !== true)];
     return { passed, skipped, failed: 1 - passed - skipped };
   }
   const counts = sum(files.map((file) => countFile(file, stage.forbidsSkips)));
@@ -69,7 +70,9 @@ export function summary(results: readonly StageResult[], totalSeconds: number): 
     .filter((result) => countStage(result).failed > 0)
     .flatMap(({ stage, files, exitCode }) => {
       const failed = files.filter((file) => countFile(file, stage.forbidsSkips).failed > 0);
-      const reasons = failed.map(({ name, status }) => (status === 'failed' ? name : `${name} skips tests`));
+      const reasons = failed.map(({ name, status }) =>
+        status === 'failed' ? name : `${name} skips tests that test/runner/expected-skips.ts does not list`,
+      );
       return (reasons.length > 0 ? reasons : [`exit code ${exitCode}`]).map((text) => `  ${stage.name}: ${text}`);
     });
   const section = (title: string, lines: readonly string[]): string[] =>

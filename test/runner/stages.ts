@@ -19,7 +19,7 @@ export interface Stage {
   /** The command accepts Jest's flags, so its tests are counted. Any other stage counts as one test. */
   readonly isJest?: true;
   readonly sharing?: Sharing;
-  /** A skipped test counts as failed. */
+  /** A skipped test counts as failed, unless `expected-skips.ts` lists its file. */
   readonly forbidsSkips?: true;
 }
 
@@ -91,6 +91,10 @@ const groups: Readonly<Record<string, readonly Tier[]>> = {
   rest: ['rest'],
   all: ['static', 'test', 'rest'],
 };
+
+/** Forbids skips in a stage of `make test`. Use it once the tools of that stage are installed. */
+export const withoutSkips = (stage: Stage): Stage =>
+  stages.some(({ name, tier }) => name === stage.name && tier !== 'rest') ? { ...stage, forbidsSkips: true } : stage;
 
 export class UnknownStageError extends Error {}
 

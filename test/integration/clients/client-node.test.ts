@@ -5,6 +5,7 @@ import {
   KubeConfig,
   KubernetesObjectApi,
   makeInformer,
+  PatchStrategy,
   Watch,
   type V1ConfigMap,
   type V1Deployment,
@@ -32,6 +33,9 @@ describe('@kubernetes/client-node', () => {
     const a = await core.readNamespacedConfigMap({ namespace: 'default', name: 'a' });
     expect(a.metadata?.creationTimestamp).toBeInstanceOf(Date);
     await core.replaceNamespacedConfigMap({ namespace: 'default', name: 'a', body: { ...a, data: { name: 'A' } } });
+    const patch = [{ op: 'add', path: '/data/more', value: 'B' }];
+    const patched = await core.patchNamespacedConfigMap({ namespace: 'default', name: 'a', body: patch });
+    expect(patched.data).toEqual({ name: 'A', more: 'B' });
     await expect(
       core.replaceNamespacedConfigMap({ namespace: 'default', name: 'a', body: { ...a, data: { name: 'stale' } } }),
     ).rejects.toMatchObject({ code: 409 });
@@ -58,12 +62,25 @@ describe('@kubernetes/client-node', () => {
       metadata: { name: 'once', namespace: 'default' },
       spec: { template: { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'busybox' }] } } },
     };
-    await objects.create(job);
+    const apply = (fieldManager: string, parallelism: number, force = false) =>
+      objects.patch(
+        { ...job, spec: { ...job.spec, parallelism, completions: 1 } },
+        undefined,
+        undefined,
+        fieldManager,
+        force,
+        PatchStrategy.ServerSideApply,
+      );
+    const created = await apply('first', 1);
+    expect(created.metadata).toMatchObject({ managedFields: [{ manager: 'first', operation: 'Apply' }] });
+    await expect(apply('second', 2)).rejects.toMatchObject({ code: 409 });
+    expect((await apply('second', 2, true)).spec.parallelism).toBe(2);
     expect(
       (await config.makeApiClient(BatchV1Api).readNamespacedJob({ namespace: 'default', name: 'once' })).spec
-        ?.completions,
-    ).toBe(1);
-    await objects.delete(job);
+        ?.backoffLimit,
+    ).toBe(6);
+    await objects.delete(job, undefined, undefined, undefined, undefined, 'Background');
+    await expect(objects.read(job)).rejects.toMatchObject({ code: 404 });
   });
 
   test('an informer observes all changes; a watch resumes from a resourceVersion', async () => {

@@ -1,5 +1,8 @@
 import { eventually, TestClient, TestCluster } from './test-cluster.ts';
 
+/** A write that exceeds this deadline got no response. It is long enough for a loaded host. */
+const unansweredMs = 30_000;
+
 /**
  * A rolling restart under load. Each accepted request gets a response, and rejected ones get an error that makes
  * clients use another member.
@@ -31,17 +34,19 @@ test('a member completes its pending requests before it stops', async () => {
       let stopped = false;
       const write = async (i: number): Promise<void> => {
         while (!stopped)
-          await kv.call('Put', { key: Buffer.from(`k${i}`), value: Buffer.alloc(100) }).catch((err: Error) => {
-            printed.push(err.message);
-            stopped = true;
-          });
+          await kv
+            .call('Put', { key: Buffer.from(`k${i}`), value: Buffer.alloc(100) }, unansweredMs)
+            .catch((err: Error) => {
+              printed.push(err.message);
+              stopped = true;
+            });
       };
       const writers = Array.from({ length: 16 }, (_, i) => write(i));
       await kv.call('Range', { key: Buffer.from('a') });
       await cluster.end(member, 'SIGTERM');
-      stopped = true;
       await Promise.all(writers);
-      expect(printed.filter((text) => !text.includes('UNAVAILABLE') && !text.includes('DEADLINE'))).toEqual([]);
+      expect(printed).not.toEqual([]);
+      expect(printed.filter((text) => !text.includes('UNAVAILABLE'))).toEqual([]);
       expect(printed.filter((text) => text.includes('cancel') || text.includes('leader changed'))).toEqual([]);
       expect(await waiting).toContain('etcdserver: server stopped');
       cluster.start(member);

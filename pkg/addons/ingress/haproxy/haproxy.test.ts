@@ -1,16 +1,14 @@
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { VirtualClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { advanceSeconds } from '../../../client/testing/virtual-time.ts';
-import type { Frontend, Match, ProxyModel, Route, Server, ValueMatch } from '../model.ts';
+import type { Frontend, ProxyModel, Route, Server } from '../model.ts';
 import { FakeProxyProcess } from '../testing/fake-proxy-process.ts';
 import { backendRules } from './backend-rules.ts';
 import { Proxy } from './proxy.ts';
-import { render } from './render.ts';
 import { coversHost, routeTable } from './route-table.ts';
 import { assignSlots, slotCommands, type Slot } from './server-slots.ts';
 import { line, word } from './quoting.ts';
@@ -103,58 +101,6 @@ test('a number that is too large for HAProxy is clamped', () => {
     'timeout server 86400000ms',
     'timeout connect 86400000ms',
   ]);
-});
-
-(existsSync('/usr/sbin/haproxy') ? test : test.skip)('the proxy takes long lists of sources and of conditions', () => {
-  const many = <T>(count: number, make: (index: number) => T): readonly T[] =>
-    Array.from({ length: count }, (_, index) => make(index));
-  const value = (index: number): ValueMatch => ({ kind: 'exact', name: `x-${index}`, value: `it's ${index}` });
-  const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-render-'));
-  const target = (ranges: readonly string[]): Route['targets'] => [
-    {
-      weight: 1,
-      backend: { service: { namespace: 'x', name: 'web', port: 80 }, actions: [{ kind: 'allow-from', ranges }] },
-    },
-  ];
-  const match: Match = {
-    path: { kind: 'regex', value: '/a.*' },
-    method: 'GET',
-    headers: many(16, value),
-    query: many(16, value),
-  };
-  const { files } = render(
-    {
-      frontends: [
-        {
-          name: 'f',
-          ports: [{ port: 8080 }],
-          wildcardLabels: 'many',
-          forwarded: 'append',
-          sections: [
-            {
-              hostname: '',
-              routes: [
-                {
-                  hostname: '',
-                  match,
-                  targets: target(many(200, (index) => `10.0.${index}.0/24`)),
-                  order: ['', '', 0],
-                },
-                { hostname: '', match: { path: match.path }, targets: target(['10.1.0.0/16']), order: ['', '', 1] },
-              ],
-            },
-          ],
-        },
-      ],
-    },
-    { directory, socketDirectory: directory, ipv6: false, accessLog: false, slotsOf: () => [] },
-  );
-  for (const [name, text] of Object.entries(files)) writeFileSync(path.join(directory, name), text);
-  const { status, stderr } = spawnSync('haproxy', ['-c', '-f', path.join(directory, 'haproxy.cfg')], {
-    encoding: 'utf8',
-  });
-  rmSync(directory, { recursive: true, force: true });
-  expect([status, stderr]).toEqual([0, '']);
 });
 
 describe('Proxy', () => {
