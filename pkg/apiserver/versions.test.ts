@@ -262,9 +262,9 @@ describe('watches', () => {
   const maps = '/api/v1/namespaces/kube-public/configmaps';
   const watchList = 'sendInitialEvents=true&allowWatchBookmarks=true&resourceVersionMatch=NotOlderThan';
   async function watch(server: TestServer, query: string, encoding = 'gzip'): Promise<IncomingMessage> {
-    const { port, authority, admin } = server;
+    const { port, ca, admin } = server;
     const request = get(`https://127.0.0.1:${String(port)}${maps}?watch=true&${query}`, {
-      ca: authority.certPem,
+      ca: ca.certPem,
       cert: admin.certPem,
       key: admin.keyPem,
       agent: false,

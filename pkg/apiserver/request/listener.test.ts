@@ -16,8 +16,8 @@ function request(method: string, path: string, body?: object, headers: readonly 
 
 /** Sends the requests in one write, and reads until the server closes the connection. */
 function pipeline(requests: readonly string[]): Promise<string> {
-  const { port, authority, admin } = server;
-  const socket = connect({ host: '127.0.0.1', port, ca: authority.certPem, cert: admin.certPem, key: admin.keyPem });
+  const { port, ca, admin } = server;
+  const socket = connect({ host: '127.0.0.1', port, ca: ca.certPem, cert: admin.certPem, key: admin.keyPem });
   socket.write(requests.join(''));
   return text(socket);
 }
