@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
+import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
@@ -10,7 +11,6 @@ import { freePort } from '../../pkg/cluster/host/free-port.ts';
 import { chooseDriver } from '../../pkg/cluster/lifecycle/drivers.ts';
 import { LocalCluster, type RunningCluster } from '../../pkg/cluster/lifecycle/local-cluster.ts';
 import { discardSave } from '../../pkg/cluster/lifecycle/snapshots.ts';
-import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
 import { defaultName, NamedClusters, type CreateOptions } from '../../pkg/cluster/named/named-clusters.ts';
 import {
   checkRestorable,

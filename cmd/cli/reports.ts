@@ -10,7 +10,7 @@ import type { Reports, Session } from './session.ts';
 import { driverTraits } from '../../pkg/cluster/contracts/driver-features.ts';
 import { builtInCommand } from '../../pkg/cluster/host/built-in-kubectl.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
-import { shellArgument } from '../../pkg/cluster/named/fix-commands.ts';
+import { shellArgument } from '../../pkg/base/shell/quote.ts';
 
 export function driverTitle(driver: DriverChoice['driver']): string {
   const { nodeKind, isSelfContained } = driverTraits[driver];

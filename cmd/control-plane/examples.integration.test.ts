@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { chmodSync, copyFileSync, existsSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../pkg/base/shell/persistent-shell.ts';
 import { blockOf, repository } from '../../test/docs/code-blocks.ts';
 import { coxswain } from '../../test/support/control-plane/test-process.ts';
+import { shellQuote } from '../../pkg/base/shell/quote.ts';
 
 const page = 'docs/testing.md';
 const directory = mkdtempSync(path.join(tmpdir(), 'control-plane-examples-'));

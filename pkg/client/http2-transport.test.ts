@@ -14,7 +14,7 @@ import { connectClient } from './connect-client.ts';
 import { CredentialFiles } from './credentials.ts';
 import { TlsTransport } from './http2-transport.ts';
 import { nodes } from './resources.ts';
-import { until } from './testing/until.ts';
+import { until } from '../base/testing/until.ts';
 
 const clock = new SystemClock();
 const deps = { clock, random: new SeededRandom(1), logger: silentLogger };
@@ -98,7 +98,7 @@ test('waits for a slow TLS handshake instead of restarting it', async () => {
   const server = `https://127.0.0.1:${(gate.address() as AddressInfo).port}`;
   const client = connectClient({ server, ca: inlineCa() }, { ...deps, clock: virtual });
   const reply = client.list(nodes, {}, { deadlineMs: 120_000 });
-  await until(clock, 'the connection', () => held.length > 0);
+  await until('the connection', () => held.length > 0);
   await virtual.advanceAsync(30_000);
   rig.server.emit('connection', held[0]);
   expect((await reply).items).toEqual([]);
@@ -124,7 +124,7 @@ describe('TLS transport', () => {
     for (let i = 0; i < 50; i++) await client.list(nodes);
     client.close();
     await close(rig);
-    await until(clock, 'the figures of the connection', () => received.length > 0);
+    await until('the figures of the connection', () => received.length > 0);
     observer.disconnect();
     // One for each request, and a few for the connection.
     expect(received[0]).toBeGreaterThanOrEqual(50);
@@ -208,7 +208,7 @@ describe('TLS transport', () => {
     const watch = client.watch(nodes, { resourceVersion: '1' });
     await watch.next();
     let before = -1;
-    await until(clock, 'the server stops', async () => {
+    await until('the server stops', async () => {
       const same = written === before;
       before = written;
       await new Promise((resolve) => {
@@ -270,7 +270,7 @@ describe('TLS transport', () => {
       const events = client.watch(nodes, { resourceVersion: String(i + 1) }, { signal: end.signal });
       for await (const _event of events) continue;
     });
-    await until(clock, 'all watches', () => started.size === watches.length);
+    await until('all watches', () => started.size === watches.length);
     expect(rig.sessions.size).toBe(2);
     end.abort('enough');
     expect(new Set((await Promise.allSettled(watches)).map(({ status }) => status))).toEqual(new Set(['rejected']));
@@ -291,7 +291,7 @@ describe('TLS transport', () => {
     await client.list(nodes);
     expect(pings).toBe(0);
     virtual.advance(30_000);
-    await until(clock, 'a ping', () => pings === 1);
+    await until('a ping', () => pings === 1);
     client.close();
     await close(rig);
   });
@@ -362,7 +362,7 @@ describe('TLS transport', () => {
     await expect(watch.next()).rejects.toMatchObject({ code: 'unavailable' });
     expect(rig.users).toEqual(['first', 'second']);
     client.close();
-    await until(clock, 'sessions end', () => rig.sessions.size === 0);
+    await until('sessions end', () => rig.sessions.size === 0);
     await close(rig);
   });
 });

@@ -10,7 +10,7 @@ import { Informer } from './informer.ts';
 import { keyOf } from './resource.ts';
 import { configMaps } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
-import { until } from './testing/until.ts';
+import { until } from '../base/testing/until.ts';
 
 const clock = new SystemClock();
 
@@ -58,7 +58,6 @@ class Rig {
         .sort()
         .join(' ');
     await until(
-      clock,
       'the informer equals the server',
       () => state(this.informer.list()) === state(this.server.all(configMaps)),
     );
@@ -93,7 +92,7 @@ describe('informer', () => {
       const running = informer.run(rig.stop.signal);
       await informer.waitForSync();
       rig.put('a', 'red');
-      await until(clock, 'the second listener hears of it', () => received.length > 0);
+      await until('the second listener hears of it', () => received.length > 0);
       rig.stop.abort(new Error('test over'));
       await running;
       expect(received).toEqual(['added a']);
@@ -185,7 +184,7 @@ describe('informer', () => {
       rig.server.cutWatches();
       for (const name of ['a', 'b']) rig.put(name, 'blue');
       rig.server.expireHistory();
-      await until(clock, 'both events', () => seen.length === 2);
+      await until('both events', () => seen.length === 2);
       expect(seen).toEqual(['blue,blue true', 'blue,blue true']);
     });
   });

@@ -11,7 +11,7 @@ import { runLeaderElection } from './leader-election.ts';
 import { leases } from './resources.ts';
 import { FakeApiServer } from './testing/fake-api-server.ts';
 import { MemoryCluster, type Component } from './testing/idempotence/memory-cluster.ts';
-import { until } from './testing/until.ts';
+import { until } from '../base/testing/until.ts';
 
 const clock = new SystemClock();
 const deps = { clock, random: new SeededRandom(3), logger: silentLogger };
@@ -150,14 +150,14 @@ test('a leader renews three times per lease duration, and steps down before othe
 test('a stopping leader releases the Lease, and another candidate takes over immediately', async () => {
   await withServer(async (server, candidate) => {
     const a = candidate('a');
-    await until(clock, 'a leads', () => a.leading);
+    await until('a leads', () => a.leading);
     const b = candidate('b');
     const renewed = server.get(leases, key)?.spec.renewTime;
-    await until(clock, 'a renews', () => server.get(leases, key)?.spec.renewTime !== renewed);
+    await until('a renews', () => server.get(leases, key)?.spec.renewTime !== renewed);
     expect(b.leading).toBe(false);
     a.stop.abort(new Error('stop'));
     expect(await a.ended).toBe('ended');
-    await until(clock, 'b leads', () => b.leading);
+    await until('b leads', () => b.leading);
     expect(server.get(leases, key)?.spec).toMatchObject({
       holderIdentity: 'b',
       leaseDurationSeconds: 1,
@@ -169,7 +169,7 @@ test('a stopping leader releases the Lease, and another candidate takes over imm
 test('a leader releases a Lease that a user has just changed, and preserves the change', async () => {
   await withServer(async (server, candidate) => {
     const leader = candidate('a', deps, 60_000);
-    await until(clock, 'it leads', () => leader.leading);
+    await until('it leads', () => leader.leading);
     server.change(leases, key, (old) => ({ ...old, metadata: { ...old.metadata, labels: { team: 'mine' } } }));
     leader.stop.abort(new Error('stop'));
     await leader.ended;
@@ -210,7 +210,7 @@ test('if a leader is killed at any write, another takes over only after the Leas
 test('a leader that cannot renew stops leading and rejects', async () => {
   await withServer(async (server, candidate) => {
     const a = candidate('a');
-    await until(clock, 'a leads', () => a.leading);
+    await until('a leads', () => a.leading);
     server.failNext(1000, 500, 'InternalError', (_, path) => path.includes('/leases/'));
     expect(await a.ended).toBe('LEADERSHIP_LOST');
     expect(a.leading).toBe(false);
@@ -230,16 +230,16 @@ test('a leader that was suspended for longer than its deadline retries before it
   await withServer(async (server, candidate) => {
     const jumping = new JumpingClock();
     const a = candidate('a', { ...deps, clock: jumping }, 5000);
-    await until(clock, 'a leads', () => a.leading);
+    await until('a leads', () => a.leading);
     let tries = 0;
     server.failNext(3, 500, 'InternalError', (_, path) => {
       if (!path.includes('/leases/')) return false;
       if (tries++ === 0) jumping.jumpedMs = 60_000;
       return true;
     });
-    await until(clock, 'three renewals failed', () => tries === 3);
+    await until('three renewals failed', () => tries === 3);
     const renewed = server.get(leases, key)?.spec.renewTime;
-    await until(clock, 'a renews again', () => server.get(leases, key)?.spec.renewTime !== renewed);
+    await until('a renews again', () => server.get(leases, key)?.spec.renewTime !== renewed);
     expect(a.leading).toBe(true);
   });
 });
@@ -247,7 +247,7 @@ test('a leader that was suspended for longer than its deadline retries before it
 test('a leader that finds another holder stops immediately', async () => {
   await withServer(async (server, candidate) => {
     const a = candidate('a', deps, 60_000);
-    await until(clock, 'a leads', () => a.leading);
+    await until('a leads', () => a.leading);
     server.change(leases, key, (lease) => ({
       ...lease,
       spec: { ...lease.spec, holderIdentity: 'b', leaseDurationSeconds: 3600 },
@@ -272,7 +272,7 @@ test('a Lease is taken over only after its holder was silent for its full durati
     } as Lease);
     const startMs = clock.monotonicMs();
     const a = candidate('a');
-    await until(clock, 'a leads', () => a.leading);
+    await until('a leads', () => a.leading);
     expect(clock.monotonicMs() - startMs).toBeGreaterThanOrEqual(1000);
     expect(server.get(leases, key)?.spec).toMatchObject({ holderIdentity: 'a', leaseTransitions: 5 });
   });

@@ -1,5 +1,6 @@
 import { AppsV1Api, BatchV1Api, CoreV1Api, KubeConfig, Watch } from '@kubernetes/client-node';
 import { VirtualClock } from '../base/clock.ts';
+import { until } from '../base/testing/until.ts';
 import { startControlPlane, type ControlPlane, type ControlPlaneOptions } from './control-plane.ts';
 
 const started: ControlPlane[] = [];
@@ -22,16 +23,6 @@ function configOf({ kubeconfig }: ControlPlane): KubeConfig {
 
 const core = (controlPlane: ControlPlane): CoreV1Api => configOf(controlPlane).makeApiClient(CoreV1Api);
 const apps = (controlPlane: ControlPlane): AppsV1Api => configOf(controlPlane).makeApiClient(AppsV1Api);
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  while (!(await holds())) {
-    if (Date.now() > deadline) throw new Error('it never held');
-    await new Promise((resolve) => {
-      setTimeout(resolve, 5);
-    });
-  }
-}
 
 const deployment = (replicas: number): Parameters<AppsV1Api['createNamespacedDeployment']>[0] => ({
   namespace: 'default',

@@ -1,15 +1,9 @@
 import { CoreV1Api, KubeConfig, KubernetesObjectApi } from '@kubernetes/client-node';
-import { sleep, SystemClock } from '../base/clock.ts';
+import { until } from '../base/testing/until.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
 
 const driver = 'gpu.test';
-const clock = new SystemClock();
 let controlPlane: ControlPlane;
-
-/** Polls until the condition holds or the test times out. */
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await sleep(clock, 20);
-}
 
 beforeAll(async () => {
   controlPlane = await startControlPlane({ nodes: 2 });

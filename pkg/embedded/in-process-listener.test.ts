@@ -1,7 +1,7 @@
 import { SystemClock } from '../base/clock.ts';
 import { ApiClient } from '../client/api-client.ts';
 import { configMaps } from '../client/resources.ts';
-import { until } from '../client/testing/until.ts';
+import { until } from '../base/testing/until.ts';
 import type { TransportRequest } from '../client/transport.ts';
 import type { ConfigMap } from '../generated/types/core-v1.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
@@ -55,7 +55,7 @@ test('an in-process user is authorized by RBAC', async () => {
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'reader' },
     subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: 'alice' }],
   });
-  await until(clock, 'the role binding', () =>
+  await until('the role binding', () =>
     alice.list(configMaps, { namespace }).then(
       () => true,
       () => false,

@@ -7,7 +7,7 @@ import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { StepSender } from '../client/step-sender.ts';
-import { until as untilAt } from '../client/testing/until.ts';
+import { until } from '../base/testing/until.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 const deps = { clock: new SystemClock(), random: new SystemRandom(), logger: silentLogger };
@@ -22,8 +22,6 @@ afterAll(async () => {
   client.close();
   await plane.stop();
 });
-
-const until = (holds: () => boolean | Promise<boolean>): Promise<void> => untilAt(deps.clock, String(holds), holds);
 
 /** Starts watching the trace, and returns a live list of its steps. */
 function look(signal: AbortSignal): readonly Step[] {

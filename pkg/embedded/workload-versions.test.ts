@@ -7,7 +7,7 @@ import type { ApiClient } from '../client/api-client.ts';
 import { connectClient } from '../client/connect-client.ts';
 import { parseKubeconfig } from '../client/kubeconfig.ts';
 import { customResourceDefinitions, persistentVolumeClaims, pods, statefulSets } from '../client/resources.ts';
-import { until } from '../client/testing/until.ts';
+import { until } from '../base/testing/until.ts';
 import type { HorizontalPodAutoscaler } from '../generated/types/autoscaling-v2.ts';
 import type { ResourceQuota } from '../generated/types/core-v1.ts';
 import type { Condition } from '../generated/types/meta-v1.ts';
@@ -25,8 +25,8 @@ beforeAll(async () => {
 }, 60_000);
 afterAll(async () => controlPlane.stop());
 
-const untilCondition = (path: string, type: string): Promise<void> =>
-  until(clock, `${type} of ${path}`, async () =>
+const untilCondition = (path: string, type: string): Promise<boolean> =>
+  until(`${type} of ${path}`, async () =>
     isConditionTrue(
       (await client.raw<{ status?: { conditions?: Condition[] } }>('GET', path)).status?.conditions,
       type,
@@ -47,14 +47,14 @@ test('a StatefulSet replaces maxUnavailable pods at once', async () => {
       template: { metadata: { labels, finalizers: ['test/hold'] }, spec: { containers: [{ name: 'c', image: 'a' }] } },
     },
   });
-  await until(clock, 'three pods', async () => (await client.get(statefulSets, key)).status.availableReplicas === 3);
+  await until('three pods', async () => (await client.get(statefulSets, key)).status.availableReplicas === 3);
   const body = { spec: { template: { metadata: { annotations: { changed: 'yes' } } } } };
   await client.patch(statefulSets, key, { type: 'merge', body });
   const deleted = async (): Promise<readonly string[]> =>
     (await client.list(pods, { namespace })).items.flatMap(({ metadata }) =>
       metadata.deletionTimestamp === undefined ? [] : metadata.name,
     );
-  await until(clock, 'two deletions', async () => (await deleted()).length >= 2);
+  await until('two deletions', async () => (await deleted()).length >= 2);
   expect(await deleted()).toEqual(['db-1', 'db-2']);
 });
 
@@ -77,7 +77,7 @@ test('a HorizontalPodAutoscaler may have minReplicas 0 and reports the generatio
     },
   });
   const read = (): Promise<HorizontalPodAutoscaler> => client.raw('GET', `${path}/worker`);
-  await until(clock, 'a status', async () => (await read()).status?.observedGeneration === 1);
+  await until('a status', async () => (await read()).status?.observedGeneration === 1);
   expect(await read()).toMatchObject({
     metadata: { generation: 1 },
     status: { conditions: [{ type: 'AbleToScale', observedGeneration: 1 }, { reason: 'ScalingDisabled' }] },
@@ -93,7 +93,7 @@ test('a PersistentVolumeClaim becomes Unused when its last pod is deleted', asyn
     metadata: { name: 'reader' },
     spec: { containers: [{ name: 'c', image: 'a' }], volumes },
   });
-  await until(clock, 'a bound claim in use', async () => {
+  await until('a bound claim in use', async () => {
     const { status } = await client.get(persistentVolumeClaims, { namespace, name: 'data' });
     const unused = status.conditions?.find(({ type }) => type === 'Unused');
     return status.phase === 'Bound' && unused?.status === 'False';
@@ -113,7 +113,7 @@ test('ResourceSlices can be selected by pool, and a DeviceTaintRule in v1 gets a
 
   const rule = { metadata: { name: 'all' }, spec: { deviceSelector: {}, taint: { key: 'k', effect: 'NoExecute' } } };
   await client.raw('POST', `${path}/devicetaintrules`, rule);
-  await until(clock, 'a condition', async () => {
+  await until('a condition', async () => {
     const { status } = await client.raw<{ status?: { conditions?: Condition[] } }>(
       'GET',
       `${path}/devicetaintrules/all`,
@@ -183,7 +183,7 @@ test('a resize that moves CPU between containers counts once for quotas and for 
   expect(patched.status).toMatchObject(status);
   await client.raw('POST', `${path}/resourcequotas`, { metadata: { name: 'q' }, spec: { hard: { cpu: '5' } } });
   const used = async () => (await client.raw<ResourceQuota>('GET', `${path}/resourcequotas/q`)).status?.used?.['cpu'];
-  await until(clock, 'the usage', async () => (await used()) !== undefined);
+  await until('the usage', async () => (await used()) !== undefined);
   expect(await used()).toBe('4');
   await client.raw('POST', `${path}/pods`, {
     metadata: { name: 'next' },

@@ -6,7 +6,7 @@ import { decodeMessage } from '../api/codec/codec.ts';
 import { Features } from '../api/features/features.ts';
 import { SystemClock } from '../base/clock.ts';
 import { events, nodes } from '../client/resources.ts';
-import { until } from '../client/testing/until.ts';
+import { until } from '../base/testing/until.ts';
 import type { GetPodResponse, ListPodsResponse, WatchPodsEvent } from '../generated/grpc/kubelet.ts';
 import type { Pod } from '../generated/types/core-v1.ts';
 import { readHostInfo } from './host/host-info.ts';
@@ -73,8 +73,8 @@ describe('a running kubelet', () => {
   let rig: KubeletRig;
   const socket = (): string => path.join(rig.directory, 'pods-api', 'pods-api.sock');
   /** Sockets need real time, and the kubelet's timers need virtual time. */
-  const eventually = (what: string, condition: () => boolean): Promise<void> =>
-    until(system, what, async () => {
+  const eventually = (what: string, condition: () => boolean): Promise<boolean> =>
+    until(what, async () => {
       await rig.advanceSeconds(0.1);
       return condition();
     });

@@ -3,7 +3,15 @@ import { createReadStream } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
-import { Header } from 'tar/header';
+import {
+  paddedSize,
+  parseTarHeader,
+  tarBlockBytes,
+  tarEnd,
+  tarHeader,
+  type TarHeader,
+  tarPadding,
+} from '../base/archive/tar-header.ts';
 import { damaged, saveAgain, SavedFileError, unreadable } from './saved-file-error.ts';
 
 /** The position of one file in an archive. */
@@ -13,24 +21,19 @@ export interface Member {
   readonly bytes: number;
 }
 
-const blockBytes = 512;
 /** Each layer of an image is one member. */
 const membersMax = 100_000;
 const textBytesMax = 16 * 2 ** 20;
 
-const paddingBytes = (bytes: number): number => (blockBytes - (bytes % blockBytes)) % blockBytes;
+/** Returns the type flag of a directory or a file. */
+const typeOf = (name: string): string => (name.endsWith('/') ? '5' : '0');
 
-function parseHeader(
-  file: string,
-  block: Buffer,
-): { readonly name: string; readonly type: string; readonly size: number } {
+function parseHeader(file: string, block: Buffer): TarHeader {
   try {
-    const { cksumValid, path: name = '', type, size = -1 } = new Header(block);
-    if (cksumValid && Number.isSafeInteger(size) && size >= 0) return { name, type, size };
+    return parseTarHeader(block);
   } catch (cause) {
     throw damaged(file, 'it has an invalid tar header', cause);
   }
-  throw damaged(file, 'it has an invalid tar header');
 }
 
 /**
@@ -46,17 +49,17 @@ export async function listArchive(file: string): Promise<readonly Member[]> {
   try {
     const { size: total } = await handle.stat();
     const members = new Map<string, Member>();
-    const block = Buffer.alloc(blockBytes);
+    const block = Buffer.alloc(tarBlockBytes);
     for (let at = 0, count = 0; count < membersMax; count++) {
-      if ((await handle.read(block, 0, blockBytes, at).catch(fail)).bytesRead < blockBytes) throw truncated();
+      if ((await handle.read(block, 0, tarBlockBytes, at).catch(fail)).bytesRead < tarBlockBytes) throw truncated();
       if (block[0] === 0) return [...members.values()];
       const { name, type, size } = parseHeader(file, block);
-      const offset = at + blockBytes;
+      const offset = at + tarBlockBytes;
       if (offset + size > total) throw truncated();
-      at = offset + size + paddingBytes(size);
+      at = offset + paddedSize(size);
       // Other tar implementations add times and attributes in pax headers.
-      if (type === 'ExtendedHeader' || type === 'GlobalExtendedHeader') continue;
-      if (type !== (name.endsWith('/') ? 'Directory' : 'File') || members.has(name))
+      if (type === 'x' || type === 'g') continue;
+      if (type !== typeOf(name) || members.has(name))
         throw damaged(file, `its entry ${JSON.stringify(name)} is a link, a device or a duplicate`);
       members.set(name, { name, offset, bytes: size });
     }
@@ -88,27 +91,18 @@ export function bufferMember(name: string, ...chunks: readonly Uint8Array[]): Ne
   return { name, bytes: chunks.reduce((sum, { length }) => sum + length, 0), content: () => chunks };
 }
 
-/** The archive contains private keys, so an extracted member is readable only by its owner. */
-function encodeHeader({ name, bytes }: NewMember): Buffer {
-  const [type, mode] = name.endsWith('/') ? (['Directory', 0o700] as const) : (['File', 0o600] as const);
-  const block = Buffer.alloc(blockBytes);
-  // A size of 8 GiB or more is encoded in base 256, which needs no pax header.
-  new Header({ path: name, type, mode, size: bytes, uid: 0, gid: 0, mtime: new Date(0) }).encode(block);
-  return block;
-}
-
-/** Writes an archive that `listArchive` can read. */
+/** Writes an archive that `listArchive` can read. It contains private keys, so only root can read its members. */
 export async function writeArchive(handle: FileHandle, members: readonly NewMember[]): Promise<void> {
   // writeFile continues at the handle's position and, unlike write, never stops after a partial write.
   for (const member of members) {
-    await handle.writeFile(encodeHeader(member));
+    await handle.writeFile(tarHeader({ name: member.name, type: typeOf(member.name), size: member.bytes }));
     let written = 0;
     for await (const chunk of member.content()) {
       await handle.writeFile(chunk);
       written += chunk.length;
     }
     if (written !== member.bytes) throw new Error(`${member.name} changed while it was being archived`);
-    await handle.writeFile(Buffer.alloc(paddingBytes(written)));
+    await handle.writeFile(tarPadding(written));
   }
-  await handle.writeFile(Buffer.alloc(2 * blockBytes));
+  await handle.writeFile(tarEnd());
 }

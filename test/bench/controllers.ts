@@ -1,5 +1,5 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { freePorts } from '../../pkg/base/testing/free-ports.ts';
+import { until as poll } from '../../pkg/base/testing/until.ts';
 import { cell, endProgram, many, openRig, request, startProgram, usage, type ApiRig, type Usage } from './api-rig.ts';
 import { median } from './median.ts';
 
@@ -20,10 +20,7 @@ const write = (text: string): void => {
 /** Waits for work to be done, and returns how long it took, in seconds. */
 async function until(what: string, isDone: () => Promise<boolean>): Promise<number> {
   const startMs = performance.now();
-  while (!(await isDone())) {
-    if (performance.now() - startMs > patienceMs) throw new Error(`${what}: not done after ${patienceMs / 1000} s`);
-    await delay(25);
-  }
+  await poll(what, isDone, { timeoutMs: patienceMs, intervalMs: 25 });
   return (performance.now() - startMs) / 1000;
 }
 

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../pkg/base/shell/persistent-shell.ts';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
+import { shellQuote } from '../../pkg/base/shell/quote.ts';
 import { fetched } from '../integration/clients/server.ts';
 import { blockOf } from './code-blocks.ts';
 

@@ -1,6 +1,6 @@
 import vm from 'node:vm';
-import { SystemClock, VirtualClock } from '../../pkg/base/clock.ts';
-import { until } from '../../pkg/client/testing/until.ts';
+import { VirtualClock } from '../../pkg/base/clock.ts';
+import { until } from '../../pkg/base/testing/until.ts';
 import { type ControlPlane, startControlPlane } from '../../pkg/embedded/control-plane.ts';
 import { blockOf } from './code-blocks.ts';
 
@@ -33,7 +33,7 @@ afterEach(() => controlPlane.stop());
 test('the simulated containers example starts two nodes with a container runtime', async () => {
   controlPlane = await runExample("containers: 'simulated'");
   const runtimes = async () => (await send(controlPlane, '/api/v1/nodes'))[1].match(/containerd:\/\//g) ?? [];
-  await until(new SystemClock(), 'both nodes', async () => (await runtimes()).length >= 2);
+  await until('both nodes', async () => (await runtimes()).length >= 2);
   expect(await runtimes()).toHaveLength(2);
 });
 

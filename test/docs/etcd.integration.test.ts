@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../pkg/base/shell/persistent-shell.ts';
 import { tools35 } from '../integration/etcd/test-tools.ts';
 import { bundledBinary } from '../../pkg/base/testing/bundled-binary.ts';
+import { shellQuote } from '../../pkg/base/shell/quote.ts';
 import { blockOf } from './code-blocks.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'docs-etcd-'));

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
-import { shellQuote } from '../../pkg/base/shell/persistent-shell.ts';
 import { blockOf, repository } from './code-blocks.ts';
+import { shellQuote } from '../../pkg/base/shell/quote.ts';
 
 const tour = 'docs/development/tour.md';
 const asRoot = process.getuid?.() === 0 ? test : test.skip;

@@ -20,7 +20,7 @@ import { connectClient } from '../../pkg/client/connect-client.ts';
 import { loadKubeconfig } from '../../pkg/client/kubeconfig.ts';
 import { pods } from '../../pkg/client/resources.ts';
 import { issuedStatus } from '../../pkg/client/testing/issue-pod-certificate.ts';
-import { until } from '../../pkg/client/testing/until.ts';
+import { until } from '../../pkg/base/testing/until.ts';
 import { mustRun } from '../../pkg/cluster/host/run-command.ts';
 import type { Cluster } from '../../pkg/cluster/contracts/node.ts';
 import { startCluster } from '../../pkg/cluster/start-cluster.ts';
@@ -143,7 +143,7 @@ test.each(cases)(
       },
     });
 
-    await until(clock, 'the pod is ready', async () => {
+    await until('the pod is ready', async () => {
       for (const request of (await client.list(requests, { namespace })).items)
         if (request.status?.conditions === undefined)
           await client.update(
@@ -179,6 +179,6 @@ test.each(cases)(
 
     const last = given.bundleCount - 1;
     await client.patch(bundles, { name: nameOf(last) }, { type: 'merge', body: { spec: { trustBundle: ca.certPem } } });
-    await until(clock, 'the file is updated', async () => (await inPod('cat', `/tls/ca/${last}`)) === ca.certPem);
+    await until('the file is updated', async () => (await inPod('cat', `/tls/ca/${last}`)) === ca.certPem);
   },
 );

@@ -5,7 +5,7 @@ import path from 'node:path';
 import { errorMessage } from '../../../pkg/base/errors.ts';
 import { replaceFile } from '../../../pkg/base/files/replace-file.ts';
 import { ClusterError } from '../../../pkg/cluster/contracts/cluster-error.ts';
-import { shellArgument } from '../../../pkg/cluster/named/fix-commands.ts';
+import { shellArgument } from '../../../pkg/base/shell/quote.ts';
 
 const marker = 'Written by coxswain kind --install.';
 

@@ -10,7 +10,7 @@ import { createRegistry } from '../../base/metrics/metrics.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { endpointSlices, namespaces, services } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import { ClusterSources } from './cluster/cluster-sources.ts';
 import { loadCorefile } from './corefile/load.ts';
 import { DnsServer } from './dns-server.ts';
@@ -102,7 +102,6 @@ describe('a server on real sockets', () => {
     });
     running = server.run(stop.signal);
     await until(
-      clock,
       'the server is ready',
       async () => (await fetch(`http://127.0.0.1:${http}/ready`).catch(() => undefined))?.ok === true,
     );
@@ -190,13 +189,11 @@ describe('a server on real sockets', () => {
     expect((await request('new.default.svc.cluster.local')).rcode).toBe('NXDOMAIN');
     addService('new', '10.96.0.8');
     await until(
-      clock,
       'the new name',
       async () => addresses(await request('new.default.svc.cluster.local'))[0] === '10.96.0.8',
     );
     api.remove(services, 'default/new');
     await until(
-      clock,
       'the name is gone with the Service',
       async () => (await request('new.default.svc.cluster.local')).rcode === 'NXDOMAIN',
     );
@@ -211,7 +208,6 @@ describe('a server on real sockets', () => {
     });
     addEndpoints('many', 100);
     await until(
-      clock,
       'the endpoints',
       async () => (await request('many.default.svc.cluster.local', 'A', 'tcp')).answers?.length === 100,
     );
@@ -222,7 +218,6 @@ describe('a server on real sockets', () => {
     expect((await request('many.default.svc.cluster.local', 'A', 'udp', 4096)).answers).toHaveLength(73);
     const firsts = new Set<unknown>();
     await until(
-      clock,
       'another order',
       async () => firsts.add(addresses(await request('many.default.svc.cluster.local', 'A', 'tcp'))[0]).size > 5,
     );
@@ -245,7 +240,6 @@ describe('a server on real sockets', () => {
       metadata: { namespace: 'default', name: 'late-1', labels: { 'kubernetes.io/service-name': 'late' } },
     });
     await until(
-      clock,
       'the Service',
       async () => addresses(await request('late.default.svc.cluster.local'))[0] === '10.96.0.9',
     );
@@ -254,7 +248,6 @@ describe('a server on real sockets', () => {
       endpoints: [{ ...address, conditions: { ready: true } }],
     }));
     await until(
-      clock,
       'the reverse name',
       async () =>
         addresses(await request('1.0.20.172.in-addr.arpa', 'PTR'))[0] === '172-20-0-1.late.default.svc.cluster.local',
@@ -293,11 +286,11 @@ describe('a server on real sockets', () => {
 
   test('reloads a changed Corefile, and keeps the previous one when the new one is invalid', async () => {
     writeFileSync(corefile, text('autopath @kubernetes'));
-    await until(clock, 'the failed reload', async () =>
+    await until('the failed reload', async () =>
       (await (await fetch(`http://127.0.0.1:${http}/metrics`)).text()).includes('coredns_reload_failed_total 1'),
     );
     expect(addresses(await request('web.default.svc.cluster.local'))).toEqual(['10.96.0.7']);
     writeFileSync(corefile, text('hosts /dev/null {\n 192.0.2.77 printer.example\n fallthrough\n }'));
-    await until(clock, 'the new Corefile', async () => addresses(await request('printer.example'))[0] === '192.0.2.77');
+    await until('the new Corefile', async () => addresses(await request('printer.example'))[0] === '192.0.2.77');
   });
 });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { parseAllDocuments } from 'yaml';
-import { sleep, SystemClock } from '../../base/clock.ts';
+import { SystemClock } from '../../base/clock.ts';
 import { HealthServer } from '../../base/http/health-server.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { runServices } from '../../base/lifecycle.ts';
@@ -10,6 +10,7 @@ import { silentLogger } from '../../base/log.ts';
 import { createCa, createCertificate } from '../../pki/certificates.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/until.ts';
 import type { ApiClient } from '../../client/api-client.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
@@ -29,15 +30,6 @@ let controlPlane: ControlPlane;
 let admin: ApiClient;
 let client: ApiClient;
 let running: Promise<void>;
-
-/** A busy host may need most of the test's timeout. */
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const startMs = clock.monotonicMs();
-  while (!(await holds())) {
-    if (clock.monotonicMs() - startMs > 60_000) throw new Error(`timed out waiting for: ${what}`);
-    await sleep(clock, 20);
-  }
-}
 
 const collections: Readonly<Record<string, string>> = {
   CustomResourceDefinition: '/apis/apiextensions.k8s.io/v1/customresourcedefinitions',

@@ -3,6 +3,7 @@ import { must } from '../../base/assert.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SeededRandom } from '../../base/random.ts';
 import { SystemClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/until.ts';
 import { behaviorOf } from '../../api/kinds/behaviors.ts';
 import { compileRules } from '../../api/structural/rule-set.ts';
 import { storageResource } from '../contracts/stored-resources.ts';
@@ -51,13 +52,6 @@ function start(storage: Storage, signal: AbortSignal): Promise<void> {
       rules: (schema: StructuralSchema) => compileRules(schema, { version: '1.36' }),
     },
   } as unknown as ConstructorParameters<typeof CustomResources>[0]).run(signal);
-}
-
-async function until(isDone: () => Promise<boolean>): Promise<void> {
-  while (!(await isDone()))
-    await new Promise<void>((resolve) => {
-      setTimeout(resolve, 2);
-    });
 }
 
 test('cleanup of a deleted CRD does not affect a recreated CRD with the same name', async () => {

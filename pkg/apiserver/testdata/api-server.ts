@@ -2,13 +2,14 @@ import { request, type RequestOptions } from 'node:https';
 import { readJson } from '../../api/decode/json-text.ts';
 import { behaviorsWith } from '../../api/kinds/behaviors.ts';
 import { keyPairErrors } from '../../base/crypto/key-pair.ts';
-import { sleep, SystemClock } from '../../base/clock.ts';
+import { SystemClock } from '../../base/clock.ts';
 import { jsonText } from '../../base/json-text.ts';
 import { runServices } from '../../base/lifecycle.ts';
 import { silentLogger } from '../../base/log.ts';
 import { createCa, createCertificate, type KeyPair } from '../../pki/certificates.ts';
 import { SystemRandom } from '../../base/random.ts';
 import { Registry } from '../../base/metrics/registry.ts';
+import { until } from '../../base/testing/until.ts';
 import type { ApiServerConfig } from '../config.ts';
 import type { Outgoing } from '../contracts/outgoing.ts';
 import { localConfig } from '../local-config.ts';
@@ -33,8 +34,6 @@ export interface SendOptions {
 }
 
 const hourMs = 3_600_000;
-/** Fails a test whose condition is never met. Long enough for slow hosts. */
-const deadlineMs = 60_000;
 
 /** A complete API server on the memory store, with TLS on loopback. It reads the files in `files`. */
 export class TestServer {
@@ -108,11 +107,7 @@ export class TestServer {
 
   /** Repeats the check until it holds. */
   async until(holds: () => Promise<boolean>): Promise<void> {
-    const endMs = this.#clock.monotonicMs() + deadlineMs;
-    while (!(await holds())) {
-      if (this.#clock.monotonicMs() > endMs) throw new Error('the condition was never met');
-      await sleep(this.#clock, 1);
-    }
+    await until(holds, { intervalMs: 1 });
   }
 
   send(

@@ -4,6 +4,7 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Writable } from 'node:stream';
+import { shellQuote } from './quote.ts';
 
 export interface ShellResult {
   /** 127 if the command is not found. */
@@ -27,11 +28,6 @@ interface Shell {
 
 /** Larger output files are truncated immediately instead of on their next use. */
 const keptChars = 64 * 1024;
-
-/** Quotes a string as a single POSIX shell argument. */
-export function shellQuote(word: string): string {
-  return `'${word.replaceAll("'", `'\\''`)}'`;
-}
 
 /**
  * Runs short commands through one long-lived shell. Forking the small shell costs a tenth as much as forking this

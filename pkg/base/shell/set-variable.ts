@@ -1,4 +1,4 @@
-import { shellQuote } from './persistent-shell.ts';
+import { shellQuote } from './quote.ts';
 
 /** Returns the command that sets an environment variable in the platform's shell: PowerShell on Windows. */
 export function setVariable(name: string, value: string, platform = process.platform): string {

@@ -1,31 +1,17 @@
-import { randomInt } from 'node:crypto';
-import { createServer } from 'node:net';
+import { must } from '../assert.ts';
+import { findFreePort } from '../http/free-port.ts';
 
-/**
- * Below the kernel's ephemeral port range, so that an outgoing connection cannot take the port before the listener
- * does.
- */
-const [lowest, highest] = [12_000, 32_000];
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
-}
+/** Tests choose many ports at once, so they use a wider range than clusters do. */
+const lowest = 12_000;
 
 /** A port of 127.0.0.1 on which nothing listens. */
-export async function freePort(): Promise<number> {
-  for (;;) {
-    const port = randomInt(lowest, highest);
-    if (await isFree(port)) return port;
-  }
+export async function freePort(reserved: readonly number[] = []): Promise<number> {
+  return must(await findFreePort(reserved, lowest), 'a free port');
 }
 
 /** Returns `count` distinct free ports. */
 export async function freePorts(count: number): Promise<number[]> {
-  const ports = new Set<number>();
-  while (ports.size < count) ports.add(await freePort());
-  return [...ports];
+  const ports: number[] = [];
+  while (ports.length < count) ports.push(await freePort(ports));
+  return ports;
 }

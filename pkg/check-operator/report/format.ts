@@ -1,5 +1,5 @@
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
 import type { ExitContext, ExitReport, Finding, PlanOutcome, Report, StepWrites } from './finding.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 
 export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;
 

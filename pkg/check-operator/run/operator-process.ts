@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import path from 'node:path';
 import type { Identity } from '../../embedded/identity.ts';
 import { marker } from './operator-log.ts';
+import { findFreePort } from '../../base/http/free-port.ts';
 
 const logLengthMax = 2 ** 20;
 const exitOutputMax = 2 ** 16;
@@ -35,10 +35,8 @@ interface Hooks {
 }
 
 export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
+  const port = await findFreePort();
+  if (port === undefined) throw new Error('found no free port on 127.0.0.1');
   return port;
 }
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import path from 'node:path';
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
 import { bundledBinary } from '../../base/testing/bundled-binary.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 import type { Report } from '../report/finding.ts';
 
 export interface CheckResult {

@@ -12,7 +12,7 @@ import { readdir, readFile, rmdir } from 'node:fs/promises';
 import path from 'node:path';
 import { errorCode, errorMessage } from '../../base/errors.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { toolboxFor, type Command } from './toolbox.ts';
 import { isWithin, mountPoints } from './mount-points.ts';

@@ -5,11 +5,11 @@ import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { errorCode } from '../../base/errors.ts';
+import { isFreePort } from '../../base/http/free-port.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
 import type { ForwardedPort, NodeDriver } from '../contracts/node.ts';
 import type { ClusterSpec } from '../settings/cluster-spec.ts';
-import { isFreePort } from '../host/free-port.ts';
 
 /** Returns the error code with which listening fails, if it does. */
 async function listenError({ listenAddress, hostPort, protocol }: PortMapping): Promise<string | undefined> {

@@ -3,12 +3,13 @@ import path from 'node:path';
 import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { defaultSettings } from '../config/cluster-settings.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
-import { freePort, isFreePort } from '../host/free-port.ts';
+import { freePort } from '../host/free-port.ts';
 import type { Environment } from '../host/host-user.ts';
 import { isHalfStopped } from '../shutdown/shut-down.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
 import { hasRecord, type ClusterRecord } from './cluster-record.ts';
 import type { ClusterRequest, ObservedState } from './plan.ts';
+import { isFreePort } from '../../base/http/free-port.ts';
 
 /** Collects what `planCluster` needs to know about the host. It changes nothing. */
 export async function observeCluster(

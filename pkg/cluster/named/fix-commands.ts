@@ -1,15 +1,10 @@
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
+import { shellArgument } from '../../base/shell/quote.ts';
 
 /** How a command line selects a cluster. */
 export type ClusterSelector =
   { readonly name: string; readonly isAmbiguous?: boolean } | { readonly stateDirectory: string };
 
 const commands = 'create|start|stop|delete|status|reset|shell|logs|load|save|fork|upgrade|dashboard|connect|disconnect';
-
-/** Quotes an argument only if a shell requires it. */
-export function shellArgument(word: string): string {
-  return /^[\w./=:@+-]+$/.test(word) ? word : shellQuote(word);
-}
 
 /**
  * Adds the flag that selects this cluster to suggested commands such as "coxswain delete". Drivers do not know how the

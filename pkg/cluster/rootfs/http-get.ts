@@ -6,6 +6,7 @@ import { createSecureContext, type SecureContext } from 'node:tls';
 import { dial, proxyLogin, secure } from '../images/dial.ts';
 import { proxyFor } from '../images/host-proxy.ts';
 import type { Environment } from '../host/host-user.ts';
+import { responseTo } from '../../base/http/client-response.ts';
 
 const redirectsMax = 5;
 
@@ -67,11 +68,7 @@ async function getOnce(
   socket.setTimeout(timeoutMs, () => socket.destroy(new Error(`no response for ${timeoutMs / 1000} s`)));
   const headers = { host: url.host, ...(fromByte > 0 && { range: `bytes=${fromByte}-` }), ...(via && proxyLogin(via)) };
   const path = via === undefined ? url.pathname + url.search : url.href;
-  return new Promise((resolve, reject) => {
-    request({ createConnection: () => socket, path, headers }, resolve)
-      .on('error', reject)
-      .end();
-  });
+  return responseTo(request({ createConnection: () => socket, path, headers }));
 }
 
 /** Returns a client that uses the proxy of `env`. It calls `readCas` once, for the first TLS connection. */

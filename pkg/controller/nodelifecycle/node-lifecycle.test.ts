@@ -11,7 +11,7 @@ import { MemoryCluster } from '../../client/testing/idempotence/memory-cluster.t
 import { events, leases, nodes, pods } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
 import { MemoryTransport } from '../../client/testing/memory-transport.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import type { Lease } from '../../generated/types/coordination-v1.ts';
 import type { Node, NodeCondition, Pod, Taint, Toleration } from '../../generated/types/core-v1.ts';
 import { podsToRemove } from '../podgc/pod-gc-controller.ts';
@@ -267,10 +267,10 @@ test('conflicts neither repeat the NodeNotReady event nor prevent other pods fro
       .filter(({ reason }) => reason === 'NodeNotReady')
       .map(({ involvedObject, count }) => `${involvedObject.name} ${count ?? 1}`)
       .sort();
-  await until(deps.clock, 'the node is known', () => server.all(events).length === 1);
+  await until('the node is known', () => server.all(events).length === 1);
   transport.conflicts.set('update pods/status', 2);
   server.change(nodes, 'n', (old) => ({ ...old, status: { conditions: [ready('False')] } }));
-  await until(deps.clock, 'all are told', () => reported().length === 4);
+  await until('all are told', () => reported().length === 4);
   stop.abort();
   await running;
   expect(reported()).toEqual(['a 1', 'b 1', 'c 1', 'n 1']);

@@ -9,7 +9,7 @@ import { recordersOf } from '../../client/event-recorder.ts';
 import { InformerSet } from '../../client/informer-set.ts';
 import { events } from '../../client/resources.ts';
 import { FakeApiServer } from '../../client/testing/fake-api-server.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import type { KindRow } from '../../generated/schema-types.ts';
 import type { ControllerContext, ControllerFactory } from '../contracts.ts';
 
@@ -55,8 +55,8 @@ export class ControllerRig {
     }
   }
 
-  until(what: string, condition: () => boolean): Promise<void> {
-    return until(this.clock, what, condition);
+  async until(what: string, condition: () => boolean): Promise<void> {
+    await until(what, condition);
   }
 
   /** "Reason: message" of every event, oldest first. */

@@ -1,6 +1,6 @@
 import { emulatedVersionFlags } from '../../base/flags/emulated-version-flag.ts';
 import { defaultKubernetesVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 
 /** The values that are written into the scripts. */
 export interface AssetParts {

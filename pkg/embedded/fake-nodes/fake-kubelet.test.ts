@@ -7,7 +7,7 @@ import { readOrUndefined } from '../../client/client-error.ts';
 import { connectClient } from '../../client/connect-client.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { leases } from '../../client/resources.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import { startControlPlane, type ControlPlane } from '../control-plane.ts';
 import { FakeKubelet, numberedNodes } from './fake-kubelet.ts';
 
@@ -59,10 +59,10 @@ test('a Lease is renewed by an update, and comes back after its deletion', async
     return lease?.metadata.managedFields?.some((entry) => entry.operation === operation) === true;
   };
   try {
-    await until(deps.clock, 'the Lease is updated', isWrittenBy('Update'));
+    await until('the Lease is updated', isWrittenBy('Update'));
     const { metadata } = await client.get(leases, key);
     await client.delete(leases, key);
-    await until(deps.clock, 'the Lease is back', isWrittenBy('Apply'));
+    await until('the Lease is back', isWrittenBy('Apply'));
     expect((await client.get(leases, key)).metadata.uid).not.toBe(metadata.uid);
   } finally {
     stop.abort();
@@ -96,15 +96,10 @@ test('a pod runs without a signer for its certificate', async () => {
   const spec = { nodeName: 'node-1', containers, volumes: [{ name: 'tls', projected: { sources } }] };
   const created = await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
   expect(created.spec?.volumes?.[0]?.projected?.sources).toEqual(sources);
-  await until(
-    new SystemClock(),
-    'the pod runs',
-    async () => (await core.readNamespacedPod(key)).status?.phase === 'Running',
-  );
+  await until('the pod runs', async () => (await core.readNamespacedPod(key)).status?.phase === 'Running');
 });
 
 describe('the default StorageClass', () => {
-  const clock = new SystemClock();
   const key = { namespace: 'default', name: 'data' };
   const size = { storage: '1Gi' };
   const accessModes = ['ReadWriteOnce'];
@@ -119,11 +114,11 @@ describe('the default StorageClass', () => {
     const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];
     const spec = { volumes, containers: [{ name: 'c', image: 'nginx' }] };
     await core.createNamespacedPod({ namespace: 'default', body: { metadata: key, spec } });
-    await until(clock, 'the pod runs', async () => (await core.readNamespacedPod(key)).status?.phase === 'Running');
+    await until('the pod runs', async () => (await core.readNamespacedPod(key)).status?.phase === 'Running');
     expect(await volumeOf(core)).toMatch(/^pvc-/);
     await core.deleteNamespacedPod(key);
     await core.deleteNamespacedPersistentVolumeClaim(key);
-    await until(clock, 'the volume is gone', async () => (await core.listPersistentVolume()).items.length === 0);
+    await until('the volume is gone', async () => (await core.listPersistentVolume()).items.length === 0);
   });
 
   test('does not prevent binding to a static volume without a class', async () => {
@@ -132,7 +127,7 @@ describe('the default StorageClass', () => {
     const spec = { accessModes, capacity: size, hostPath: { path: '/data' } };
     await core.createPersistentVolume({ body: { metadata: { name: 'static' }, spec } });
     await core.createNamespacedPersistentVolumeClaim(claim);
-    await until(clock, 'the claim is bound', async () => (await volumeOf(core)) !== undefined);
+    await until('the claim is bound', async () => (await volumeOf(core)) !== undefined);
     expect(await volumeOf(core)).toBe('static');
   });
 });

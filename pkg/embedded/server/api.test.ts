@@ -1,5 +1,6 @@
 import { BatchV1Api, CoreV1Api, KubeConfig } from '@kubernetes/client-node';
 import { VirtualClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/until.ts';
 import type { ControlPlaneOptions } from '../control-plane.ts';
 import { ControlPlaneServer } from './control-plane-server.ts';
 import { apiOf } from './test-api.ts';
@@ -42,10 +43,6 @@ const createMap = (core: CoreV1Api, name: string): Promise<unknown> =>
   core.createNamespacedConfigMap({ namespace: 'default', body: { metadata: { name } } });
 const mapsIn = async (core: CoreV1Api): Promise<readonly (string | undefined)[]> =>
   (await core.listNamespacedConfigMap({ namespace: 'default' })).items.map(({ metadata }) => metadata?.name);
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise(setImmediate);
-}
 
 test('snapshots can be restored and deleted, forks are independent, and reset restores the initial state', async () => {
   const { call, core } = await start(alone);

@@ -11,6 +11,7 @@ import { successStatus, type ApiRoute } from './route.ts';
 import { requestLogRoutes } from './request-log-routes.ts';
 import { stateRoutes } from './state-routes.ts';
 import { timeRoutes } from './time-routes.ts';
+import { readBounded } from '../../base/http/read-bounded.ts';
 
 const base = `${programPath}v1`;
 const routes: readonly ApiRoute[] = [...stateRoutes, ...timeRoutes, ...nodeRoutes, ...faultRoutes, ...requestLogRoutes];
@@ -19,17 +20,8 @@ const document = JSON.stringify(openApiDocument(base, routes));
 /** Large enough for a saved state. One with thousands of objects takes a few megabytes. */
 const bodyBytesMax = 512 * 1024 * 1024;
 
-async function readBody(request: AsyncIterable<Uint8Array>): Promise<Buffer> {
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of request) {
-    length += chunk.length;
-    if (length > bodyBytesMax)
-      throw new ApiError(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${bodyBytesMax}`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
-}
+const tooLarge = (): ApiError =>
+  new ApiError(413, 'RequestEntityTooLarge', `Request entity too large: limit is ${bodyBytesMax}`);
 
 /** Matches a path. Returns the value of {name}, '' if the pattern has none, or undefined if the path does not match. */
 function matchPath(pattern: string, path: string): string | undefined {
@@ -61,7 +53,7 @@ async function handle(
   const { route, name } = found.find((row) => row.route.method === info.method) ?? {};
   if (route === undefined || name === undefined) throw methodNotAllowed();
   if (server === undefined) throw new ApiError(503, 'ServiceUnavailable', 'the control plane is still starting');
-  const bytes = await readBody(request);
+  const bytes = await readBounded(request, bodyBytesMax, tooLarge);
   const takesFile = route.request === 'file';
   const body = route.request === 'file' ? {} : readFields(route.request ?? {}, bytes);
   const result = await route.run({

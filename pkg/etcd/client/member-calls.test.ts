@@ -1,7 +1,7 @@
 import { createServer, type Http2Server, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { SystemClock, VirtualClock } from '../../base/clock.ts';
-import { until } from '../../client/testing/until.ts';
+import { VirtualClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/until.ts';
 import { endpointPort } from './endpoints.ts';
 import { MemberCalls } from './member-calls.ts';
 
@@ -45,11 +45,11 @@ test('calls that time out together send one ping, and keep a connection that res
     member.call({ path, request: Buffer.alloc(0), timeoutMs: 1_000, signal: undefined });
   await clock.advanceAsync(1);
   const outcomes = Promise.allSettled([call('/x/hold'), call('/x/hold'), call('/x/hold')]);
-  await until(new SystemClock(), 'the server has the calls', () => held.length === 3);
+  await until('the server has the calls', () => held.length === 3);
   await clock.advanceAsync(1_100);
   for (const outcome of await outcomes)
     expect(outcome).toMatchObject({ status: 'rejected', reason: { code: 'timeout', ambiguous: true } });
-  await until(new SystemClock(), 'the server received a ping', () => pings > 0);
+  await until('the server received a ping', () => pings > 0);
   expect(await call('/x/answer')).toEqual(Buffer.from([7]));
   await clock.advanceAsync(10_000);
   expect(await call('/x/answer')).toEqual(Buffer.from([7]));

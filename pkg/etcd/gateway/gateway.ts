@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { status } from '@grpc/grpc-js';
 import { must } from '../../base/assert.ts';
+import { readBounded } from '../../base/http/read-bounded.ts';
 import type { LeaderRequest, LeaseKeepAliveRequest, WatchRequest } from '../../generated/grpc/etcd.ts';
 import { noMember } from '../raft/types.ts';
 import type { CallerCredentials } from '../rpc/access.ts';
@@ -77,7 +78,7 @@ export class JsonGateway {
     if (rpc !== undefined) {
       const body = decodeJson(
         types.request,
-        parseGatewayJson(await readBody(request, member.server.options.limits.requestBytesMax * 2)),
+        parseGatewayJson(await readJsonText(request, member.server.options.limits.requestBytesMax * 2)),
       );
       const result = await runRpc(member, this.#count('unary', service, method), rpc, body, credentials, {
         signal,
@@ -119,7 +120,7 @@ export class JsonGateway {
         );
       return;
     }
-    const body = parseGatewayJson(await readBody(request, member.server.options.limits.requestBytesMax));
+    const body = parseGatewayJson(await readJsonText(request, member.server.options.limits.requestBytesMax));
     if (method === 'Snapshot') yield* snapshotResponses(member, credentials());
     else
       yield* observeElection(
@@ -171,15 +172,8 @@ function credentialsOf(request: IncomingMessage): CallerCredentials {
   };
 }
 
-async function readBody(request: IncomingMessage, bytesMax: number): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > bytesMax) throw new EtcdError('requestTooLarge');
-    chunks.push(chunk);
-  }
-  const body = Buffer.concat(chunks);
+async function readJsonText(request: IncomingMessage, bytesMax: number): Promise<string> {
+  const body = await readBounded(request, bytesMax, () => new EtcdError('requestTooLarge'));
   if (!isUtf8(body)) throw new JsonFormError('the body is not UTF-8');
   const text = body.toString();
   return text.trim() === '' ? '{}' : text;

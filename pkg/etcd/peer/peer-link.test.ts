@@ -11,6 +11,7 @@ import { dialPeer, PeerPort } from './peer-port.ts';
 import { PeerStreams } from './peer-stream.ts';
 import { PeerTraffic } from './peer-traffic.ts';
 import { freePort } from '../../base/testing/free-ports.ts';
+import { until } from '../../base/testing/until.ts';
 
 const clock = new SystemClock();
 const plain = { certFile: undefined, keyFile: undefined, trustedCaFile: undefined, clientCertAuth: false };
@@ -29,15 +30,6 @@ const heartbeat: Message = {
   context: '',
 };
 
-async function until(what: string, holds: () => boolean): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  while (!holds()) {
-    if (Date.now() > deadline) throw new Error(`timed out after a minute waiting for: ${what}`);
-    await new Promise((resolve) => {
-      setTimeout(resolve, 5);
-    });
-  }
-}
 function recorder(): { readonly lines: string[]; readonly logger: Logger } {
   const lines: string[] = [];
   const note = (facts: unknown, text?: unknown): void => {

@@ -4,7 +4,8 @@ import { ClusterChanges } from './cluster-changes.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { Member } from '../snapshot/membership.ts';
 import { requestCodec } from './proposals.ts';
-import { memberOf, put, Servers, until } from './testing/servers.ts';
+import { memberOf, put, Servers } from './testing/servers.ts';
+import { until } from '../../base/testing/until.ts';
 
 const idsOf = (server: EtcdServer): bigint[] => server.state.membership.list().map((member) => member.id);
 

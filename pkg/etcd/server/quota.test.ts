@@ -1,6 +1,7 @@
 import type { EtcdServer } from './etcd-server.ts';
 import { checkQuota, fitsQuota } from './quota.ts';
-import { put, Servers, until } from './testing/servers.ts';
+import { put, Servers } from './testing/servers.ts';
+import { until } from '../../base/testing/until.ts';
 
 const small = { limits: { heapQuotaBytes: 2000 } };
 let servers: Servers;

@@ -3,6 +3,7 @@ import { request as requestTls } from 'node:https';
 import { connect, isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import { connectVerified } from '../../pki/verify-peer.ts';
+import { readTextResponse, responseTo, type TextResponse } from '../../base/http/client-response.ts';
 
 export interface SendOptions {
   readonly method?: 'GET' | 'POST';
@@ -13,16 +14,11 @@ export interface SendOptions {
   readonly timeoutMs: number;
 }
 
-export interface HttpResponse {
-  readonly status: number;
-  readonly text: string;
-}
-
 /**
  * Sends a request over a new HTTP or HTTPS connection to a server that may not be running yet. Callers poll ten times a
  * second, so TLS is set up only once the port is open. Rejects if the response is not complete in time.
  */
-export async function sendRequest(address: string, requestOptions: SendOptions): Promise<HttpResponse> {
+export async function sendRequest(address: string, requestOptions: SendOptions): Promise<TextResponse> {
   const signal = AbortSignal.timeout(requestOptions.timeoutMs);
   const url = new URL(address);
   const host = url.hostname.replace(/^\[|\]$/g, '');
@@ -47,26 +43,17 @@ function dial(host: string, port: number, signal: AbortSignal): Promise<Socket> 
   });
 }
 
-function send(
+async function send(
   url: URL,
   host: string,
   { method = 'GET', body, tls }: SendOptions,
   { socket, signal }: { readonly socket: Socket; readonly signal: AbortSignal },
-): Promise<HttpResponse> {
+): Promise<TextResponse> {
   // Pass the host for certificate verification, because the socket does not know it.
   const secure = { ...tls, socket, host, ...(isIP(host) === 0 && { servername: host }) };
   const call =
     url.protocol === 'https:'
       ? requestTls(url, { method, signal, createConnection: () => connectVerified(secure) })
       : requestPlain(url, { method, signal, createConnection: () => socket });
-  return new Promise((resolve, reject) => {
-    call.on('response', (response) => {
-      const chunks: Buffer[] = [];
-      response.on('data', (chunk: Buffer) => chunks.push(chunk));
-      response.on('error', reject);
-      response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));
-    });
-    call.on('error', reject);
-    call.end(body);
-  });
+  return readTextResponse(await responseTo(call, body));
 }

@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../base/shell/persistent-shell.ts';
 import { readTextFile } from '../../base/files/text-file.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 import { Failure } from '../failure.ts';
 
 /** Opens text in the user's editor, and returns the result when the editor exits. */

@@ -5,6 +5,7 @@ import { mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:
 import { constants, tmpdir } from 'node:os';
 import path from 'node:path';
 import { errorMessage } from '../../base/errors.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 import { commands } from '../commands.ts';
 import { Failure } from '../failure.ts';
 import { named } from '../find-command.ts';
@@ -67,7 +68,7 @@ export function findPlugin(args: readonly string[], searchPath: string): PluginC
 export async function runPlugin({ file, args }: PluginCall, kubectl: readonly string[]): Promise<number> {
   const directory = mkdtempSync(path.join(tmpdir(), 'kubectl-plugin-'));
   const script = path.join(directory, 'kubectl');
-  const quoted = kubectl.map((word) => `'${word.replaceAll("'", `'\\''`)}'`);
+  const quoted = kubectl.map(shellQuote);
   writeFileSync(script, `#!/bin/sh\nexec ${quoted.join(' ')} "$@"\n`, { mode: 0o700 });
   const child = spawn(file, args, { stdio: 'inherit', env: { ...process.env, KUBECTL_PATH: script } });
   const forward = (signal: NodeJS.Signals): void => void child.kill(signal);

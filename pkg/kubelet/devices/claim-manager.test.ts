@@ -2,9 +2,8 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { SystemClock } from '../../base/clock.ts';
 import { pods, resourceClaims, resourceSlices } from '../../client/resources.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import type { ResourceClaim, ResourceSlice } from '../../generated/types/resource-v1.ts';
 import { FixtureDraDriver } from '../testing/fixture-dra-driver.ts';
@@ -13,14 +12,13 @@ import { readClaims, writeClaims } from './claim-checkpoint.ts';
 import { ClaimManager, type ClaimManagerDeps } from './claim-manager.ts';
 
 jest.setTimeout(30_000);
-const system = new SystemClock();
 const driverName = 'gpu.com';
 let rig: KubeletRig;
 const drivers: FixtureDraDriver[] = [];
 
 /** Sockets need real time, the kubelet's timers virtual time. */
-const eventually = (what: string, condition: () => boolean): Promise<void> =>
-  until(system, what, async () => {
+const eventually = (what: string, condition: () => boolean): Promise<boolean> =>
+  until(what, async () => {
     await rig.advanceSeconds(1);
     return condition();
   });
@@ -93,7 +91,7 @@ test.each(['v1', 'v1beta1'] as const)(
 );
 
 test('a pod waits and reports why while the driver is unavailable or fails', async () => {
-  const hears = (text: string): Promise<void> =>
+  const hears = (text: string): Promise<boolean> =>
     eventually(text, () =>
       rig.events.some(
         (event) => event === `FailedPrepareDynamicResources: Failed to prepare dynamic resources: ${text}`,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import { FixtureDevicePlugin } from '../testing/fixture-device-plugin.ts';
 import { DeviceManager } from './device-manager.ts';
@@ -37,7 +37,7 @@ async function startKubelet(): Promise<void> {
   await manager.load();
   stop = new AbortController();
   running = new DeviceRegistration(directory, manager.offers, { clock, logger: silentLogger }).run(stop.signal);
-  await until(clock, 'the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
+  await until('the kubelet serves', () => existsSync(path.join(directory, 'kubelet.sock')));
 }
 async function stopKubelet(): Promise<void> {
   stop.abort();
@@ -54,7 +54,7 @@ async function plugin(
   plugins.push(made);
   await made.serve();
   await made.register();
-  await until(clock, 'its devices', () => manager.offers.healthy(resource)?.length === devices.length);
+  await until('its devices', () => manager.offers.healthy(resource)?.length === devices.length);
   return made;
 }
 
@@ -88,10 +88,10 @@ test('healthy devices are allocatable; none is when the plugin is gone', async (
   const made = await plugin(['a', 'b', 'c']);
   expect(manager.offers.amounts()).toEqual({ capacity: { [resource]: '3' }, allocatable: { [resource]: '3' } });
   made.report({ a: true, b: false, c: true });
-  await until(clock, 'the health of b', () => manager.offers.amounts().allocatable[resource] === '2');
+  await until('the health of b', () => manager.offers.amounts().allocatable[resource] === '2');
   expect(manager.offers.amounts().capacity).toEqual({ [resource]: '3' });
   made.stop();
-  await until(clock, 'its end', () => manager.offers.amounts().allocatable[resource] === '0');
+  await until('its end', () => manager.offers.amounts().allocatable[resource] === '0');
 });
 
 test("a container gets the plugin's allocation after PreStartContainer", async () => {
@@ -187,7 +187,7 @@ test('pod status reports device health', async () => {
   const made = await plugin(['a']);
   await manager.allocate(pod('u', [container('main', 1)]));
   made.report({ a: false });
-  await until(clock, 'the pod is told', () => changedPods.includes('u'));
+  await until('the pod is told', () => changedPods.includes('u'));
   expect(manager.status('u', 'main')).toEqual([
     { name: resource, resources: [{ resourceID: 'a', health: 'Unhealthy' }] },
   ]);

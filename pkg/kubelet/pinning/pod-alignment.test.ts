@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import { nodes } from '../../client/resources.ts';
 import type { AllocatableResourcesResponse, ListPodResourcesResponse } from '../../generated/grpc/kubelet.ts';
 import type { Container } from '../../generated/types/core-v1.ts';
@@ -18,8 +18,8 @@ let rig: KubeletRig;
 let plugin: FixtureDevicePlugin;
 
 /** Sockets need real time, the kubelet's timers virtual time. */
-const eventually = (what: string, condition: () => boolean): Promise<void> =>
-  until(system, what, async () => {
+const eventually = (what: string, condition: () => boolean): Promise<boolean> =>
+  until(what, async () => {
     await rig.advanceSeconds(0.1);
     return condition();
   });

@@ -6,7 +6,7 @@ import { loadPackageDefinition, Server, ServerCredentials, type ServiceClientCon
 import { fromJSON } from '@grpc/proto-loader';
 import { SystemClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import { csiDescriptor, type RegistrationStatus } from '../../generated/grpc/csi.ts';
 import { loaderOptions } from '../../generated/grpc/wire.ts';
 import { PluginRegistry, type RegisteredPlugin } from './plugin-registry.ts';
@@ -84,16 +84,16 @@ afterEach(async () => {
 test('a plugin is registered while its socket exists, whether it starts before or after the kubelet', async () => {
   await plugin('early', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'the first', () => reported.length === 1);
+    await until('the first', () => reported.length === 1);
     const late = await plugin('late', 'CSIPlugin');
-    await until(clock, 'the second', () => reported.length === 2);
+    await until('the second', () => reported.length === 2);
     expect(registered).toEqual(
       ['early', 'late'].map((name) => ({ name, endpoint: path.join(directory, `${name}.sock`), versions: ['1.0.0'] })),
     );
     expect(reported.every((status) => status.plugin_registered === true)).toBe(true);
     late.forceShutdown();
     await rm(path.join(directory, 'late.sock'), { force: true });
-    await until(clock, 'it is unregistered', () => gone.length === 1);
+    await until('it is unregistered', () => gone.length === 1);
     expect(gone).toEqual(['late']);
   });
 });
@@ -101,11 +101,11 @@ test('a plugin is registered while its socket exists, whether it starts before o
 test('an unregistration that failed is tried again', async () => {
   const server = await plugin('stubborn', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'it is registered', () => reported.length === 1);
+    await until('it is registered', () => reported.length === 1);
     failures = 2;
     server.forceShutdown();
     await rm(path.join(directory, 'stubborn.sock'), { force: true });
-    await until(clock, 'it is unregistered', () => gone.length === 1);
+    await until('it is unregistered', () => gone.length === 1);
     expect(failures).toBe(-1);
   });
 });
@@ -113,12 +113,12 @@ test('an unregistration that failed is tried again', async () => {
 test('a rolled-back plugin update leaves the old plugin in use', async () => {
   await plugin('driver', 'CSIPlugin', 'old');
   await withRegistry(async () => {
-    await until(clock, 'the old one', () => reported.length === 1);
+    await until('the old one', () => reported.length === 1);
     const update = await plugin('driver', 'CSIPlugin', 'new');
-    await until(clock, 'the new one', () => reported.length === 2);
+    await until('the new one', () => reported.length === 2);
     update.forceShutdown();
     await rm(path.join(directory, 'new.sock'), { force: true });
-    await until(clock, 'the old one again', () => reported.length === 3);
+    await until('the old one again', () => reported.length === 3);
     expect(registered.map(({ endpoint }) => path.basename(endpoint))).toEqual(['old.sock', 'new.sock', 'old.sock']);
     expect(gone).toEqual([]);
   });
@@ -127,7 +127,7 @@ test('a rolled-back plugin update leaves the old plugin in use', async () => {
 test('a plugin that is removed during its restart is unregistered', async () => {
   await plugin('driver', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'it is registered', () => reported.length === 1);
+    await until('it is registered', () => reported.length === 1);
     let calls = 0;
     const starting = createServer((connection) => {
       calls += 1;
@@ -136,9 +136,9 @@ test('a plugin that is removed during its restart is unregistered', async () => 
     const socket = path.join(directory, 'driver.sock');
     await new Promise<void>((resolve) => starting.listen(path.join(directory, '.next'), resolve));
     await rename(path.join(directory, '.next'), socket);
-    await until(clock, 'it was called', () => calls > 0);
+    await until('it was called', () => calls > 0);
     await rm(socket);
-    await until(clock, 'it is unregistered', () => gone.length === 1);
+    await until('it is unregistered', () => gone.length === 1);
     await new Promise((resolve) => starting.close(resolve));
   });
 });
@@ -146,10 +146,10 @@ test('a plugin that is removed during its restart is unregistered', async () => 
 test('a restarted plugin is registered again, even if its new socket has the inode of the old one', async () => {
   await plugin('driver', 'CSIPlugin');
   await withRegistry(async () => {
-    await until(clock, 'it is registered', () => reported.length === 1);
+    await until('it is registered', () => reported.length === 1);
     // Not every file system reuses an inode, so give the same socket another creation time.
     await utimes(path.join(directory, 'driver.sock'), 1, 1);
-    await until(clock, 'it is registered again', () => reported.length === 2);
+    await until('it is registered again', () => reported.length === 2);
     expect([registered.length, gone]).toEqual([2, []]);
   });
 });
@@ -157,7 +157,7 @@ test('a restarted plugin is registered again, even if its new socket has the ino
 test('a plugin of an unknown type is notified of the error', async () => {
   await plugin('other', 'FlexPlugin');
   await withRegistry(async () => {
-    await until(clock, 'an answer', () => reported.length > 0);
+    await until('an answer', () => reported.length > 0);
     expect(reported[0]?.error).toContain('unsupported plugin type "FlexPlugin"');
     expect(registered).toEqual([]);
   });

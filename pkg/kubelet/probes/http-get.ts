@@ -95,7 +95,7 @@ const slowBody = (): Error =>
   new Error('context deadline exceeded (Client.Timeout or context cancellation while reading body)');
 
 function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
-  const [, ca = '', rest = ''] = /^\w+:\/\/([^/]*)([^#]*)/.exec(url) ?? [];
+  const [, authority = '', rest = ''] = /^\w+:\/\/([^/]*)([^#]*)/.exec(url) ?? [];
   const all = given.map(({ name, value = '' }) => ({
     name: name.toLowerCase().replace(/(?<=^|-)[a-z]/g, (letter) => letter.toUpperCase()),
     value: value.trim(),
@@ -111,7 +111,7 @@ function firstRequest({ url, headers: given, userAgent }: HttpGet): Request {
   return {
     url: new URL(url),
     target: rest.replace(/[^\x21-\x7e]+/g, (text) => encodeURIComponent(text)),
-    host: first('Host') || ca,
+    host: first('Host') || authority,
     headers: [...defaults, ...all.filter(({ name }) => !dropped.includes(name))],
   };
 }

@@ -1,5 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { SystemClock } from '../../base/clock.ts';
+import { until } from '../../base/testing/until.ts';
 import { ApiClient } from '../../client/api-client.ts';
 import type { ClientError } from '../../client/client-error.ts';
 import { customResourceDefinitions, namespaces } from '../../client/resources.ts';
@@ -16,14 +17,6 @@ afterEach(() => cluster?.stop());
 
 const clientOf = ({ transport }: BrowserCluster): ApiClient =>
   new ApiClient({ server: 'https://tab' }, transport, { token: () => undefined }, { clock: new SystemClock() });
-
-async function until(holds: () => boolean): Promise<void> {
-  const deadline = Date.now() + 20_000;
-  while (!holds()) {
-    if (Date.now() > deadline) throw new Error('timed out waiting for the condition');
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}
 
 const services = '/api/v1/namespaces/default/services';
 const widgets = '/apis/example.com/v1/namespaces/default/widgets';

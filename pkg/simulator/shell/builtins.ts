@@ -1,4 +1,5 @@
 import { aborted } from '../../base/signals.ts';
+import { shellQuote } from '../../base/shell/quote.ts';
 import { evaluateTest } from '../commands/test.ts';
 import { getopt } from '../commands/options.ts';
 import { resolvePath } from '../files.ts';
@@ -20,9 +21,6 @@ interface Call {
 }
 
 type Builtin = (call: Call) => number | Promise<number>;
-
-/** Quotes a string, so that the shell reads it as one word. */
-export const quoteWord = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 function numberArgument(text: string | undefined, fallback: number): number {
   if (text !== undefined && !/^-?\d+$/.test(text)) throw new CommandError(`Illegal number: ${text}`, 2);
@@ -59,7 +57,7 @@ const cd: Builtin = ({ argv, state }) => {
 const exportVariables: Builtin = ({ argv, state, streams }) => {
   const { operands } = getopt(argv, 'p');
   if (operands.length === 0)
-    for (const [name, value] of environmentOf(state)) streams.out(`export ${name}=${quoteWord(value)}\n`);
+    for (const [name, value] of environmentOf(state)) streams.out(`export ${name}=${shellQuote(value)}\n`);
   for (const [name, value] of operands.map(splitAssignment)) {
     state.exported.add(name);
     if (value !== undefined) state.variables.set(name, value);
@@ -102,7 +100,7 @@ export function applyShellOptions(args: string[], { options }: ShellState, extra
 
 const set: Builtin = ({ argv, state, streams }) => {
   const args = argv.slice(1);
-  if (args.length === 0) for (const [name, value] of state.variables) streams.out(`${name}=${quoteWord(value)}\n`);
+  if (args.length === 0) for (const [name, value] of state.variables) streams.out(`${name}=${shellQuote(value)}\n`);
   applyShellOptions(args, state);
   if (args.length > 0) state.positional = args[0] === '--' ? args.slice(1) : args;
   return 0;
@@ -192,7 +190,7 @@ const alias: Builtin = ({ argv, state: { aliases }, streams }) => {
     const current = aliases.get(name);
     if (definition !== undefined) aliases.set(name, definition);
     else if (current === undefined) throw new CommandError(`${name}: not found`);
-    else streams.out(`alias ${name}=${quoteWord(current)}\n`);
+    else streams.out(`alias ${name}=${shellQuote(current)}\n`);
   }
   return 0;
 };
@@ -225,7 +223,7 @@ const command: Builtin = (call) => {
   const { has, operands } = getopt(call.argv, 'v', { stopsAtOperand: true });
   const [name = ''] = operands;
   if (!has('v'))
-    return runText(operands.map(quoteWord).join(' '), { ...call, state: { ...call.state, functions: new Map() } });
+    return runText(operands.map(shellQuote).join(' '), { ...call, state: { ...call.state, functions: new Map() } });
   const description = describeCommand(name, call.state);
   if (description !== undefined) call.streams.out(`${description.startsWith('/') ? description : name}\n`);
   return description === undefined ? 1 : 0;
@@ -249,7 +247,7 @@ export const builtins: Readonly<Record<string, Builtin>> = {
   exec: async (call) => {
     const { operands } = getopt(call.argv, '', { stopsAtOperand: true });
     if (operands.length === 0) throw new CommandError('redirecting the shell itself is not supported');
-    throw new Exit(await runText(operands.map(quoteWord).join(' '), call));
+    throw new Exit(await runText(operands.map(shellQuote).join(' '), call));
   },
   exit: ({ argv, state }) => {
     throw new Exit(numberArgument(argv[1], state.status) & 255);

@@ -8,7 +8,7 @@ import { SystemClock, VirtualClock } from '../../base/clock.ts';
 import { silentLogger } from '../../base/log.ts';
 import { SystemRandom } from '../../base/random.ts';
 import type { ApiClient } from '../../client/api-client.ts';
-import { until } from '../../client/testing/until.ts';
+import { until } from '../../base/testing/until.ts';
 import { dnsObjects } from '../../cluster/quick/node/dns.ts';
 import { expectedOf, waitForExpected } from './expected-workloads.ts';
 import { relocateObjects } from './relocate-objects.ts';
@@ -109,7 +109,7 @@ test('custom resources keep their storage version, so that the conversion webhoo
   const [, first] = await begin(async (client) => {
     await client.raw('POST', definitions, definition);
     const body = { apiVersion: 'example.com/v1', kind: 'Widget', metadata: { name: 'old' }, size: 3 };
-    await until(clock, 'the new kind', () =>
+    await until('the new kind', () =>
       client.raw('POST', widgets, body).then(
         () => true,
         () => false,

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { NamespaceDriver } from '../../../pkg/cluster/drivers/namespaces/namespace-driver.ts';
 import type { NamespaceNode } from '../../../pkg/cluster/drivers/namespaces/namespace-node.ts';
 import type { CommandResult } from '../../../pkg/cluster/contracts/node.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { variable } from '../../runner/former-names.cjs';
+import { until } from '../../../pkg/base/testing/until.ts';
 
 export const repository = path.resolve(__dirname, '../../..');
 /** The soak test and the startup benchmark set TEST_CLUSTER_DIR to use this module with another cluster. */
@@ -75,19 +75,14 @@ export async function eventually<T>(
   timeoutMs = 120_000,
   summarize: (result: T) => unknown = (result) => result,
 ): Promise<T> {
-  const deadline = Date.now() + timeoutMs;
-  let last = 'no result';
-  while (Date.now() < deadline) {
-    try {
-      const result = await check();
-      if (satisfied(result)) return result;
-      last = JSON.stringify(summarize(result), undefined, 1)?.slice(0, 4000) ?? 'nothing';
-    } catch (err) {
-      last = err instanceof Error ? err.message : String(err);
-    }
-    await delay(250);
-  }
-  throw new Error(`timed out after ${timeoutMs / 1000} s waiting for: ${what}; last result: ${last}`);
+  let last: { readonly result: T } | undefined;
+  const probe = async () => {
+    last = { result: await check() };
+    return satisfied(last.result) && last;
+  };
+  const details = (): string =>
+    `last result: ${(last && JSON.stringify(summarize(last.result), undefined, 1)?.slice(0, 4000)) ?? 'none'}`;
+  return (await until(what, probe, { timeoutMs, intervalMs: 250, retriesErrors: true, details })).result;
 }
 
 export interface PodRow {

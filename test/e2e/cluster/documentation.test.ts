@@ -2,11 +2,11 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { shellQuote } from '../../../pkg/base/shell/persistent-shell.ts';
 import { runCommand } from '../../../pkg/cluster/host/run-command.ts';
 import { blockOf } from '../../docs/code-blocks.ts';
 import { apply, eventually, kubeconfig, kubectl, clusterNode, readyPods, repository, tryKubectl } from './cluster.ts';
 import { useCluster } from './use-cluster.ts';
+import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 
 useCluster('shared');
 

@@ -2,9 +2,10 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from '
 import { connect } from 'node:net';
 import path from 'node:path';
 import { isCriError } from '../../../pkg/cri/client/cri-error.ts';
-import { engines, until, work, type Engine } from './engines.ts';
+import { engines, work, type Engine } from './engines.ts';
 import { containerConfig, exited, podConfig, startPod, type Started } from './pods.ts';
 import { openSpdy, openStream } from './streams.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 
 describe.each(engines)('%s', (name, start) => {
   let engine: Engine;

@@ -2,6 +2,7 @@ import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_pr
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 import { CriClient } from '../../../pkg/cri/client/cri-client.ts';
 import { containerdConfig, installedOciRuntime } from '../../../pkg/cluster/config/containerd-config.ts';
 
@@ -46,22 +47,6 @@ export interface Engine {
   /** The runtime's processes, in start order. */
   readonly daemons: readonly Daemon[];
   stop(): Promise<void>;
-}
-
-export async function until<T>(
-  what: string,
-  probe: () => Promise<T | undefined | false>,
-  limitMs = 30_000,
-): Promise<T> {
-  const deadline = Date.now() + limitMs;
-  for (;;) {
-    const found = await probe();
-    if (found !== undefined && found !== false) return found;
-    if (Date.now() > deadline) throw new Error(`timed out after ${limitMs} ms waiting for: ${what}`);
-    await new Promise((resolve) => {
-      setTimeout(resolve, 50);
-    });
-  }
 }
 
 function writeNetwork(): void {

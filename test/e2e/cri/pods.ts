@@ -1,7 +1,8 @@
 import { mkdirSync } from 'node:fs';
 import path from 'node:path';
 import type { ContainerConfig, SandboxConfig } from '../../../pkg/cri/client/messages.ts';
-import { until, work, type Engine } from './engines.ts';
+import { work, type Engine } from './engines.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 
 let count = 0;
 type Overrides<T> = { readonly [K in keyof T]?: T[K] };

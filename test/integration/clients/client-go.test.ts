@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { Node, Pod } from '../../../pkg/generated/types/core-v1.ts';
 import { fetched, run, startProcesses, type Server } from './server.ts';
+import { until as poll } from '../../../pkg/base/testing/until.ts';
 
 const kubectl = fetched('kubectl');
 const programs = {
@@ -34,12 +35,11 @@ const podsOf = async (): Promise<readonly string[]> =>
   (await send('get pods -l app=web --field-selector spec.nodeName=w1 -o name')).split('\n').filter(Boolean);
 
 async function until<T>(what: string, read: () => Promise<T>, isSo: (value: T) => boolean): Promise<T> {
-  for (let tries = 0; tries < 150; tries++) {
+  const probe = async () => {
     const value = await read();
-    if (isSo(value)) return value;
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
-  throw new Error(`not within 30 s: ${what}`);
+    return isSo(value) && { value };
+  };
+  return (await poll(what, probe, { intervalMs: 200 })).value;
 }
 
 // Upstream's controllers and scheduler exercise all of client-go: informers, typed and dynamic clients, protobuf,

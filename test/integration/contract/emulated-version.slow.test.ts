@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { sleep } from '../../../pkg/base/clock.ts';
 import type { JsonObject } from '../../../pkg/base/json.ts';
 import { freePorts } from '../../../pkg/base/testing/free-ports.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
 import { at, itemsOf } from './read-field.ts';
@@ -12,14 +12,6 @@ import { WireClient } from './wire-client.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-emulated-version-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-
-async function until(condition: string, holds: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = clock.monotonicMs() + 60_000;
-  while (!(await holds())) {
-    if (clock.monotonicMs() > deadlineMs) throw new Error(`timed out waiting until ${condition}`);
-    await sleep(clock, 100);
-  }
-}
 
 test('objects of beta APIs that 1.36 stored are served as v1 after a restart with --emulated-version=1.37', async () => {
   const [api = 0, etcdClient = 0, etcdPeer = 0, controllerManager = 0, scheduler = 0] = await freePorts(5);

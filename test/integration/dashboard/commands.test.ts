@@ -7,6 +7,7 @@ import { modelOf } from '../../../pkg/diagnosis/model/model.ts';
 import { problemsOf, type Problem } from '../../../pkg/diagnosis/problems.ts';
 import { preparedProblems } from './prepared-problems.ts';
 import { startBrokenCluster, type BrokenCluster } from './broken-cluster.ts';
+import { until as poll } from '../../../pkg/base/testing/until.ts';
 
 const deadlineMs = 90_000;
 
@@ -22,14 +23,12 @@ async function problems(): Promise<readonly Problem[]> {
   return problemsOf(modelOf(new ClusterState(objects)), { now: Date.now() });
 }
 
-/** Polls until a condition holds. At the deadline, returns the last problems, so that the assertion shows them. */
+/** Returns the problems once they meet a condition. */
 async function until(holds: (found: readonly Problem[]) => boolean): Promise<readonly Problem[]> {
-  const end = Date.now() + deadlineMs;
-  for (;;) {
-    const found = await problems();
-    if (holds(found) || Date.now() > end) return found;
-    await new Promise((resolve) => setTimeout(resolve, 500));
-  }
+  let found: readonly Problem[] = [];
+  const details = (): string => found.map(({ sentence }) => sentence.en).join('\n');
+  await poll(async () => holds((found = await problems())), { timeoutMs: deadlineMs, intervalMs: 500, details });
+  return found;
 }
 
 /** Splits a command as a shell does, keeping spaces inside single quotes. */

@@ -4,6 +4,7 @@ import path from 'node:path';
 import { writeSite } from '../../../deploy/build/write-site.ts';
 import { openFirefox, type FirefoxPage } from './firefox.ts';
 import { serveSite, type ServedSite } from './site-server.ts';
+import { until as poll } from '../../../pkg/base/testing/until.ts';
 
 let folder = '';
 let served: ServedSite;
@@ -23,13 +24,10 @@ afterAll(async () => {
 
 /** Waits until an expression's value matches a pattern, and returns it. */
 async function until(expression: string, pattern: RegExp): Promise<string> {
-  const deadlineMs = Date.now() + 60_000;
-  for (;;) {
-    const text = String(await page.valueOf(expression));
-    if (pattern.test(text)) return text;
-    if (Date.now() > deadlineMs) throw new Error(`${expression} never gave ${String(pattern)}: ${text}`);
-    await new Promise((resolve) => setTimeout(resolve, 100));
-  }
+  let text = '';
+  const matches = async (): Promise<boolean> => pattern.test((text = String(await page.valueOf(expression))));
+  await poll(`${expression} to match ${String(pattern)}`, matches, { intervalMs: 100, details: () => text });
+  return text;
 }
 
 /** Waits until the output of the last command matches. */

@@ -7,6 +7,7 @@ import { credentials, makeGenericClientConstructor, type Client } from '@grpc/gr
 import { serviceDefinition } from '../../../pkg/etcd/wire/codec.ts';
 import { bundledBinary } from '../../../pkg/base/testing/bundled-binary.ts';
 import { freePort } from '../../../pkg/base/testing/free-ports.ts';
+import { until } from '../../../pkg/base/testing/until.ts';
 
 /** For tests: member processes on loopback ports, run from a bundle like the shipped one. */
 export interface TestMember {
@@ -177,17 +178,8 @@ export class TestClient {
   }
 }
 
-/** Retries `attempt` until it succeeds; rejects with the last error after the deadline. */
+/** Retries `attempt` until it succeeds; reports the last error after the deadline. */
 export async function eventually<T>(attempt: () => Promise<T>, timeoutMs = 60_000): Promise<T> {
-  const deadline = Date.now() + timeoutMs;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (err) {
-      if (Date.now() > deadline) throw err;
-      await new Promise((resolve) => {
-        setTimeout(resolve, 20);
-      });
-    }
-  }
+  const probe = async () => ({ result: await attempt() });
+  return (await until(String(attempt), probe, { timeoutMs, intervalMs: 20, retriesErrors: true })).result;
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../../pkg/base/shell/persistent-shell.ts';
+import { shellQuote } from '../../../pkg/base/shell/quote.ts';
 
 const directory = mkdtempSync(path.join(tmpdir(), 'coxswain-languages-'));
 beforeAll(() => {

@@ -1,10 +1,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { Agent, request } from 'node:https';
-import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { SystemClock } from '../../../pkg/base/clock.ts';
+import { freePort } from '../../../pkg/base/testing/free-ports.ts';
 import { createCa, createCertificate } from '../../../pkg/pki/certificates.ts';
 import { ControlPlane } from '../../support/control-plane/control-plane.ts';
 import { writeCredentials } from '../../support/control-plane/credentials.ts';
@@ -34,16 +34,6 @@ const answerMaxMs = 10_000;
 const unanswered: Reply = { status: 0, text: '' };
 /** Multiplied by the number of users, this stays below the limit of 100 streams per connection. */
 const atOnce = 5;
-
-function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as AddressInfo;
-      server.close(() => resolve(port));
-    });
-  });
-}
 
 function overHttp2(session: ClientHttp2Session, sent: Sent, headers: Readonly<Record<string, string>>): Promise<Reply> {
   return new Promise((resolve, reject) => {

@@ -7,11 +7,12 @@ import { request as requestTls } from 'node:https';
 import type { AddressInfo, Server as SocketServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { sleep, SystemClock } from '../../../base/clock.ts';
+import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger, type Logger } from '../../../base/log.ts';
 import { createSelfSigned } from '../../../pki/certificates.ts';
 import { SeededRandom } from '../../../base/random.ts';
 import { freePorts } from '../../../base/testing/free-ports.ts';
+import { until } from '../../../base/testing/until.ts';
 import { EventRecorder } from '../../../client/event-recorder.ts';
 import type { ApiObject, Resource } from '../../../client/resource.ts';
 import { endpointSlices, events, namespaces, secrets, services } from '../../../client/resources.ts';
@@ -255,14 +256,11 @@ export class EdgeRig {
   }
 
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const endMs = this.clock.monotonicMs() + timeoutMs;
-    for (;;) {
+    const holds = (): boolean | Promise<boolean> => {
       this.#assignAddresses();
-      if (await condition()) return;
-      if (this.clock.monotonicMs() > endMs)
-        throw new Error(`timed out after ${timeoutMs / 1000} s waiting for: ${what}\n${this.output.slice(-3000)}`);
-      await sleep(this.clock, 20);
-    }
+      return condition();
+    };
+    await until(what, holds, { timeoutMs, intervalMs: 20, details: () => this.output.slice(-3000) });
   }
 
   object<T extends ApiObject>(resource: Resource<T>, namespace: string, name: string): T | undefined {

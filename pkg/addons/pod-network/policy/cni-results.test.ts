@@ -1,9 +1,8 @@
 import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { SystemClock } from '../../../base/clock.ts';
 import { silentLogger } from '../../../base/log.ts';
-import { until } from '../../../client/testing/until.ts';
+import { until } from '../../../base/testing/until.ts';
 import { CniResults } from './cni-results.ts';
 
 test('a pod keeps its address while its result cannot be read, and loses it with the file', async () => {
@@ -24,13 +23,13 @@ test('a pod keeps its address while its result cannot be read, and loses it with
       JSON.stringify({ cniArgs: [['K8S_POD_NAME', 'web']], result: { ips: [{ address: '10.0.0.2/24' }] } }),
     );
     const running = results.run(stop.signal);
-    await until(new SystemClock(), 'the address', () => addresses() === '10.0.0.2');
+    await until('the address', () => addresses() === '10.0.0.2');
     rmSync(file);
     symlinkSync('net-1', file);
-    await until(new SystemClock(), 'the warning', () => warnings.includes('cannot read a CNI result'));
+    await until('the warning', () => warnings.includes('cannot read a CNI result'));
     expect(addresses()).toBe('10.0.0.2');
     rmSync(file);
-    await until(new SystemClock(), 'no address', () => addresses() === '');
+    await until('no address', () => addresses() === '');
     stop.abort();
     await running;
   } finally {

@@ -1,21 +1,11 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { errorMessage } from '../../../base/errors.ts';
+import { readBounded } from '../../../base/http/read-bounded.ts';
 import type { AdmissionReview } from '../../../generated/types/admission-v1.ts';
 import type { Reviewer } from './reviewer.ts';
 
 /** Large enough for two objects of the maximum size: the old and the new one. */
 const bodyMaxBytes = 8 * 1024 * 1024;
-
-async function readBody(request: IncomingMessage): Promise<string> {
-  const pieces: Buffer[] = [];
-  let bytes = 0;
-  for await (const piece of request as AsyncIterable<Buffer>) {
-    bytes += piece.length;
-    if (bytes > bodyMaxBytes) throw new Error(`a review is limited to ${bodyMaxBytes} bytes`);
-    pieces.push(piece);
-  }
-  return Buffer.concat(pieces).toString('utf8');
-}
 
 /** Responds to an AdmissionReview, and with 400 to anything else. */
 async function reply(reviewer: Reviewer, body: string): Promise<AdmissionReview> {
@@ -29,8 +19,8 @@ async function reply(reviewer: Reviewer, body: string): Promise<AdmissionReview>
 export function admissionWebhook(reviewer: Reviewer): (request: IncomingMessage, response: ServerResponse) => boolean {
   return (request, response) => {
     if (request.method !== 'POST') return false;
-    void readBody(request)
-      .then((body) => reply(reviewer, body))
+    void readBounded(request, bodyMaxBytes, () => new Error(`a review is limited to ${bodyMaxBytes} bytes`))
+      .then((body) => reply(reviewer, body.toString()))
       .then(
         (review) => {
           response.writeHead(200, { 'content-type': 'application/json' });

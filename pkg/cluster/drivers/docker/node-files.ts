@@ -1,6 +1,5 @@
 import { createHash } from 'node:crypto';
 import { Header } from 'tar';
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
@@ -9,6 +8,7 @@ import { invokingUser, type Environment } from '../../host/host-user.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
 import type { EngineFacts } from './engine.ts';
 import { hostName } from './node-container.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 /** A file that is copied into a node's container before it boots. */
 export interface NodeFile {

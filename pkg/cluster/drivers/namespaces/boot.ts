@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
@@ -42,6 +41,7 @@ import { Toolbox } from '../../host/toolbox.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
 import { releaseHostMounts, sandboxNeeds } from './release-mounts.ts';
 import { mountsOfNode } from '../../config/cluster-settings.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 // This file prepares and supervises a boot. The steps between unshare and the first service are in deploy/node.
 

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { appendFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import { containerdConfig } from '../../config/containerd-config.ts';
 import { keepalivedConfig } from '../../config/keepalived-config.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { rejectHostLinks } from './disk-paths.ts';
 import { isControlPlane, type NodeService, type NodeSpec } from '../../contracts/topology.ts';
 import { isInUserNamespace, isRoot } from '../../host/user-namespace.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 export const containerd: NodeService = { name: 'containerd', command: ['containerd'] };
 /** Starts once kubeadm has configured it. */

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 /**
  * Returns a script that starts a command from its own bundle, if there is one. The process gets the command's name, so

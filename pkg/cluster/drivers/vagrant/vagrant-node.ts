@@ -1,10 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { runCommand } from '../../host/run-command.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 export interface VagrantNodeOptions {
   readonly name: string;

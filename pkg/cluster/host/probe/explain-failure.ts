@@ -1,5 +1,5 @@
 import path from 'node:path';
-import { shellQuote } from '../../../base/shell/persistent-shell.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 import type { ProbeFailure } from './probe-host.ts';
 
 /** The properties of the host that tell the causes of a failure apart. */

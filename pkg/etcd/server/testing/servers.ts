@@ -125,15 +125,5 @@ export class Servers {
   }
 }
 
-/** Polls until the condition holds; throws after a minute. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const deadline = Date.now() + 60_000;
-  while (!holds()) {
-    if (Date.now() > deadline) throw new Error(`timed out after a minute waiting for: ${what}`);
-    await new Promise((resolve) => {
-      setTimeout(resolve, 5);
-    });
-  }
-}
 export const put = (server: EtcdServer, key: string): Promise<unknown> =>
   server.propose({ put: { key: Buffer.from(key), value: Buffer.from('v') } });

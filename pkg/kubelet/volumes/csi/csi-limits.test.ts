@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../base/random.ts';
 import { connectClient } from '../../../client/connect-client.ts';
 import { csiDrivers, csiNodes, nodes } from '../../../client/resources.ts';
 import { FakeApiServer } from '../../../client/testing/fake-api-server.ts';
-import { until } from '../../../client/testing/until.ts';
+import { until } from '../../../base/testing/until.ts';
 import type { Node } from '../../../generated/types/core-v1.ts';
 import type { CSIDriver } from '../../../generated/types/storage-v1.ts';
 import type { CsiDriver } from './csi-driver.ts';
@@ -36,7 +36,7 @@ test('refreshes the volume limit when the CSIDriver requests it', async () => {
       'd',
       (old) => ({ ...old, spec: { nodeAllocatableUpdatePeriodSeconds: 10 } }) as CSIDriver,
     );
-    await until(deps.clock, 'the new limit', () => count() === 8);
+    await until('the new limit', () => count() === 8);
   } finally {
     stop.abort(new Error('test over'));
     await running;

@@ -16,6 +16,7 @@ import {
   typeOf,
   type Value,
 } from './values.ts';
+import { shellQuote } from '../../../base/shell/quote.ts';
 
 function contains(a: Value, b: Value): boolean {
   if (typeOf(a) !== typeOf(b)) return false;
@@ -76,7 +77,7 @@ export const valueFunctions: Readonly<Record<string, (input: Value, first: Value
   '@base64d/0': (input) => Buffer.from(toText(input), 'base64').toString(),
   '@csv/0': (input) => cells(input, (text) => `"${text.replaceAll('"', '""')}"`).join(','),
   '@json/0': (input) => JSON.stringify(input),
-  '@sh/0': (input) => cells(isArray(input) ? input : [input], (text) => `'${text.replaceAll("'", "'\\''")}'`).join(' '),
+  '@sh/0': (input) => cells(isArray(input) ? input : [input], shellQuote).join(' '),
   '@text/0': toText,
   '@tsv/0': (input) =>
     cells(input, (text) => text.replace(/[\\\t\n\r]/g, (char) => JSON.stringify(char).slice(1, -1))).join('\t'),

@@ -1,5 +1,5 @@
-import { shellQuote } from '../../../../pkg/base/shell/persistent-shell.ts';
 import type { Comparison } from './differential.ts';
+import { shellQuote } from '../../../../pkg/base/shell/quote.ts';
 
 /** Shows the first place where two texts differ. */
 function firstDifference(upstream: string, own: string): string {
