@@ -1,7 +1,6 @@
-import { readJson } from '../../api/decode/json-text.ts';
 import type { Clock, Timer } from '../../base/clock.ts';
 import type { JsonObject } from '../../base/json.ts';
-import { jsonText } from '../../base/json-text.ts';
+import { deepFreeze, frozenCopy } from './frozen-copy.ts';
 import { sameContent, storeKey, withoutRevision } from './keys.ts';
 import { defaultCacheLimits, ResourceCache, type CacheLimits } from './resource-cache.ts';
 import { StoredObject } from './stored-object.ts';
@@ -108,7 +107,7 @@ export class MemoryStorage implements Storage {
     object: JsonObject,
     options: { readonly ttlSeconds?: number } = {},
   ): Promise<Stored> {
-    const copied = copyOf(object);
+    const copied = frozenCopy(object);
     const copy = copied instanceof Promise ? await copied : copied;
     this.#checkAvailable();
     if (this.#cache(resource).get(key) !== undefined)
@@ -127,7 +126,7 @@ export class MemoryStorage implements Storage {
       const current = this.#cache(resource).get(key);
       const next = await change(current);
       if (current !== undefined && sameContent(next, current.object)) return current;
-      const copied = copyOf(next);
+      const copied = frozenCopy(next, current?.object);
       const copy = copied instanceof Promise ? await copied : copied;
       if (this.#cache(resource).get(key)?.revision === current?.revision)
         return this.#put(resource, key, copy, options.ttlSeconds);
@@ -294,34 +293,4 @@ export class MemoryStorage implements Storage {
       }),
     );
   }
-}
-
-function deepFreeze(value: JsonObject): JsonObject {
-  if (Object.isFrozen(value)) return value;
-  Object.freeze(value);
-  for (const key of Object.keys(value)) {
-    const member = value[key];
-    if (typeof member === 'object' && member !== null) deepFreeze(member as JsonObject);
-  }
-  return value;
-}
-
-const slicedLength = 256 * 1024;
-
-/**
- * Copies through JSON, so that later changes by the caller do not affect the stored object, and undefined fields
- * disappear as they do in etcd. Yields to the event loop between steps for a large object.
- */
-function copyOf(object: JsonObject): JsonObject | Promise<JsonObject> {
-  const text = jsonText(withoutRevision(object));
-  return text.length < slicedLength ? deepFreeze(readJson(text) as JsonObject) : parseInSlices(text);
-}
-
-async function parseInSlices(text: string): Promise<JsonObject> {
-  await new Promise(setImmediate);
-  const copy = readJson(text) as JsonObject;
-  await new Promise(setImmediate);
-  deepFreeze(copy);
-  await new Promise(setImmediate);
-  return copy;
 }

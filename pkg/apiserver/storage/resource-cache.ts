@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.ts';
 import { Channel } from '../../base/collections/channel.ts';
 import type { DeliveryPace } from './delivery-pace.ts';
-import { heapBytes } from './heap-bytes.ts';
+import { heapBytes, unsharedHeapBytes } from './heap-bytes.ts';
 import { History, type ChangeEvent } from './history.ts';
 import { keyText } from './keys.ts';
 import { listPage, type PageOptions, noChanges } from './list-page.ts';
@@ -148,7 +148,10 @@ export class ResourceCache {
       });
       const event = this.#applyOne(change);
       if (event === undefined) continue;
-      this.#history.push(event, eventBytes + heapBytes(event.previous?.object), growth);
+      // A shared part counts for the last event that holds it, which is also the last to leave the history.
+      const previous = event.previous?.object;
+      const bytes = previous && change.object ? unsharedHeapBytes(previous, change.object) : heapBytes(previous);
+      this.#history.push(event, eventBytes + bytes, growth);
       for (const watcher of this.#watchers.concerned(event)) this.#deliver(watcher, event);
     }
     const last = changes.at(-1);
