@@ -51,7 +51,10 @@ export function amountsOfContainer(amounts: PodAmounts | undefined, name: string
 const amountOf = (list: Readonly<Record<string, string>>, name: string): bigint =>
   Object.hasOwn(list, name) ? parseQuantity(list[name] as string).nano : 0n;
 
-function sameList(left: Readonly<Record<string, string>> = {}, right: Readonly<Record<string, string>> = {}): boolean {
+/** One instance, so that two absent lists are identical. */
+const noAmounts: Readonly<Record<string, string>> = {};
+
+function sameList(left = noAmounts, right = noAmounts): boolean {
   if (left === right) return true;
   const leftNames = Object.keys(left);
   // Fast path: the strings are usually identical.
