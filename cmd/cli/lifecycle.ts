@@ -5,6 +5,7 @@ import { must } from '../../pkg/base/assert.ts';
 import { OptionError } from '../../pkg/base/option-error.ts';
 import { shellArgument } from '../../pkg/base/shell/quote.ts';
 import { WorkloadsNotReadyError } from '../../pkg/cluster/bootstrap/wait-for-pods.ts';
+import { nodeNetworkCidr } from '../../pkg/cluster/contracts/topology.ts';
 import { ClusterError } from '../../pkg/cluster/contracts/cluster-error.ts';
 import { findExecutable } from '../../pkg/cluster/host/find-executable.ts';
 import { freePort } from '../../pkg/cluster/host/free-port.ts';
@@ -134,7 +135,8 @@ export async function createOrStart(
   const choice =
     cluster.record?.isComplete === true ? undefined : await chooseDriver({ ...spec, from }, cluster.stateDirectory);
   if (choice !== undefined) reportDriver(session, choice);
-  const options = { from, hasImages: line.boolean('has-images') };
+  // The course's exercises name the nodes' addresses.
+  const options = { from, hasImages: line.boolean('has-images'), defaultNodeNetwork: nodeNetworkCidr };
   await starting(
     session,
     undefined,

@@ -22,9 +22,10 @@ import {
   nodeImagesOptions,
   pullsFromOutside,
   readRegistryConfig,
-  registryAddress,
+  registryPort,
 } from '../../pkg/cluster/drivers/namespaces/registry-config.ts';
 import { LayoutRegistry } from '../../pkg/cluster/images/layout-registry.ts';
+import { HostAccess } from '../../pkg/cluster/drivers/namespaces/host-access.ts';
 import { Uplink } from '../../pkg/cluster/drivers/namespaces/uplink.ts';
 import { findDashboardBundle, StaticFiles } from '../../pkg/dashboard/server/static-files.ts';
 import { KubeconfigBackend } from '../../pkg/dashboard/server/kubeconfig-backend.ts';
@@ -79,13 +80,12 @@ function dashboardServers(options: Options, fd: number): readonly Runnable[] {
 /** Returns the registries that the forwarder serves. An offline cluster needs no other process for its images. */
 function forwardedRegistries(root: string): readonly Runnable[] {
   const config = must(readRegistryConfig(root), 'the driver writes the registry configuration first');
-  const { network, layout } = config;
-  const { host, port } = registryAddress;
+  const { network, layout, gateway } = config;
   const pushes = { fd: hostNetworkFd + 2 };
   return [
     pullsFromOutside(network)
-      ? uplinkForwarder
-      : new LayoutRegistry(layout, host, port, nodeImagesOptions(root, config)),
+      ? uplinkForwarder(gateway)
+      : new LayoutRegistry(layout, gateway, registryPort, nodeImagesOptions(root, config)),
     ...(network.localRegistryPort === undefined ? [] : [new LocalRegistry(localRegistryDirectory(root), pushes)]),
   ];
 }
@@ -120,5 +120,6 @@ function servicesOf(name: string, options: Options, logger: Logger): readonly Ru
   const key = must(config.key, 'a cluster with an uplink has a key');
   return [
     new Uplink({ root, config: { ...config, key }, socket: options.required('listen'), env: process.env, logger }),
+    new HostAccess(root, config, { clock: new SystemClock(), logger }),
   ];
 }

@@ -91,6 +91,7 @@ const managerFields: Readonly<Record<string, keyof ControllerOptions>> = {
   'feature-gates': 'features',
   'node-cidr-mask-size': 'maskIpv4',
   'node-cidr-mask-size-ipv4': 'maskIpv4',
+  'node-cidr-mask-size-ipv6': 'maskIpv6',
   'max-endpoints-per-slice': 'endpointsPerSliceMax',
   'node-monitor-period': 'nodeMonitorPeriodMs',
   'node-monitor-grace-period': 'nodeMonitorGraceMs',

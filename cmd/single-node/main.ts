@@ -15,7 +15,7 @@ import { main as dns } from '../cluster-dns/main.ts';
 import { main as proxy } from '../kube-proxy/main.ts';
 import { main as kubelet } from '../kubelet/main.ts';
 import { main as network } from '../node-network/main.ts';
-import { extraArgsOf, singleNodeOptions } from './options.ts';
+import { extraArgsOf, rangesOfOptions, singleNodeOptions } from './options.ts';
 
 const mains = { kubelet, proxy, network, dns, cloud };
 
@@ -38,7 +38,7 @@ export async function main(argv: readonly string[]): Promise<void> {
     const node = {
       kubernetesVersion,
       nodeName: options.string('node-name'),
-      podNetworkCidr: options.string('pod-network-cidr'),
+      ranges: rangesOfOptions(options),
       extraArgs,
     };
     const kubeconfig = options.optional('join');

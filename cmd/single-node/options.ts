@@ -1,6 +1,12 @@
 import { version as coxswainVersion } from '../../package.json';
 import { defaultKubernetesVersion, kubernetesVersions } from '../../pkg/base/kubernetes-version.ts';
 import type { Options, OptionTable } from '../../pkg/base/options.ts';
+import {
+  defaultServiceCidr,
+  parseRangeList,
+  rangesOf,
+  type ClusterRanges,
+} from '../../pkg/cluster/config/address-ranges.ts';
 import type { ComponentArg } from '../../pkg/cluster/config/component-settings.ts';
 
 export const apiPort = 6443;
@@ -57,7 +63,15 @@ export const singleNodeOptions: OptionTable = {
       name: 'pod-network-cidr',
       type: 'string',
       default: '172.16.0.0/16',
-      description: 'Pod CIDR. It must not overlap with external addresses that pods connect to.',
+      description:
+        'Pod CIDR. It must not overlap with external addresses that pods connect to. For dual-stack, add an IPv6 CIDR after a comma.',
+    },
+    {
+      name: 'service-cidr',
+      type: 'string',
+      default: defaultServiceCidr,
+      description:
+        'Service CIDR. For dual-stack, add an IPv6 CIDR after a comma. With --from, pass that of the snapshot.',
     },
     {
       name: 'extra-args',
@@ -69,6 +83,11 @@ export const singleNodeOptions: OptionTable = {
     { name: 'v', type: 'int', default: '0', description: 'Log verbosity; 4 or more logs every decision.' },
   ],
 };
+
+export function rangesOfOptions(options: Options): ClusterRanges {
+  const list = (flag: string): string => parseRangeList(options.string(flag), `--${flag}: `);
+  return rangesOf({ podNetworkCidr: list('pod-network-cidr'), serviceCidr: list('service-cidr') });
+}
 
 export function extraArgsOf(options: Options): readonly ComponentArg[] {
   return JSON.parse(options.string('extra-args')) as readonly ComponentArg[];

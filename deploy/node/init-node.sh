@@ -1,5 +1,5 @@
 #!/bin/bash
-# Usage: init-node.sh ROOT NAME IP
+# Usage: init-node.sh ROOT NAME
 #
 # Initializes a node: assembles its file system, configures its network, and starts its services. Creates /run/.ready
 # when it is done. pkg/cluster/drivers/namespaces/boot.ts writes its inputs to ROOT/nodes/NAME.
@@ -7,13 +7,16 @@
 # This is shell because it runs as the child of PID 1 and calls pivot_root, which would break a running Node.js. It
 # prefers builtins, because every process that it starts slows down each boot.
 set -euo pipefail
-root=$1 name=$2 ip=$3
+root=$1 name=$2
 node=$root/nodes/$name
 new_root=/run/disk
 . "${0%/*}/cgroups.sh"
+. "${0%/*}/ipv6.sh"
 
 # The node's directory is out of reach after pivot_root, so everything is read first.
 host_name=$name directories=() cgroup_links=() spec_edits=() share_sources=() share_targets=() share_options=()
+# These have an IPv4 entry and then, in a dual-stack cluster, an IPv6 entry.
+addresses=() gateways=() service_ranges=()
 # shellcheck source=/dev/null
 . "$node/boot.env"
 hosts=$(< "$root/hosts")
@@ -81,15 +84,15 @@ configure_system() {
 # Packets for Service addresses that do not exist must not leave the node. Pods must not reach the cluster's registry,
 # which pulls with the user's credentials.
 add_guard_rules() {
-  iptables-restore --noflush -w << 'END'
+  iptables-restore --noflush -w << END
 *filter
 :COXSWAIN-GUARD - [0:0]
--A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
+-A COXSWAIN-GUARD -d ${service_ranges[0]} -j REJECT
 -A OUTPUT -o eth0 -j COXSWAIN-GUARD
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
 *mangle
--A FORWARD -d 192.168.1.1/32 -p tcp --dport 5000 -j DROP
+-A FORWARD -d ${gateways[0]}/32 -p tcp --dport 5000 -j DROP
 COMMIT
 END
 }
@@ -104,6 +107,12 @@ select_iptables() {
   return 1
 }
 
+# Without br_netfilter, a reply between pods on the same node would bypass the Service's address translation.
+masquerade_bridge() {
+  "$1" -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
+  "$1" -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
+}
+
 configure_network() {
   # The host creates eth0 while the node boots. A read from an idle pipe sleeps without starting a process.
   local idle
@@ -112,9 +121,9 @@ configure_network() {
   exec {idle}<&-
   ip -batch - << END
 link set lo up
-addr add $ip/24 dev eth0
+addr add ${addresses[0]} dev eth0
 link set eth0 up
-route add default via 192.168.1.1
+route add default via ${gateways[0]}
 END
   echo 1 > /proc/sys/net/ipv4/ip_forward
   echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
@@ -122,9 +131,20 @@ END
   if [ -e /proc/sys/net/bridge ]; then
     echo 1 > /proc/sys/net/bridge/bridge-nf-call-iptables
   else
-    # Without br_netfilter, a reply between pods on the same node would bypass the Service's address translation.
-    iptables -w -t mangle -A FORWARD -i cni0 -o cni0 -m conntrack --ctstate DNAT -j MARK --or-mark 0x1000
-    iptables -w -t nat -A POSTROUTING -o cni0 -m mark --mark 0x1000/0x1000 -j MASQUERADE
+    masquerade_bridge iptables
+  fi
+}
+
+configure_ipv6() {
+  enable_ipv6
+  ip -batch - << END
+addr add ${addresses[1]} dev eth0
+route add ::/0 via ${gateways[1]}
+END
+  if [ -e /proc/sys/net/bridge ]; then
+    echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables
+  else
+    masquerade_bridge ip6tables
   fi
 }
 
@@ -134,6 +154,7 @@ switch_root
 mount_shares
 configure_system
 configure_network
+[ ${#addresses[@]} = 1 ] || configure_ipv6
 eval "$services"
 echo > /run/.ready
 exec sleep infinity

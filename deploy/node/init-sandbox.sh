@@ -1,14 +1,15 @@
 #!/bin/bash
-# Usage: init-sandbox.sh ROOT [LINK-TARGET LINK-NAME]...
+# Usage: init-sandbox.sh ROOT ADDRESSES [LINK-TARGET LINK-NAME]...
 #
 # Initializes a cluster's sandbox: mounts ROOT/fstab, creates the given links between cgroup v1 controllers, and creates
-# the bridge for the nodes. Creates ROOT/ready when it is done.
+# the bridge for the nodes with the space-separated ADDRESSES. Creates ROOT/ready when it is done.
 #
 # This is shell because it runs as the child of PID 1, before /sys and /run exist.
 set -euo pipefail
-root=$1
-shift
+root=$1 addresses=$2
+shift 2
 . "${0%/*}/cgroups.sh"
+. "${0%/*}/ipv6.sh"
 
 umount --lazy /sys
 # init-node.sh explains this variable.
@@ -17,13 +18,14 @@ link_cgroups '' "$@"
 mkdir -p /run/lock /run/netns
 hostname lab
 
-ip -batch - << 'END'
-link set lo up
-link add lab0 type bridge
-addr add 192.168.1.1/24 dev lab0
-link set lab0 up
-route add prohibit default metric 4000
-END
+commands=('link set lo up' 'link add lab0 type bridge')
+for address in $addresses; do commands+=("addr add $address dev lab0"); done
+commands+=('link set lab0 up' 'route add prohibit default metric 4000')
+if [[ $addresses = *:* ]]; then
+  enable_ipv6
+  commands+=('route add prohibit ::/0 metric 4000')
+fi
+printf '%s\n' "${commands[@]}" | ip -batch -
 echo 1 > /proc/sys/net/ipv4/ip_forward
 
 echo > "$root/ready"

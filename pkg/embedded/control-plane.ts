@@ -43,8 +43,10 @@ export interface NodeAccess {
   readonly address: string;
   /** The CA, and a serving certificate for all names of the API server. */
   readonly identity: Identity;
-  /** The range from which each node's pod CIDR is allocated. */
+  /** The range from which each node's pod CIDR is allocated. For dual-stack, add an IPv6 range after a comma. */
   readonly podNetworkCidr: string;
+  /** The range of cluster IPs, in the same form. Default: 10.96.0.0/12. */
+  readonly serviceCidr?: string;
   /**
    * The signing key for service account tokens. Reuse a key to keep existing tokens valid. Default: a key that is
    * generated once per process.
@@ -97,7 +99,8 @@ export async function startControlPlane(
     if (text !== undefined) return Promise.resolve(text);
     return extensions.readText?.(name) ?? Promise.reject(new Error(`file ${name} not found`));
   };
-  const defaults = serverConfig(identity.serving, access);
+  const own = serverConfig(identity.serving, access);
+  const defaults = { ...own, serviceRanges: access?.serviceCidr?.split(',') ?? own.serviceRanges };
   const local = extensions.apiserver?.(defaults) ?? defaults;
   const features = local.features ?? selectedFeatures(options);
   const metricsFormat = await loadMetricsFormat(features);
@@ -128,7 +131,7 @@ export async function startControlPlane(
         serviceAccountKeyPem: tokenKey.privateKey,
         ...(access !== undefined && {
           allocateNodeCidrs: true,
-          clusterCidrs: [access.podNetworkCidr],
+          clusterCidrs: access.podNetworkCidr.split(','),
           authorities: Object.fromEntries(signers.map((name) => [`kubernetes.io/${name}`, identity.authority])),
         }),
         ...extensions.controllerOptions,

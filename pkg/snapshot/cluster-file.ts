@@ -1,17 +1,24 @@
 /** The `coxswain-cluster` format, which `coxswain save` writes: a tar archive of a manifest, images and node disks. */
+import { ipFamily } from '../api/addresses.ts';
 import { unrecordedVersion, type KubernetesVersion } from '../base/kubernetes-version.ts';
 import type { Member } from './archive.ts';
 import { isStringList, readManifestArchive, type ManifestHeader, type ManifestSchema } from './manifest.ts';
 
 /** Increment this when an earlier release could no longer read the file. */
-export const formatVersion = 3;
+export const formatVersion = 4;
 
 /**
  * Returns the lowest version that describes a cluster, so that earlier releases open every file that they can run. They
- * would ignore `kubernetesVersion`, and lose data.
+ * would ignore `kubernetesVersion`, and lose data. `hasOwnAddresses` stands for a node network other than
+ * 192.168.1.0/24, a Service range other than the default, IPv6, or nodes with kind's names.
  */
-export function formatVersionFor(kubernetesVersion: KubernetesVersion, isQuick: boolean): number {
-  return kubernetesVersion !== unrecordedVersion ? formatVersion : isQuick ? 2 : 1;
+export function formatVersionFor(
+  kubernetesVersion: KubernetesVersion,
+  isQuick: boolean,
+  hasOwnAddresses: boolean,
+): number {
+  if (hasOwnAddresses) return formatVersion;
+  return kubernetesVersion !== unrecordedVersion ? 3 : isQuick ? 2 : 1;
 }
 
 export type Compression = 'zstd' | 'gzip';
@@ -53,7 +60,8 @@ const isNode = (node: Partial<SavedNode> | null): boolean =>
   node !== null &&
   /^[a-z0-9.-]+$/.test(node.hostname ?? 'none') &&
   /^[mw]\d*-k8s$/.test(node.name ?? '') &&
-  /^192\.168\.1\.\d+$/.test(node.ip ?? '');
+  typeof node.ip === 'string' &&
+  ipFamily(node.ip) === 'IPv4';
 
 export const clusterSchema: ManifestSchema<ClusterManifest> = {
   format: 'coxswain-cluster',

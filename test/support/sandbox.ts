@@ -24,7 +24,8 @@ const commands: Readonly<Record<string, () => Promise<void>>> = {
   stop: () => killSandbox(root).then(() => cleanUpSandbox(root)),
   sweep: () => sweepCgroups(),
   'boot-node': () => new NamespaceNode({ name, ip, role: 'worker' }, paths, () => Promise.resolve()).powerOn(),
-  'outbound-access': () => startOutboundAccess(root, Number(name), []),
+  'outbound-access': () =>
+    startOutboundAccess(root, Number(name), { gateway: '192.168.1.1', clusterRanges: [], loopbackPorts: [] }),
   /** Pauses the sandbox until standard input closes. */
   pause: () =>
     whilePaused(paths, async () => {

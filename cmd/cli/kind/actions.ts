@@ -22,7 +22,7 @@ import type { KindCommand } from './commands.ts';
 export const kindVersion = '0.32.0';
 
 /** kind's address ranges, and the add-ons that it lacks. */
-const likeKind = { podNetworkCidr: '10.244.0.0/16' };
+const likeKind = { podNetworkCidr: '10.244.0.0/16', serviceCidr: '10.96.0.0/16' };
 const extraAddOns = ['address-announcer', 'metrics-server', 'volume-snapshots', 'ingress'];
 
 const output = (line: string): void => void process.stdout.write(`${line}\n`);

@@ -39,13 +39,24 @@ else
   warn "a pod cannot reach a Service whose endpoint is on its own node: run 'sudo modprobe br_netfilter' on the Docker host"
 fi
 
+IFS=, read -r pod_range pod_range6 <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"
+IFS=, read -r service_range _ <<< "${COXSWAIN_SERVICE_CIDR:-10.96.0.0/12}"
+ipv4_of() { timeout 3 getent ahostsv4 "$1" | { read -r first _; echo "$first"; } || true; }
+
+# The engine defines Docker's name for the host. Cluster DNS takes all three names from this line.
+host=$(ipv4_of host.docker.internal) ports=${COXSWAIN_LOOPBACK_PORTS:-}
+if [ -n "$host" ] && ! grep -q host.coxswain.internal /etc/hosts; then
+  echo "$host host.coxswain.internal host.docker.internal host.minikube.internal" >> /etc/hosts
+fi
+if [ -z "${COXSWAIN_HOST_LOOPBACK:-}" ]; then echo "$host $ports" > /run/loopback-ports; fi
+
 # Packets for unused Service and pod addresses must not reach the host's network.
 add_guard_rules() {
-  iptables-restore --noflush << 'RULES'
+  iptables-restore --noflush << RULES
 *filter
 :COXSWAIN-GUARD - [0:0]
 -A COXSWAIN-GUARD -m conntrack --ctdir REPLY -j RETURN
--A COXSWAIN-GUARD -d 10.96.0.0/12 -j REJECT
+-A COXSWAIN-GUARD -d $service_range -j REJECT
 -A OUTPUT -o eth0 -j COXSWAIN-GUARD
 -A FORWARD -o eth0 -j COXSWAIN-GUARD
 COMMIT
@@ -58,26 +69,44 @@ if ! add_guard_rules; then
     fail 'iptables does not work in this container' "run 'sudo modprobe -a nf_tables nft_compat' on the Docker host"
 fi
 guard() { iptables -A COXSWAIN-GUARD "$@"; }
-for range in $(tr , ' ' <<< "${COXSWAIN_POD_CIDR:-172.16.0.0/16}"); do
-  ip route replace unreachable "$range" metric 4000
-done
+# Usage: reject_via ip|ip6 GATEWAY [EXCEPTION]. Rejects the connections that would leave through a gateway.
+reject_via() {
+  local hook
+  for hook in output forward; do
+    nft "add table $1 coxswain-offline;
+      add chain $1 coxswain-offline $hook { type filter hook $hook priority 0; };
+      ${3:+add rule $1 coxswain-offline $hook $3 accept;}
+      add rule $1 coxswain-offline $hook ct direction original rt $1 nexthop $2 reject" ||
+      fail 'nft cannot isolate this container' "check that the Docker host's kernel has nf_tables, or omit --offline"
+  done
+}
+ip route replace unreachable "$pod_range" metric 4000
+if [ -n "$pod_range6" ]; then
+  . $here/ipv6.sh
+  enable_ipv6 || fail 'cannot enable IPv6 in this container' 'create the cluster without IPv6 ranges'
+  if [ -e /proc/sys/net/bridge ]; then echo 1 > /proc/sys/net/bridge/bridge-nf-call-ip6tables; fi
+  # As with the other drivers, IPv6 stays inside the cluster.
+  for gateway in $(ip -6 route show default | cut -d' ' -f3); do reject_via ip6 "$gateway"; done
+fi
 if $offline; then
   # Only external traffic uses Docker's gateway. Other containers and the pods of other nodes are reached directly.
+  allowed=
+  if [ -n "$host" ] && [ -n "$ports" ]; then allowed="ip daddr $host meta l4proto { tcp, udp } th dport { $ports }"; fi
   for gateway in $(ip -4 route show default | cut -d' ' -f3); do
-    for hook in output forward; do
-      nft "add table ip coxswain-offline;
-        add chain ip coxswain-offline $hook { type filter hook $hook priority 0; };
-        add rule ip coxswain-offline $hook ct direction original rt ip nexthop $gateway reject" ||
-        fail 'nft cannot isolate this container' "check that the Docker host's kernel has nf_tables, or omit --offline"
-    done
+    reject_via ip "$gateway" "$allowed"
   done
 else
   # Pods must not reach a cloud metadata service. Some clouds, and Podman, serve DNS at a link-local address.
   for protocol in udp tcp; do guard -p $protocol --dport 53 -j RETURN; done
+  # Rootless Podman gives the host this link-local address.
+  if [ "$host" = 169.254.1.2 ]; then guard -d "$host" -j RETURN; fi
   for range in 169.254.0.0/16 100.100.100.200 168.63.129.16; do guard -d $range -j REJECT; done
   # Only pods are kept from the host's loopback. The node itself may need a proxy or a mirror there.
-  if [ -n "${COXSWAIN_HOST_LOOPBACK:-}" ]; then
-    iptables -A FORWARD -d "$COXSWAIN_HOST_LOOPBACK" -j REJECT 2> /dev/null || true
+  if [ -n "${COXSWAIN_HOST_LOOPBACK:-}" ] && [ -n "$host" ]; then
+    for port in ${ports//,/ }; do
+      for protocol in udp tcp; do iptables -A FORWARD -d "$host" -p $protocol --dport "$port" -j ACCEPT; done
+    done
+    iptables -A FORWARD -d "$host" -j REJECT
   fi
 fi
 sed -i -E "s/\"offline\":[a-z]+/\"offline\":$offline/" /etc/coxswain/images.json
@@ -88,7 +117,7 @@ for file in /etc/containerd/certs.d/*/hosts.toml; do
 done
 
 # Docker's DNS server listens on the loopback interface, which pods cannot reach. They query the node's address instead.
-address=$(hostname -i | cut -d' ' -f1) has_docker_dns=
+address=$(ipv4_of "$HOSTNAME") has_docker_dns=
 if [ -n "${NO_PROXY:-}" ]; then NO_PROXY+=,$address; export NO_PROXY no_proxy=$NO_PROXY; fi
 if grep -q '^nameserver 127' /etc/resolv.conf; then
   has_docker_dns=yes; mkdir -p /run/systemd/resolve

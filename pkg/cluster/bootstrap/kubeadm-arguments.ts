@@ -1,17 +1,17 @@
 import { yamlText } from '../../api/yaml/yaml-text.ts';
 import type { JsonObject } from '../../base/json.ts';
 import { defaultKubernetesVersion, gitVersionOf } from '../../base/kubernetes-version.ts';
-import { serviceRangeOf } from '../config/address-ranges.ts';
+import { rangesOf, type RangeSettings } from '../config/address-ranges.ts';
 import { isAtOrBelow, mountsOfNode, type HostMount } from '../config/cluster-settings.ts';
-import { argsOf, mountsNamedBy, type ComponentName, type ComponentSettings } from '../config/component-settings.ts';
+import { argsOf, mountsNamedBy, type ComponentName } from '../config/component-settings.ts';
 import type { ClusterNode } from '../contracts/node.ts';
 import { sharedDiskFlags } from '../config/shared-disk.ts';
-import { apiPort, hostnameOfNode, podNetworkCidr } from '../contracts/topology.ts';
+import { apiPort, hostnameOfNode } from '../contracts/topology.ts';
 import { joinTokenFields, kubeadmConfigFile } from './join-token.ts';
 import { withKubeadmPatches } from '../config/kubeadm-patches.ts';
 
 /** The settings that `kubeadm init` and `kubeadm join` need for a new cluster. */
-export interface KubeadmSettings extends ComponentSettings {
+export interface KubeadmSettings extends RangeSettings {
   /**
    * Runs the control plane in two processes. This uses less memory and starts faster, but its components fail together.
    */
@@ -22,7 +22,6 @@ export interface KubeadmSettings extends ComponentSettings {
   readonly kindName?: string | undefined;
   /** Phases that `kubeadm init` skips. Without addon/node-network, nodes stay NotReady until the user installs a CNI. */
   readonly skipPhases?: readonly string[];
-  readonly podNetworkCidr?: string | undefined;
   /** Host mounts. A control-plane pod gets those that its extra flags refer to. */
   readonly mounts?: readonly HostMount[] | undefined;
 }
@@ -49,6 +48,13 @@ async function nodeFlags(node: ClusterNode): Promise<readonly string[]> {
     ...(node.criSocket === undefined ? [] : [`--cri-socket=${node.criSocket}`]),
     ...(await sharedDiskFlags(node)),
   ];
+}
+
+/** Without --node-ip, a kubelet reports only one address. */
+function kubeletArgs({ name, ip, ipv6 }: ClusterNode, settings: KubeadmSettings): ReturnType<typeof argsOf> {
+  const given = argsOf(settings, 'kubelet', name);
+  const hasAddresses = ipv6 === undefined || given.some((arg) => arg.name === 'node-ip');
+  return hasAddresses ? given : [{ name: 'node-ip', value: `${ip},${ipv6}` }, ...given];
 }
 
 function staticPod(settings: KubeadmSettings, component: ComponentName): object {
@@ -78,7 +84,7 @@ export async function initArguments(
   const { allInOne = false, skipPhases = [] } = settings;
   const { kubernetesVersion: version = defaultKubernetesVersion } = settings;
   const kubernetesVersion = version === defaultKubernetesVersion ? undefined : gitVersionOf(version);
-  const podSubnet = settings.podNetworkCidr ?? podNetworkCidr;
+  const { pods, services } = rangesOf(settings);
   const controlPlaneEndpoint = sharedAddress === undefined ? undefined : `${sharedAddress}:${apiPort}`;
   const hasOneMember = settings.etcdMembers === 1 && sharedAddress === undefined;
   const config = await configFlag(control, settings, [
@@ -86,7 +92,7 @@ export async function initArguments(
       kind: 'InitConfiguration',
       localAPIEndpoint: { advertiseAddress: control.ip },
       bootstrapTokens: [{ token, ...joinTokenFields }],
-      nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', control.name) },
+      nodeRegistration: { kubeletExtraArgs: kubeletArgs(control, settings) },
     },
     {
       kind: 'ClusterConfiguration',
@@ -94,7 +100,7 @@ export async function initArguments(
       kubernetesVersion,
       controlPlaneEndpoint,
       // The API server's certificate and the address of the DNS Service depend on the Service range.
-      networking: { podSubnet, serviceSubnet: serviceRangeOf(settings) },
+      networking: { podSubnet: pods.join(), serviceSubnet: services.join() },
       featureGates: allInOne ? { AllInOne: true } : hasOneMember ? { SingleEtcdMember: true } : undefined,
       apiServer: { certSANs: extraSans, ...staticPod(settings, 'kube-apiserver') },
       controllerManager: staticPod(settings, 'kube-controller-manager'),
@@ -126,7 +132,7 @@ export async function joinArguments(
       kind: 'JoinConfiguration',
       // Workers start to join before the CA exists. The token's signature of cluster-info authenticates the CA.
       discovery: { bootstrapToken: { apiServerEndpoint: endpoint, token, unsafeSkipCAVerification: true } },
-      nodeRegistration: { kubeletExtraArgs: argsOf(settings, 'kubelet', node.name) },
+      nodeRegistration: { kubeletExtraArgs: kubeletArgs(node, settings) },
       ...(certificateKey !== undefined && {
         controlPlane: { localAPIEndpoint: { advertiseAddress: node.ip }, certificateKey },
       }),

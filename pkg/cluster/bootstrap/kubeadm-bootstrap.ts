@@ -125,7 +125,7 @@ export class KubeadmBootstrap extends Bootstrap {
 
   /** Creates the address pool for Services of type LoadBalancer. An existing pool is kept. */
   async #createAddressPool(): Promise<void> {
-    const addresses = balancerPool(this.control.ip);
+    const addresses = balancerPool(this.control);
     const metadata = { name: 'load-balancer-addresses', namespace: 'kube-system' };
     const pool = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { addresses } };
     // kind has no load balancer, and projects install their own.

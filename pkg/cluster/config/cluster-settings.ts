@@ -41,8 +41,8 @@ export interface NetworkSettings {
   readonly caFiles: readonly string[];
   /** Serves a registry that accepts pushes at this port of localhost. */
   readonly localRegistryPort?: number;
-  /** Pod and Service ranges in addition to the default ones. Packets for them never leave the cluster. */
-  readonly clusterRanges?: readonly string[];
+  /** Ports of the host's loopback interface that nodes and pods may reach, over TCP and UDP. */
+  readonly hostLoopbackPorts?: readonly number[];
 }
 
 /** The settings of a cluster that its driver implements. A driver rejects a setting that it cannot honor. */

@@ -6,7 +6,8 @@ import {
   type KubernetesVersion,
 } from '../../base/kubernetes-version.ts';
 import { replaceFile } from '../../base/files/replace-file.ts';
-import { balancerPool, isControlPlane, type NodeService, type NodeSpec } from '../contracts/topology.ts';
+import { balancerPool, isControlPlane, type NodeService } from '../contracts/topology.ts';
+import type { ClusterNode } from '../contracts/node.ts';
 import { pathExists } from '../host/path-exists.ts';
 
 /** The file on the node that persists objects and keys between starts. */
@@ -46,11 +47,14 @@ export function withQuickVersion(flags: readonly string[], version: KubernetesVe
 export const joinFile = '/etc/kubernetes/node.conf';
 
 /** Returns the only service of a quick node apart from its container runtime. */
-export function singleNodeService(flags: readonly string[], node: NodeSpec): NodeService {
+export function singleNodeService(
+  flags: readonly string[],
+  node: Pick<ClusterNode, 'name' | 'ip' | 'ipv6'>,
+): NodeService {
   const controls = [
     `--state=${stateFile}`,
     `--control-socket=${controlSocket}`,
-    `--load-balancer-addresses=${balancerPool(node.ip)}`,
+    `--load-balancer-addresses=${balancerPool(node)}`,
   ];
   const own = isControlPlane(node) ? controls : [`--join=${joinFile}`];
   return {

@@ -25,6 +25,8 @@ export interface ClusterNode {
   /** The name of the Node object, if it is not `name`. Only clusters from `coxswain kind` have one. */
   readonly hostname?: string | undefined;
   readonly ip: string;
+  /** The second address of a dual-stack node. */
+  readonly ipv6?: string | undefined;
   readonly isUp: boolean;
   /** Instructions for reading the kubelet's log, for use in error messages. */
   readonly kubeletLog: string;

@@ -54,21 +54,48 @@ export function nodeSpecsOf(controlPlanes: number, workers: number): readonly No
   ];
 }
 
-/** Returns a node's address on the network of the address `neighbor`. Every driver uses the same last octet. */
-export function addressOfNode(name: string, neighbor: string): string {
-  const number = Number(/\d+(?=-)/.exec(name)?.[0] ?? 1);
-  return neighbor.replace(/\d+$/, String(isControlPlane({ name }) ? 10 * number : 100 + number));
+/** Returns an address on the node network of `neighbor`, which is an address or a range. Node networks are a /24. */
+function addressIn(neighbor: string, lastOctet: number): string {
+  return neighbor.replace(/\d+(\/\d+)?$/, String(lastOctet));
 }
 
-/** The virtual IP of a highly available control plane. */
-export const sharedAddress = '192.168.1.100';
+/** Returns a node's address on the network of `neighbor`. Every driver uses the same last octet. */
+export function addressOfNode(name: string, neighbor: string): string {
+  const number = Number(/\d+(?=-)/.exec(name)?.[0] ?? 1);
+  return addressIn(neighbor, isControlPlane({ name }) ? 10 * number : 100 + number);
+}
 
-/** The network of nodes that are Linux namespaces. */
+export const networkOf = (neighbor: string): string => `${addressIn(neighbor, 0)}/24`;
+/** The nodes' router, which also serves the cluster's registry. */
+export const gatewayOf = (neighbor: string): string => addressIn(neighbor, 1);
+/** The address that `hostNames` have in a cluster of Linux namespaces. */
+export const hostAddressOf = (neighbor: string): string => addressIn(neighbor, 2);
+/** The virtual IP of a highly available control plane. */
+export const sharedAddressOf = (neighbor: string): string => addressIn(neighbor, 100);
+
+/** Returns unused addresses on a node's networks, for load balancers: one range for each of its IP families. */
+export function balancerPool({ ip, ipv6 }: { readonly ip: string; readonly ipv6?: string | undefined }): string {
+  const ends = [addressIn(ip, 200), addressIn(ip, 250)];
+  return [ends, ...(ipv6 === undefined ? [] : [ends.map(ipv6AddressOf)])].map((range) => range.join('-')).join();
+}
+
+/**
+ * Returns the IPv6 address that a dual-stack cluster pairs with an address of its node network. 192.168.213.10 gives
+ * fd63:192:168:213::10, so different node networks never share an IPv6 network.
+ */
+export function ipv6AddressOf(address: string): string {
+  const [a, b, c, d] = address.split('.');
+  return `fd63:${a}:${b}${c === '0' ? '' : `:${c}`}::${d}`.replace(':0::', '::');
+}
+
+export const ipv6NetworkOf = (neighbor: string): string => ipv6AddressOf(gatewayOf(neighbor)).replace(/1$/, '/64');
+
+/** The names by which nodes and pods reach the host: Coxswain's, Docker's and minikube's. */
+export const hostNames = ['host.coxswain.internal', 'host.docker.internal', 'host.minikube.internal'] as const;
+
+/** The node network of `make up`, of Vagrant, and of all clusters that earlier releases created. */
 export const nodeNetworkCidr = '192.168.1.0/24';
 export const podNetworkCidr = '172.16.0.0/16';
-/** Returns a range of unused addresses on the node network, for load balancers. */
-export const balancerPool = (nodeIp: string): string =>
-  `${nodeIp.replace(/\d+$/, '')}200-${nodeIp.replace(/\d+$/, '')}250`;
 export const apiPort = 6443;
 export const pauseImage = 'registry.k8s.io/pause:3.10.1';
 /** The Docker image of a node. It is built locally. */

@@ -115,15 +115,22 @@ function requestFromParent(requests: readonly PortRequest[]): Promise<readonly (
  */
 export function openHostPorts(requests: readonly PortRequest[]): Promise<readonly (HostListener | undefined)[]> {
   if (process.send !== undefined) return (lastRequest = lastRequest.then(() => requestFromParent(requests)));
+  const inherited = Array.from({ length: hostNetworkFd - 3 }, () => 'ignore' as const);
+  return openPortsThrough(['nsenter', `--net=/proc/self/fd/${hostNetworkFd}`], requests, [...inherited, hostNetworkFd]);
+}
+
+/** Opens ports in the network namespace that the command `enter` runs its arguments in. `fds` start at descriptor 3. */
+export function openPortsThrough(
+  [program, ...flags]: readonly [string, ...string[]],
+  requests: readonly PortRequest[],
+  fds: readonly ('ignore' | number)[] = [],
+): Promise<readonly (HostListener | undefined)[]> {
   // This dedicated bundle starts five times as fast as the combined one.
   const small = path.join(__dirname, 'listen.cjs');
   const script = existsSync(small) ? [small] : [process.argv[1] ?? '', 'cluster', 'listen'];
-  const inherited = Array.from({ length: hostNetworkFd - 3 }, () => 'ignore' as const);
-  const child = spawn(
-    'nsenter',
-    [`--net=/proc/self/fd/${hostNetworkFd}`, process.execPath, ...script, ...requests.map(requestText)],
-    { stdio: ['ignore', 'inherit', 'inherit', ...inherited, hostNetworkFd, 'ipc'] },
-  );
+  const child = spawn(program, [...flags, process.execPath, ...script, ...requests.map(requestText)], {
+    stdio: ['ignore', 'inherit', 'inherit', ...fds, 'ipc'],
+  });
   const opened = requests.map((): HostListener | undefined => undefined);
   return new Promise((resolve, reject) => {
     child.on('message', (message, handle) => {
@@ -137,7 +144,7 @@ export function openHostPorts(requests: readonly PortRequest[]): Promise<readonl
         return;
       }
       for (const listener of opened) listener?.server.close();
-      reject(new Error(`failed to open ports on the host: the helper process exited with code ${code}`));
+      reject(new Error(`failed to open ports: the helper process exited with code ${code}`));
     });
   });
 }

@@ -1,5 +1,5 @@
 import type { PortMapping } from '../config/port-mappings.ts';
-import { addressOfNode } from '../contracts/topology.ts';
+import { addressOfNode, ipv6AddressOf } from '../contracts/topology.ts';
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
@@ -18,6 +18,7 @@ export interface ServiceFields {
   };
   readonly spec: {
     readonly type?: string | undefined;
+    readonly ipFamilies?: readonly string[] | undefined;
     readonly ports?: readonly PortRow[] | undefined;
   };
   readonly status?:
@@ -64,13 +65,21 @@ export function withMappings(
   const isMapped = ({ kind, protocol, candidates: [port] }: PlannedPort): boolean =>
     kind === 'NodePort' &&
     mappings.some((row) => row.protocol === protocol && row.hostPort === port && row.containerPort === port);
+  /** The node port of an IPv6-only Service is open only at the node's IPv6 address. */
+  const addressOf = (node: string, protocol: string, port: number): string => {
+    const own = ofServices.find(
+      (row) => row.kind === 'NodePort' && row.protocol === protocol && row.candidates[0] === port,
+    );
+    const address = addressOfNode(node, anyNode);
+    return own?.targets[0]?.host.includes(':') === true ? ipv6AddressOf(address) : address;
+  };
   return [
     ...mappings.map(
       ({ listenAddress, hostPort, node, containerPort, protocol }): PlannedPort => ({
         ...{ service: node, servicePort: containerPort, protocol, address: listenAddress, candidates: [hostPort] },
         kind: 'Mapping',
         role: 'other',
-        targets: [{ host: addressOfNode(node, anyNode), port: containerPort }],
+        targets: [{ host: addressOf(node, protocol, containerPort), port: containerPort }],
       }),
     ),
     ...ofServices.filter((port) => !isMapped(port)),
@@ -110,10 +119,11 @@ export function planPorts(
     if (spec.type !== 'NodePort' && spec.type !== 'LoadBalancer') continue;
     const role = roleOf(service);
     const addresses = (status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => ip ?? []);
+    const hosts = spec.ipFamilies?.includes('IPv4') === false ? nodes.map(ipv6AddressOf) : nodes;
     for (const { port, nodePort = 0, protocol = 'TCP' } of spec.ports ?? []) {
       if (protocol !== 'TCP' && protocol !== 'UDP') continue;
       const about = { service: `${metadata.namespace}/${metadata.name}`, servicePort: port, protocol, role } as const;
-      const onNodes = nodePort === 0 ? [] : nodes.map((host) => ({ host, port: nodePort }));
+      const onNodes = nodePort === 0 ? [] : hosts.map((host) => ({ host, port: nodePort }));
       if (onNodes.length > 0) result.push({ ...about, kind: 'NodePort', candidates: [nodePort, 0], targets: onNodes });
       if (spec.type !== 'LoadBalancer' && metadata.name !== ingressName) continue;
       const targets = addresses.length > 0 ? addresses.map((host) => ({ host, port })) : onNodes;

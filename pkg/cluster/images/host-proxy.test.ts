@@ -21,11 +21,11 @@ test.each([
 });
 
 test("a node's variables exclude the cluster's addresses, and rename a proxy on the loopback", () => {
-  const options = { noProxy: ['m-k8s'], hostName: 'host.docker.internal' };
+  const options = { noProxy: ['10.1.0.0/16'], hostName: 'host.docker.internal' };
   expect(proxyVariables({ NO_PROXY: 'a.test' }, options)).toEqual({});
   expect(proxyVariables({ https_proxy: 'http://u:p@127.0.0.1:3128', NO_PROXY: 'a.test' }, options)).toMatchObject({
     HTTPS_PROXY: 'http://u:p@host.docker.internal:3128',
-    no_proxy: 'a.test,localhost,127.0.0.1,10.96.0.0/12,172.16.0.0/16,.svc,.cluster.local,m-k8s',
+    no_proxy: 'a.test,localhost,127.0.0.1,.svc,.cluster.local,10.1.0.0/16',
   });
 });
 

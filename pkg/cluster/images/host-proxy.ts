@@ -1,10 +1,9 @@
 import { BlockList, isIP } from 'node:net';
 import { ClusterError } from '../contracts/cluster-error.ts';
-import { podNetworkCidr } from '../contracts/topology.ts';
 import type { Environment } from '../host/host-user.ts';
 
-/** Entries for NO_PROXY: the Service and pod ranges, and the names of Services. */
-export const clusterNoProxy: readonly string[] = ['10.96.0.0/12', podNetworkCidr, '.svc', '.cluster.local'];
+/** The entries of NO_PROXY for the names of Services. */
+export const serviceDomains: readonly string[] = ['.svc', '.cluster.local'];
 
 /** The upper-case name wins, as in Go. */
 function variable(env: Environment, name: string): string {
@@ -66,7 +65,7 @@ export function proxyFor(target: URL, env: Environment): URL | undefined {
 
 /**
  * Returns the host's proxy variables for a node, in both cases, or nothing when the host has no proxy. NO_PROXY gains
- * the cluster's ranges and `noProxy`, which should name the nodes and their network. A proxy on the host's loopback is
+ * the names of Services and `noProxy`, which should have the cluster's address ranges. A proxy on the host's loopback is
  * renamed to `hostName`.
  */
 export function proxyVariables(
@@ -82,7 +81,7 @@ export function proxyVariables(
     return [[name, url.href.replace(/\/$/, '')]];
   });
   if (proxies.length === 0) return {};
-  const exceptions = [variable(env, 'NO_PROXY'), 'localhost', '127.0.0.1', ...clusterNoProxy, ...noProxy];
+  const exceptions = [variable(env, 'NO_PROXY'), 'localhost', '127.0.0.1', ...serviceDomains, ...noProxy];
   const all = [...proxies, ['NO_PROXY', exceptions.filter((entry) => entry !== '').join(',')] as const];
   return Object.fromEntries(all.flatMap(([name, value]) => [name, name.toLowerCase()].map((key) => [key, value])));
 }

@@ -1,4 +1,5 @@
 import path from 'node:path';
+import { rangesOf } from '../config/address-ranges.ts';
 import { DockerDriver } from '../drivers/docker/docker-driver.ts';
 import { dockerChecks } from '../drivers/docker/host-checks.ts';
 import { isUsable, type HostCheck } from '../host/host-check.ts';
@@ -23,7 +24,8 @@ export function driverOfSpec(spec: ClusterSpec, paths: ClusterPaths, env: Enviro
         hostPort: spec.apiPort ?? apiPort,
         nodes: nodesOf(spec),
         buildIn: spec.build,
-        podNetworkCidr: spec.podNetworkCidr,
+        ranges: rangesOf(spec),
+        nodeNetwork: spec.nodeNetwork,
         settings: settingsOf(spec, env),
       });
     case 'vagrant':

@@ -22,7 +22,7 @@ import { runPlan } from './run-plan.ts';
 import { nodesToCopy, saveCluster, type SaveResult } from './snapshots.ts';
 import { ClusterSteps } from './steps.ts';
 
-export interface StartOptions extends Pick<ClusterRequest, 'from' | 'hasAnyPort' | 'cleansUp'> {
+export interface StartOptions extends Pick<ClusterRequest, 'from' | 'hasAnyPort' | 'cleansUp' | 'defaultNodeNetwork'> {
   /** Uses the images in the state directory without checking that they are up to date. */
   readonly hasImages?: boolean | undefined;
   /** The running cluster to copy, from `fork`. */

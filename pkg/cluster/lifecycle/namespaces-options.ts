@@ -1,4 +1,5 @@
 import { defaultKubernetesVersion } from '../../base/kubernetes-version.ts';
+import { rangesOf, type ClusterRanges } from '../config/address-ranges.ts';
 import { componentNames, argsOf } from '../config/component-settings.ts';
 import type { Environment } from '../host/host-user.ts';
 import { NamespaceDriver } from '../drivers/namespaces/namespace-driver.ts';
@@ -20,8 +21,12 @@ function quickFlags(spec: ClusterSpec): readonly string[] {
     ...componentNames.flatMap((component) => argsOf(spec, component).map((arg) => ({ component, ...arg }))),
     ...(spec.extraArgs ?? []).filter(({ node }) => node !== undefined),
   ];
+  const [ranges, defaults] = [rangesOf(spec), rangesOf({})];
+  const rangeFlag = (name: string, use: keyof ClusterRanges): readonly string[] =>
+    ranges[use].join() === defaults[use].join() ? [] : [`--${name}=${ranges[use].join()}`];
   const flags = [
-    ...(spec.podNetworkCidr === undefined ? [] : [`--pod-network-cidr=${spec.podNetworkCidr}`]),
+    ...rangeFlag('pod-network-cidr', 'pods'),
+    ...rangeFlag('service-cidr', 'services'),
     ...(args.length === 0 ? [] : [`--extra-args=${JSON.stringify(args)}`]),
   ];
   return withQuickVersion(flags, spec.kubernetesVersion ?? defaultKubernetesVersion);
@@ -34,6 +39,8 @@ export function namespaceDriverOf(spec: ClusterSpec, paths: ClusterPaths, env: E
     ...(spec.apiPort !== undefined && { hostPort: spec.apiPort }),
     ...(spec.runtime !== undefined && { runtime: spec.runtime }),
     nodes: nodesOf(spec),
+    nodeNetwork: spec.nodeNetwork,
+    ranges: rangesOf(spec),
     quick: spec.quick === true ? quickFlags(spec) : undefined,
     settings,
   });

@@ -4,6 +4,7 @@ import type { BringUpOptions } from '../bootstrap/bring-up.ts';
 import { defaultSettings } from '../config/cluster-settings.ts';
 import { driverTraits } from '../contracts/driver-features.ts';
 import { freePort } from '../host/free-port.ts';
+import { hostRoutes } from '../host/host-networks.ts';
 import type { Environment } from '../host/host-user.ts';
 import { isHalfStopped } from '../shutdown/shut-down.ts';
 import { openedManifest, readManifest } from '../snapshot/open-cluster.ts';
@@ -32,6 +33,7 @@ export async function observeCluster(
     isHalfStopped: isHalfStopped(stateDirectory),
     isOffline: defaultSettings(env).network.offline,
     freePort: port === undefined || (await isFreePort(port)) ? undefined : await freePort(),
+    hostRoutes: hostRoutes(),
     saved,
     isUnrecorded: record !== undefined && !hasOrigin,
   };

@@ -91,3 +91,21 @@ test.each([
 ] as const)('case %# has no plan', (record, request, observed, message) => {
   expect(() => plan(record, request, observed)).toThrow(message);
 });
+
+test.each([
+  ['avoids the routes', undefined, {}, { hostRoutes: ['192.168.213.0/24'] }, '192.168.214.0/24'],
+  ['avoids the ranges', undefined, { changes: { podNetworkCidr: '192.168.0.0/16' } }, {}, '10.213.213.0/24'],
+  ['is the requested one', undefined, { changes: { nodeNetwork: '10.9.9.0/24' } }, {}, '10.9.9.0/24'],
+  ['is that of make up', undefined, { defaultNodeNetwork: '192.168.1.0/24' }, {}, '192.168.1.0/24'],
+  [
+    'is that of a snapshot',
+    undefined,
+    {},
+    { saved: { machines: [{ name: 'm-k8s', ip: '10.7.7.10' }] } },
+    '10.7.7.0/24',
+  ],
+  ['is left to Docker', undefined, {}, { driver: 'docker' }, undefined],
+  ['of an existing cluster is not chosen again', stored, {}, {}, undefined],
+] as const)('the node network %s', (_, record, request, observed, network) => {
+  expect(plan(record, request, observed).record.spec.nodeNetwork).toBe(network);
+});

@@ -2,8 +2,9 @@
 import { isAtLeast, unrecordedVersion, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { ClusterError } from '../contracts/cluster-error.ts';
 import { driverTraits, requireFeatures, type DriverName } from '../contracts/driver-features.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { isControlPlane, networkOf } from '../contracts/topology.ts';
 import { checkSpec, settingsWith, withChanges, type ClusterSpec } from '../settings/cluster-spec.ts';
+import { freeNodeNetwork } from '../settings/range-conflicts.ts';
 import type { ClusterRecord } from './cluster-record.ts';
 
 const bringUp = [
@@ -37,13 +38,15 @@ export interface ClusterRequest {
   readonly from?: string | undefined;
   /** Whether the API port in `changes` was chosen automatically. */
   readonly hasAnyPort?: boolean | undefined;
+  /** The node network of a new namespaces cluster whose settings name none. By default, a free one is chosen. */
+  readonly defaultNodeNetwork?: string | undefined;
   /** Deletes a new cluster if a step fails. Otherwise the next start resumes its creation. */
   readonly cleansUp?: boolean | undefined;
 }
 
 /** What a snapshot, or the source of a fork, contains. */
 export interface SavedCluster {
-  readonly machines: readonly { readonly name: string }[];
+  readonly machines: readonly { readonly name: string; readonly ip?: string }[];
   readonly kubernetesVersion?: KubernetesVersion | undefined;
 }
 
@@ -56,6 +59,8 @@ export interface ObservedState {
   readonly isOffline: boolean;
   /** A free port, if another process has taken the API port that was chosen automatically. */
   readonly freePort?: number | undefined;
+  /** The IPv4 networks that the host has routes to. */
+  readonly hostRoutes?: readonly string[];
   /** What the request restores. For a reset, it is the snapshot that the cluster was created from, if any. */
   readonly saved?: SavedCluster | undefined;
   /** Whether an earlier release created the cluster without recording how. */
@@ -110,8 +115,17 @@ function newRecord(kept: ClusterRecord | undefined, request: ClusterRequest, obs
     // A cluster that was created offline stays offline in a shell without COXSWAIN_OFFLINE.
     offline: given.offline ?? (observed.isOffline || undefined),
     controlPlanes: observed.saved?.machines.filter(isControlPlane).length,
+    nodeNetwork: newNodeNetwork(given, request, observed),
   });
   return { ...kept, version: 1, spec, isComplete: false, ...(request.hasAnyPort === true && { hasAnyPort: true }) };
+}
+
+/** Docker's engine and Vagrant choose their own. A snapshot's certificates and etcd members have its nodes' addresses. */
+function newNodeNetwork(spec: ClusterSpec, request: ClusterRequest, observed: ObservedState): string | undefined {
+  if (observed.driver !== 'namespaces') return undefined;
+  const saved = observed.saved?.machines[0]?.ip;
+  if (saved !== undefined) return networkOf(saved);
+  return spec.nodeNetwork ?? request.defaultNodeNetwork ?? freeNodeNetwork(spec, observed.hostRoutes ?? []);
 }
 
 function changedRecord(record: ClusterRecord, request: ClusterRequest, observed: ObservedState): ClusterRecord {

@@ -57,7 +57,7 @@ function rig(name: NodeDriver['name'] = 'namespaces') {
 const audit = 'extraArgs: {kube-apiserver: [audit-policy-file=/audit/policy.yaml]}';
 
 test.each([
-  ['podNetworkCidr: 192.168.0.0/16', 'overlaps the node network'],
+  ['{podNetworkCidr: 192.168.0.0/16, nodeNetwork: 192.168.1.0/24}', 'overlaps the pod range'],
   ['mounts: ["src:/usr"]', 'which nodes need'],
   ['mounts: ["ca.cer:/tmp"]', 'use /tmp/ca.cer'],
   ['mounts: ["src:/src:ro", "audit:/src/audit"]', '/src is read-only'],

@@ -8,7 +8,8 @@ import { pathExists } from '../host/path-exists.ts';
 import type { Environment } from '../host/host-user.ts';
 import type { NodeDriver } from '../contracts/node.ts';
 import { quickFlags } from '../config/quick-node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
+import { isControlPlane, networkOf, type NodeSpec } from '../contracts/topology.ts';
 import {
   differingSettings,
   settingsWith,
@@ -50,17 +51,21 @@ const countsOf = (nodes: readonly { readonly name: string }[]): ClusterSpec => (
 
 const readIfExists = (file: string): string | undefined => (pathExists(file) ? readFileSync(file, 'utf8') : undefined);
 
-/** Returns the nodes and the pod range of a namespaces cluster. A record does not have those of a snapshot. */
+/** Returns the nodes and the ranges of a namespaces cluster. A record does not have those of a snapshot. */
 function settingsOnDisk(stateDirectory: string): ClusterSpec {
   const root = path.join(stateDirectory, 'lab');
   const nodes = readIfExists(path.join(root, 'machines.json'));
   if (nodes === undefined) return {};
-  const counts = countsOf(JSON.parse(nodes) as readonly { readonly name: string }[]);
-  const quick = quickFlags(root);
-  const manifest = path.join(root, 'nodes/m-k8s/etc/upper/kubernetes/manifests/kube-controller-manager.yaml');
-  const flags = quick?.join(' ') ?? readIfExists(manifest) ?? '';
-  const podNetworkCidr = /--(?:pod-network|cluster)-cidr=([\d./]+)/.exec(flags)?.[1];
-  return { ...counts, podNetworkCidr, ...(quick !== undefined && { quick: true }) };
+  const specs = JSON.parse(nodes) as readonly NodeSpec[];
+  const control = specs.find(isControlPlane);
+  const ranges = control && installedRanges(root, control.name);
+  return {
+    ...countsOf(specs),
+    nodeNetwork: control?.ip && networkOf(control.ip),
+    podNetworkCidr: ranges?.pods.join(),
+    serviceCidr: ranges?.services.join(),
+    ...(quickFlags(root) !== undefined && { quick: true }),
+  };
 }
 
 /** Throws if a namespaces cluster that was just restored cannot have the workers of `spec`. */
@@ -115,6 +120,7 @@ export async function checkStart(start: PlannedStart): Promise<readonly string[]
   await checkHostPorts(after, stored, driver.hostPorts?.() ?? []);
   // The driver rejects other control-plane nodes.
   const ignored = (stored === undefined ? [] : differingSettings(requested, before))
+    .filter((row) => differingSettings(requested, stored).includes(row))
     .filter(({ isChangeable, name }) => !isChangeable && name !== 'controlPlanes' && name !== 'driver')
     .map(({ label }) => `ignoring the new ${label}, which cannot change after a cluster was created`);
   return [...usable.warnings, ...recreated, ...ignored];

@@ -9,11 +9,12 @@ import { WorkloadsNotReadyError } from '../bootstrap/wait-for-pods.ts';
 import { ClusterError, type ClusterErrorCode } from '../contracts/cluster-error.ts';
 import { requireFeatures, supports } from '../contracts/driver-features.ts';
 import type { ClusterNode } from '../contracts/node.ts';
-import { isControlPlane } from '../contracts/topology.ts';
+import { isControlPlane, networkOf } from '../contracts/topology.ts';
 import { removePath } from '../host/removal.ts';
 import { announceRegistry } from '../images/announce-registry.ts';
 import { isQuick, QuickBootstrap } from '../quick/quick-cluster.ts';
 import { withChanges } from '../settings/cluster-spec.ts';
+import { hiddenHostNetworks } from '../settings/range-conflicts.ts';
 import { shutDownFirst } from '../shutdown/shut-down.ts';
 import { stopWorkloads } from '../shutdown/stop-workloads.ts';
 import { checkSavedVersion } from '../snapshot/check-saved-version.ts';
@@ -120,6 +121,8 @@ export class ClusterSteps implements PlanExecutor {
     const start = { spec: plan.spec, requested: request.changes, stored: plan.existing?.spec, env: host.env };
     const savedNodes = plan.name === 'reset' ? undefined : observed.saved?.machines;
     this.#warn(await checkStart({ ...start, savedNodes, driver: options.driver, paths: options }));
+    if (plan.existing === undefined && plan.spec.offline !== true && options.driver.name !== 'vagrant')
+      this.#warn(hiddenHostNetworks(plan.spec, observed.hostRoutes ?? []));
   }
 
   async #copySource(): Promise<void> {
@@ -183,7 +186,7 @@ export class ClusterSteps implements PlanExecutor {
     await removeWorkers({ control, workers, left: count - workers.length, remove, progress });
   }
 
-  /** Records the port and the version that the cluster really has, and says where they differ from the request. */
+  /** Records the port, version and network that the cluster really has, and says where they differ from the request. */
   async #completeRecord(): Promise<void> {
     const { plan, request, observed, options, host } = this.#inputs;
     const { apiServer, name } = options.driver;
@@ -198,7 +201,9 @@ export class ClusterSteps implements PlanExecutor {
       host.print(`The change to Kubernetes ${upgradingTo} is unfinished. Run "coxswain upgrade" to resume it.`);
     // During an unfinished upgrade, the record keeps the previous version.
     const kubernetesVersion = upgradingTo === undefined ? await runningVersion(options, this.nodes) : undefined;
-    await this.#write({ ...this.record, spec: withChanges(spec, { apiPort, kubernetesVersion }), isComplete: true });
+    const [{ ip } = {}] = name === 'vagrant' ? [] : this.nodes;
+    const actual = { apiPort, kubernetesVersion, nodeNetwork: ip ? networkOf(ip) : undefined };
+    await this.#write({ ...this.record, spec: withChanges(spec, actual), isComplete: true });
   }
 
   async #changeVersion(): Promise<void> {

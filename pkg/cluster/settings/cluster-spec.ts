@@ -72,11 +72,8 @@ export function differingSettings(spec: ClusterSpec, other: ClusterSpec = {}): r
 export function settingsOf(spec: ClusterSpec, env: Environment): ClusterSettings {
   const { offline = defaultSettings(env).network.offline, mirrors = [], caFiles = [], mounts = [] } = spec;
   const registry = spec.registryPort === undefined ? {} : { localRegistryPort: spec.registryPort };
-  const ofFlags = (spec.extraArgs ?? []).filter(({ name }) => /^(service-cluster-ip-range|cluster-cidr)$/.test(name));
-  const given = [spec.podNetworkCidr ?? '', ...ofFlags.flatMap(({ value }) => value.split(','))];
-  const clusterRanges = [...new Set(given.filter((range) => /^[\d.]+\/\d+$/.test(range)))];
-  const ranges = clusterRanges.length === 0 ? {} : { clusterRanges };
-  return { network: { offline, mirrors, caFiles, ...registry, ...ranges }, mounts };
+  const loopback = spec.hostLoopbackPorts === undefined ? {} : { hostLoopbackPorts: spec.hostLoopbackPorts };
+  return { network: { offline, mirrors, caFiles, ...registry, ...loopback }, mounts };
 }
 
 /** Returns undefined if the driver decides: an existing cluster keeps its nodes, and a new one gets the default. */

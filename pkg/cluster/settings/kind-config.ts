@@ -9,6 +9,7 @@ import { apiPort, nodeSpecsOf } from '../contracts/topology.ts';
 import { settingRows, specOf, type ClusterConfig, type ClusterSpec } from './cluster-spec.ts';
 import { Fields } from './config-fields.ts';
 import { applyKubeadmPatches } from './kind-patches.ts';
+import { kindRanges } from './kind-ranges.ts';
 import { applyContainerdPatches } from './kind-registries.ts';
 import { Translation, type KindNode } from './kind-translation.ts';
 import { choiceOf, hostMount, hostPathOf, nodePathOf, portMapping, withSource } from './spec-values.ts';
@@ -90,18 +91,13 @@ function applyNode(node: KindNode, result: Translation): void {
 }
 
 function networkingOf(fields: Fields, result: Translation): ClusterSpec {
-  result.ignore(fields, 'ipFamily', 'clusters have IPv4 only', 'ipv4');
-  result.ignore(fields, 'serviceSubnet', 'Services get their addresses from 10.96.0.0/12', '10.96.0.0/12');
   result.ignore(fields, 'dnsSearch', 'the DNS search domains of nodes cannot be set');
-  const subnets = fields.string('podSubnet')?.split(',') ?? [];
-  if (subnets.some((subnet) => subnet.includes(':')))
-    result.warnings.push(`the IPv6 range of ${fields.pathOf('podSubnet')} is ignored: clusters have IPv4 only`);
   const mode = fields.parsed('kubeProxyMode', (text) => choiceOf(text, ['iptables', 'ipvs', 'nftables', 'none']));
   if (mode === 'ipvs' || mode === 'nftables')
     result.extraArgs.push({ component: 'kube-proxy', name: 'proxy-mode', value: mode });
   if (fields.boolean('disableDefaultCNI') === true) result.disable.push('node-network');
   if (mode === 'none') result.disable.push('kube-proxy');
-  return { apiPort: apiPortOf(fields, result), podNetworkCidr: subnets.find((subnet) => !subnet.includes(':')) };
+  return { apiPort: apiPortOf(fields, result), ...kindRanges(fields, result.warnings) };
 }
 
 /** The kubeconfig always uses 127.0.0.1. Another address gets a port mapping, and a place in the certificate. */
@@ -193,6 +189,7 @@ export function kindConfig(document: JsonValue | undefined, directory: string, o
   const workers = nodes.filter(({ name }) => name.startsWith('w')).length;
   const spec: ClusterSpec = {
     ...networking,
+    ...result.ranges,
     kubernetesVersion,
     controlPlanes: nodes.length - workers,
     workers,

@@ -10,6 +10,7 @@ import { errorMessage } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject, type JsonValue } from '../../base/json.ts';
 import { OptionError } from '../../base/option-error.ts';
 import type { ComponentName, ComponentVolume } from '../config/component-settings.ts';
+import { parseRangeList } from '../config/address-ranges.ts';
 import { Fields } from './config-fields.ts';
 import type { KindNode, Translation } from './kind-translation.ts';
 import { choiceOf } from './spec-values.ts';
@@ -83,14 +84,18 @@ function clusterRules(result: Translation): Rules {
   const addOn = (name: string): Rules => ({
     disabled: (parent, field) => parent.boolean(field) === true && result.disable.push(name),
   });
-  const useNetworking = (parent: Fields, field: string): void =>
-    result.ignore(parent, field, `set networking.${field} of the kind file instead`);
+  const range =
+    (name: keyof Translation['ranges']) =>
+    (parent: Fields, field: string): void => {
+      const list = parent.parsed(field, (text) => (text === '' ? undefined : parseRangeList(text)));
+      if (list !== undefined) result.ranges[name] = list;
+    };
   return {
     apiServer: { ...pod('kube-apiserver'), certSANs: 'merge' },
     controllerManager: pod('kube-controller-manager'),
     scheduler: pod('kube-scheduler'),
     etcd: { local: { ...args('etcd'), serverCertSANs: 'merge', peerCertSANs: 'merge' } },
-    networking: { dnsDomain: 'merge', podSubnet: useNetworking, serviceSubnet: useNetworking },
+    networking: { dnsDomain: 'merge', podSubnet: range('podNetworkCidr'), serviceSubnet: range('serviceCidr') },
     dns: addOn('coredns'),
     proxy: addOn('kube-proxy'),
     clusterName: 'merge',

@@ -22,6 +22,8 @@ export class Translation {
   readonly ports: PortMapping[] = [];
   readonly mounts: HostMount[] = [];
   readonly mirrors: RegistryMirror[] = [];
+  /** The ranges that kubeadm patches set. They override `networking`. */
+  readonly ranges: { podNetworkCidr?: string; serviceCidr?: string } = {};
   /** Mounted directories that do not exist yet. */
   readonly directories: string[] = [];
 

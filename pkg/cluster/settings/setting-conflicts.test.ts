@@ -7,14 +7,24 @@ const specOf = (text: string): ClusterSpec => {
   return { ...spec, driver: spec.driver ?? 'namespaces' };
 };
 const pods = (cidr: string, more = ''): string => `{podNetworkCidr: ${cidr}, ${more}}`;
+const course = 'nodeNetwork: 192.168.1.0/24';
 const args = (component: string, flag: string): string => `extraArgs: {kube-${component}: ["${flag}"]}`;
 
 test.each([
-  [pods('192.168.0.0/16'), 'the pod range 192.168.0.0/16 overlaps the node network 192.168.1.0/24; create the'],
-  [pods('192.168.1.77/24', 'workers: 0, quick: true'), 'overlaps the node network'],
+  [pods('192.168.0.0/16', course), 'the node network 192.168.1.0/24 overlaps the pod range 192.168.0.0/16; create'],
+  [pods('192.168.1.77/24', `${course}, quick: true`), 'overlaps the pod range'],
   [pods('10.100.0.0/16'), 'overlaps the Service range 10.96.0.0/12'],
   [pods('10.64.0.0/10', 'driver: docker'), 'overlaps the Service range'],
-  [pods('10.0.0.0/16'), 'overlaps the network for outbound access'],
+  ['nodeNetwork: 127.0.1.0/24', 'loopback'],
+  ['serviceCidr: 172.16.0.0/20', 'overlaps the Service range 172.16.0.0/20'],
+  ['serviceCidr: "10.1.0.0/16,fd01::/64"', 'not a range of /108 to /124'],
+  [pods('"10.1.0.0/16,fd00:10:96::/56"'), 'overlaps the Service range fd00:10:96::/112'],
+  [pods('"10.1.0.0/16,fd63:192:168::/48"', course), 'the node network fd63:192:168:1::/64 overlaps'],
+  [pods('"10.1.0.0/16,fe80::/56"'), 'link-local'],
+  [pods('"10.1.0.0/16,fd01::/63"'), 'too small for 3 nodes: each node needs a /64'],
+  [pods('"10.1.0.0/16,fd01::/32"'), '--node-cidr-mask-size-ipv6'],
+  [pods('"10.1.0.0/16,fd01::/56"', 'ipFamily: ipv4'), 'needs --ip-family=dual'],
+  [`{ipFamily: dual, ${args('controller-manager', 'node-cidr-mask-size=25')}}`, '--node-cidr-mask-size-ipv4 instead'],
   [pods('127.1.0.0/16'), 'loopback'],
   [pods('169.254.0.0/16', 'driver: docker'), 'link-local'],
   [pods('239.0.0.0/16'), 'multicast'],
@@ -25,13 +35,13 @@ test.each([
   [pods('12.0.0.0/7'), 'cannot be divided'],
   [args('controller-manager', 'node-cidr-mask-size=17'), 'each node needs a /17'],
   [args('controller-manager', 'node-cidr-mask-size-ipv4=12'), 'cannot be divided'],
-  [args('controller-manager', 'cluster-cidr=192.168.0.0/16'), 'overlaps the node network'],
+  [`{${course}, ${args('controller-manager', 'cluster-cidr=192.168.0.0/16')}}`, 'overlaps the pod range'],
   [args('controller-manager', 'allocate-node-cidrs=false'), '--disable=node-network'],
   [args('controller-manager', 'controllers=*'), 'no node can join'],
   [args('controller-manager', 'controllers=*,bootstrapsigner,-csrsigning'), 'no node can join'],
   [args('apiserver', 'anonymous-auth=false'), 'no node can join'],
   [args('apiserver', 'service-cluster-ip-range=172.16.0.0/20'), 'overlaps the Service range 172.16.0.0/20'],
-  [args('apiserver', 'service-cluster-ip-range=192.168.0.0/16'), 'Service range 192.168.0.0/16 overlaps the node'],
+  [`{${course}, ${args('apiserver', 'service-cluster-ip-range=192.168.0.0/16')}}`, 'overlaps the Service range'],
   [args('apiserver', 'service-cluster-ip-range=11.0.0.0/8'), 'not a range of /12 to /28'],
   [args('apiserver', 'secure-port=443'), '--api-port'],
   ['extraArgs: {kubelet: [hostname-override=a]}', 'node names are fixed'],
@@ -51,6 +61,8 @@ test.each([
 test.each([
   '{}',
   pods('10.244.0.0/16'),
+  pods('192.168.0.0/16'),
+  pods('10.0.0.0/16', 'ipFamily: dual'),
   pods('10.112.0.0/12'),
   pods('192.168.0.0/16', 'driver: docker'),
   pods('10.244.0.0/23', 'workers: 1'),
@@ -75,8 +87,8 @@ test.each([
 });
 
 test.each([
-  [pods('192.168.0.0/16', 'workers: 0'), {}, undefined],
-  [pods('192.168.0.0/16', 'workers: 0'), { workers: 1 }, 'overlaps the node network'],
+  [pods('192.168.0.0/16', `${course}, workers: 0`), {}, undefined],
+  [pods('192.168.0.0/16', `${course}, workers: 0`), { workers: 1 }, 'overlaps the pod range'],
   [pods('10.244.0.0/23', 'workers: 1'), { workers: 2 }, 'too small for 3 nodes'],
   [pods('10.244.0.0/23', 'workers: 3'), { workers: 2 }, undefined],
   ['ports: ["80:80@w2-k8s"]', { workers: 1 }, 'mapped to w2-k8s'],

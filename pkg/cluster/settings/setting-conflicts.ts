@@ -1,81 +1,23 @@
 /** Checks the settings of a cluster against each other. It does not look at the host. */
 import { isDeepStrictEqual } from 'node:util';
-import { parseCidr } from '../../api/addresses.ts';
 import { OptionError } from '../../base/option-error.ts';
-import { podRangeOf, rangesOverlap, serviceRangeOf, specialRanges, type NamedRange } from '../config/address-ranges.ts';
 import { isAtOrBelow, shareNode } from '../config/cluster-settings.ts';
 import { lastArg, type ComponentName } from '../config/component-settings.ts';
 import { hostEndOf, type PortMapping } from '../config/port-mappings.ts';
-import { apiPort, nodeNetworkCidr, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
+import { apiPort, nodeSpecsOf, type NodeSpec } from '../contracts/topology.ts';
 import type { ClusterSpec } from './cluster-spec.ts';
+import {
+  ipFamilyConflict,
+  nodeNetworkConflict,
+  podRangeOverlap,
+  podRangeSize,
+  serviceRangeConflict,
+  vagrantNetworkConflict,
+} from './range-conflicts.ts';
 
 /** Returns the nodes of a cluster that is created with `spec`. */
 export function plannedNodes({ controlPlanes, workers, quick }: ClusterSpec): readonly NodeSpec[] {
   return nodeSpecsOf(controlPlanes ?? 1, workers ?? (quick === true || (controlPlanes ?? 1) > 1 ? 0 : 2));
-}
-
-/** The engine chooses the network of Docker nodes, so that driver checks it itself. */
-function driverRanges({ driver, runtime }: ClusterSpec): readonly NamedRange[] {
-  if (driver === 'vagrant') return [{ cidr: '10.0.2.0/24', use: "VirtualBox's NAT network" }];
-  if (driver !== 'namespaces') return [];
-  return [
-    { cidr: nodeNetworkCidr, use: 'the node network' },
-    { cidr: '10.0.2.0/24', use: 'the network for outbound access' },
-    ...(runtime === 'docker' ? [{ cidr: '172.17.0.0/16', use: "the bridge of the nodes' Docker" }] : []),
-  ];
-}
-
-function overlap(spec: ClusterSpec, own: NamedRange, others: readonly NamedRange[]): string | undefined {
-  const found = [...specialRanges, ...driverRanges(spec), ...others].find(({ cidr }) => rangesOverlap(own.cidr, cidr));
-  return found && `${own.use} ${own.cidr} overlaps ${found.use} ${found.cidr}`;
-}
-
-const podRange = (spec: ClusterSpec): NamedRange => ({ cidr: podRangeOf(spec), use: 'the pod range' });
-const serviceRange = (spec: ClusterSpec): NamedRange => ({ cidr: serviceRangeOf(spec), use: 'the Service range' });
-const podRangeFix =
-  'create the cluster with another range, such as --pod-network-cidr=10.244.0.0/16 (podSubnet in a kind file)';
-
-function serviceRangeConflict(spec: ClusterSpec): string | undefined {
-  const range = serviceRange(spec);
-  const prefix = parseCidr(range.cidr)?.prefix ?? 0;
-  const problem =
-    prefix < 12 || prefix > 28 ? `"${range.cidr}" is not a range of /12 to /28` : overlap(spec, range, []);
-  return problem && `--service-cluster-ip-range: ${problem}; choose another range, such as 10.96.0.0/16`;
-}
-
-function podRangeOverlap(spec: ClusterSpec): string | undefined {
-  const problem = overlap(spec, podRange(spec), [serviceRange(spec)]);
-  return problem && `${problem}; ${podRangeFix}`;
-}
-
-function podRangeSize(spec: ClusterSpec): string | undefined {
-  const flag = (name: string): string | undefined => lastArg(spec, 'kube-controller-manager', name);
-  // Another pod network may allocate addresses itself.
-  const isOwnNetwork = spec.disable?.includes('node-network') !== true;
-  if (flag('allocate-node-cidrs') === 'false')
-    return isOwnNetwork
-      ? '--allocate-node-cidrs=false: the pod network needs them; add --disable=node-network'
-      : undefined;
-  const cidr = podRangeOf(spec);
-  const prefix = parseCidr(cidr)?.prefix;
-  if (prefix === undefined) return `--cluster-cidr: "${cidr}" is not a range; ${podRangeFix}`;
-  const mask = Number(flag('node-cidr-mask-size-ipv4') ?? flag('node-cidr-mask-size') ?? 24);
-  if (mask < prefix || mask > Math.min(prefix + 16, 29))
-    return `the pod range ${cidr} cannot be divided into a /${mask} for each node; change the range, or --node-cidr-mask-size of kube-controller-manager`;
-  const [room, nodes] = [2 ** (mask - prefix), plannedNodes(spec).length];
-  return nodes <= room || !isOwnNetwork
-    ? undefined
-    : `the pod range ${cidr} is too small for ${nodes} nodes: each node needs a /${mask}, and it has ${room}; use fewer workers, or ${podRangeFix}`;
-}
-
-function vagrantNetworkConflict(spec: ClusterSpec): string | undefined {
-  if (spec.driver !== 'vagrant' || spec.vagrantNetwork === undefined) return undefined;
-  const cidr = `${spec.vagrantNetwork}.0/24`;
-  const problem =
-    parseCidr(cidr)?.family === 'IPv4'
-      ? overlap(spec, { cidr, use: 'the node network' }, [podRange(spec), serviceRange(spec)])
-      : `"${spec.vagrantNetwork}" is not three octets`;
-  return problem && `--network: ${problem}; choose another network, such as 192.168.56`;
 }
 
 /** Flags, with the values that keep nodes from joining. */
@@ -186,9 +128,11 @@ type Rule = (spec: ClusterSpec) => string | undefined;
 
 /** Each rule, with the changes of an existing cluster that it applies to. `nodes` stands for additional nodes. */
 const rules: readonly (readonly [Rule, ...(keyof ClusterSpec | 'nodes')[]])[] = [
+  [ipFamilyConflict],
   [serviceRangeConflict],
   [podRangeOverlap, 'nodes'],
-  [podRangeSize, 'nodes'],
+  [nodeNetworkConflict, 'nodes'],
+  [(spec) => podRangeSize(spec, plannedNodes(spec).length), 'nodes'],
   [vagrantNetworkConflict],
   [identityConflict],
   [joinConflict, 'nodes'],

@@ -1,13 +1,14 @@
 /** The types that only one setting has. */
-import { isIPv4 } from 'node:net';
+import { parseCidr } from '../../api/addresses.ts';
 import type { JsonValue } from '../../base/json.ts';
 import { kubernetesVersions, type KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { OptionError } from '../../base/option-error.ts';
 import { requireKubernetesVersion, supportedVersionsText } from '../../base/parse-kubernetes-version.ts';
+import { parseRangeList } from '../config/address-ranges.ts';
 import type { HostMount, RegistryMirror } from '../config/cluster-settings.ts';
 import { componentNames, type ComponentArg } from '../config/component-settings.ts';
 import { Fields } from './config-fields.ts';
-import { integer, listOf, scalar, type SettingType } from './setting.ts';
+import { integer, listOf, oneOf, scalar, type SettingType } from './setting.ts';
 import * as values from './spec-values.ts';
 
 export const version: SettingType<KubernetesVersion, string> = {
@@ -37,13 +38,55 @@ export const etcdMemberCount: SettingType<number> = {
   },
 };
 
+export const serviceRange: SettingType<string> = {
+  ...scalar({ value: 'CIDR[,CIDR]' }, 'An IPv4 CIDR, optionally followed by a comma and an IPv6 CIDR', parseRangeList),
+  check: (list) => void parseRangeList(list),
+};
+
 export const podRange: SettingType<string> = {
-  ...scalar({ value: 'CIDR' }, 'CIDR', (text) => text),
-  check: (cidr) => {
-    const [, address = '', bits] = /^(.*)\/(\d{1,2})$/.exec(cidr) ?? [];
-    if (!isIPv4(address) || Number(bits) > 24)
+  ...serviceRange,
+  check: (list) => {
+    const [cidr = ''] = parseRangeList(list).split(',');
+    if ((parseCidr(cidr)?.prefix ?? 0) > 24)
       throw new OptionError(`"${cidr}" is not an IPv4 range of at least /24, such as 10.244.0.0/16`);
   },
+};
+
+export const nodeNetwork: SettingType<string> = {
+  ...scalar({ value: 'CIDR' }, 'An IPv4 CIDR with the prefix /24', (text) => text),
+  check: (text) => {
+    const cidr = parseCidr(text);
+    if (cidr?.family !== 'IPv4' || cidr.prefix !== 24 || !cidr.masked)
+      throw new OptionError(`"${text}" is not an IPv4 network with the prefix /24, such as 192.168.1.0/24`);
+  },
+};
+
+export const ipFamily = oneOf(['ipv4', 'dual'], (text) => {
+  if (text === 'ipv6') throw new OptionError('IPv6-only clusters are not supported; use "dual" for IPv4 and IPv6');
+  return values.choiceOf(text, ['ipv4', 'dual'] as const);
+});
+
+function portNumber(text: string): number {
+  if (!/^\d{1,5}$/.test(text) || Number(text) < 1 || Number(text) > 65535)
+    throw new OptionError(`"${text}" is not a port from 1 to 65535`);
+  return Number(text);
+}
+
+const portNumbers = listOf<number, readonly number[]>(
+  { value: 'PORT,...' },
+  'List of ports',
+  portNumber,
+  (fields, name) =>
+    fields.list(name, (item, source) => values.withSource(source, () => portNumber(JSON.stringify(item)))),
+);
+
+export const portList: typeof portNumbers = {
+  ...portNumbers,
+  fromFlag: (texts, ...others) =>
+    portNumbers.fromFlag(
+      texts.flatMap((text) => text.split(',')),
+      ...others,
+    ),
 };
 
 export const defaultRegistryPort = 5001;

@@ -3,6 +3,7 @@
  * reference pages derive from this table. The keys are stored in cluster records, so they cannot change.
  */
 import { defaultKubernetesVersion, kubernetesVersions } from '../../base/kubernetes-version.ts';
+import { defaultServiceCidr } from '../config/address-ranges.ts';
 import type { ComponentVolume, KubeadmPatch } from '../config/component-settings.ts';
 import { driverNames, parseDriver } from '../contracts/driver-features.ts';
 import { podNetworkCidr } from '../contracts/topology.ts';
@@ -89,6 +90,15 @@ export const settings = {
     type: listOf({ value: 'HOST:NODE' }, 'List of port mappings', parsePort),
     default: [],
     description: 'Forward a host port to a port of m-k8s. The full form is [ADDRESS:]HOST:NODE[/udp][@NAME].',
+    drivers: containerDrivers,
+  }),
+  hostLoopbackPorts: setting({
+    ...ofHost,
+    flag: 'host-loopback-port',
+    field: 'hostLoopbackPorts',
+    type: types.portList,
+    default: [],
+    description: "Let pods reach this port of the host's 127.0.0.1 as host.coxswain.internal.",
     drivers: containerDrivers,
   }),
   offline: setting({
@@ -213,7 +223,37 @@ export const settings = {
     field: 'podNetworkCidr',
     type: types.podRange,
     default: podNetworkCidr,
-    description: 'Set the pod CIDR.',
+    description: 'Set the pod CIDR. For dual-stack, add an IPv6 CIDR.',
+    drivers: containerDrivers,
+    withQuick: true,
+  }),
+  serviceCidr: setting({
+    ...ofCluster,
+    flag: 'service-cidr',
+    field: 'serviceCidr',
+    type: types.serviceRange,
+    default: defaultServiceCidr,
+    description: 'Set the Service CIDR. For dual-stack, add an IPv6 CIDR.',
+    drivers: containerDrivers,
+    withQuick: true,
+  }),
+  ipFamily: setting({
+    ...ofCluster,
+    flag: 'ip-family',
+    field: 'ipFamily',
+    type: types.ipFamily,
+    default: { computed: 'ipv4, or dual if an IPv6 CIDR is given' },
+    description: 'Give nodes, pods and Services ipv4 addresses, or dual for IPv6 too.',
+    drivers: containerDrivers,
+    withQuick: true,
+  }),
+  nodeNetwork: setting({
+    ...ofCluster,
+    flag: 'node-network',
+    field: 'nodeNetwork',
+    type: types.nodeNetwork,
+    default: { computed: 'a network that the host does not use' },
+    description: "Take the nodes' addresses from this /24.",
     drivers: containerDrivers,
     withQuick: true,
   }),

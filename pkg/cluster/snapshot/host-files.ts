@@ -10,5 +10,5 @@ export function hasOnlyHostLines(copy: string, host: string, written: RegExp): b
 /** The lines that each boot writes to these files of a node. */
 export const writtenAtBoot = {
   passwd: /^root:.*:\/var\/lib\/root:/,
-  hosts: /^192\.168\.1\.\d+ [mw]\d*-k8s$/,
+  hosts: /^[\d.]+ ([mw]\d*-k8s|\S+-(control-plane|worker)\d*|host\.coxswain\.internal( \S+)*)$/,
 };

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { tarCreateFlags } from '../../base/archive/extract-tar.ts';
 import type { KubernetesVersion } from '../../base/kubernetes-version.ts';
 import { copyDisks } from '../drivers/namespaces/copy-disks.ts';
@@ -10,7 +11,9 @@ import type { ClusterNode } from '../contracts/node.ts';
 import type { Progress } from '../contracts/progress.ts';
 import { quickFlags } from '../config/quick-node.ts';
 import { currentRootfs } from '../host/rootfs.ts';
-import { isControlPlane, type NodeSpec } from '../contracts/topology.ts';
+import { rangesOf } from '../config/address-ranges.ts';
+import { installedRanges } from '../drivers/namespaces/installed-ranges.ts';
+import { isControlPlane, networkOf, nodeNetworkCidr, type NodeSpec } from '../contracts/topology.ts';
 import { reportFullDisk } from './disk-full.ts';
 import { hasOnlyHostLines, writtenAtBoot } from './host-files.ts';
 import { userImages, imagesOf, isBuiltImage, writeLayout, type ImageName } from './node-images.ts';
@@ -87,7 +90,7 @@ export async function copyCluster(
     const quick = quickFlags(root);
     const manifest: ClusterManifest = {
       format: 'coxswain-cluster',
-      version: formatVersionFor(kubernetesVersion, quick !== undefined),
+      version: formatVersionFor(kubernetesVersion, quick !== undefined, hasOwnAddresses(root, nodes)),
       kubernetesVersion,
       id: randomUUID(),
       savedAt: new Date().toISOString(),
@@ -114,6 +117,14 @@ export async function copyCluster(
     await writeFile(path.join(folder, 'manifest.json'), `${JSON.stringify(manifest, undefined, 2)}\n`);
     return { folder, manifest, pausedMs };
   });
+}
+
+function hasOwnAddresses(root: string, nodes: readonly ClusterNode[]): boolean {
+  const { services } = installedRanges(root, nodes.find(isControlPlane)?.name ?? '') ?? rangesOf({});
+  return (
+    nodes.some(({ ip, hostname }) => networkOf(ip) !== nodeNetworkCidr || hostname !== undefined) ||
+    !isDeepStrictEqual(services, rangesOf({}).services)
+  );
 }
 
 async function compression(root: string): Promise<Compression> {

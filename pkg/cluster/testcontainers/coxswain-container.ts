@@ -12,6 +12,7 @@ import {
 import { parseKubernetesVersion } from '../../base/parse-kubernetes-version.ts';
 import { parseKubeconfig } from '../../client/kubeconfig.ts';
 import { ensurePackagedNodeImage } from '../drivers/docker/packaged-node-image.ts';
+import { rangesOf } from '../config/address-ranges.ts';
 import { defaultSettings } from '../config/cluster-settings.ts';
 import { engineFacts, type EngineFacts } from '../drivers/docker/engine.ts';
 import { engineSettings, nodeContainer } from '../drivers/docker/node-container.ts';
@@ -119,16 +120,16 @@ export class CoxswainContainer extends GenericContainer {
       ExtraHosts: union(this.hostConfig.ExtraHosts, ExtraHosts),
     });
     const env = { ...process.env, ...this.environment };
-    const podNetworkCidr = /--pod-network-cidr[= ](\S+)/.exec(this.#flags.join(' '))?.[1];
+    const flag = (name: string): string | undefined =>
+      new RegExp(`--${name}[= ](\\S+)`).exec(this.#flags.join(' '))?.[1];
     const { network } = defaultSettings(env);
-    const noProxy = podNetworkCidr?.split(',') ?? [];
     const { files, warnings } = await nodeSetup({
       network,
       engine,
       env,
       registryAddress: '127.0.0.1',
-      noProxy,
-      podNetworkCidr,
+      noProxy: [],
+      ranges: rangesOf({ podNetworkCidr: flag('pod-network-cidr'), serviceCidr: flag('service-cidr') }),
     });
     for (const warning of warnings) process.emitWarning(warning, 'CoxswainWarning');
     const taken = new Set([...this.filesToCopy, ...this.contentsToCopy].map(({ target }) => target));

@@ -40,6 +40,26 @@ export function corefile(dnsDomain: string): string {
 `;
 }
 
+/** The drivers of `coxswain create` add this name of the host, with its aliases, to each node's /etc/hosts. */
+const hostEntry = /^([\d.]+)[ \t]+(host\.coxswain\.internal(?:[ \t]+[\w.-]+)*)[ \t]*$/m;
+
+/**
+ * Returns a server block that resolves the host's names for pods, or nothing if `hostsFile` lacks them. It is a separate
+ * block because each block can have only one `hosts` plugin, and users add theirs to the main one.
+ */
+export function hostNamesBlock(hostsFile: string): string {
+  const [, address, aliases] = hostEntry.exec(hostsFile) ?? [];
+  if (aliases === undefined) return '';
+  const names = aliases.split(/\s+/);
+  return `${names.map((name) => `${name}:53`).join(' ')} {
+    errors
+    hosts {
+       ${address} ${names.join(' ')}
+    }
+}
+`;
+}
+
 const container: JsonObject = {
   name: 'coredns',
   imagePullPolicy: 'IfNotPresent',
@@ -109,7 +129,10 @@ const deployment = (image: string): JsonObject => ({
 });
 
 /** Cluster DNS as upstream's kubeadm installs it, so that changing the image is enough to run the real CoreDNS. */
-export function dnsAddonObjects({ networking, ...cluster }: ClusterConfiguration): readonly JsonObject[] {
+export function dnsAddonObjects(
+  { networking, ...cluster }: ClusterConfiguration,
+  hostsFile = '',
+): readonly JsonObject[] {
   const role = 'system:coredns';
   const reads = ['list', 'watch'];
   return [
@@ -134,7 +157,7 @@ export function dnsAddonObjects({ networking, ...cluster }: ClusterConfiguration
       apiVersion: 'v1',
       kind: 'ConfigMap',
       metadata: { name: 'coredns', namespace },
-      data: { Corefile: corefile(networking.dnsDomain) },
+      data: { Corefile: corefile(networking.dnsDomain) + hostNamesBlock(hostsFile) },
     },
     {
       apiVersion: 'v1',

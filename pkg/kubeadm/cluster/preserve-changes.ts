@@ -57,14 +57,15 @@ export async function isDnsReplaced(session: Pick<ClusterSession, 'find'>): Prom
   return found !== undefined && !isDeepStrictEqual({ ...found.spec?.selector.matchLabels }, dnsLabels);
 }
 
-/** Returns the cluster DNS objects with the user's patches applied. */
+/** Returns the cluster DNS objects with the user's patches applied. `hostsFile` is the content of /etc/hosts. */
 export async function dnsAddon(
   session: Pick<ClusterSession, 'find'>,
   cluster: ClusterConfiguration,
   patches: Patches,
   printLine: (line: string) => void,
+  hostsFile?: string,
 ): Promise<readonly JsonObject[]> {
-  const objects = await keepChanges(session, dnsAddonObjects(cluster));
+  const objects = await keepChanges(session, dnsAddonObjects(cluster, hostsFile));
   return objects.map((object) =>
     object['kind'] === 'Deployment' ? patches.apply('corednsdeployment', object, printLine) : object,
   );

@@ -313,7 +313,8 @@ const addon: InitPhase = {
       run: async (context) => {
         const { node, session, patches, printLine } = context;
         if (node.cluster.dns.disabled === true) return;
-        await session.apply(await dnsAddon(liveSession(context), node.cluster, patches, printLine));
+        const hosts = await context.files.readIfExists('/etc/hosts');
+        await session.apply(await dnsAddon(liveSession(context), node.cluster, patches, printLine, hosts));
         printLine('[addons] Applied essential addon: CoreDNS');
       },
     },

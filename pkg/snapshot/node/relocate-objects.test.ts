@@ -59,7 +59,7 @@ const webhook = {
 test('a restored control plane has all objects of the snapshot, and its own address in DNS', async () => {
   const hooks = '/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations';
   const [, first] = await begin(async (client) => {
-    for (const [path, object] of dnsObjects('172.17.0.2')) await client.raw('POST', path, object);
+    for (const [path, object] of dnsObjects('172.17.0.2', '10.96.0.0/12')) await client.raw('POST', path, object);
     await client.raw('POST', hooks, webhook);
   });
   const read = await reopened(first);
@@ -76,8 +76,8 @@ test('a restored control plane has all objects of the snapshot, and its own addr
   const [[slice, service]] = await begin(
     (client) =>
       Promise.all([
-        client.raw<JsonObject>('GET', `${dnsObjects('')[1]?.[0] ?? ''}/kube-dns`),
-        client.raw<JsonObject>('GET', `${dnsObjects('')[0]?.[0] ?? ''}/kube-dns`),
+        client.raw<JsonObject>('GET', `${dnsObjects('', '10.96.0.0/12')[1]?.[0] ?? ''}/kube-dns`),
+        client.raw<JsonObject>('GET', `${dnsObjects('', '10.96.0.0/12')[0]?.[0] ?? ''}/kube-dns`),
         client.raw('GET', `${hooks}/hook`),
       ]),
     relocateObjects(read, place),

@@ -1,5 +1,7 @@
 import { cidrContains, parseCidr } from '../../api/addresses.ts';
 import { isJsonObject, jsonObjects, type JsonObject, type JsonValue } from '../../base/json.ts';
+import { OptionError } from '../../base/option-error.ts';
+import type { ServiceCIDR } from '../../generated/types/networking-v1.ts';
 import type { MemorySnapshot } from '../../apiserver/storage/memory-storage.ts';
 
 const part = (value: JsonValue | undefined): JsonObject => (isJsonObject(value) ? value : {});
@@ -66,6 +68,17 @@ const relocations: Readonly<Record<string, Relocation>> = {
     return { ...pod, status: { ...status, ...containers, conditions } };
   },
 };
+
+/** Throws unless the Services of a snapshot have their addresses from `ranges`. Pods can move, but Services cannot. */
+export function requireServiceRanges(snapshot: MemorySnapshot, ranges: readonly string[]): void {
+  const saved = objectsOf<ServiceCIDR>(snapshot, 'servicecidrs.networking.k8s.io')
+    .find(({ metadata }) => metadata.name === 'kubernetes')
+    ?.spec?.cidrs?.join();
+  if (saved !== undefined && saved !== ranges.join())
+    throw new OptionError(
+      `--from: the saved cluster has the Service range ${saved}; start with --service-cidr=${saved}`,
+    );
+}
 
 /** Adapts the objects of a snapshot to a restart, possibly on another node. */
 export function relocateObjects(snapshot: MemorySnapshot, target: NodeLocation): MemorySnapshot {

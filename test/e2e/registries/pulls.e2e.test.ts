@@ -113,9 +113,9 @@ describe('a cluster behind a proxy on the loopback', () => {
   });
 
   test("pods reach the internet, but not the host's loopback, a metadata service, or cluster addresses outside", async () => {
-    const targets = ['web.example', '10.0.2.2', '10.0.2.3', ...forbiddenAddresses];
+    const targets = ['web.example', '169.254.53.2', '169.254.53.3', ...forbiddenAddresses];
     const script = `for to in ${targets.join(' ')}; do (timeout 5 wget -qO- http://$to:8000/ > /dev/null 2>&1 && echo $to) & done; wait`;
-    const fetchScript = `timeout 3 wget -qO- 'http://192.168.1.1:5000/credentials?registry=ecr.test' 2>&1; echo`;
+    const fetchScript = `timeout 3 wget -qO- 'http://192.168.213.1:5000/credentials?registry=ecr.test' 2>&1; echo`;
     const image = 'plain.test/team/app:1';
     host.takeRequests();
     const [ofPod, ofNode, login] = await host.runPods([

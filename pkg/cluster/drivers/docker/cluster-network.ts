@@ -1,5 +1,9 @@
 import type Docker from 'dockerode';
+import { parseCidr } from '../../../api/addresses.ts';
 import { errorMessage } from '../../../base/errors.ts';
+import { allRanges, isDualStack, rangesOverlap, type ClusterRanges } from '../../config/address-ranges.ts';
+import { chooseNodeNetwork } from '../../config/node-network.ts';
+import { ipv6NetworkOf } from '../../contracts/topology.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { isConflict, hasStatus } from './engine.ts';
 
@@ -11,7 +15,7 @@ interface NetworkDetails {
   readonly Options?: Readonly<Record<string, string>> | null;
 }
 
-type NetworkEngine = Pick<Docker, 'createNetwork' | 'getNetwork'>;
+type NetworkEngine = Pick<Docker, 'createNetwork' | 'getNetwork' | 'listNetworks'>;
 
 export async function subnetOf(docker: NetworkEngine, id: string): Promise<string> {
   const { IPAM } = (await docker.getNetwork(id).inspect()) as NetworkDetails;
@@ -29,29 +33,65 @@ async function defaultMtu(docker: NetworkEngine): Promise<string | undefined> {
   }
 }
 
-/** Creates a bridge network in a free range that the engine chooses, and returns that range. */
-export async function createNetwork(
-  docker: NetworkEngine,
-  name: string,
-  labels: Readonly<Record<string, string>>,
-): Promise<string> {
+export interface NetworkRequest {
+  readonly name: string;
+  readonly labels: Readonly<Record<string, string>>;
+  /** The range that the user has chosen for the nodes. */
+  readonly subnet?: string | undefined;
+  readonly ranges: ClusterRanges;
+  /** An engine in a virtual machine does not know the host's routes. */
+  readonly hostRoutes: readonly string[];
+}
+
+/** Returns the range that the engine would choose, or undefined if its pools are exhausted. */
+async function engineChoice(docker: NetworkEngine, options: Docker.NetworkCreateOptions): Promise<string | undefined> {
+  const probe = await docker.createNetwork(options).catch((err: unknown) => {
+    if (isConflict(err, 'pools')) return undefined;
+    throw err;
+  });
+  return probe && subnetOf(docker, probe.id).finally(() => probe.remove());
+}
+
+/** Routes that are shorter than /8 only stand in for the default route. */
+const isRouted = (subnet: string, routes: readonly string[]): boolean =>
+  routes.some((cidr) => rangesOverlap(cidr, subnet) && (parseCidr(cidr)?.prefix ?? 0) >= 8);
+
+/**
+ * Creates the nodes' bridge network, and returns its IPv4 range. The engine chooses the range, unless its choice overlaps
+ * the cluster's ranges or the host's routes.
+ */
+export async function createNetwork(docker: NetworkEngine, request: NetworkRequest): Promise<string> {
+  const { name, labels, ranges, hostRoutes } = request;
   const mtu = await defaultMtu(docker);
   const options = { Name: name, Labels: labels, CheckDuplicate: true, Options: mtu ? { [mtuOption]: mtu } : {} };
+  const reserved = allRanges(ranges);
+  const choose = async (): Promise<string> => {
+    const offered = await engineChoice(docker, options);
+    const fits =
+      offered !== undefined && !reserved.some((cidr) => rangesOverlap(cidr, offered)) && !isRouted(offered, hostRoutes);
+    if (fits) return offered;
+    const others = (await docker.listNetworks()).flatMap(({ IPAM }) =>
+      (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []),
+    );
+    return chooseNodeNetwork([...reserved, ...others], hostRoutes);
+  };
   for (let attempt = 1; ; attempt++)
     try {
+      const subnet = request.subnet ?? (await choose());
       // A container can have a fixed address only in a range that was requested explicitly.
-      const probe = await docker.createNetwork(options);
-      const subnet = await subnetOf(docker, probe.id);
-      await probe.remove();
-      await docker.createNetwork({ ...options, IPAM: { Driver: 'default', Config: [{ Subnet: subnet }] } });
+      const Config = [subnet, ...(isDualStack(ranges) ? [ipv6NetworkOf(subnet)] : [])].map((Subnet) => ({ Subnet }));
+      await docker.createNetwork({ ...options, EnableIPv6: isDualStack(ranges), IPAM: { Driver: 'default', Config } });
       return subnet;
     } catch (cause) {
+      const isTaken = isConflict(cause, 'subnet');
       // Another cluster that is created at the same time can take the range in between.
-      if (attempt < createAttempts && isConflict(cause, 'subnet')) continue;
+      if (isTaken && request.subnet === undefined && attempt < createAttempts) continue;
       throw new ClusterError(
         'boot-failed',
         `cannot create the network ${name}: ${errorMessage(cause)}`,
-        'list the networks with "docker network ls", and remove unused ones with "docker network prune"',
+        isTaken && request.subnet !== undefined
+          ? `another network of the engine overlaps ${request.subnet}; remove it, or choose another --node-network`
+          : 'list the networks with "docker network ls", and remove unused ones with "docker network prune"',
         { cause },
       );
     }

@@ -1,5 +1,6 @@
+import { rangesOf } from '../../config/address-ranges.ts';
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
-import { checkSettings, checkSubnet } from './container-settings.ts';
+import { checkSettings } from './container-settings.ts';
 import { bootSettingsFile, nodeSetup } from './node-files.ts';
 
 const plain = defaultSettings({});
@@ -21,17 +22,17 @@ test.each([
 
 test('a proxy or mirror at localhost gets the name of the host, with a warning where that cannot work', async () => {
   const env = { HOME: '/nonexistent', HTTPS_PROXY: 'http://127.0.0.1:3128' };
-  const options = { network: { ...plain.network, mirrors }, env, registryAddress: '172.18.0.10', noProxy: [] };
+  const options = {
+    network: { ...plain.network, mirrors },
+    env,
+    registryAddress: '172.18.0.10',
+    noProxy: [],
+    ranges: rangesOf({}),
+  };
   const { files, warnings } = await nodeSetup({ ...options, engine: { reachesHostLoopback: true } });
   const content = (target: string): string | undefined => files.find((file) => file.target === target)?.content;
   expect(content(bootSettingsFile)).toMatch(/^HTTPS_PROXY='?http:\/\/host\.docker\.internal:3128/m);
   expect(content('/etc/containerd/certs.d/docker.io/hosts.toml')).toContain('http://host.docker.internal:5002/v2');
   expect(warnings).toEqual([]);
   expect((await nodeSetup({ ...options, engine: { reachesHostLoopback: false } })).warnings).toHaveLength(1);
-});
-
-test("the engine's network must not overlap the pod or Service range", () => {
-  expect(() => checkSubnet('172.18.0.0/16', plain)).not.toThrow();
-  expect(() => checkSubnet('172.18.0.0/16', plain, '172.16.0.0/12')).toThrow("the cluster's range 172.16.0.0/12");
-  expect(() => checkSubnet('10.100.0.0/24', plain)).toThrow("the cluster's range 10.96.0.0/12");
 });

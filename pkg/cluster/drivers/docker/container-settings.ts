@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
 import type Docker from 'dockerode';
-import { defaultServiceCidr, rangesOverlap } from '../../config/address-ranges.ts';
 import { mountsOfNode, type ClusterSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { apiPort, podNetworkCidr } from '../../contracts/topology.ts';
+import { apiPort } from '../../contracts/topology.ts';
+import type { EngineFacts } from './engine.ts';
 import { pushPort } from './node-files.ts';
 
 /** A node mounts over these paths when it boots, or needs its image's files there. */
@@ -38,16 +38,13 @@ export function checkSettings(settings: ClusterSettings, created: ClusterSetting
   }
 }
 
-/** The engine chooses the nodes' network, so it is checked only once it exists, before the first node is created. */
-export function checkSubnet(subnet: string, { network }: ClusterSettings, pods = podNetworkCidr): void {
-  const taken = [pods, defaultServiceCidr, ...(network.clusterRanges ?? [])].find((cidr) =>
-    rangesOverlap(cidr, subnet),
-  );
-  if (taken !== undefined)
+/** The forwarder listens on the engine's bridge, which a rootless engine keeps in a network namespace of its own. */
+export function checkLoopbackPorts({ network }: ClusterSettings, engine: EngineFacts): void {
+  if ((network.hostLoopbackPorts ?? []).length > 0 && engine.isRootless && !engine.reachesHostLoopback)
     throw new ClusterError(
       'boot-failed',
-      `the container engine gave the nodes the network ${subnet}, which overlaps the cluster's range ${taken}`,
-      "choose another pod range, such as --pod-network-cidr=10.244.0.0/16, or change the engine's default-address-pools",
+      `the nodes of rootless ${engine.product} cannot reach the host's loopback interface`,
+      'omit --host-loopback-port and let the service listen on all addresses, or use --driver=namespaces',
     );
 }
 

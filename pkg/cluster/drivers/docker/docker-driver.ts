@@ -1,12 +1,15 @@
 import path from 'node:path';
 import type Docker from 'dockerode';
 import { errorMessage } from '../../../base/errors.ts';
+import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { defaultSettings, type ClusterSettings } from '../../config/cluster-settings.ts';
 import type { LoadedImage } from '../../images/load-images.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { DownOptions, ForwardedPort, ClusterNode, NodeDriver } from '../../contracts/node.ts';
 import {
+  addressOfNode,
   apiPort,
+  ipv6AddressOf,
   isControlPlane,
   defaultNodeSpecs,
   hostnameOfNode,
@@ -14,9 +17,10 @@ import {
   nodeImage,
   type NodeSpec,
 } from '../../contracts/topology.ts';
+import { hostRoutes } from '../../host/host-networks.ts';
 import { createNetwork, subnetOf } from './cluster-network.ts';
 import { removeBuilds } from './container-build.ts';
-import { checkSettings, checkSubnet, mountsOf, publishedPorts } from './container-settings.ts';
+import { checkLoopbackPorts, checkSettings, mountsOf, publishedPorts } from './container-settings.ts';
 import { DockerNode } from './docker-node.ts';
 import { engineRefusalFix, isConflict, engineFacts, type EngineFacts } from './engine.ts';
 import { loadIntoNodes } from './load-into-nodes.ts';
@@ -42,11 +46,14 @@ export interface DockerDriverOptions {
   readonly buildIn?: BuildPlace | undefined;
   /** Without them, a cluster keeps those it was created with, and a new cluster gets the defaults. */
   readonly settings?: ClusterSettings | undefined;
-  /** Set if it differs from the default. Packets for this range never leave the nodes' network. */
-  readonly podNetworkCidr?: string | undefined;
+  /** The pod and Service ranges. Packets for them never leave the nodes' network. */
+  readonly ranges?: ClusterRanges | undefined;
+  /** The network of a new cluster's nodes. By default, the engine chooses it. */
+  readonly nodeNetwork?: string | undefined;
 }
 
 const portLabel = 'io.coxswain.port';
+const ipv6Label = 'io.coxswain.ipv6';
 const workersLabel = 'io.coxswain.workers';
 /** The cluster's settings as JSON. The containers of earlier releases lack it. */
 const settingsLabel = 'io.coxswain.settings';
@@ -59,9 +66,6 @@ interface ContainerPlan {
   readonly engine: EngineFacts;
   readonly subnet: string;
 }
-
-const addressIn = (subnet: string, { ip }: Pick<NodeSpec, 'ip'>): string =>
-  [...subnet.split('.').slice(0, 3), ip.split('.')[3]].join('.');
 
 /** Runs nodes as Docker or Podman containers on their own bridge network. */
 export class DockerDriver implements NodeDriver {
@@ -105,6 +109,10 @@ export class DockerDriver implements NodeDriver {
     return labelFilter(this.#label);
   }
 
+  get #ranges(): ClusterRanges {
+    return this.#options.ranges ?? rangesOf({});
+  }
+
   get #cacheDirectory(): string {
     return path.join(this.#options.stateDirectory, 'cache');
   }
@@ -137,7 +145,10 @@ export class DockerDriver implements NodeDriver {
     const found = rows.map(({ Id, State, Labels }) => {
       const name = Labels['io.coxswain.machine'] ?? '';
       const ip = Labels['io.coxswain.ip'] ?? '';
-      return new DockerNode(name, ip, State === 'running', docker.getContainer(Id), Labels['io.coxswain.hostname']);
+      return new DockerNode(name, ip, State === 'running', docker.getContainer(Id), {
+        hostname: Labels['io.coxswain.hostname'],
+        ipv6: Labels[ipv6Label],
+      });
     });
     return found.sort((a, b) => a.name.localeCompare(b.name));
   }
@@ -167,12 +178,10 @@ export class DockerDriver implements NodeDriver {
     checkSettings(settings, isEarlierRelease ? defaultSettings({}) : this.#created);
     await recordEngine(this.#options.stateDirectory, await this.#connect());
     const engine = await engineFacts(docker);
+    checkLoopbackPorts(settings, engine);
     const parts = { ...this.#options, cacheDirectory: this.#cacheDirectory, layout: () => Promise.resolve(images) };
     await ensureNodeImage(docker, { ...parts, signal }, progress);
-    const [network] = await docker.listNetworks({ filters: this.#filters });
-    const subnet = await (network ? subnetOf(docker, network.Id) : createNetwork(docker, this.#prefix, this.#labels));
-    if (existing.length === 0) checkSubnet(subnet, settings, this.#options.podNetworkCidr);
-    const plan = { settings, engine, subnet };
+    const plan = { settings, engine, subnet: await this.#ensureNetwork(docker, existing.length > 0) };
     for (const spec of this.wanted)
       if (!existing.some(({ name }) => name === spec.name)) await this.#create(docker, spec, plan);
     const warnings = isEarlierRelease ? [earlierReleaseWarning] : await this.#configure(plan, shutDown);
@@ -190,6 +199,15 @@ export class DockerDriver implements NodeDriver {
     return nodes;
   }
 
+  /** Returns the nodes' range. A network without nodes is replaced, because it may have been made for other ranges. */
+  async #ensureNetwork(docker: Docker, hasNodes: boolean): Promise<string> {
+    const [network] = await docker.listNetworks({ filters: this.#filters });
+    if (network !== undefined && hasNodes) return subnetOf(docker, network.Id);
+    if (network !== undefined) await docker.getNetwork(network.Id).remove();
+    const request = { name: this.#prefix, labels: this.#labels, subnet: this.#options.nodeNetwork };
+    return createNetwork(docker, { ...request, ranges: this.#ranges, hostRoutes: hostRoutes() });
+  }
+
   /** Copies the settings into the nodes, after stopping them if they run with other ones. Returns warnings. */
   async #configure(
     { settings, engine, subnet }: ContainerPlan,
@@ -202,8 +220,8 @@ export class DockerDriver implements NodeDriver {
       engine,
       env: process.env,
       registryAddress: control?.ip ?? '',
-      noProxy: [subnet, ...(this.#options.podNetworkCidr?.split(',') ?? [])],
-      podNetworkCidr: this.#options.podNetworkCidr,
+      noProxy: [subnet],
+      ranges: this.#ranges,
     });
     if ((await Promise.all(nodes.map((node) => node.needsRestart(files)))).includes(true)) await shutDown();
     await Promise.all(nodes.map((node) => node.configure(files)));
@@ -211,7 +229,8 @@ export class DockerDriver implements NodeDriver {
   }
 
   async #create(docker: Docker, spec: NodeSpec, { settings, engine, subnet }: ContainerPlan): Promise<void> {
-    const ip = addressIn(subnet, spec);
+    const ip = addressOfNode(spec.name, subnet);
+    const ipv6 = isDualStack(this.#ranges) ? ipv6AddressOf(ip) : undefined;
     const ports = spec.role === 'control-plane' ? publishedPorts(settings, this.#hostPort) : {};
     try {
       await docker.createContainer({
@@ -224,6 +243,7 @@ export class DockerDriver implements NodeDriver {
           'io.coxswain.machine': spec.name,
           ...(spec.hostname !== undefined && { 'io.coxswain.hostname': spec.hostname }),
           'io.coxswain.ip': ip,
+          ...(ipv6 !== undefined && { [ipv6Label]: ipv6 }),
           [portLabel]: String(this.#hostPort),
           [workersLabel]: String(this.wanted.filter(({ role }) => role === 'worker').length),
           [settingsLabel]: JSON.stringify(settings),
@@ -241,7 +261,7 @@ export class DockerDriver implements NodeDriver {
           EndpointsConfig: {
             [this.#prefix]: {
               Aliases: [...new Set([spec.name, hostnameOfNode(spec)])],
-              IPAMConfig: { IPv4Address: ip },
+              IPAMConfig: { IPv4Address: ip, IPv6Address: ipv6 },
             },
           },
         },

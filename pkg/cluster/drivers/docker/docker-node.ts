@@ -21,15 +21,23 @@ export class DockerNode implements ClusterNode {
   readonly name: string;
   readonly hostname: string | undefined;
   readonly ip: string;
+  readonly ipv6: string | undefined;
   readonly readyTimeoutMs = 120_000;
   readonly sharesDisk = true;
   readonly #container: Container;
   #isUp: boolean;
   #warnings: readonly string[] = [];
-  constructor(name: string, ip: string, isUp: boolean, container: Container, hostname?: string) {
+  constructor(
+    name: string,
+    ip: string,
+    isUp: boolean,
+    container: Container,
+    { hostname, ipv6 }: Pick<ClusterNode, 'hostname' | 'ipv6'> = {},
+  ) {
     this.name = name;
     this.hostname = hostname;
     this.ip = ip;
+    this.ipv6 = ipv6;
     this.#isUp = isUp;
     this.#container = container;
   }

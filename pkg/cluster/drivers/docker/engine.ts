@@ -104,11 +104,12 @@ export function hasStatus(err: unknown, ...codes: readonly number[]): boolean {
  */
 const conflictPatterns = {
   port: /address already in use|port is already allocated|ports are not available/i,
+  pools: /could not find (an available|free subnet)|fully subnetted/,
   subnet: /overlaps|already used/,
   name: /name .*already in use/,
 } as const;
 
-/** Whether the engine rejected a request because a host port, a subnet or a container name is in use. */
+/** Whether the engine rejected a request because a host port, a subnet, all subnets or a name is in use. */
 export function isConflict(err: unknown, resource: keyof typeof conflictPatterns): boolean {
   return conflictPatterns[resource].test(errorMessage(err));
 }

@@ -28,7 +28,7 @@ export interface NodeArchiveBuild {
 }
 
 /** The scripts in deploy/node that the node image contains. */
-export const nodeImageScripts = ['docker/boot.sh', 'supervise.sh', 'cgroups.sh', 'kubelet.sh'];
+export const nodeImageScripts = ['docker/boot.sh', 'supervise.sh', 'cgroups.sh', 'ipv6.sh', 'kubelet.sh'];
 
 const executables = [
   ...['bash', 'tar', 'mount', 'umount', 'findmnt', 'nsenter', 'setsid', 'tini-static', 'curl', 'kubectl', 'openssl'],

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto';
 import { Header } from 'tar';
+import { allRanges, type ClusterRanges } from '../../config/address-ranges.ts';
+import { hostNames } from '../../contracts/topology.ts';
 import type { NetworkSettings, RegistryMirror } from '../../config/cluster-settings.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
 import { hostDockerConfig } from '../../images/host-credentials.ts';
@@ -32,7 +34,7 @@ export interface NodeFileOptions {
   readonly registryAddress: string;
   /** Names and ranges of the nodes. */
   readonly noProxy: readonly string[];
-  readonly podNetworkCidr?: string | undefined;
+  readonly ranges: ClusterRanges;
 }
 
 export interface NodeSetup {
@@ -49,14 +51,16 @@ function reachableMirror(mirror: RegistryMirror): RegistryMirror {
 
 /** Returns the files that give a node the host's CAs, proxy, registry logins and the cluster's network settings. */
 export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
-  const { network, engine, env, registryAddress, noProxy, podNetworkCidr } = options;
+  const { network, engine, env, registryAddress, noProxy, ranges } = options;
   const { offline, caFiles, localRegistryPort: port } = network;
   const remote = network.mirrors.map(reachableMirror);
   const local = (port === undefined ? [] : ['localhost', '127.0.0.1']).map((host) => ({
     registry: `${host}:${port}`,
     url: `http://${registryAddress}:${pushPort}`,
   }));
-  const proxies = offline ? {} : proxyVariables(env, { noProxy: [...noProxy, hostName], hostName });
+  const proxies = offline
+    ? {}
+    : proxyVariables(env, { noProxy: [...allRanges(ranges), ...noProxy, ...hostNames], hostName });
   const own = `http://${registryAddress}:${imagesPort}`;
   const hosts = hostsFiles({ own, mirrors: [...local, ...remote], offline });
   const cas = await hostCaBundle(env, caFiles);
@@ -65,7 +69,9 @@ export async function nodeSetup(options: NodeFileOptions): Promise<NodeSetup> {
     COXSWAIN_OFFLINE: offline ? '1' : '',
     COXSWAIN_MIRRORS: remote.map(({ registry, url }) => `${registry}=${url}`).join(','),
     COXSWAIN_HOSTS_FILES: Object.keys(hosts).join(' '),
-    COXSWAIN_POD_CIDR: podNetworkCidr ?? '',
+    COXSWAIN_POD_CIDR: ranges.pods.join(),
+    COXSWAIN_SERVICE_CIDR: ranges.services.join(),
+    COXSWAIN_LOOPBACK_PORTS: (network.hostLoopbackPorts ?? []).join(),
     COXSWAIN_LOCAL_REGISTRY: port === undefined ? '' : '1',
     COXSWAIN_HOST_LOOPBACK: engine.reachesHostLoopback ? hostName : '',
     // containerd reads its CAs only when it starts.

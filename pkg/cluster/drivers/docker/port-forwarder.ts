@@ -2,13 +2,16 @@ import { spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer, isIPv4, type AddressInfo } from 'node:net';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Logger } from '../../../base/log.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
 import type { ClientDependencies } from '../../../client/api-client.ts';
 import { portMappingsFile } from '../../config/port-mappings.ts';
 import type { HostListener, PortRequest } from '../../forwarding/forward-listen.ts';
+import { forwardToLoopback, loopbackRequests } from '../../forwarding/forward-loopback.ts';
+import { networkOf } from '../../contracts/topology.ts';
 import { ServiceForwarder } from '../../forwarding/forward-services.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
 import { withServer } from '../../host/admin-kubeconfig.ts';
@@ -16,6 +19,8 @@ import type { DockerNode } from './docker-node.ts';
 import { RelayClient } from './relay.ts';
 
 const exitWaitMs = 5_000;
+/** deploy/node/docker/boot.sh writes the host's address and the allowed ports here, unless the engine forwards them. */
+const loopbackPortsFile = '/run/loopback-ports';
 
 async function listenOn(
   { protocol, address = '127.0.0.1' }: PortRequest,
@@ -39,6 +44,19 @@ async function openPorts(requests: readonly PortRequest[]): Promise<readonly (Ho
     for (const port of request.candidates) listener ??= await listenOn(request, port);
     listeners.push(listener);
   }
+  return listeners;
+}
+
+/**
+ * Forwards the allowed ports from the address by which the nodes know the host to its loopback interface. Other
+ * containers of the engine reach that address too, so only clients on the node network are served.
+ */
+async function openLoopbackPorts(control: DockerNode, logger: Logger): Promise<readonly (HostListener | undefined)[]> {
+  const [address = '', ports = ''] = (await control.readFile(loopbackPortsFile).catch(() => '')).trim().split(' ');
+  if (!isIPv4(address) || ports === '') return [];
+  const requests = loopbackRequests(ports.split(',').map(Number), address);
+  const listeners = await openPorts(requests);
+  forwardToLoopback(requests, listeners, logger, (client) => networkOf(client) === networkOf(control.ip));
   return listeners;
 }
 
@@ -100,6 +118,7 @@ export class PortForwarder {
     const signal = AbortSignal.any([stop, stopped.signal]);
     void control.stopped().then(() => stopped.abort());
     const relay = new RelayClient(() => control.openStream(['coxswain', 'cluster', 'relay']));
+    const loopback = await openLoopbackPorts(control, deps.logger);
     try {
       const kubeconfig = await waitForAdminKubeconfig(control, signal);
       if (kubeconfig === undefined) return;
@@ -115,6 +134,7 @@ export class PortForwarder {
       await new ServiceForwarder(options, deps).run(signal);
     } finally {
       relay.close();
+      for (const listener of loopback) listener?.server.close();
       rmSync(this.#file('pid'), { force: true });
     }
   }

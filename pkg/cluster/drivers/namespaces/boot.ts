@@ -3,6 +3,8 @@ import { chmod, mkdir, rm, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import path from 'node:path';
 import { ClusterError } from '../../contracts/cluster-error.ts';
+import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
+import { gatewayOf, hostAddressOf, ipv6AddressOf, nodeNetworkCidr } from '../../contracts/topology.ts';
 import { currentRootfs } from '../../host/rootfs.ts';
 import { atimeSpecEdits } from '../../host/atime-options.ts';
 import { bridgeFilterHost, loadBridgeFilter, unloadBridgeFilter } from './bridge-filter.ts';
@@ -90,11 +92,26 @@ function waitForInit(boot: Boot): Promise<number> {
   );
 }
 
+/** The addresses that a sandbox is booted with. */
+export interface SandboxAddresses {
+  /** The sandbox's address on the node network. */
+  readonly gateway: string;
+  readonly ranges: ClusterRanges;
+}
+
+/** Returns the addresses of an interface on the node network, with their prefixes. */
+function interfaceAddresses(address: string, ranges: ClusterRanges): readonly string[] {
+  return [`${address}/24`, ...(isDualStack(ranges) ? [`${ipv6AddressOf(address)}/64`] : [])];
+}
+
 /**
- * Starts a cluster's sandbox: mount, network, PID, UTS, IPC and cgroup namespaces with the bridge lab0 at 192.168.1.1,
- * and no route to the outside. Killing its PID 1 stops everything in it.
+ * Starts a cluster's sandbox: mount, network, PID, UTS, IPC and cgroup namespaces with the bridge lab0, and no route
+ * to the outside. Killing its PID 1 stops everything in it.
  */
-export async function bootSandbox({ root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>): Promise<void> {
+export async function bootSandbox(
+  { root, scripts }: Pick<SandboxPaths, 'root' | 'scripts'>,
+  { gateway, ranges }: SandboxAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf({}) },
+): Promise<void> {
   const toolbox = new Toolbox(path.dirname(root));
   const file = (name: string): string => path.join(root, name);
   // This also kills an earlier sandbox of this directory whose start was interrupted.
@@ -111,9 +128,10 @@ export async function bootSandbox({ root, scripts }: Pick<SandboxPaths, 'root' |
   await writeStateFile(file('fstab'), encodeFstab(systemMounts('lab', cgroups)));
   // One busy process per CPU. With a higher weight, the cluster would slow down the kubectl that waits for it.
   const weight = processWeight * availableParallelism();
+  const addresses = [...interfaceAddresses(gateway, ranges), `${hostAddressOf(gateway)}/32`];
   const command = [
     ...[path.join(scripts, 'launch.sh'), ...(isDelegated ? ['--delegated'] : []), file('lab.log'), cgroup, `${weight}`],
-    ...[path.join(scripts, 'init-sandbox.sh'), root, ...cgroupLinks(cgroups)],
+    ...[path.join(scripts, 'init-sandbox.sh'), root, addresses.join(' '), ...cgroupLinks(cgroups)],
   ];
   const options = { prefix: isDelegated ? delegatedScope() : [], fix: 'check that /sys/fs/cgroup is writable' };
   const launcher = Number(await toolbox.mustRun(command, options));
@@ -154,6 +172,7 @@ export interface NodeBoot {
   readonly name: string;
   readonly hostname: string;
   readonly ip: string;
+  readonly ranges: ClusterRanges;
   /** The sandbox's PID 1. */
   readonly sandbox: number;
   /** Runs a command in the sandbox and returns its output. Throws if it fails. */
@@ -161,7 +180,10 @@ export interface NodeBoot {
 }
 
 /** Writes the files that init-node.sh reads: the fstab, and its other settings as Bash arrays. */
-async function writeBootFiles({ paths, name, hostname, sandbox }: NodeBoot, cgroups: CgroupLayout): Promise<void> {
+async function writeBootFiles(
+  { paths, name, hostname, ip, ranges, sandbox }: NodeBoot,
+  cgroups: CgroupLayout,
+): Promise<void> {
   const [directory, cache] = [path.join(paths.root, 'nodes', name), path.join(paths.root, '../cache')];
   const disk = { name, directory, rootfs: currentRootfs(cache), cgroups, inUserNamespace: isInUserNamespace(sandbox) };
   const shared = [
@@ -173,6 +195,9 @@ async function writeBootFiles({ paths, name, hostname, sandbox }: NodeBoot, cgro
   const arrays = {
     host_name: [hostname],
     directories: diskDirectories,
+    addresses: interfaceAddresses(ip, ranges),
+    gateways: interfaceAddresses(gatewayOf(ip), ranges).map((cidr) => cidr.replace(/\/.*/, '')),
+    service_ranges: ranges.services,
     cgroup_links: cgroupLinks(cgroups),
     spec_edits: atimeSpecEdits(),
     share_sources: shared.map(({ source }) => source),
@@ -186,7 +211,7 @@ async function writeBootFiles({ paths, name, hostname, sandbox }: NodeBoot, cgro
 
 /** Boots a node in the sandbox, with its own namespaces and cgroup, and eth0 attached to the sandbox's bridge. */
 export async function bootNode(node: NodeBoot): Promise<void> {
-  const { paths, name, ip, sandbox, runInSandbox } = node;
+  const { paths, name, sandbox, runInSandbox } = node;
   const [directory, sandboxRoot] = [path.join(paths.root, 'nodes', name), `/proc/${sandbox}/root`];
   await mkdir(directory, { recursive: true });
   await rm(path.join(directory, 'pid'), { force: true });
@@ -200,7 +225,7 @@ export async function bootNode(node: NodeBoot): Promise<void> {
   // All nodes share the host's CPUs and depend on the control plane, so it gets a higher weight than the workers.
   const weight = name.startsWith('m') ? 8 * processWeight : processWeight;
   const [log, init] = [path.join(directory, 'boot.log'), path.join(paths.scripts, 'init-node.sh')];
-  const command = [path.join(paths.scripts, 'launch.sh'), log, name, `${weight}`, init, paths.root, name, ip];
+  const command = [path.join(paths.scripts, 'launch.sh'), log, name, `${weight}`, init, paths.root, name];
   const boot = { subject: name, launcher: Number(await runInSandbox(command)), proc: `${sandboxRoot}/proc`, log };
   const pid = await waitForInit(boot);
   const link = `v-${name}`;

@@ -11,19 +11,12 @@ import { withTemporaryDaemon } from '../../images/temporary-daemon.ts';
 import { standardPath, toolboxFor } from '../../host/toolbox.ts';
 import { removePath } from '../../host/removal.ts';
 
-const registry = '192.168.1.1:5000';
 export const dockerCriSocket = 'unix:///run/cri-dockerd.sock';
 
 const socket = '/run/docker.sock';
 
 /** kube-proxy manages iptables. Docker's own rules would drop traffic that is forwarded between pods. */
-const dockerd = [
-  'dockerd',
-  `--host=unix://${socket}`,
-  '--live-restore',
-  '--iptables=false',
-  `--insecure-registry=${registry}`,
-];
+const dockerd = ['dockerd', `--host=unix://${socket}`, '--live-restore', '--iptables=false'];
 
 export interface DockerEngineOptions {
   /** The installation's deploy directory. */
@@ -99,12 +92,14 @@ export class DockerEngine {
   }
 }
 
-/** The services of a node whose container runtime is Docker. */
-export const dockerServices: readonly NodeService[] = [
-  { name: 'docker', command: dockerd },
-  {
-    name: 'cri-docker',
-    condition: socket,
-    command: ['coxswain', 'cri-docker', `--pod-infra-container-image=${pauseImage}`, `--image-mirror=${registry}`],
-  },
-];
+/** Returns the services of a node whose container runtime is Docker. `registry` is the cluster's, as HOST:PORT. */
+export function dockerServices(registry: string): readonly NodeService[] {
+  return [
+    { name: 'docker', command: [...dockerd, `--insecure-registry=${registry}`] },
+    {
+      name: 'cri-docker',
+      condition: socket,
+      command: ['coxswain', 'cri-docker', `--pod-infra-container-image=${pauseImage}`, `--image-mirror=${registry}`],
+    },
+  ];
+}

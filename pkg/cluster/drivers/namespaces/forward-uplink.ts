@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Runnable } from '../../../base/lifecycle.ts';
 import { aborted } from '../../../base/signals.ts';
 import { splice } from '../../images/dial.ts';
-import { registryAddress, uplinkSocket } from './registry-config.ts';
+import { registryPort, uplinkSocket } from './registry-config.ts';
 
 /** The uplink process starts at the same time as the nodes. */
 const startMsMax = 20_000;
@@ -23,7 +23,7 @@ async function connectToUplink(client: Socket): Promise<Socket> {
 }
 
 /** Forwards the nodes' registry connections to the uplink process, which runs on the host's network. */
-export const uplinkForwarder: Runnable = {
+export const uplinkForwarder = (gateway: string): Runnable => ({
   name: 'forward to the uplink',
   async run(signal) {
     const server = createServer({ noDelay: true }, (client) => {
@@ -33,8 +33,8 @@ export const uplinkForwarder: Runnable = {
         () => client.destroy(),
       );
     });
-    await once(server.listen(registryAddress), 'listening');
+    await once(server.listen(registryPort, gateway), 'listening');
     await aborted(signal);
     server.close();
   },
-};
+});

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { copyFile, link, mkdir, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
+import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import type { ClusterSettings, HostMount } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import { checkResult } from '../../host/run-command.ts';
@@ -12,18 +13,26 @@ import { buildRootfs } from '../../rootfs/build-rootfs.ts';
 import { currentRootfs, removeUnusedRootfs } from '../../host/rootfs.ts';
 import { keepSharedCache } from '../../rootfs/shared-cache.ts';
 import {
+  addressOfNode,
   apiPort,
-  hostnameOfNode,
-  isControlPlane,
   defaultNodeSpecs,
-  sharedAddress,
+  gatewayOf,
+  hostAddressOf,
+  hostnameOfNode,
+  hostNames,
+  ipv6AddressOf,
+  isControlPlane,
+  nodeNetworkCidr,
+  sharedAddressOf,
   type NodeSpec,
 } from '../../contracts/topology.ts';
-import { bootSandbox, cleanUpSandbox, killSandbox } from './boot.ts';
+import { bootSandbox, cleanUpSandbox, killSandbox, type SandboxAddresses } from './boot.ts';
 import { DockerEngine, dockerCriSocket, dockerServices } from './docker-engine.ts';
 import { requireUsableHost } from '../../host/namespace-checks.ts';
 import { checkedMounts, savedMounts, saveMounts } from './host-mounts.ts';
 import { ImageStore } from '../../images/image-store.ts';
+import { installedRanges } from './installed-ranges.ts';
+import { registryPort } from './registry-config.ts';
 import { NamespaceNode } from './namespace-node.ts';
 import { SandboxNetwork } from './sandbox-network.ts';
 import { nodePids, sandboxHasCgroups, sandboxPid, type SandboxPaths } from '../../host/sandbox-process.ts';
@@ -51,6 +60,10 @@ export interface NamespaceDriverOptions {
   readonly hostPort?: number;
   /** The nodes of a new cluster. Defaults to three, or to one for a quick cluster. */
   readonly nodes?: readonly NodeSpec[] | undefined;
+  /** The /24 on which the nodes of a new cluster get their addresses. Defaults to that of `make up`. */
+  readonly nodeNetwork?: string | undefined;
+  /** The pod and Service ranges of a new cluster. */
+  readonly ranges?: ClusterRanges | undefined;
   /** The container runtime of a new cluster. Defaults to containerd. */
   readonly runtime?: 'containerd' | 'docker';
   /** Enables outbound network access for nodes, pods and image pulls. Applied when the cluster boots. */
@@ -98,7 +111,7 @@ export class NamespaceDriver implements NodeDriver {
       uplink: options.uplink,
       cluster: () => {
         const { sharedAddress, runtime, hostPort } = this;
-        return { specs: this.#specs, sharedAddress, runtime, hostPort, adminFile: this.#adminFile };
+        return { specs: this.#specs, ...this.#addresses, sharedAddress, runtime, hostPort, adminFile: this.#adminFile };
       },
     });
   }
@@ -139,13 +152,21 @@ export class NamespaceDriver implements NodeDriver {
 
   /** A cluster keeps the nodes that it was created with. */
   get #specs(): readonly NodeSpec[] {
-    return existsSync(this.#specsFile)
-      ? (JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly NodeSpec[])
-      : (this.#options.nodes ?? (this.#options.quick === undefined ? defaultNodeSpecs : defaultNodeSpecs.slice(0, 1)));
+    if (existsSync(this.#specsFile)) return JSON.parse(readFileSync(this.#specsFile, 'utf8')) as readonly NodeSpec[];
+    const { quick, nodeNetwork = nodeNetworkCidr } = this.#options;
+    const { nodes = quick === undefined ? defaultNodeSpecs : defaultNodeSpecs.slice(0, 1) } = this.#options;
+    return onNetwork(nodes, nodeNetwork);
+  }
+
+  /** A cluster keeps the addresses that it was created with. */
+  get #addresses(): SandboxAddresses {
+    const { name = '', ip = nodeNetworkCidr } = this.#specs.find(isControlPlane) ?? {};
+    const installed = existsSync(this.#specsFile) ? installedRanges(this.#paths.root, name) : undefined;
+    return { gateway: gatewayOf(ip), ranges: installed ?? this.#options.ranges ?? rangesOf({}) };
   }
 
   get sharedAddress(): string | undefined {
-    return this.#specs.filter(isControlPlane).length > 1 ? sharedAddress : undefined;
+    return this.#specs.filter(isControlPlane).length > 1 ? sharedAddressOf(this.#addresses.gateway) : undefined;
   }
 
   /** The flags of `coxswain single-node` if this is, or will be, a quick cluster. */
@@ -160,8 +181,7 @@ export class NamespaceDriver implements NodeDriver {
 
   /** Restarts the process of a quick cluster's node with the current flags. Its containers keep running. */
   async restartQuickProcess(node: ClusterNode): Promise<void> {
-    const role = isControlPlane(node) ? 'control-plane' : 'worker';
-    const service = singleNodeService(this.quick ?? [], { name: node.name, ip: node.ip, role });
+    const service = singleNodeService(this.quick ?? [], node);
     // One command, so that an interruption cannot leave the service stopped.
     const script = `systemctl stop ${service.name} && exec "$@"`;
     const command = ['setsid', '-w', 'sh', '-c', script, 'sh', ...startCommand(this.#paths.scripts, service)];
@@ -175,22 +195,24 @@ export class NamespaceDriver implements NodeDriver {
   nodes(): readonly NamespaceNode[] {
     if (this.#sandboxPid === undefined) return [];
     const isDocker = this.runtime === 'docker';
+    const { gateway, ranges } = this.#addresses;
     const socket = isDocker ? { criSocket: dockerCriSocket } : {};
     const options = {
       scripts: this.#paths.scripts,
       sharedAddress: this.sharedAddress,
       hasCgroups: sandboxHasCgroups(this.#paths.root),
-      runtime: this.#network.runtimeServices(isDocker ? dockerServices : [containerd]),
+      runtime: this.#network.runtimeServices(isDocker ? dockerServices(`${gateway}:${registryPort}`) : [containerd]),
       ...socket,
     };
     const { quick } = this;
     const prepare = async (disk: string, spec: NodeSpec): Promise<void> => {
-      const cluster = quick === undefined ? undefined : singleNodeService(quick, spec);
+      const ipv6 = isDualStack(ranges) ? ipv6AddressOf(spec.ip) : undefined;
+      const cluster = quick === undefined ? undefined : singleNodeService(quick, { ...spec, ipv6 });
       await prepareBoot(disk, spec, { ...options, cluster });
       await this.#network.configureNode(path.join(disk, 'etc/upper'));
     };
     return this.#specs.map(
-      (spec) => new NamespaceNode({ ...spec, ...socket }, this.#paths, (disk) => prepare(disk, spec)),
+      (spec) => new NamespaceNode({ ...spec, ...socket, ranges }, this.#paths, (disk) => prepare(disk, spec)),
     );
   }
 
@@ -221,7 +243,7 @@ export class NamespaceDriver implements NodeDriver {
   get #wantedSpecs(): readonly NodeSpec[] {
     const present = this.#specs;
     const others = (this.#options.nodes ?? []).filter(({ name }) => !present.some((spec) => spec.name === name));
-    return [...present, ...others];
+    return [...present, ...onNetwork(others, this.#addresses.gateway)];
   }
 
   get surplus(): readonly NamespaceNode[] {
@@ -272,7 +294,8 @@ export class NamespaceDriver implements NodeDriver {
     else await this.#network.repair(images, progress);
     const specs = this.#wantedSpecs;
     if (specs.length > this.#specs.length) await writeFile(this.#specsFile, JSON.stringify(specs));
-    const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('');
+    const hostLine = `${hostAddressOf(this.#addresses.gateway)} ${hostNames.join(' ')}\n`;
+    const hosts = this.#specs.map((node) => `${node.ip} ${hostnameOfNode(node)}\n`).join('') + hostLine;
     await writeFile(path.join(this.#paths.root, 'hosts'), hosts);
     const restored = new RestoredImages(path.join(this.#paths.root, savedDirectory), this.#images.template, images);
     const boot = async (node: NamespaceNode): Promise<void> => {
@@ -365,7 +388,7 @@ export class NamespaceDriver implements NodeDriver {
     await writeFile(this.#specsFile, JSON.stringify(specs));
     await writeFile(path.join(this.#paths.root, 'runtime'), this.runtime);
     await saveMounts(this.#paths.root, mounts);
-    await bootSandbox(this.#paths);
+    await bootSandbox(this.#paths, this.#addresses);
   }
 
   /** The administrator's kubeconfig on the control plane node, at a path that processes in the sandbox can read. */
@@ -393,6 +416,10 @@ export class NamespaceDriver implements NodeDriver {
     this.#network.stop();
     await killSandbox(this.#paths.root);
   }
+}
+
+function onNetwork(specs: readonly NodeSpec[], neighbor: string): readonly NodeSpec[] {
+  return specs.map((spec) => ({ ...spec, ip: addressOfNode(spec.name, neighbor) }));
 }
 
 /** The scripts are mounted into nodes only at their real path. */

@@ -4,10 +4,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { chmod, lstat, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import path from 'node:path';
+import { isDualStack, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { CommandOptions, CommandResult, ClusterNode } from '../../contracts/node.ts';
 import { checkResult, runCommand } from '../../host/run-command.ts';
-import type { NodeSpec } from '../../contracts/topology.ts';
+import { ipv6AddressOf, type NodeSpec } from '../../contracts/topology.ts';
 import { writeFileCommand } from '../../host/write-file-command.ts';
 import { bootNode } from './boot.ts';
 import { delegatedScope, isBelowUserManager } from '../../host/cgroup-support.ts';
@@ -77,20 +78,24 @@ export class NamespaceNode implements ClusterNode {
   readonly name: string;
   readonly hostname: string | undefined;
   readonly ip: string;
+  readonly ipv6: string | undefined;
   readonly readyTimeoutMs = 120_000;
   readonly sharesDisk = true;
   readonly #paths: SandboxPaths;
+  readonly #ranges: ClusterRanges;
   readonly #prepareBoot: (disk: string) => Promise<void>;
   readonly criSocket?: string;
   #booting: Promise<void> = Promise.resolve();
   constructor(
-    spec: NodeSpec & Pick<ClusterNode, 'criSocket'>,
+    spec: NodeSpec & Pick<ClusterNode, 'criSocket'> & { readonly ranges?: ClusterRanges },
     paths: SandboxPaths,
     prepareBoot: (disk: string) => Promise<void>,
   ) {
     this.name = spec.name;
     this.hostname = spec.hostname;
     this.ip = spec.ip;
+    this.#ranges = spec.ranges ?? rangesOf({});
+    this.ipv6 = isDualStack(this.#ranges) ? ipv6AddressOf(spec.ip) : undefined;
     if (spec.criSocket !== undefined) this.criSocket = spec.criSocket;
     this.#paths = paths;
     this.#prepareBoot = prepareBoot;
@@ -249,7 +254,15 @@ export class NamespaceNode implements ClusterNode {
     const sandbox = this.#sandboxPid;
     await this.#prepareBoot(this.#disk);
     const runInSandbox = (command: readonly string[]): Promise<string> => this.#mustRun([sandbox], command);
-    await bootNode({ paths: this.#paths, name, hostname: this.hostname ?? name, ip, sandbox, runInSandbox });
+    await bootNode({
+      paths: this.#paths,
+      name,
+      hostname: this.hostname ?? name,
+      ip,
+      ranges: this.#ranges,
+      sandbox,
+      runInSandbox,
+    });
   }
 
   get #sandboxPid(): number {

@@ -35,7 +35,7 @@ until [ -s "$root/served" ]; do sleep 0.02; done
 at $host env -C "$repository" "$node" --import tsx test/support/sandbox.ts outbound-access "$root" $sandbox
 at $worker "$node" -e '
   const resolver = new (require("node:dns").promises.Resolver)({ timeout: 1000, tries: 5 });
-  resolver.setServers(["10.0.2.3"]);
+  resolver.setServers(["169.254.53.3"]);
   resolver.resolve4("example.org").then(async ([address]) => console.log(address, await (await fetch("http://" + address)).text()));'
 echo "rules on the host: $(at $host iptables-save 2>/dev/null | grep -c -- -A || true)"
 `;

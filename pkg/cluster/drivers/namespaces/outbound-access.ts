@@ -8,47 +8,40 @@ import { readValue } from '../../host/proc.ts';
 import { sandboxCgroup } from '../../host/sandbox-process.ts';
 import { toolboxFor } from '../../host/toolbox.ts';
 import { releaseHostMounts } from './release-mounts.ts';
+import {
+  applyFirewall,
+  currentHostAddress,
+  firewallRules,
+  runInSandboxNetwork,
+  uplinkNetwork,
+  type UplinkFirewall,
+} from './uplink-firewall.ts';
 
-/** The default Service, pod and node ranges. */
-const defaultClusterRanges = ['10.96.0.0/12', '172.16.0.0/16', '192.168.1.0/24'];
-/** slirp4netns maps the host's loopback interface into 10.0.2.0/24. */
-const hostLoopbackRanges = ['10.0.2.0/24', '127.0.0.0/8', '0.0.0.0/8'];
-/** Cloud metadata services, which hand out the host's credentials. */
-const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
 const startTimeoutMs = 20_000;
 
-function firewallRules(clusterRanges: readonly string[]): string {
-  const rejected = [...defaultClusterRanges, ...clusterRanges, ...hostLoopbackRanges, ...metadataRanges];
-  return `*nat
--A POSTROUTING -o uplink0 -j MASQUERADE
-COMMIT
-*filter
-:COXSWAIN-UPLINK - [0:0]
--A FORWARD -o uplink0 -j COXSWAIN-UPLINK
--A OUTPUT -o uplink0 -j COXSWAIN-UPLINK
--A COXSWAIN-UPLINK -d 10.0.2.3/32 -p udp --dport 53 -j RETURN
--A COXSWAIN-UPLINK -d 10.0.2.3/32 -p tcp --dport 53 -j RETURN
--A COXSWAIN-UPLINK -d ${rejected.join(',')} -j REJECT
-COMMIT
+/**
+ * Sends all that nodes route through the sandbox to slirp4netns. Without this, a host whose own address is on the node
+ * network, as with `make up` on a common LAN, would be looked for on the bridge.
+ */
+const uplinkRoutes = `route replace default via ${uplinkNetwork.gateway} table 100
+rule add iif lab0 lookup 100 priority 100
 `;
-}
 
 /**
  * Gives the sandbox with the PID 1 `sandbox` outbound network access. TCP, UDP and ping leave through the sockets of
- * slirp4netns, and 10.0.2.3 forwards to the host's resolvers. The host gets no address, route or firewall rule.
- * Packets for `clusterRanges` never leave.
+ * slirp4netns, which also forwards DNS to the host's resolvers. The host gets no address, route or firewall rule.
  */
-export async function startOutboundAccess(
-  root: string,
-  sandbox: number,
-  clusterRanges: readonly string[],
-): Promise<void> {
+export async function startOutboundAccess(root: string, sandbox: number, firewall: UplinkFirewall): Promise<void> {
   const toolbox = toolboxFor(root);
   // The rules come first, so that no packet leaves without them.
-  const restore = (name: string): Promise<string> =>
-    toolbox.mustRun(['nsenter', '-t', `${sandbox}`, '-n', '-m', name, '-w'], { input: firewallRules(clusterRanges) });
-  await restore('iptables-nft-restore').catch(() => restore('iptables-legacy-restore'));
-  const flags = ['--configure', '--mtu=1500', '--disable-host-loopback', '--ready-fd=3'];
+  await applyFirewall(root, sandbox, firewallRules(firewall, currentHostAddress()));
+  const flags = [
+    '--configure',
+    `--cidr=${uplinkNetwork.cidr}`,
+    '--mtu=1500',
+    '--disable-host-loopback',
+    '--ready-fd=3',
+  ];
   const [program, ...args] = toolbox.command(['slirp4netns', ...flags, `${sandbox}`, 'uplink0']);
   const logFile = path.join(root, 'uplink.log');
   const log = openSync(logFile, 'w');
@@ -73,6 +66,8 @@ export async function startOutboundAccess(
         'to run the cluster without outbound access, use --offline',
       );
     child.unref();
+    // This fails if the rule exists from an earlier start, or if the kernel has no policy routing.
+    await runInSandboxNetwork(root, sandbox, ['ip', '-batch', '-'], uplinkRoutes).catch(() => undefined);
     if (child.pid !== undefined) await releaseHostMounts(root, child.pid, []);
   } catch (err) {
     child.kill();

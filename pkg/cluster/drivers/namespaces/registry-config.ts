@@ -1,14 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { errorCode, isNotFound } from '../../../base/errors.ts';
+import { allRanges, rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
+import { gatewayOf, nodeNetworkCidr } from '../../contracts/topology.ts';
+import type { UplinkFirewall } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { PushedImages } from '../../images/pushed-images.ts';
 import { savedDirectory } from '../../host/owned-files.ts';
 import type { NodeImagesOptions } from '../../images/layout-registry.ts';
 
-/** Where nodes reach the cluster's registry, which is also the proxy of their container runtimes. */
-export const registryAddress = { host: '192.168.1.1', port: 5000 } as const;
-export const registryUrl = `http://${registryAddress.host}:${registryAddress.port}`;
+/** The port of the gateway at which nodes reach the cluster's registry, which is also their runtimes' proxy. */
+export const registryPort = 5000;
 /** In the sandbox's /run, which nodes and pods cannot see. */
 export const uplinkSocket = '/run/uplink.sock';
 /** Identifies the requesting node to the layer cache. */
@@ -17,6 +19,9 @@ export const nodeHeader = 'x-coxswain-node';
 /** How a running cluster gets its images. The driver writes it at each boot, and the cluster's processes read it. */
 export interface RegistryConfig {
   readonly network: NetworkSettings;
+  /** The sandbox's address on the node network. */
+  readonly gateway: string;
+  readonly ranges: ClusterRanges;
   /** The OCI layout of the built-in and loaded images. */
   readonly layout: string;
   readonly runtime: 'containerd' | 'docker';
@@ -29,6 +34,9 @@ export interface RegistryConfig {
   readonly encryptionKey?: string | undefined;
 }
 
+/** The fields that an earlier release did not write. */
+const formerAddresses = { gateway: gatewayOf(nodeNetworkCidr), ranges: rangesOf({}) };
+
 /** `root` is the directory of a cluster's namespaces and nodes. */
 export const registryConfigFile = (root: string): string => path.join(root, 'registry.json');
 export const localRegistryDirectory = (root: string): string => path.join(root, 'local-registry');
@@ -36,7 +44,8 @@ export const localRegistryDirectory = (root: string): string => path.join(root, 
 /** Returns undefined also to a user who may list the cluster's nodes, but not read its key. */
 export function readRegistryConfig(root: string): RegistryConfig | undefined {
   try {
-    const config = JSON.parse(readFileSync(registryConfigFile(root), 'utf8')) as RegistryConfig;
+    const stored = JSON.parse(readFileSync(registryConfigFile(root), 'utf8')) as RegistryConfig;
+    const config = { ...formerAddresses, ...stored };
     // A CA file that has gone neither restarts running nodes nor keeps one from booting.
     const caFiles = config.network.caFiles.filter((file) => existsSync(file));
     return { ...config, network: { ...config.network, caFiles } };
@@ -49,6 +58,15 @@ export function readRegistryConfig(root: string): RegistryConfig | undefined {
 /** Whether nodes pull from any server outside the cluster. Then a process on the host's network serves them. */
 export function pullsFromOutside({ offline, mirrors }: NetworkSettings): boolean {
   return !offline || mirrors.length > 0;
+}
+
+/** Whether the cluster needs the uplink process, which runs on the host's network. */
+export function needsUplink(network: NetworkSettings): boolean {
+  return pullsFromOutside(network) || (network.hostLoopbackPorts ?? []).length > 0;
+}
+
+export function uplinkFirewallOf({ gateway, ranges, network }: RegistryConfig): UplinkFirewall {
+  return { gateway, clusterRanges: allRanges(ranges), loopbackPorts: network.hostLoopbackPorts ?? [] };
 }
 
 export function nodeImagesOptions(root: string, { network, runtime, key }: RegistryConfig): NodeImagesOptions {

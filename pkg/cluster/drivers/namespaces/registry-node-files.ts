@@ -1,13 +1,16 @@
 import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import path from 'node:path';
 import { replaceFile } from '../../../base/files/replace-file.ts';
+import { allRanges } from '../../config/address-ranges.ts';
+import { hostNames, networkOf } from '../../contracts/topology.ts';
+import { uplinkNetwork } from './uplink-firewall.ts';
 import type { NetworkSettings } from '../../config/cluster-settings.ts';
 import { nodeImageSettings, nodeImageSettingsFile } from '../../images/built-in-images.ts';
 import { hostCaBundle } from '../../images/host-cas.ts';
-import { clusterNoProxy, hostnameOf, isLoopback, proxyVariables } from '../../images/host-proxy.ts';
+import { hostnameOf, isLoopback, proxyVariables, serviceDomains } from '../../images/host-proxy.ts';
 import { hostsFiles, mirrorApi } from '../../images/hosts-files.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
-import { nodeHeader, pullsFromOutside, registryAddress, registryUrl, type RegistryConfig } from './registry-config.ts';
+import { nodeHeader, pullsFromOutside, registryPort, type RegistryConfig } from './registry-config.ts';
 import { keyHeader } from '../../images/layout-registry.ts';
 import type { NodeService } from '../../contracts/topology.ts';
 
@@ -15,8 +18,6 @@ import type { NodeService } from '../../contracts/topology.ts';
 const proxyFile = 'coxswain/proxy.env';
 /** Go programs trust every file in this directory. */
 const caFile = 'ssl/certs/coxswain-host.pem';
-/** slirp4netns forwards queries for this address to the host's resolvers (see outbound-access.ts). */
-const uplinkResolver = 'nameserver 10.0.2.3\n';
 const hostsDirectory = 'containerd/certs.d';
 const generated = '# Coxswain writes this file each time the node starts.\n';
 
@@ -60,10 +61,9 @@ export function withUplink(
   });
 }
 
-function proxyEnvironment(key: string, own: readonly string[]): string {
+function proxyEnvironment(registryUrl: string, key: string, direct: readonly string[]): string {
   const proxy = registryUrl.replace('//', `//node:${key}@`);
-  const noProxy = [`${registryAddress.host.replace(/\d+$/, '0')}/24`, ...clusterNoProxy, ...own];
-  return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=${noProxy.join(',')}\n`;
+  return `export HTTP_PROXY=${proxy} HTTPS_PROXY=${proxy} NO_PROXY=${[...direct, ...serviceDomains].join(',')}\n`;
 }
 
 /** Returns the hosts.toml files that an earlier boot wrote for mirrors. Files that the user added stay. */
@@ -77,9 +77,10 @@ async function previousHostsFiles(etc: string): Promise<readonly string[]> {
 /** Writes what a stopped node needs to pull images. `etc` is the directory that becomes its /etc. */
 export async function writeRegistryFiles(
   etc: string,
-  { network, layout, runtime, key = '', encryptionKey }: RegistryConfig,
+  { network, gateway, ranges, layout, runtime, key = '', encryptionKey }: RegistryConfig,
   { node, nodes }: { readonly node: string; readonly nodes: readonly string[] },
 ): Promise<void> {
+  const registryUrl = `http://${gateway}:${registryPort}`;
   const isPulling = pullsFromOutside(network);
   const mirrors = network.mirrors.map((mirror, at) =>
     isOnLoopback(mirror.url) ? { ...mirror, url: `${registryUrl}/mirrors/${at}` } : mirror,
@@ -89,8 +90,10 @@ export async function writeRegistryFiles(
     runtime === 'docker' ? {} : hostsFiles({ own: registryUrl, headers, mirrors, offline: network.offline });
   const files: Readonly<Record<string, string | false>> = {
     ...Object.fromEntries(Object.entries(hosts).map(([name, text]) => [`${hostsDirectory}/${name}`, generated + text])),
-    ...(!network.offline && { 'resolv.conf': uplinkResolver }),
-    [proxyFile]: isPulling && proxyEnvironment(key, [...(network.clusterRanges ?? []), ...nodes]),
+    'resolv.conf': `nameserver ${uplinkNetwork.resolver}\n`,
+    [proxyFile]:
+      isPulling &&
+      proxyEnvironment(registryUrl, key, [networkOf(gateway), ...allRanges(ranges), ...nodes, ...hostNames]),
     [caFile]: (isPulling || network.caFiles.length > 0) && (await hostCaBundle(process.env, network.caFiles)),
     [nodeImageSettingsFile]: nodeImageSettings({
       layout,

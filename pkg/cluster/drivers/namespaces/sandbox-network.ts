@@ -6,6 +6,7 @@ import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { errorMessage } from '../../../base/errors.ts';
 import { replaceFile } from '../../../base/files/replace-file.ts';
+import type { ClusterRanges } from '../../config/address-ranges.ts';
 import { defaultSettings, type NetworkSettings } from '../../config/cluster-settings.ts';
 import { ClusterError } from '../../contracts/cluster-error.ts';
 import type { ForwardedPort } from '../../contracts/node.ts';
@@ -16,9 +17,10 @@ import { startOutboundAccess } from './outbound-access.ts';
 import { sandboxPid, uplinkPid, type SandboxPaths } from '../../host/sandbox-process.ts';
 import { DashboardPort } from './dashboard-port.ts';
 import {
-  pullsFromOutside,
+  needsUplink,
   readRegistryConfig,
   registryConfigFile,
+  uplinkFirewallOf,
   uplinkSocket,
   type RegistryConfig,
 } from './registry-config.ts';
@@ -28,6 +30,9 @@ import { spawnInSandbox, spawnOnHost } from './spawn-service.ts';
 /** The properties of a cluster that its network depends on. */
 export interface NetworkedCluster {
   readonly specs: readonly NodeSpec[];
+  /** The sandbox's address on the node network. */
+  readonly gateway: string;
+  readonly ranges: ClusterRanges;
   readonly sharedAddress: string | undefined;
   readonly runtime: 'containerd' | 'docker';
   /** The port of 127.0.0.1 for the API server. */
@@ -53,13 +58,18 @@ interface Listeners {
   readonly registry: Server | undefined;
 }
 
-/** Normalizes settings so that they can be compared. */
-function canonical({ clusterRanges = [], localRegistryPort, ...others }: NetworkSettings): NetworkSettings {
+/** Normalizes settings so that they can be compared. It drops the fields that only earlier releases stored. */
+function canonical({
+  offline,
+  mirrors,
+  caFiles,
+  localRegistryPort,
+  hostLoopbackPorts = [],
+}: NetworkSettings): NetworkSettings {
   return {
-    ...others,
+    ...{ offline, mirrors, caFiles },
     ...(localRegistryPort !== undefined && { localRegistryPort }),
-    // The ranges matter only if packets can leave the cluster.
-    ...(clusterRanges.length > 0 && pullsFromOutside(others) && { clusterRanges }),
+    ...(hostLoopbackPorts.length > 0 && { hostLoopbackPorts: [...new Set(hostLoopbackPorts)].sort((a, b) => a - b) }),
   };
 }
 
@@ -89,7 +99,7 @@ export class SandboxNetwork {
   /** The settings of the last boot. Release 1.36.0 did not store them. */
   get #present(): NetworkSettings | undefined {
     const written = readRegistryConfig(this.#paths.root)?.network;
-    if (written !== undefined || !existsSync(this.#file('cgroup'))) return written;
+    if (written !== undefined || !existsSync(this.#file('cgroup'))) return written && canonical(written);
     return { offline: uplinkPid(this.#paths.root) === undefined, mirrors: [], caFiles: [] };
   }
 
@@ -116,7 +126,7 @@ export class SandboxNetwork {
   get needsRestart(): boolean {
     if (this.#sandboxPid === undefined) return false;
     // The nodes of an earlier release pull through a process that no longer exists in this form.
-    if (readRegistryConfig(this.#paths.root) === undefined && pullsFromOutside(this.#wanted)) return true;
+    if (readRegistryConfig(this.#paths.root) === undefined && needsUplink(this.#wanted)) return true;
     return !isDeepStrictEqual(this.#wanted, this.#present);
   }
 
@@ -151,14 +161,14 @@ export class SandboxNetwork {
     const network = this.#wanted;
     await this.check();
     await this.#withListeners(network, async (listeners) => {
-      await this.#writeConfig(network, images, {
+      const config = await this.#writeConfig(network, images, {
         key: randomBytes(16).toString('hex'),
         encryptionKey: randomBytes(32).toString('hex'),
       });
       await createNamespaces();
       await rm(this.#file('network-notice'), { force: true });
-      if (pullsFromOutside(network)) this.#startUplink();
-      if (!network.offline) await this.#startOutboundAccess(network);
+      if (needsUplink(network)) this.#startUplink();
+      if (!network.offline) await this.#startOutboundAccess(config);
       this.#startForwarder(listeners);
     });
   }
@@ -166,13 +176,10 @@ export class SandboxNetwork {
   /** Restarts the helper processes of a running cluster that have exited. */
   async repair(images: string, progress: (detail: string) => void): Promise<void> {
     const [network, legacyKeyFile] = [this.#wanted, this.#file('registry.key')];
-    if (readRegistryConfig(this.#paths.root) === undefined) {
-      const key = existsSync(legacyKeyFile) ? readFileSync(legacyKeyFile, 'utf8') : undefined;
-      await this.#writeConfig(network, images, { key });
-    }
-    if (pullsFromOutside(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`)))
-      this.#startUplink();
-    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(network);
+    const key = existsSync(legacyKeyFile) ? readFileSync(legacyKeyFile, 'utf8') : undefined;
+    const config = readRegistryConfig(this.#paths.root) ?? (await this.#writeConfig(network, images, { key }));
+    if (needsUplink(network) && !(await isServed(`/proc/${this.#sandboxPid}/root${uplinkSocket}`))) this.#startUplink();
+    if (!network.offline && uplinkPid(this.#paths.root) === undefined) await this.#startOutboundAccess(config);
     if (await isListening(this.#options.cluster().hostPort)) return this.#repairDashboard();
     progress('restarting the port forwarder');
     await this.#withListeners(network, (listeners) => Promise.resolve(this.#startForwarder(listeners)));
@@ -182,19 +189,21 @@ export class SandboxNetwork {
     network: NetworkSettings,
     layout: string,
     keys: Pick<RegistryConfig, 'key' | 'encryptionKey'>,
-  ): Promise<void> {
-    const config: RegistryConfig = { network, layout, runtime: this.#options.cluster().runtime, ...keys };
+  ): Promise<RegistryConfig> {
+    const { gateway, ranges, runtime } = this.#options.cluster();
+    const config: RegistryConfig = { network, gateway, ranges, layout, runtime, ...keys };
     await replaceFile(registryConfigFile(this.#paths.root), JSON.stringify(config), { mode: 0o600 });
+    return config;
   }
 
   /** Gives nodes and pods outbound access. Pulls do not depend on it, so a cluster starts without it, with a notice. */
-  async #startOutboundAccess({ clusterRanges = [] }: NetworkSettings): Promise<void> {
+  async #startOutboundAccess(config: RegistryConfig): Promise<void> {
     const notice = this.#file('network-notice');
     const report = (cause: string): Promise<void> =>
       writeFile(notice, `nodes pull images, but pods have no outbound access: ${cause}`);
     const problem = tunProblem();
     if (problem !== undefined) return report(`${problem}; ${tunFix}`);
-    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, clusterRanges).then(
+    await startOutboundAccess(this.#paths.root, sandboxPid(this.#paths.root) ?? 0, uplinkFirewallOf(config)).then(
       () => rm(notice, { force: true }),
       (err: unknown) => report(errorMessage(err)),
     );

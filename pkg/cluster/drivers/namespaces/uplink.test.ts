@@ -9,6 +9,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { decryptText } from '../../../base/crypto/aes-gcm.ts';
 import { silentLogger } from '../../../base/log.ts';
 import { writeSampleLayout } from '../../testing/sample-images.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
 import { Uplink } from './uplink.ts';
 
 const root = mkdtempSync(path.join(tmpdir(), 'uplink-'));
@@ -33,7 +34,8 @@ beforeAll(async () => {
     mirrors: [{ registry: 'r.test', url: `http://127.0.0.1:${port}/base` }],
     caFiles: [],
   };
-  const config = { network, layout, runtime: 'containerd', key: 'k1', encryptionKey } as const;
+  const addresses = { gateway: '192.168.1.1', ranges: rangesOf({}) };
+  const config = { network, ...addresses, layout, runtime: 'containerd', key: 'k1', encryptionKey } as const;
   running = new Uplink({ root, config, socket, env: { HOME: root, XDG_CACHE_HOME: root }, logger: silentLogger }).run(
     stop.signal,
   );

@@ -1,5 +1,6 @@
 import type { JsonObject } from '../../../base/json.ts';
-import { corefile } from '../../../kubeadm/cluster/dns-addon.ts';
+import { corefile, hostNamesBlock } from '../../../kubeadm/cluster/dns-addon.ts';
+import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 
 export const dnsReadyUrl = 'http://127.0.0.1:8181/ready';
 
@@ -15,9 +16,9 @@ const ports = [
  * reply from the bridge's address, and pods would drop those replies. It has no lame duck period: no other replica could
  * take over, so that would only delay every stop.
  */
-export function dnsCorefile(domain: string, kubeconfig: string, address: string): string {
-  return corefile(domain)
-    .replace('errors', `bind ${address}\n    errors`)
+export function dnsCorefile(domain: string, kubeconfig: string, address: string, hostsFile: string): string {
+  return (corefile(domain) + hostNamesBlock(hostsFile))
+    .replaceAll('errors', `bind ${address}\n    errors`)
     .replace(/ *lameduck .*\n/, '')
     .replace('pods insecure', `kubeconfig ${kubeconfig}\n       pods insecure`);
 }
@@ -25,14 +26,17 @@ export function dnsCorefile(domain: string, kubeconfig: string, address: string)
 const dnsServiceName = 'kube-dns';
 
 /** Returns the kube-dns Service and an EndpointSlice that points to the node's address. */
-export function dnsObjects(address: string): readonly (readonly [path: string, object: JsonObject])[] {
+export function dnsObjects(
+  address: string,
+  serviceCidr: string,
+): readonly (readonly [path: string, object: JsonObject])[] {
   const metadata = { name: dnsServiceName, namespace: 'kube-system' };
   return [
     [
       '/api/v1/namespaces/kube-system/services',
       {
         metadata: { ...metadata, labels: { ...labels, 'kubernetes.io/cluster-service': 'true' } },
-        spec: { clusterIP: '10.96.0.10', ports },
+        spec: { clusterIP: nthAddress(serviceCidr, 10), ports },
       },
     ],
     [

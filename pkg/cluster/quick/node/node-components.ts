@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ipFamily, type IpFamily } from '../../../api/addresses.ts';
 import { emulatedVersionFlags } from '../../../base/flags/emulated-version-flag.ts';
 import type { KubernetesVersion } from '../../../base/kubernetes-version.ts';
 import { OptionError } from '../../../base/options.ts';
@@ -9,6 +10,7 @@ import { completeCluster, defaultCriSocket } from '../../../kubeadm/config/defau
 import { instanceConfiguration, kubeletConfiguration } from '../../../kubeadm/kubelet/kubelet-files.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { nodeAddresses } from '../../../kubelet/host/host-info.ts';
+import { isDualStack, type ClusterRanges } from '../../config/address-ranges.ts';
 import { argsOf, type ComponentArg } from '../../config/component-settings.ts';
 import { rootlessKubeletFlags } from '../../config/rootless-kubelet.ts';
 import { sharedDiskSettings } from '../../config/shared-disk.ts';
@@ -28,20 +30,20 @@ export interface ComponentMains extends Readonly<Record<'proxy' | 'network' | 'd
 export interface NodeSettings {
   readonly nodeName: string;
   readonly kubernetesVersion: KubernetesVersion;
-  readonly podNetworkCidr: string;
+  readonly ranges: ClusterRanges;
   readonly extraArgs: readonly ComponentArg[];
 }
 
-export function nodeAddress(): string {
-  const address = nodeAddresses([]).find((each) => !each.includes(':'));
+export function nodeAddress(family: IpFamily = 'IPv4'): string {
+  const [address] = nodeAddresses([family === 'IPv4' ? '0.0.0.0' : '::']).filter((each) => ipFamily(each) === family);
   if (address === undefined)
-    throw new OptionError('this node has no IPv4 address; give the container a network other than "none"');
+    throw new OptionError(`this node has no ${family} address; give the container a network with ${family}`);
   return address;
 }
 
 /** Writes the kubelet's configuration. The kubelet accepts client certificates that this CA has signed. */
-export async function configureNode(authorityPem: string): Promise<void> {
-  const cluster = completeCluster({});
+export async function configureNode(authorityPem: string, { services }: ClusterRanges): Promise<void> {
+  const cluster = completeCluster({ networking: { serviceSubnet: services.join() } });
   const settings = kubeletConfiguration(cluster, {
     ...sharedDiskSettings,
     rotateCertificates: false,
@@ -57,13 +59,15 @@ export async function configureNode(authorityPem: string): Promise<void> {
 
 /** Starts the kubelet, node-network and kube-proxy. If one of them exits, it ends the process. */
 export function startNode(
-  { nodeName: name, podNetworkCidr, extraArgs, kubernetesVersion }: NodeSettings,
+  { nodeName: name, ranges, extraArgs, kubernetesVersion }: NodeSettings,
   kubeconfigs: NodeKubeconfigs,
   mains: ComponentMains,
   stopKubelet?: AbortSignal,
 ): readonly Promise<void>[] {
   const extra = (component: 'kubelet' | 'kube-proxy'): readonly string[] =>
     argsOf({ extraArgs }, component, name).map((arg) => `--${arg.name}=${arg.value}`);
+  const podNetworkCidr = ranges.pods.join();
+  const addresses = [nodeAddress(), ...(isDualStack(ranges) ? [nodeAddress('IPv6')] : [])];
   const client = (component: keyof NodeKubeconfigs): string => `--kubeconfig=${kubeconfigs[component]}`;
   return [
     mains.kubelet(
@@ -72,7 +76,7 @@ export function startNode(
         ...rootlessKubeletFlags(nodeCapabilities()),
         client('kubelet'),
         `--hostname-override=${name}`,
-        `--node-ip=${nodeAddress()}`,
+        `--node-ip=${addresses.join()}`,
         ...emulatedVersionFlags(kubernetesVersion),
         ...extra('kubelet'),
       ],
@@ -106,6 +110,6 @@ export async function runWorker(
   const { hostname: host, port } = new URL(server);
   while (!(await canConnect({ host, port: Number(port) }))) await delay(pollMs, undefined, { signal });
   if (ca?.kind !== 'inline') throw new OptionError(`--join: ${kubeconfig} has no certificate-authority-data`);
-  await configureNode(ca.text);
+  await configureNode(ca.text, settings.ranges);
   await Promise.all(startNode(settings, await splitKubeconfig(kubeconfig), mains));
 }

@@ -15,6 +15,7 @@ import { adminKubeconfig } from '../../../embedded/admin-kubeconfig.ts';
 import { startControlPlane } from '../../../embedded/control-plane.ts';
 import { createIdentity, tokenKeyOf } from '../../../embedded/identity.ts';
 import { completeCluster } from '../../../kubeadm/config/defaults.ts';
+import { nthAddress } from '../../../kubeadm/plan/control-plane-node.ts';
 import { NodeFiles } from '../../../kubeadm/node/files.ts';
 import { kubeadmPaths } from '../../../kubeadm/config/constants.ts';
 import { defaultSettings } from '../../config/cluster-settings.ts';
@@ -30,6 +31,7 @@ import { waitUntilUsable } from './readiness.ts';
 import { waitForExpected } from '../../../snapshot/node/expected-workloads.ts';
 import { StateWriter, reserveRevisions } from '../../../snapshot/node/state-writer.ts';
 import { restoreVolumesAndImages, openNode } from '../../../snapshot/node/open-node.ts';
+import { requireServiceRanges } from '../../../snapshot/node/relocate-objects.ts';
 import { saveNode } from '../../../snapshot/node/save-node.ts';
 import { SnapshotStore } from './snapshot-store.ts';
 import type { ControlPlaneSettings } from '../../../embedded/core.ts';
@@ -65,23 +67,34 @@ export async function runFirstNode(
   const address = nodeAddress();
   const clock = new SystemClock();
   const bootMs = clock.nowMs();
-  const { nodeName, podNetworkCidr, stateFile, balancerAddresses, kubernetesVersion } = options;
+  const { nodeName, ranges, stateFile, balancerAddresses, kubernetesVersion } = options;
+  const [[podNetworkCidr], [serviceCidr]] = [ranges.pods, ranges.services];
   const { controllers, features = featuresOfVersion(kubernetesVersion), ...settings } = options.settings;
   const images = new ImageIndex('/var/lib/coxswain/layout');
   const target = { node: nodeName, address, podNetworkCidr, features, clock, logger };
   const from = options.from ?? (stateFile !== undefined && pathExists(stateFile) ? stateFile : undefined);
   const saved = from === undefined ? undefined : await openNode(from, target);
+  if (saved !== undefined) requireServiceRanges(saved.snapshot, ranges.services);
   const disks = saved === undefined ? undefined : restoreVolumesAndImages(saved, images);
   // Awaited below.
   disks?.catch(() => undefined);
   const serviceAccountKeyPem = saved?.keys.serviceAccountKeyPem ?? tokenKeyOf().privateKey;
-  const identity = await createIdentity([address, nodeName, ...options.tlsSans], saved?.keys.authority);
+  const identity = await createIdentity(
+    [address, nthAddress(serviceCidr, 1), nodeName, ...options.tlsSans],
+    saved?.keys.authority,
+  );
   const after = saved === undefined ? undefined : await reserveRevisions(saved.file, stateFile, target);
   const controlPlane = await startControlPlane(
     {
       kubernetesVersion,
       port: options.apiPort,
-      access: { address, identity, podNetworkCidr, serviceAccountKeyPem },
+      access: {
+        address,
+        identity,
+        podNetworkCidr: ranges.pods.join(),
+        serviceCidr: ranges.services.join(),
+        serviceAccountKeyPem,
+      },
       logger,
       ...(saved !== undefined && { from: saved.snapshot }),
       ...(after !== undefined && { after }),
@@ -99,19 +112,20 @@ export async function runFirstNode(
   let markReady = (_: ControlHandlers): void => undefined;
   const ready = new Promise<ControlHandlers>((resolve) => (markReady = resolve));
   const files = new NodeFiles();
+  const hostsFile = (await files.readIfExists('/etc/hosts')) ?? '';
   await Promise.all([
-    configureNode(identity.authority.certPem),
+    configureNode(identity.authority.certPem, ranges),
     files.write(kubeadmPaths.adminConf, controlPlane.kubeconfig),
     files.write(kubeadmPaths.kubeletConf, await admitNode(nodeName)),
     files.write(
       corefilePath,
-      dnsCorefile(completeCluster({}).networking.dnsDomain, kubeadmPaths.adminConf, address),
+      dnsCorefile(completeCluster({}).networking.dnsDomain, kubeadmPaths.adminConf, address, hostsFile),
       0o644,
     ),
   ]);
   const client = connectClient(loadKubeconfig(kubeadmPaths.adminConf), { clock, random: new SystemRandom(), logger });
   // A restored cluster already has these objects.
-  const objects = saved === undefined ? initialObjects({ address, balancerAddresses }) : [];
+  const objects = saved === undefined ? initialObjects({ address, serviceCidr, balancerAddresses }) : [];
   for (const [path, object] of objects) await client.raw('POST', path, object);
   await grantNodeNetwork(client);
   const parts = {

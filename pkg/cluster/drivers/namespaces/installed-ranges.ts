@@ -1,0 +1,36 @@
+import { lstatSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { parseCidr } from '../../../api/addresses.ts';
+import { rangesOf, type ClusterRanges } from '../../config/address-ranges.ts';
+import { quickFlags } from '../../config/quick-node.ts';
+
+const manifestFile = 'etc/upper/kubernetes/manifests/kube-controller-manager.yaml';
+const manifestBytesMax = 2 ** 20;
+
+/** Returns the last value of a flag if it is a list of ranges. The text may come from a snapshot. */
+function rangeFlag(text: string, names: string): string | undefined {
+  const value = [...text.matchAll(new RegExp(`(?:^|[\\s'"])--(?:${names})=([^\\s'"]+)`, 'g'))].at(-1)?.[1];
+  return value?.split(',').every((cidr) => parseCidr(cidr) !== undefined) === true ? value : undefined;
+}
+
+function readManifest(file: string): string | undefined {
+  try {
+    const stats = lstatSync(file);
+    return stats.isFile() && stats.size <= manifestBytesMax ? readFileSync(file, 'utf8') : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Returns the ranges that the control plane on the disk of `node` uses, or undefined if it has not been installed. They
+ * are authoritative: a restored cluster has those of its snapshot, and a user can run kubeadm again with others.
+ */
+export function installedRanges(root: string, node: string): ClusterRanges | undefined {
+  const flags = quickFlags(root)?.join(' ') ?? readManifest(path.join(root, 'nodes', node, manifestFile));
+  if (flags === undefined) return undefined;
+  return rangesOf({
+    podNetworkCidr: rangeFlag(flags, 'pod-network-cidr|cluster-cidr'),
+    serviceCidr: rangeFlag(flags, 'service-cidr|service-cluster-ip-range'),
+  });
+}

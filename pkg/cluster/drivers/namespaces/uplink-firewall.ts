@@ -1,0 +1,76 @@
+import { rangesOverlap } from '../../config/address-ranges.ts';
+import { hostAddressOf, networkOf } from '../../contracts/topology.ts';
+import { hostAddresses } from '../../host/host-networks.ts';
+import { checkResult, runCommand } from '../../host/run-command.ts';
+import { standardPath, toolboxFor } from '../../host/toolbox.ts';
+import { joinUserNamespaceFlags } from '../../host/user-namespace.ts';
+import { isHostOnly } from '../../images/dial.ts';
+
+/** The network between the sandbox and slirp4netns. It is link-local, so it hides no network of the host or cluster. */
+export const uplinkNetwork = { cidr: '169.254.53.0/24', gateway: '169.254.53.2', resolver: '169.254.53.3' } as const;
+/** The resolver of the nodes that an earlier release booted. */
+const formerResolver = '10.0.2.3';
+const loopbackRanges = ['127.0.0.0/8', '0.0.0.0/8'];
+/** Cloud metadata services, which hand out the host's credentials. The first range also covers `uplinkNetwork`. */
+const metadataRanges = ['169.254.0.0/16', '100.100.100.200/32', '168.63.129.16/32'];
+
+export interface UplinkFirewall {
+  /** Any address on the node network. */
+  readonly gateway: string;
+  /** The pod and Service ranges. Packets for them never leave the cluster. */
+  readonly clusterRanges: readonly string[];
+  /** The ports of host.coxswain.internal that are served in the sandbox. See host-access.ts. */
+  readonly loopbackPorts: readonly number[];
+}
+
+/** Returns the address to which host.coxswain.internal leads. A host without a network has none. */
+export function currentHostAddress(): string | undefined {
+  return hostAddresses().find(({ address }) => !isHostOnly(address))?.address;
+}
+
+/** Returns the input of iptables-restore for the sandbox. `host` is an address of the host. */
+export function firewallRules({ gateway, clusterRanges, loopbackPorts }: UplinkFirewall, host?: string): string {
+  const alias = hostAddressOf(gateway);
+  const ipv4Ranges = clusterRanges.filter((cidr) => !cidr.includes(':'));
+  const rejected = [networkOf(gateway), ...ipv4Ranges, ...loopbackRanges, ...metadataRanges];
+  const toPort = (address: string, port: number): readonly string[] =>
+    ['udp', 'tcp'].map((protocol) => `-d ${address}/32 -p ${protocol} --dport ${port}`);
+  return [
+    '*nat',
+    ...loopbackPorts.flatMap((port) => toPort(alias, port)).map((match) => `-A PREROUTING ${match} -j RETURN`),
+    ...(host === undefined ? [] : [`-A PREROUTING -d ${alias}/32 -j DNAT --to-destination ${host}`]),
+    // Packets between pods also pass this chain, because they cross the sandbox's bridge.
+    ...(ipv4Ranges.some((cidr) => rangesOverlap(cidr, `${formerResolver}/32`)) ? [] : toPort(formerResolver, 53)).map(
+      (match) => `-A PREROUTING ${match} -j DNAT --to-destination ${uplinkNetwork.resolver}`,
+    ),
+    '-A POSTROUTING -o uplink0 -j MASQUERADE',
+    'COMMIT',
+    '*filter',
+    ':COXSWAIN-UPLINK - [0:0]',
+    '-A FORWARD -o uplink0 -j COXSWAIN-UPLINK',
+    '-A OUTPUT -o uplink0 -j COXSWAIN-UPLINK',
+    ...toPort(uplinkNetwork.resolver, 53).map((match) => `-A COXSWAIN-UPLINK ${match} -j RETURN`),
+    // The host's own address may be inside one of the cluster's ranges.
+    `-A COXSWAIN-UPLINK -m conntrack --ctorigdst ${alias}/32 -j RETURN`,
+    `-A COXSWAIN-UPLINK -d ${rejected.join(',')} -j REJECT`,
+    'COMMIT\n',
+  ].join('\n');
+}
+
+/** Runs a command in the network and mount namespaces of the sandbox with the PID 1 `sandbox`. */
+export async function runInSandboxNetwork(
+  root: string,
+  sandbox: number,
+  command: readonly string[],
+  input: string,
+): Promise<void> {
+  const flags = [...joinUserNamespaceFlags(sandbox), '-t', `${sandbox}`, '-n', '-m', '--'];
+  const [program, ...args] = toolboxFor(root).nsenter([...flags, ...command]);
+  checkResult(command, await runCommand(program, args, { input, env: { PATH: standardPath } }));
+}
+
+/** Replaces the sandbox's rules. Established connections continue. */
+export async function applyFirewall(root: string, sandbox: number, rules: string): Promise<void> {
+  const restore = (name: string): Promise<void> => runInSandboxNetwork(root, sandbox, [name, '-w'], rules);
+  await restore('iptables-nft-restore').catch(() => restore('iptables-legacy-restore'));
+}

@@ -1,0 +1,36 @@
+import { Socket } from 'node:dgram';
+import type { Logger } from '../../base/log.ts';
+import { forwardDatagrams } from './forward-datagrams.ts';
+import type { HostListener, PortRequest } from './forward-listen.ts';
+import { forwardConnections, type Target } from './forward.ts';
+
+/** A server that listens on "localhost" may have bound either address. */
+const loopbackAddresses = ['127.0.0.1', '::1'];
+
+/** Returns the sockets to open at `address`, which nodes know as the host's, for ports of the host's loopback. */
+export function loopbackRequests(ports: readonly number[], address: string): readonly PortRequest[] {
+  return ports.flatMap((port) =>
+    (['TCP', 'UDP'] as const).map((protocol) => ({ protocol, address, candidates: [port] })),
+  );
+}
+
+/** Forwards each listener to the same port of the loopback interface. `accepts` selects clients by their address. */
+export function forwardToLoopback(
+  requests: readonly PortRequest[],
+  listeners: readonly (HostListener | undefined)[],
+  logger: Logger,
+  accepts: (client: string) => boolean = () => true,
+): void {
+  for (const [index, { protocol, address, candidates }] of requests.entries()) {
+    const listener = listeners[index];
+    if (listener === undefined) {
+      logger.warn({ address, port: candidates[0], protocol }, "cannot listen; not forwarding to the host's loopback");
+      continue;
+    }
+    const { server, port } = listener;
+    const targets = (client: string): readonly Target[] =>
+      accepts(client) ? loopbackAddresses.map((host) => ({ host, port })) : [];
+    if (server instanceof Socket) forwardDatagrams(server, targets);
+    else forwardConnections(server, targets);
+  }
+}
