@@ -94,8 +94,10 @@ export function fieldRefErrors(
     }
     return invalidAll(field, key, checkQualifiedName(path === 'metadata.annotations' ? key.toLowerCase() : key));
   }
-  if (!knownFieldPaths.has(ref.fieldPath)) return unreadable(`field label not supported: ${ref.fieldPath}`);
-  return supported.includes(ref.fieldPath) ? [] : [notSupported(`${field}.fieldPath`, ref.fieldPath, supported)];
+  // Old clients send the field's former name.
+  const path = ref.fieldPath === 'spec.host' ? 'spec.nodeName' : ref.fieldPath;
+  if (!knownFieldPaths.has(path)) return unreadable(`field label not supported: ${path}`);
+  return supported.includes(path) ? [] : [notSupported(`${field}.fieldPath`, path, supported)];
 }
 
 export function resourceFieldRefErrors(

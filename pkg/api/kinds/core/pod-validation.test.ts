@@ -498,3 +498,11 @@ describe('trust bundle and pod certificate sources', () => {
     );
   });
 });
+
+test('the field path spec.host stands for spec.nodeName', () => {
+  const fieldRef = { fieldPath: 'spec.host' };
+  expect(created(withContainer({ env: [{ name: 'NODE', valueFrom: { fieldRef } }] }))).toEqual([]);
+  expect(created({ volumes: [{ name: 'v', downwardAPI: { items: [{ path: 'node', fieldRef }] } }] })).toEqual([
+    expect.stringContaining('Unsupported value: "spec.nodeName"'),
+  ]);
+});
