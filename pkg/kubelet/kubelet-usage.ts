@@ -23,7 +23,7 @@ import {
 import { isRunning } from './pod/runtime-state.ts';
 import { containerAmounts } from './pod/resources.ts';
 import { podLogDirectory } from './pod/sandbox-config.ts';
-import { type ClaimUsage, measureContents, VolumeUsage } from './volumes/volume-usage.ts';
+import { type ClaimUsage, measureClaim, measureContents, VolumeUsage } from './volumes/volume-usage.ts';
 import type { ContainerHoldings } from './server/container-metrics.ts';
 import {
   statsOfRunning,
@@ -47,7 +47,11 @@ export class KubeletUsage {
   constructor(kubelet: Kubelet, clock: Clock, volumePeriodMs: number) {
     this.#kubelet = kubelet;
     this.#clock = clock;
-    this.#claims = new VolumeUsage(clock, volumePeriodMs);
+    this.#claims = new VolumeUsage(
+      clock,
+      volumePeriodMs,
+      async (directory) => (await kubelet.parts.csi.usage(directory)) ?? measureClaim(directory),
+    );
     this.#ownVolumes = new VolumeUsage(clock, volumePeriodMs, measureContents);
   }
 

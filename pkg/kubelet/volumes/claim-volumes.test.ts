@@ -1,6 +1,7 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
 import { type ClaimVolumesDeps, ClaimVolumes, localFileSystem } from './claim-volumes.ts';
 
@@ -53,4 +54,31 @@ test('a claim that is being deleted is mounted only while its finalizer protects
   };
   await expect(setUp(['kubernetes.io/pvc-protection'])).resolves.toBe('/a');
   await expect(setUp([])).rejects.toThrow('is being deleted');
+});
+
+test('a pod is warned if another pod uses its local volume with a different fsGroup', async () => {
+  const rootDir = await mkdtemp(path.join(tmpdir(), 'claims-'));
+  try {
+    const local = { path: await mkdtemp(path.join(rootDir, 'data-')) };
+    const warned: string[] = [];
+    const volumes = new ClaimVolumes({
+      rootDir,
+      clock: new VirtualClock(),
+      objects: {
+        claim: async () => Promise.resolve({ metadata: {}, spec: { volumeName: 'v' }, status: { phase: 'Bound' } }),
+        volume: async () => Promise.resolve({ metadata: { name: 'v' }, spec: { local } }),
+      },
+      sizes: { add: async () => Promise.resolve() },
+      events: { pod: ({ metadata }: Pod, _: string, reason: string) => warned.push(`${metadata.uid} ${reason}`) },
+    } as unknown as ClaimVolumesDeps);
+    const group = process.getgid?.() ?? 0;
+    for (const [uid, fsGroup] of Object.entries({ a: group, b: group, c: group + 1 })) {
+      await mkdir(path.join(rootDir, 'pods', uid), { recursive: true });
+      const pod = { metadata: { uid }, spec: { containers: [], securityContext: { fsGroup } } } as unknown as Pod;
+      await volumes.setUp(pod, { name: 'data', claimName: 'c', readOnly: false, isEphemeral: false, isSetUp: false });
+    }
+    expect(warned).toEqual(['c AlreadyMountedVolume']);
+  } finally {
+    await rm(rootDir, { recursive: true });
+  }
 });

@@ -20,15 +20,16 @@ import { persistentSource } from './csi/csi-source.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import { linkDevice } from './device-links.ts';
 import { prepareHostPath } from './host-path.ts';
+import { mountLocalDevice } from './local-device.ts';
 import type { LocalSizes } from './local-sizes.ts';
 import type { Mounter } from './mounts.ts';
-import { ownVolume } from './ownership.ts';
+import { type OwnershipReporter, ownVolume } from './ownership.ts';
 import { isSetUpForAny, markSetUp } from './ready-markers.ts';
 import type { SeLinuxLabels } from './selinux-labels.ts';
 import { SinglePodVolumes } from './single-pod-volumes.ts';
 import { KeyedMutex } from '../contracts/keyed-mutex.ts';
 
-export interface ClaimVolumesDeps {
+export interface ClaimVolumesDeps extends OwnershipReporter {
   readonly rootDir: string;
   readonly objects: ClusterObjects;
   readonly mounter: Mounter;
@@ -163,12 +164,14 @@ export class ClaimVolumes {
       if (!isSetUp) await this.#own(pod, name, source);
       return source;
     }
-    const directory = path.join(rootDir, 'pods', podUid(pod), 'volumes', 'kubernetes.io~local-volume', name);
+    const podDir = path.join(rootDir, 'pods', podUid(pod));
+    const directory = path.join(podDir, 'volumes', 'kubernetes.io~local-volume', name);
     await mkdir(directory, { recursive: true });
     await this.#turns.take(source, async () => {
       if ((await mounter.below(directory)).includes(directory)) return;
       if (found.isDirectory()) await mounter.bind(source, directory, options);
-      else await mounter.device(source, directory, localFileSystem(local), options);
+      else
+        await mountLocalDevice(mounter, { device: source, fsType: localFileSystem(local), options }, podDir, directory);
     });
     if (!readOnly && !isSetUp) await this.#own(pod, name, directory);
     return directory;
@@ -178,10 +181,16 @@ export class ClaimVolumes {
    * Applies ownership only for the first pod that uses the volume on this node. Later pods see it as that pod left it.
    */
   async #own(pod: Pod, name: string, directory: string): Promise<void> {
-    if (pod.spec.securityContext?.fsGroup === undefined) return;
+    const group = pod.spec.securityContext?.fsGroup;
+    if (group === undefined) return;
     const pods = path.join(this.#deps.rootDir, 'pods');
     await this.#turns.take(`owner of ${name}`, async () => {
-      if (!(await isSetUpForAny(pods, localPlugin, name))) await ownVolume(pod, directory);
+      if (!(await isSetUpForAny(pods, localPlugin, name))) await ownVolume(pod, directory, this.#deps);
+      else {
+        const { gid } = await stat(directory);
+        const message = `The requested fsGroup is ${group}, but the volume ${name} has GID ${gid}. The volume may not be shareable.`;
+        if (gid !== group) this.#deps.events.pod(pod, 'Warning', 'AlreadyMountedVolume', message);
+      }
       await markSetUp(path.join(pods, podUid(pod)), localPlugin, name);
     });
   }

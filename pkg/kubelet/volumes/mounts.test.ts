@@ -60,3 +60,34 @@ test('finds the mounts of a pod if the root directory is a symbolic link', async
     await rm(work, { recursive: true });
   }
 });
+
+test('a bind mount whose options are rejected does not stay mounted', async () => {
+  const commands: string[] = [];
+  const mounter = new SystemMounter({
+    run: async (command, args) => {
+      commands.push(command);
+      return args.includes('remount,bind,wrong') ? Promise.reject(new Error('bad option')) : Promise.resolve();
+    },
+  });
+  await expect(mounter.bind('/a', '/b', ['wrong'])).rejects.toThrow('bad option');
+  expect(commands).toEqual(['mount', 'mount', 'umount']);
+});
+
+test.each<[string, Readonly<Record<string, number | string>>, readonly string[], string]>([
+  ['a blank device is formatted', { blkid: 2 }, [], 'blkid mkfs.ext4 mount'],
+  ['a file system is checked', {}, [], 'blkid fsck mount'],
+  ['a repaired file system is mounted', { fsck: 1 }, [], 'blkid fsck mount'],
+  ['a node needs no fsck', { fsck: 'ENOENT' }, [], 'blkid fsck mount'],
+  ['a damaged file system is not mounted', { fsck: 4 }, [], 'blkid fsck rejected'],
+  ['a read-only device is not changed', {}, ['ro'], 'blkid mount'],
+])('%s', async (_, codes, options, expected) => {
+  const commands: string[] = [];
+  const run = async (command: string): Promise<{ stdout: string }> => {
+    commands.push(command);
+    const code = codes[command];
+    return code === undefined ? { stdout: '' } : Promise.reject(Object.assign(new Error('failed'), { code }));
+  };
+  const mounter = new SystemMounter({ run: async (command) => void (await run(command)) }, run);
+  await mounter.device('/dev/data', '/b', 'ext4', options).catch(() => commands.push('rejected'));
+  expect(commands.join(' ')).toBe(expected);
+});

@@ -9,7 +9,17 @@ import { CommandShell } from '../contracts/command-shell.ts';
 import { KubeletError } from '../contracts/kubelet-error.ts';
 import { layerArguments } from './layer-arguments.ts';
 
-const execute = promisify(execFile);
+/** Runs a command that can take long, or whose output matters. Rejects with its exit code in `code`. */
+type Execute = (
+  command: string,
+  args: readonly string[],
+  options?: { readonly timeout?: number; readonly cwd?: string },
+) => Promise<{ readonly stdout: string }>;
+
+interface CommandFailure {
+  readonly code?: unknown;
+  readonly stdout?: string;
+}
 
 /** Mounts and unmounts file systems on the node with the standard Linux tools. */
 export interface Mounter {
@@ -29,7 +39,7 @@ export interface Mounter {
   /** Makes the directory a shared mount, for mount propagation between containers and the node. */
   share(directory: string): Promise<void>;
   nfs(source: string, target: string, options: readonly string[]): Promise<void>;
-  /** Mounts a block device; a blank one gets a file system first. */
+  /** Mounts a block device; a blank one gets a file system first, and any other is checked. */
   device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void>;
   /** Grows the file system of a mounted device to the size of the device. */
   grow(device: string, target: string): Promise<void>;
@@ -127,7 +137,12 @@ export function growCommand(type: string, device: string, target: string): reado
 export class SystemMounter implements Mounter {
   readonly #shell: Pick<CommandShell, 'run'>;
   #keepsMemory: Promise<boolean> | undefined;
-  constructor(shell: Pick<CommandShell, 'run'> = new CommandShell()) {
+  readonly #execute: Execute;
+  constructor(
+    shell: Pick<CommandShell, 'run'> = new CommandShell(),
+    execute: Execute = async (command, args, options = {}) => promisify(execFile)(command, args, options),
+  ) {
+    this.#execute = execute;
     this.#shell = shell;
   }
 
@@ -165,8 +180,15 @@ export class SystemMounter implements Mounter {
   }
   async bind(source: string, target: string, options: readonly string[] = []): Promise<void> {
     await this.#shell.run('mount', ['--no-canonicalize', '--bind', source, target]);
+    if (options.length === 0) return;
     // The kernel ignores options on the initial bind mount, so remount.
-    if (options.length > 0) await this.#shell.run('mount', ['-o', ['remount', 'bind', ...options].join(','), target]);
+    await this.#shell
+      .run('mount', ['-o', ['remount', 'bind', ...options].join(','), target])
+      .catch(async (err: unknown) => {
+        // Otherwise the next attempt would find the volume mounted, and use it without its options.
+        await this.unmount(target);
+        throw err;
+      });
   }
   async bindReadOnly(source: string, target: string): Promise<void> {
     await this.#shell.run('mount', ['--no-canonicalize', '--rbind', source, target]);
@@ -190,29 +212,41 @@ export class SystemMounter implements Mounter {
     await this.#shell.run('mount', ['--make-rshared', directory]);
   }
   async nfs(source: string, target: string, options: readonly string[]): Promise<void> {
-    await execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });
+    await this.#execute('mount', ['-t', 'nfs', ...withOptions(options), source, target], { timeout: 60_000 });
   }
   async device(device: string, target: string, fsType: string, options: readonly string[]): Promise<void> {
     // Exits with 2 if the device has neither a file system nor partitions.
-    const isBlank = await execute('blkid', ['-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'export', device]).then(
+    const isBlank = await this.#execute('blkid', ['-p', '-s', 'TYPE', '-s', 'PTTYPE', '-o', 'export', device]).then(
       () => false,
       (err: unknown) => {
-        if ((err as { readonly code?: unknown }).code === 2) return true;
+        if ((err as CommandFailure).code === 2) return true;
         throw err;
       },
     );
     if (isBlank && !options.includes('ro'))
-      await execute(`mkfs.${fsType}`, [...formatArguments(fsType), device], { timeout: 600_000 });
+      await this.#execute(`mkfs.${fsType}`, [...formatArguments(fsType), device], { timeout: 600_000 });
+    if (!isBlank && !options.includes('ro')) await this.#repair(device);
     await this.#shell.run('mount', ['-t', fsType, ...withOptions(options), device, target]);
   }
+  /** Rejects only if errors remain. The node may have no checker for the file system. */
+  async #repair(device: string): Promise<void> {
+    await this.#execute('fsck', ['-a', device]).catch((err: unknown) => {
+      const { code, stdout = '' } = err as CommandFailure;
+      if (code === 4)
+        throw new KubeletError(
+          'volume',
+          `'fsck' found errors on device ${device} but could not correct them: ${stdout}`,
+        );
+    });
+  }
   async grow(device: string, target: string): Promise<void> {
-    const { stdout } = await execute('blkid', ['-p', '-s', 'TYPE', '-o', 'value', device]);
+    const { stdout } = await this.#execute('blkid', ['-p', '-s', 'TYPE', '-o', 'value', device]);
     const [command, ...args] = growCommand(stdout.trim(), device, target);
-    await execute(command, args, { timeout: 600_000 });
+    await this.#execute(command, args, { timeout: 600_000 });
   }
   async layers(view: LayerMount, target: string): Promise<void> {
     const { cwd, args } = layerArguments(view);
-    await execute('mount', [...args, target], { cwd });
+    await this.#execute('mount', [...args, target], { cwd });
   }
   async unmount(target: string): Promise<void> {
     try {

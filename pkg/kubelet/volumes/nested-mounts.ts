@@ -49,7 +49,7 @@ export async function fitFileMountPoints(
     const isHostPath = pod.spec.volumes?.some((volume) => volume.name === name && volume.hostPath !== undefined);
     if (subPath === '' && isHostPath !== true) return false;
     // A source that cannot be read is reported when its container is created.
-    return realpath(path.join(paths.get(name) ?? '', subPath))
+    return realpath(path.resolve(paths.get(name) ?? '', subPath))
       .then(async (source) => !(await stat(source)).isDirectory())
       .catch(() => false);
   };

@@ -1,9 +1,11 @@
 import { chmod, lchown, lstat, mkdir, mkdtemp, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { VirtualClock } from '../../base/clock.ts';
 import { removeTree, walkTree } from '../../base/files/file-tree.ts';
 import { latin1File, makeDeepTree } from '../../base/testing/odd-files.ts';
-import { giveToGroup } from './ownership.ts';
+import type { Pod } from '../../generated/types/core-v1.ts';
+import { giveToGroup, ownVolume } from './ownership.ts';
 
 const group = process.getgid?.() ?? 0;
 let work: string;
@@ -53,4 +55,16 @@ test.each([
   await chmod(work, rootMode);
   await giveToGroup(work, group, true);
   expect(await modeOf(path.join(work, 'file'))).toBe(expected);
+});
+
+test('a pod gets a warning only while its fsGroup takes long to apply', async () => {
+  const [clock, reasons] = [new VirtualClock(), [] as string[]];
+  const pod = { spec: { securityContext: { fsGroup: group } } } as Pod;
+  const own = async (): Promise<void> =>
+    ownVolume(pod, work, { clock, events: { pod: (_, __, reason) => void reasons.push(reason) } });
+  await own();
+  const slow = own();
+  clock.advance(30_000);
+  await slow;
+  expect(reasons).toEqual(['VolumePermissionChangeInProgress']);
 });

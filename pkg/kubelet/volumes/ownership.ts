@@ -1,14 +1,28 @@
 import { constants } from 'node:fs';
 import { chmod, lchown, lstat, open, realpath } from 'node:fs/promises';
+import type { Clock } from '../../base/clock.ts';
 import { errorCode } from '../../base/errors.ts';
 import { type TreeEntry, walkTree } from '../../base/files/file-tree.ts';
 import type { Pod } from '../../generated/types/core-v1.ts';
+import type { PodEvents } from '../contracts/events.ts';
 import type { ProjectedFile } from './atomic-writer.ts';
 
-/** Applies the pod's fsGroup, if any, to the volume. */
-export async function ownVolume({ spec }: Pod, directory: string): Promise<void> {
-  const { fsGroup, fsGroupChangePolicy } = spec.securityContext ?? {};
-  if (fsGroup !== undefined) await giveToGroup(directory, fsGroup, fsGroupChangePolicy === 'OnRootMismatch');
+export interface OwnershipReporter {
+  readonly clock: Clock;
+  readonly events: Pick<PodEvents, 'pod'>;
+}
+
+const slowMs = 30_000;
+
+/** Applies the pod's fsGroup, if any, to the volume. With a reporter, an event says why the pod waits for long. */
+export async function ownVolume(pod: Pod, directory: string, reporter?: OwnershipReporter): Promise<void> {
+  const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
+  if (fsGroup === undefined) return;
+  const timer = reporter?.clock.after(slowMs, () => {
+    const message = `Setting volume ownership for ${directory} is taking longer than expected, consider using OnRootMismatch`;
+    reporter.events.pod(pod, 'Warning', 'VolumePermissionChangeInProgress', message);
+  });
+  await giveToGroup(directory, fsGroup, fsGroupChangePolicy === 'OnRootMismatch').finally(() => timer?.cancel());
 }
 
 /**

@@ -215,16 +215,14 @@ export class PodVolumes {
     return { ...pod, spec: { ...pod.spec, securityContext: { ...securityContext, supplementalGroups } } };
   }
 
-  /** Returns the PVCs that the pod has mounted as file systems. */
+  /** Returns the PVCs that are set up for the pod. */
   mountedClaims(pod: Pod): readonly MountedClaim[] {
     const uid = podUid(pod);
-    const containers = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
-    const devices = new Set(containers.flatMap(({ volumeDevices = [] }) => volumeDevices.map(({ name }) => name)));
     return (pod.spec.volumes ?? []).flatMap((volume) => {
       const { name } = volume;
       const claim = claimNameOf(pod, volume);
       const directory = this.#ready.get(uid)?.get(name);
-      if (claim === undefined || directory === undefined || devices.has(name)) return [];
+      if (claim === undefined || directory === undefined) return [];
       return [{ uid, namespace: podNamespace(pod), claim, volume: name, directory }];
     });
   }

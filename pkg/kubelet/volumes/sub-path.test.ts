@@ -59,3 +59,9 @@ test('subPaths work when the volume is the root directory', async () => {
   await bindSubPath('/', path.relative('/', path.join(volume, 'new')), path.join(root, 'target'), mounter);
   expect(calls).toEqual(['bind']);
 });
+
+test.each(['key/', './key', 'key/.'])('the subPath %s names a file', async (subPath) => {
+  await writeFile(path.join(volume, 'key'), 'one');
+  await bindSubPath(volume, subPath, path.join(root, 'target'), mounter);
+  expect(await readFile(path.join(root, 'target'), 'utf8')).toBe('one');
+});

@@ -43,7 +43,8 @@ function ifMissing(err: unknown): undefined {
 
 async function bindInside(volume: string, subPath: string, target: string, mounter: BindMounter): Promise<void> {
   const base = await realpath(volume);
-  const wantedPath = path.join(base, subPath);
+  // Unlike `join`, this drops a trailing slash, which is allowed after the name of a file.
+  const wantedPath = path.resolve(base, subPath);
   if (path.isAbsolute(subPath) || subPath.split('/').includes('..'))
     throw new KubeletError('volume', 'it must be relative and must not contain ".."');
   await makeMissing(base, wantedPath, (await stat(base)).mode & 0o7777);

@@ -40,11 +40,18 @@ test('a file system is measured once per period, and a hanging one delays the re
   expect(measured).toEqual(['/data', '/data', '/away']);
 });
 
-test('measures a real directory, and returns nothing for a missing one', async () => {
+test('measures a real directory, and returns nothing for a missing one or a device', async () => {
   const usage = new VolumeUsage(new VirtualClock(), 60_000);
-  const [row, ...others] = await usage.of([claim('data', tmpdir()), claim('gone')]);
+  const [row, ...others] = await usage.of([claim('data', tmpdir()), claim('gone'), claim('block', '/dev/null')]);
   expect(others).toEqual([]);
   expect(row?.claim).toBe('data');
   expect(row?.capacityBytes).toBeGreaterThanOrEqual((row?.usedBytes ?? 0) + (row?.availableBytes ?? 0));
   expect(row?.capacityBytes).toBeGreaterThan(0);
+});
+
+test('a volume that cannot be measured is not tried again within the period', async () => {
+  const measure = jest.fn(async () => Promise.reject(new Error('the driver is down')));
+  const usage = new VolumeUsage(new VirtualClock(), 60_000, measure);
+  expect([await usage.of([claim('data')]), await usage.of([claim('data')])]).toEqual([[], []]);
+  expect(measure).toHaveBeenCalledTimes(1);
 });

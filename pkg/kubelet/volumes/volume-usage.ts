@@ -1,5 +1,6 @@
-import { statfs } from 'node:fs/promises';
+import { stat, statfs } from 'node:fs/promises';
 import type { Clock } from '../../base/clock.ts';
+import { KubeletError } from '../contracts/kubelet-error.ts';
 import { diskAmount } from '../observed/pod-meter.ts';
 
 export interface MountedVolume {
@@ -10,7 +11,7 @@ export interface MountedVolume {
   readonly directory: string;
 }
 
-/** A PVC that a pod has mounted as a file system. */
+/** A PVC that a pod uses. The `directory` of a block volume is its device. */
 export interface MountedClaim extends MountedVolume {
   readonly namespace: string;
   readonly claim: string;
@@ -49,6 +50,12 @@ async function measureDirectory(directory: string): Promise<FileSystemUsage> {
   };
 }
 
+/** Measures a PVC whose driver reports no usage. Rejects for a block volume, which has no file system of its own. */
+export async function measureClaim(directory: string): Promise<FileSystemUsage> {
+  if (!(await stat(directory)).isDirectory()) throw new KubeletError('volume', `${directory} is not a directory`);
+  return measureDirectory(directory);
+}
+
 /** Measures the contents of a directory that shares its file system with others. */
 export async function measureContents(directory: string): Promise<FileSystemUsage> {
   const { bytes, inodes } = await diskAmount(directory);
@@ -63,11 +70,12 @@ export class VolumeUsage {
   readonly #clock: Clock;
   readonly #periodMs: number;
   readonly #measure: (directory: string) => Promise<FileSystemUsage>;
-  #known = new Map<string, FileSystemUsage>();
+  /** Undefined for a volume that could not be measured. */
+  #known = new Map<string, FileSystemUsage | undefined>();
   /** -Infinity: not measured yet. */
   #measuredAtMs = -Infinity;
   #running: Promise<void> | undefined;
-  constructor(clock: Clock, periodMs: number, measure = measureDirectory) {
+  constructor(clock: Clock, periodMs: number, measure = measureClaim) {
     this.#clock = clock;
     this.#periodMs = periodMs;
     this.#measure = measure;
@@ -97,11 +105,8 @@ export class VolumeUsage {
 
   async #measureAll(directories: readonly string[]): Promise<void> {
     for (const directory of this.#known.keys()) if (!directories.includes(directory)) this.#known.delete(directory);
-    for (const directory of directories) {
-      const usage = await this.#measure(directory).catch(() => undefined);
-      if (usage === undefined) this.#known.delete(directory);
-      else this.#known.set(directory, usage);
-    }
+    for (const directory of directories)
+      this.#known.set(directory, await this.#measure(directory).catch(() => undefined));
     this.#measuredAtMs = this.#clock.monotonicMs();
     this.#running = undefined;
   }

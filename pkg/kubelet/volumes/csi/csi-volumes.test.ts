@@ -83,7 +83,10 @@ const driver: CsiDriver = {
     calls.push(`expand ${String(range?.required_bytes)}`);
     return expandProblem === undefined ? Promise.resolve() : Promise.reject(expandProblem);
   },
-  stats: async () => Promise.resolve({}),
+  stats: async (handle, target) => {
+    calls.push(`stats ${handle} ${target}`);
+    return Promise.resolve({ usage: [{ unit: 'BYTES', total: 100, available: 60, used: 40 }] });
+  },
   close: () => undefined,
 };
 
@@ -509,4 +512,13 @@ describe('on a node with SELinux', () => {
 test.each([true, false])("the pod's readOnly %s decides how a volume is published, not the volume's", (readOnly) => {
   const attachedReadOnly = volume({ csi: { driver: 'd', volumeHandle: 'h', readOnly: true } });
   expect(persistentSource(attachedReadOnly, claim, readOnly)?.readOnly).toBe(readOnly);
+});
+
+test.each(['Filesystem', 'Block'])('a driver reports the usage of a %s volume, if it can', async (volumeMode) => {
+  const csi = volumes();
+  const target = await csi.setUp(pod('a'), source({ volumeMode }));
+  expect(await csi.usage(target)).toBeUndefined();
+  capabilities.add('GET_VOLUME_STATS');
+  expect(await csi.usage(target)).toMatchObject({ capacityBytes: 100, availableBytes: 60, usedBytes: 40, inodes: 0 });
+  expect([calls.at(-1), await csi.usage('/other')]).toEqual([`stats h ${target}`, undefined]);
 });

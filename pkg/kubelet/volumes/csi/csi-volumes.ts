@@ -18,10 +18,12 @@ import type { Mounter } from '../mounts.ts';
 import { ownVolume } from '../ownership.ts';
 import { secretContents } from '../payload.ts';
 import type { SeLinuxLabels } from '../selinux-labels.ts';
+import type { FileSystemUsage } from '../volume-usage.ts';
 import { KeyedMutex } from '../../contracts/keyed-mutex.ts';
 import type { CsiDriver } from './csi-driver.ts';
 import type { CsiDrivers } from './csi-drivers.ts';
 import { assertLifecycle, type CsiSource, givesToGroup, podContext, volumeCapability } from './csi-source.ts';
+import { reportedUsage } from './csi-usage.ts';
 import { sha256Hex } from './hash.ts';
 import { expandClaim } from './expand-claim.ts';
 import { recordFile, removeEmptyDirectory, stageVolume, unstageVolume } from './staging.ts';
@@ -95,6 +97,13 @@ export class CsiVolumes {
     return [...new Set([...this.#used.values()].flatMap((names) => [...names]))].sort();
   }
 
+  /** Returns the usage of the volume at this path, or undefined if no driver reports it. Rejects if the driver fails. */
+  async usage(target: string): Promise<FileSystemUsage | undefined> {
+    const all = [...this.#mounted.values()].flatMap((volumes) => [...volumes.values()]);
+    const source = all.find((mounted) => mounted.target === target)?.source;
+    return source && reportedUsage(this.#deps.drivers.need(source.driver), source.handle, target);
+  }
+
   #use(uid: string, name: string): boolean {
     const names = this.#used.get(uid) ?? new Set<string>();
     if (names.has(name)) return false;
@@ -153,7 +162,8 @@ export class CsiVolumes {
       const context = { publish_context: attached, volume_capability: capability };
       await this.#stage(driver, source, capabilities, context);
       await this.#publish(pod, { driver, source, known, capabilities, target, context });
-      if (!(isSetUp && isMounted) && givesToGroup(source, known, capabilities)) await ownVolume(pod, target);
+      if (!(isSetUp && isMounted) && givesToGroup(source, known, capabilities))
+        await ownVolume(pod, target, this.#deps);
       await this.#expand(pod, mounted, driver, capabilities);
     });
     return target;
