@@ -27,9 +27,10 @@ import { AllocationFiles } from './placement/allocation-files.ts';
 import { PodAllocations } from './placement/pod-allocations.ts';
 import { PodPlacement } from './placement/pod-placement.ts';
 import { PluginRegistry } from './plugins/plugin-registry.ts';
+import { exclusiveCount } from './pinning/cpu-pool.ts';
 import { parseResolvConf } from './pod/dns.ts';
 import { containerMemoryQos } from './pod/memory-qos.ts';
-import { cpuSharesMin, memoryBytes, milliCpu, type ResourceRules } from './pod/resources.ts';
+import { cpuSharesMin, memoryBytes, milliCpu, type QuotaRules, type ResourceRules } from './pod/resources.ts';
 import { runningContainers } from './pod/runtime-state.ts';
 import { swapShareBytes } from './pod/swap.ts';
 import { Prober } from './probes/prober.ts';
@@ -113,6 +114,13 @@ interface Observed extends Ground {
   readonly agent: NodeAgent;
 }
 
+function quotaRules({ settings }: KubeletDeps): QuotaRules {
+  return {
+    cpuQuota: settings.cpuCfsQuota,
+    hasExclusiveCpus: (pod, container) => settings.pinning.cpuPolicy === 'static' && exclusiveCount(pod, container) > 0,
+  };
+}
+
 /** Throws if the node's cgroups or its swap cannot be used with these settings. */
 function observeNode(deps: KubeletDeps, below: Ground): Observed {
   const { settings, hostInfo, cri, clock, logger, rootDir, addresses, cgroups: tree } = deps;
@@ -134,7 +142,7 @@ function observeNode(deps: KubeletDeps, below: Ground): Observed {
     {
       allocatable: { cpuMilli: milliCpu(allocatable), memoryBytes: podsMemoryBytes(settings, hostInfo) },
       limitMemory: settings.limitPods,
-      cpuQuota: settings.cpuCfsQuota,
+      ...quotaRules(deps),
       pidsLimit: settings.podPidsLimit,
       swap: settings.limitedSwap,
       memoryQos: hasV2 ? memoryQos : undefined,
@@ -288,6 +296,7 @@ function makeFiles(deps: KubeletDeps, below: WithGrants): WithFiles {
     features: deps.settings.features,
     certificates,
     objects,
+    events,
     images: imageVolumes,
     node: () => agent.node ?? { metadata: { name: nodeName, labels: identity.labels } },
     csi,
@@ -346,7 +355,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
   const rules: ResourceRules = {
     memoryQos: memoryQos && ((pod, container, amounts) => containerMemoryQos(pod, container, amounts, memoryQos)),
     memoryCapacityBytes: hostInfo.memoryBytes,
-    cpuQuota: settings.cpuCfsQuota,
+    ...quotaRules(deps),
     oomGroup: tree.version === 2 && !settings.singleProcessOomKill,
     hugePageSizes: [...(hostInfo.hugePages?.keys() ?? [])],
     swapBytes: (pod, container) => (cgroups.limitsSwap ? swapShareBytes(pod, container, swap) : undefined),
@@ -372,6 +381,7 @@ function makeRuntime(deps: KubeletDeps, below: WithFiles, killer: ContainerKille
     dns: () => ({
       servers: settings.clusterDns,
       domain: settings.clusterDomain,
+      hostIps: deps.addresses,
       node: settings.resolvConf === '' ? undefined : parseResolvConf(readOrEmpty(settings.resolvConf)),
     }),
     nodeHosts: () => readOrEmpty('/etc/hosts'),

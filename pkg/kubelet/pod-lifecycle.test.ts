@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { pods } from '../client/resources.ts';
 import type { Container, ContainerStatus } from '../generated/types/core-v1.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
@@ -124,4 +125,32 @@ test('a failed pod releases the address of a sandbox whose pause process has die
   await rig.until('it has failed', () => rig.pod('p')?.status.phase === 'Failed');
   const [sandbox] = await rig.runtime.listPodSandboxes();
   expect((await rig.runtime.podSandboxStatus(sandbox?.id ?? '')).ips).toEqual([]);
+});
+
+test.each(['labels', 'annotations'])('a change of its %s updates the volumes of a pod at once', async (field) => {
+  const items = [{ path: 'stage', fieldRef: { fieldPath: `metadata.${field}['stage']` } }];
+  rig.run('p', { volumes: [{ name: 'info', downwardAPI: { items } }] });
+  await runs('p');
+  const volume = rig.runtime.named('p')[0]?.mounts.find(({ container_path: at }) => at === '/info')?.host_path ?? '';
+  const refresh = jest.spyOn(rig.kubelet.parts.volumes, 'refresh');
+  // Begin after a periodic refresh, when the next one is at least 45 seconds away.
+  await rig.until('its volumes are refreshed', () => refresh.mock.calls.length > 0);
+  await refresh.mock.results[0]?.value;
+  rig.server.change(pods, 'default/p', (pod) => ({ ...pod, metadata: { ...pod.metadata, [field]: { stage: 'two' } } }));
+  for (let steps = 0; steps < 400 && refresh.mock.calls.length < 2; steps++) {
+    await rig.advanceSeconds(0.1);
+    // Virtual time must not outrun the sync's file I/O.
+    await setTimeout(25);
+  }
+  await refresh.mock.results[1]?.value;
+  expect(await readFile(path.join(volume, 'stage'), 'utf8')).toBe('two');
+});
+
+test('the runtime gets a real-time stop signal by its name in CRI', async () => {
+  rig.run('p', { containers: [container('p', { lifecycle: { stopSignal: 'SIGRTMAX-2' } })] });
+  await runs('p');
+  expect([rig.runtime.named('p')[0]?.config.stop_signal, statusOf('p')?.stopSignal]).toEqual([
+    'SIGRTMAXMINUS2',
+    'SIGRTMAX-2',
+  ]);
 });

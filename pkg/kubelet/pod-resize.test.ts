@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { pods } from '../client/resources.ts';
-import type { Container, Pod, PodCondition } from '../generated/types/core-v1.ts';
+import type { Container, ContainerStatus, Pod, PodCondition } from '../generated/types/core-v1.ts';
 import { podsCheckpoint } from './placement/allocation-files.ts';
 import { KubeletRig } from './testing/kubelet-rig.ts';
 
@@ -117,4 +117,27 @@ test("checkpoints the applied resources, so that upstream's kubelet restarts no 
   const requests = { cpu: '1Ki', memory: '1Ki' };
   expect(podsCheckpoint(new Map([['pod1', { containers: { container1: { requests } } }]])).checksum).toBe(1178570812);
   rig.startKubelet();
+});
+
+test('a sidecar that is resized before its startup probe succeeds is still restarted for the resize', async () => {
+  const sidecar = (memory: string): Container =>
+    sized('side', '100m', memory, {
+      restartPolicy: 'Always',
+      resizePolicy: [{ resourceName: 'memory', restartPolicy: 'RestartContainer' }],
+      startupProbe: { exec: { command: ['check'] }, periodSeconds: 1, failureThreshold: 10_000 },
+    });
+  const status = (): ContainerStatus | undefined => rig.pod('web')?.status?.initContainerStatuses?.[0];
+  rig.runtime.exitCodes.set('side', 1);
+  rig.run('web', { initContainers: [sidecar('64Mi')], containers: [sized('web', '100m', '64Mi')] });
+  await rig.until('the sidecar runs', () => status()?.state?.running !== undefined);
+  rig.server.change(
+    pods,
+    'default/web',
+    (pod) => ({ ...pod, spec: { ...pod.spec, initContainers: [sidecar('128Mi')] } }) as Pod,
+  );
+  await rig.until('it is granted', () => status()?.allocatedResources?.['memory'] === '128Mi');
+  await rig.advanceSeconds(5);
+  rig.runtime.exitCodes.clear();
+  await rig.until('it is resized', () => status()?.resources?.limits?.['memory'] === '128Mi' && rig.isReady('web'));
+  expect(status()?.restartCount).toBe(1);
 });

@@ -118,6 +118,8 @@ export interface SandboxConfig {
     readonly security_context: SandboxSecurityContext;
     readonly sysctls?: StringMap;
     readonly resources?: LinuxResources;
+    /** The resources of the sandbox itself, from the pod's RuntimeClass. */
+    readonly overhead?: LinuxResources;
   };
 }
 

@@ -4,7 +4,15 @@ import type { Pod } from '../../generated/types/core-v1.ts';
 import { cgroupWork } from '../contracts/instruments.ts';
 import { podUid } from '../contracts/labels.ts';
 import { type MemoryProtection, memoryProtection, type MemoryQosRules, podMemoryHighBytes } from '../pod/memory-qos.ts';
-import { cpuPeriodUs, cpuQuotaUs, cpuShares, cpuSharesMin, podResources } from '../pod/resources.ts';
+import {
+  cpuPeriodUs,
+  cpuQuotaUs,
+  cpuShares,
+  cpuSharesMin,
+  hasPodQuota,
+  podResources,
+  type QuotaRules,
+} from '../pod/resources.ts';
 import type { CgroupTree, ContainerCgroup, ReadableLimits } from './cgroup-tree.ts';
 import type { CgroupDetails } from './cgroup-details.ts';
 import type { CgroupUsage } from './cgroup-usage.ts';
@@ -59,7 +67,7 @@ export class PodCgroups {
   readonly #clock: Clock;
   readonly #allocatable: NodeAmounts;
   readonly #limitMemory: boolean;
-  readonly #cpuQuota: boolean;
+  readonly #quota: QuotaRules;
   readonly #pidsLimit: number;
   readonly #swap: boolean;
   #limitsSwap = false;
@@ -74,11 +82,10 @@ export class PodCgroups {
   #protecting: Promise<void> = Promise.resolve();
   constructor(
     tree: Cgroups,
-    options: {
+    options: QuotaRules & {
       readonly allocatable: NodeAmounts;
       /** Whether to limit the total memory of all pods to node allocatable. */
       readonly limitMemory: boolean;
-      readonly cpuQuota: boolean;
       readonly pidsLimit: number;
       /** Whether containers can have swap. */
       readonly swap: boolean;
@@ -92,7 +99,7 @@ export class PodCgroups {
     this.#clock = clock;
     this.#allocatable = options.allocatable;
     this.#limitMemory = options.limitMemory;
-    this.#cpuQuota = options.cpuQuota;
+    this.#quota = options;
     this.#pidsLimit = options.pidsLimit;
     this.#swap = options.swap;
     this.memoryQos = options.memoryQos;
@@ -169,7 +176,7 @@ export class PodCgroups {
     const amounts = podResources(pod);
     return this.#tree.kept({
       cpuShares: qosClass(pod) === 'BestEffort' ? cpuSharesMin : cpuShares(amounts.cpuMilli),
-      cpuQuotaUs: this.#cpuQuota ? cpuQuotaUs(amounts.cpuLimitMilli ?? 0) : 0,
+      cpuQuotaUs: hasPodQuota(pod, this.#quota) ? cpuQuotaUs(amounts.cpuLimitMilli ?? 0) : 0,
       memoryBytes: amounts.memoryLimitBytes ?? 0,
     });
   }

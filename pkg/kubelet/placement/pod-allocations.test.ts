@@ -155,3 +155,14 @@ test('the condition reports an error and the generation being applied until the 
   expect(events.filter((line) => line.includes('ResizeError'))).toHaveLength(1);
   expect(events.at(-1)).toContain('"generation":2,"error":"in use"}');
 });
+
+test('a deferred resize keeps its place in the queue when the pod is edited', async () => {
+  const { allocations, clock } = node();
+  const other = pod('b', '400m');
+  for (const each of [pod('a', '500m'), other]) allocations.grant(each, stopped('a'));
+  allocations.decideResizes([pod('a', '700m', 2), other]);
+  const since = allocations.conditions('a')[0]?.lastTransitionTime;
+  await clock.advanceAsync(60_000);
+  allocations.decideResizes([pod('a', '800m', 3), other]);
+  expect(allocations.conditions('a')).toMatchObject([{ observedGeneration: 3, lastTransitionTime: since }]);
+});

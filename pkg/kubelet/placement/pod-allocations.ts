@@ -185,7 +185,7 @@ export class PodAllocations {
           'PodResizePending',
           generation,
           rejection,
-          known ? pending.lastTransitionTime : undefined,
+          pending?.reason === rejection.reason ? pending.lastTransitionTime : undefined,
         ),
       };
       if (!known)

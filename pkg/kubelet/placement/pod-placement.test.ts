@@ -140,3 +140,27 @@ test('memory comes from the NUMA nodes of the CPUs, also after a kubelet restart
   await rig.until('it runs', () => rig.isReady('next'));
   expect(rig.runtime.named('next')[0]?.config.linux.resources).toMatchObject({ cpuset_cpus: '1', cpuset_mems: '0' });
 });
+
+test('a container with exclusive CPUs has no CPU quota, nor has its pod, even after a resize', async () => {
+  rig.run('p', { containers: [container('pinned', '2'), container('shared', '500m')] });
+  request('small', '100m');
+  await rig.until('they run', () => rig.isReady('p') && rig.isReady('small'));
+  const quotaOf = (name: string): unknown => rig.runtime.named(name)[0]?.config.linux.resources.cpu_quota;
+  const podQuotaOf = async (name: string): Promise<number> =>
+    (await rig.kubelet.parts.cgroups.read(rig.pod(name) as Pod)).cpuQuotaUs;
+  expect([quotaOf('pinned'), quotaOf('shared'), quotaOf('small')]).toEqual([-1, 50_000, 10_000]);
+  expect([await podQuotaOf('p'), await podQuotaOf('small')]).toEqual([0, 10_000]);
+
+  const amounts = { cpu: '2', memory: '128Mi' };
+  const larger = { ...container('pinned', '2'), resources: { limits: amounts, requests: amounts } };
+  rig.server.change(
+    pods,
+    'default/p',
+    (pod) => ({ ...pod, spec: { ...pod.spec, containers: [larger, container('shared', '500m')] } }) as Pod,
+  );
+  const limits = (): Readonly<Record<string, string>> | undefined =>
+    rig.pod('p')?.status?.containerStatuses?.[0]?.resources?.limits;
+  await rig.until('it is resized', () => limits()?.['memory'] === '128Mi');
+  expect([rig.runtime.named('pinned')[0]?.resources?.cpu_quota, await podQuotaOf('p')]).toEqual([-1, 0]);
+  expect(limits()).toEqual(amounts);
+});

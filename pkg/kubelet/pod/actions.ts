@@ -8,7 +8,7 @@ import {
   runningKill,
   unknownKill,
 } from './container-kill.ts';
-import { containerResizes, type ContainerResize } from './container-resize.ts';
+import { containerResizes, type ContainerResize, resizeRestarts } from './container-resize.ts';
 import { initActions } from './init-actions.ts';
 import {
   hasMainContainer,
@@ -93,7 +93,10 @@ export function computeActions(
   const context: ActionContext = { pod, current, probes, held };
   const init = initActions(context);
   const resizes = (kills: readonly ContainerKill[]): readonly ContainerResize[] =>
-    containerResizes(pod, current, held).filter(({ id }) => kills.every(({ container }) => container.id !== id));
+    containerResizes(pod, current, held).filter(
+      // A sidecar that needs a restart for its resize gets it after its startup probe.
+      (resize) => !resizeRestarts(resize) && kills.every(({ container }) => container.id !== resize.id),
+    );
   if (init.failed) return { ...base, killPod: true };
   const main = mainActions(context, state);
   // Sidecars do not keep a pod alive.

@@ -64,6 +64,11 @@ describe('DNS', () => {
   ])('%s', (_, spec, file, expected) => {
     expect(resolve(spec, file)).toMatchObject(expected);
   });
+  test("the local resolver has the node's address families", () => {
+    const servers = (...hostIps: readonly string[]): readonly string[] =>
+      podDns(pod(own), { servers: [], domain: '', node: undefined, hostIps }).servers;
+    expect([servers('2001:db8::1'), servers('192.0.2.1', '2001:db8::1')]).toEqual([['::1'], ['127.0.0.1', '::1']]);
+  });
   test("a node without a cluster DNS server falls back to the node's", () => {
     expect(resolve({}, 'nameserver 127.0.0.2', [])).toMatchObject({
       servers: ['127.0.0.2'],

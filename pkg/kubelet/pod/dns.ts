@@ -16,6 +16,8 @@ export interface ClusterDns {
   readonly domain: string;
   /** The node's resolv.conf, or undefined if the kubelet is configured without one. */
   readonly node: DnsConfig | undefined;
+  /** The node's addresses. */
+  readonly hostIps?: readonly string[];
 }
 
 /** Receives the Warning events about a pod's DNS settings. */
@@ -51,7 +53,7 @@ export function podDns(pod: Pod, cluster: ClusterDns, warn: Warn = () => undefin
   };
 }
 
-function policyDns(pod: Pod, { servers, domain, node }: ClusterDns, warn: Warn): DnsConfig {
+function policyDns(pod: Pod, { servers, domain, node, hostIps = [] }: ClusterDns, warn: Warn): DnsConfig {
   const { dnsPolicy = 'ClusterFirst', hostNetwork } = pod.spec;
   if (dnsPolicy === 'None') return { servers: [], searches: [], options: [] };
   if (dnsPolicy === 'ClusterFirstWithHostNet' || (dnsPolicy === 'ClusterFirst' && hostNetwork !== true)) {
@@ -62,8 +64,9 @@ function policyDns(pod: Pod, { servers, domain, node }: ClusterDns, warn: Warn):
       `pod: "${formatPod(pod)}". kubelet does not have ClusterDNS IP configured and cannot create Pod using "ClusterFirst" policy. Falling back to "Default" policy.`,
     );
   }
+  const local = hostIps.map((ip) => (ip.includes(':') ? '::1' : '127.0.0.1'));
   // With empty settings, the runtime would copy the node's file after all.
-  return node ?? { servers: ['127.0.0.1'], searches: ['.'], options: [] };
+  return node ?? { servers: local.length > 0 ? local : ['127.0.0.1'], searches: ['.'], options: [] };
 }
 
 function limitServers(all: readonly string[], warn: Warn): readonly string[] {

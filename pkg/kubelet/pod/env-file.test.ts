@@ -4,6 +4,7 @@ const text = `# for the app
   FIRST='1' # the first
 
 SPACED= 'ignored'
+export OTHER='3'
 EMPTY=''
 LONG='a
  # b=$HOME
@@ -17,11 +18,13 @@ test.each([
   ['EMPTY', ''],
   ['LONG', 'a\n # b=$HOME\nc'],
   ['LAST', 'x=y'],
+  ['export OTHER', '3'],
+  ['OTHER', undefined],
   ['b', undefined],
   ['NONE', undefined],
 ])('%s is %j', (name, value) => {
   expect(envFileValue(text, name)).toBe(value);
-  expect(envFileValue(text.replaceAll(/(?<!a|HOME)\n/g, '\r\n'), name)).toBe(value);
+  expect(envFileValue(text.replaceAll('\n', '\r\n'), name)).toBe(value);
 });
 
 test.each(['A', 'A=b', 'A="b"', "A ='b'", "='b'", "A='b'c", "A='b''c'", "A='b\nB=c", 'A='])('rejects %j', (line) => {

@@ -2,10 +2,10 @@ import { KubeletError } from '../contracts/kubelet-error.ts';
 
 /**
  * Matches one entry, which can span lines: a blank line, a comment, or NAME='value' with an optional comment. As in a
- * shell, a name followed by `= ` has an empty value.
+ * shell, a name followed by `= ` has an empty value. A name can contain spaces, so `export A` is not `A`.
  */
 const entry =
-  /[ \t\r]*(?:#[^\n]*|(?<name>[^\s=#][^\s=]*)=(?:'(?<value>[^']*)'[ \t\r]*(?:#[^\n]*)?|[ \t][^\n]*))?(?:\n|$)/y;
+  /[ \t\r]*(?:#[^\n]*|(?<name>[^\s=#](?:[^\n=]*[^\s=])?)=(?:'(?<value>[^']*)'[ \t\r]*(?:#[^\n]*)?|[ \t][^\n]*))?(?:\n|$)/y;
 
 /**
  * Looks up a variable in a shell-compatible env file, where values are single-quoted and not expanded. Returns the
@@ -19,7 +19,7 @@ export function envFileValue(text: string, name: string): string | undefined {
       const line = text.slice(0, at).split('\n').length;
       throw new KubeletError('configError', `line ${line} of the file is not of the form NAME='value'`);
     }
-    if (found.groups?.['name'] === name) return found.groups['value'] ?? '';
+    if (found.groups?.['name'] === name) return (found.groups['value'] ?? '').replaceAll('\r\n', '\n');
   }
   return undefined;
 }

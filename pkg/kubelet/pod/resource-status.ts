@@ -64,19 +64,13 @@ export function containerResourceStatus(
   if (last === undefined) return {};
   const { requests, limits } = container.resources ?? {};
   const allocated = requests === undefined ? {} : { allocatedResources: requests };
-  if (last.state !== 'CONTAINER_RUNNING' || (last.resources === undefined && held === undefined))
-    return { ...allocated, resources: requirements(limits, requests) };
-  const reported = last.resources;
-  const quota = reported?.cpu_quota ?? 0;
-  const cpuLimit =
-    reported === undefined
-      ? milliCpu(held?.limits)
-      : quota <= 0
-        ? 0
-        : Math.round((quota * 1000) / (reported.cpu_period || cpuPeriodUs));
-  const cpuRequest = reported === undefined ? milliCpu(held?.requests) : milliOfShares(reported.cpu_shares ?? 0);
-  const memoryLimit =
-    reported === undefined ? memoryBytes(held?.limits) : Math.max(0, reported.memory_limit_in_bytes ?? 0);
+  if (last.state !== 'CONTAINER_RUNNING') return { ...allocated, resources: requirements(limits, requests) };
+  const { cpu_quota: quota = 0, cpu_period: period, cpu_shares: shares = 0 } = last.resources ?? {};
+  const applied = held ?? container.resources;
+  // A CPU limit has no quota if the container has exclusive CPUs, or if the node does not enforce limits.
+  const cpuLimit = quota > 0 ? Math.round((quota * 1000) / (period || cpuPeriodUs)) : milliCpu(applied?.limits);
+  const cpuRequest = milliOfShares(shares) || milliCpu(applied?.requests);
+  const memoryLimit = Math.max(0, last.resources?.memory_limit_in_bytes ?? 0) || memoryBytes(applied?.limits);
   return {
     ...allocated,
     resources: requirements(

@@ -17,6 +17,8 @@ export const cpuPeriodUs = 100_000;
 export const cpuSharesMin = 2;
 const cpuSharesMax = 262_144;
 const cpuQuotaMinUs = 1000;
+/** Removes a quota. In an update, 0 would leave it unchanged. */
+const noQuota = -1;
 /** The CPU limit that corresponds to the minimum CFS quota. Lower limits have no further effect. */
 export const cpuLimitMinMilli = 10;
 
@@ -145,6 +147,8 @@ export interface ResourceRules {
   readonly memoryCapacityBytes: number;
   /** Whether CPU limits are enforced. */
   readonly cpuQuota: boolean;
+  /** Whether the container has CPUs of its own. They limit it already, and a quota would throttle it needlessly. */
+  readonly hasExclusiveCpus?: (pod: Pod, container: Container) => boolean;
   /** Whether an out-of-memory condition kills all processes of a container instead of one; requires cgroup v2. */
   readonly oomGroup: boolean;
   /** The huge page sizes of the host. */
@@ -156,6 +160,13 @@ export interface ResourceRules {
   readonly swapBytes?: (pod: Pod, container: Container) => number | undefined;
   /** Returns the container's Memory QoS settings by cgroup file. Absent if Memory QoS is not enforced. */
   readonly memoryQos?: ((pod: Pod, container: Container, amounts: ContainerAmounts) => object) | undefined;
+}
+
+export type QuotaRules = Pick<ResourceRules, 'cpuQuota' | 'hasExclusiveCpus'>;
+
+/** Whether the pod's cgroup gets a CPU quota. It would also throttle a container that has none. */
+export function hasPodQuota(pod: Pod, { cpuQuota, hasExclusiveCpus }: QuotaRules): boolean {
+  return cpuQuota && !allContainers(pod).some((container) => hasExclusiveCpus?.(pod, container) === true);
 }
 
 /** Returns the resource name for a huge page size, such as hugepages-2Mi. */
@@ -186,16 +197,19 @@ function hugePageLimits(
  */
 export function sandboxResources(
   pod: Pod,
-  { cpuQuota }: Pick<ResourceRules, 'cpuQuota'>,
+  rules: QuotaRules,
 ): { readonly resources: LinuxResources; readonly overhead?: LinuxResources } {
   const amounts = (requests: ResourceList, limits: ResourceList): LinuxResources => ({
     cpu_shares: cpuShares(milliCpu(requests?.['cpu'] === undefined ? limits : requests)),
-    ...(cpuQuota && { cpu_period: cpuPeriodUs, cpu_quota: cpuQuotaUs(milliCpu(limits)) }),
+    ...(rules.cpuQuota && { cpu_period: cpuPeriodUs, cpu_quota: cpuQuotaUs(milliCpu(limits)) }),
     memory_limit_in_bytes: memoryBytes(limits),
   });
   const { overhead } = pod.spec;
   return {
-    resources: amounts(podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true })),
+    resources: {
+      ...amounts(podRequests(pod, { excludeOverhead: true }), podLimits(pod, { excludeOverhead: true })),
+      ...(rules.cpuQuota && !hasPodQuota(pod, rules) && { cpu_quota: noQuota }),
+    },
     ...(overhead !== undefined && { overhead: amounts(overhead, overhead) }),
   };
 }
@@ -207,6 +221,7 @@ export function containerResources(
   rules: ResourceRules,
   amounts = containerAmounts(container.resources, pod.spec.resources),
 ): LinuxResources {
+  const quotaUs = rules.hasExclusiveCpus?.(pod, container) === true ? noQuota : cpuQuotaUs(amounts.cpuLimitMilli);
   const swapBytes = rules.swapBytes?.(pod, container);
   const unified = {
     ...(rules.oomGroup ? { 'memory.oom.group': '1' } : {}),
@@ -215,7 +230,7 @@ export function containerResources(
   };
   return {
     cpu_period: cpuPeriodUs,
-    cpu_quota: rules.cpuQuota ? cpuQuotaUs(amounts.cpuLimitMilli) : 0,
+    cpu_quota: rules.cpuQuota ? quotaUs : 0,
     // An explicit request of 0 counts. The limit is used only if there is no request.
     cpu_shares: cpuShares(
       container.resources?.requests?.['cpu'] === undefined

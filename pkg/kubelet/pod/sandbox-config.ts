@@ -9,7 +9,7 @@ import type {
   UserNamespace,
 } from '../../cri/client/messages.ts';
 import { podLabels, podName, podNamespace, podUid } from '../contracts/labels.ts';
-import { type ResourceRules, sandboxResources } from './resources.ts';
+import { type QuotaRules, sandboxResources } from './resources.ts';
 import { dotted } from './sysctls.ts';
 
 export interface DnsConfig {
@@ -26,7 +26,7 @@ export interface SandboxInputs {
   readonly dns: DnsConfig;
   readonly hostname: string;
   readonly userNamespace: UserNamespace;
-  readonly rules: Pick<ResourceRules, 'cpuQuota'>;
+  readonly rules: QuotaRules;
 }
 
 /** Returns namespace_name_uid, the name of the pod's log directory. */

@@ -21,3 +21,8 @@ export function signalNumber(name: string): number | undefined {
   const number = (match[1] === 'MIN' ? realTimeMin : realTimeMax) + offset;
   return number >= realTimeMin && number <= realTimeMax ? number : undefined;
 }
+
+/** Returns a signal's name in CRI, where SIGRTMIN+3 is SIGRTMINPLUS3. */
+export function runtimeSignalName(name: string): string {
+  return name.replace('+', 'PLUS').replace('-', 'MINUS');
+}

@@ -1,6 +1,7 @@
 import { jsonText } from '../../base/json-text.ts';
 import type { Container, Pod } from '../../generated/types/core-v1.ts';
 import type { ContainerConfig, ContainerSecurityContext, LinuxResources, Mount } from '../../cri/client/messages.ts';
+import { runtimeSignalName } from '../pod/stop-signal.ts';
 import { expand } from '../pod/expand.ts';
 import {
   containerHash,
@@ -62,7 +63,7 @@ export function containerConfig(inputs: ContainerConfigInputs): ContainerConfig 
     stdin: container.stdin === true,
     stdin_once: container.stdinOnce === true,
     tty: container.tty === true,
-    ...(stopSignal === undefined ? {} : { stop_signal: stopSignal }),
+    ...(stopSignal === undefined ? {} : { stop_signal: runtimeSignalName(stopSignal) }),
     linux: { resources: inputs.resources, security_context: inputs.security },
   };
 }

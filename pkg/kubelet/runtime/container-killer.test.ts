@@ -59,7 +59,8 @@ test("a custom stop signal is sent to the container's process before the runtime
 
 test('a runtime that supports the signal sends it itself', async () => {
   const { calls, killer } = setUp(77);
-  await killer.kill('u', container({ stopSignal: 'SIGUSR1' }), request, '');
+  const realTime = { annotations: { [stopSignalAnnotation]: 'SIGRTMIN+3' }, stopSignal: 'SIGRTMINPLUS3' };
+  await killer.kill('u', container(realTime), request, '');
   expect(calls).toEqual(['stop 5']);
 });
 

@@ -7,7 +7,7 @@ import type { Container, LifecycleHandler, Pod } from '../../generated/types/cor
 import { podGraceAnnotation, portsAnnotation, preStopAnnotation, stopSignalAnnotation } from '../contracts/labels.ts';
 import { type PodRuntimeState, readySandbox, type RuntimeContainer, runningContainers } from '../pod/runtime-state.ts';
 import { stopInOrder } from '../pod/stop-order.ts';
-import { signalNumber } from '../pod/stop-signal.ts';
+import { runtimeSignalName, signalNumber } from '../pod/stop-signal.ts';
 import type { PodEvents } from '../contracts/events.ts';
 import { runHook, type HookDeps } from './hooks.ts';
 
@@ -179,7 +179,12 @@ export class ContainerKiller {
   /** Sends the stop signal of the spec if the runtime does not support it. Returns whether it was sent. */
   async #ownSignal(container: RuntimeContainer, pod: Pod | undefined): Promise<boolean> {
     const name = container.annotations[stopSignalAnnotation];
-    if (name === undefined || container.stopSignal === name || container.state !== 'CONTAINER_RUNNING') return false;
+    if (
+      name === undefined ||
+      container.stopSignal === runtimeSignalName(name) ||
+      container.state !== 'CONTAINER_RUNNING'
+    )
+      return false;
     try {
       const [number, pid] = [signalNumber(name), await this.#cri.containerPid(container.id)];
       if (number === undefined || pid === undefined)

@@ -72,6 +72,8 @@ export function blockDevices({
   volumes,
 }: Pick<MountInputs, 'pod' | 'container' | 'volumes'>): NonNullable<ContainerConfig['devices']> {
   return (container.volumeDevices ?? []).map(({ name, devicePath }) => {
+    if (!path.isAbsolute(devicePath))
+      throw new KubeletError('configError', `error DevicePath \`${devicePath}\` must be an absolute path`);
     const device = volumes.get(name);
     if (device === undefined)
       throw new KubeletError('configError', `cannot find volume "${name}" to pass into container "${container.name}"`);

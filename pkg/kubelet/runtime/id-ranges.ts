@@ -48,6 +48,8 @@ export function parseSubordinateIds(output: string): IdRange {
   const [, first, count] = /^0: \S+ (\d+) (\d+)$/.exec(lines[0] ?? '') ?? [];
   if (lines.length !== 1 || first === undefined || count === undefined)
     throw new KubeletError('badConfig', `error parsing ${JSON.stringify(output)}: expected one range of ids`);
+  if (Math.max(Number(first), Number(count)) >= 2 ** 32)
+    throw new KubeletError('badConfig', `error parsing ${JSON.stringify(output)}: ids have at most 32 bits`);
   return { first: Number(first), count: Number(count) };
 }
 

@@ -100,6 +100,8 @@ describe('pod ID ranges', () => {
     writeFileSync(passwd, 'root:x:0:0:root:/root:/bin/bash\n');
     expect(await subordinateIds(passwd)).toBeUndefined();
     expect(parseSubordinateIds('0: kubelet 65536 7208960\n')).toEqual({ first: 65_536, count: 7_208_960 });
+    for (const range of ['4294967296 65536', '65536 4294967296'])
+      expect(() => parseSubordinateIds(`0: kubelet ${range}`)).toThrow('at most 32 bits');
     expect(() => parseSubordinateIds('0: kubelet 65536 65536\n1: kubelet 262144 65536\n')).toThrow(
       'expected one range',
     );

@@ -120,7 +120,11 @@ export class PodWorkers implements Runnable, TriggerReceiver {
     if (record === undefined) {
       this.#records.add(pod, this.#deps.clock.monotonicMs() + volumesFollowMs);
     } else {
-      if (isEdited(record.pod, pod)) this.#deps.prober.probeUnready(uid);
+      if (isEdited(record.pod, pod)) {
+        this.#deps.prober.probeUnready(uid);
+        // Downward API volumes show its labels, annotations and resources.
+        record.volumesDueMs = 0;
+      }
       record.pod = pod;
       const grace = pod.metadata.deletionGracePeriodSeconds;
       // A container may already be stopping after a failed probe, with a longer grace period than the pod now has.
